@@ -28,12 +28,14 @@ export async function* rowsOf<Page extends { nextPageToken?: string }>(
   for await (const page of pagesOf<Page>(path, query)) yield rowsIn(page);
 }
 
+/** Waits for a count or a build however long it takes, because it ends. */
 export async function askPatiently<Answer>(path: string): Promise<Answer> {
-  for (let attempt = 1; ; attempt++) {
+  for (let failures = 0; ; ) {
     try {
       return await ask<Answer>(path);
     } catch (error) {
-      if (attempt === ATTEMPTS_MAX || !(error instanceof ApiError && error.retryable)) throw error;
+      if (!(error instanceof ApiError && error.retryable)) throw error;
+      if (!error.isBeingBuilt && ++failures === ATTEMPTS_MAX) throw error;
       await pause(RETRY_MS);
     }
   }

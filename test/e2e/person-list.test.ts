@@ -193,6 +193,21 @@ describe('a count', () => {
     expect(reads).toBe(40);
   });
 
+  it("that is older than another node's first page does not serve the next one", async () => {
+    let held: Promise<void> | undefined;
+    let release = () => {};
+    const [older, newer] = [await serve(() => held), await serve(() => {})];
+    await expect.poll(older, WAIT).toMatchObject({ count: 40 });
+    held = new Promise((resolve) => {
+      release = resolve;
+    });
+    await expect.poll(newer, WAIT).toMatchObject({ count: 40 });
+    const next = `pageToken=${(await newer('limit=1')).nextPageToken}`;
+    expect(await older(next)).toMatchObject({ status: 503, details: { isBeingBuilt: 'true' } });
+    release();
+    await expect.poll(() => older(next), WAIT).toMatchObject({ persons: { length: 39 } });
+  });
+
   it('pauses when nobody asks for it, and goes on from there', async () => {
     let release = () => {};
     const held = new Promise<void>((resolve) => {

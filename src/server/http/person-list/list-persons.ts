@@ -14,13 +14,14 @@ import { readRow } from './person-row.js';
 import { type ListedPerson, PersonPage } from './schemas.js';
 
 const READS_AT_ONCE = 16;
-/** The sort, the direction, the currency, and the value and id of the last place. */
+/** The sort, the direction, the currency, the value and id of the last place, and the time of the first page's count. */
 const PageToken = z.tuple([
   z.enum(SORTS),
   z.boolean(),
   z.string().nullable(),
   z.number().nullable(),
   z.string(),
+  z.number(),
 ]);
 
 export function listPersons(environment: HttpEnvironment): Operation {
@@ -58,9 +59,12 @@ export function listPersons(environment: HttpEnvironment): Operation {
       const when = recount ? 'now' : earlier === undefined ? 'if-old' : 'never';
       const audience =
         segment === undefined ? everybody(environment) : await membersOf(environment, segment, context);
-      const { census, running } = await censuses.get(audience.key, audience.ids, when);
+      let { census, running } = await censuses.get(audience.key, audience.ids, when);
+      // Another node may have served the first page. An older count would silently lack persons.
+      const isBehind = () => earlier !== undefined && census.startedAtMs < earlier.countedAtMs;
+      if (isBehind()) ({ census, running } = await censuses.get(audience.key, audience.ids, 'now'));
       const isComplete = census.end !== undefined;
-      if (!isComplete && !partial) throw stillCounting(census.percent);
+      if ((!isComplete || isBehind()) && !partial) throw stillCounting((running ?? census).percent);
       const { currencies } = census;
       const order = { ...asked, currency: earlier?.currency ?? asked.currency ?? currencies[0] };
       const places = await census.placesAfter(
@@ -74,7 +78,9 @@ export function listPersons(environment: HttpEnvironment): Operation {
         persons,
         // The next page of an incomplete list would lack the persons that are counted later and sort earlier.
         nextPageToken:
-          isComplete && readCount < places.length ? tokenOf(order, places[readCount - 1]!) : undefined,
+          isComplete && readCount < places.length
+            ? tokenOf(order, places[readCount - 1]!, earlier?.countedAtMs ?? census.startedAtMs)
+            : undefined,
         count: census.persons.length,
         countedAt: isComplete ? momentText(census.startedAtMs) : undefined,
         countingPercent: running?.percent,
@@ -86,7 +92,9 @@ export function listPersons(environment: HttpEnvironment): Operation {
 }
 
 function stillCounting(percent: number): RingfoldError {
-  return new RingfoldError('UNAVAILABLE', `the persons are still being counted (${percent} %); try again`);
+  return new RingfoldError('UNAVAILABLE', `the persons are still being counted (${percent} %); try again`, {
+    details: { isBeingBuilt: true },
+  });
 }
 
 /** Reads as the caller, so masks and the read log apply. Persons that have left since the count drop out. */
@@ -115,15 +123,18 @@ async function readRows(
 }
 
 /** It names a place and not a count, so any node can continue from it. */
-function tokenOf({ sort, descending, currency }: Order, { value, id }: Place): string {
-  return Buffer.from(JSON.stringify([sort, descending, currency, value, id])).toString('base64url');
+function tokenOf({ sort, descending, currency }: Order, { value, id }: Place, countedAtMs: number): string {
+  return Buffer.from(JSON.stringify([sort, descending, currency, value, id, countedAtMs])).toString(
+    'base64url',
+  );
 }
 
-function readToken(token: string, asked: Partial<Order>): { currency: string | undefined; place: Place } {
-  const [sort, descending, currency, value, id = ''] = PageToken.safeParse(jsonIn(token)).data ?? [];
+function readToken(token: string, asked: Partial<Order>) {
+  const [sort, descending, currency, value, id = '', countedAtMs = 0] =
+    PageToken.safeParse(jsonIn(token)).data ?? [];
   if (sort !== asked.sort || descending !== asked.descending || (asked.currency ?? currency) !== currency)
     throw invalid('the pageToken is not from a list with this order; begin with the first page');
-  return { currency: currency ?? undefined, place: { value: value ?? undefined, id } };
+  return { currency: currency ?? undefined, place: { value: value ?? undefined, id }, countedAtMs };
 }
 
 function jsonIn(token: string): unknown {
