@@ -19,6 +19,7 @@ const NAMES = {
   c10: 'ヤマモト ケン',
   c11: 'مُحَمَّد أحمد',
   c12: `Zed ${'語'.repeat(196)}`,
+  c13: 'علی\u200cرضا کریمی',
 };
 let guarded: GuardedNode;
 
@@ -63,6 +64,9 @@ describe('the search by name', () => {
     ['ｹﾝ', 'c10'],
     ['محمد احمد', 'c11'],
     ['zed 語語', 'c12'],
+    ['علیرضا', 'c13'],
+    ['علی رضا', 'c13'],
+    ['كريمي', 'c13'],
     ['?!', ''],
   ])('for %j finds %j', async (text, ids) => {
     expect((await search(text)).sort().join(' ')).toBe(ids);
@@ -110,6 +114,15 @@ describe('the search by name', () => {
     expect(await search('Ana L', '', node.httpUrl)).toEqual(['c1']);
     expect(await search('lima ana', '', node.httpUrl)).toEqual([]);
   });
+});
+
+it('the search finds an email address that only `identify` has seen, unless it is masked', async () => {
+  const { customerId } = await guarded.root.identify({ email: 'only@example.com', anonymous: 'device' });
+  await guarded.root.append(customerId, ordered('X-1'));
+  expect(await search('Only@example.com')).toEqual([customerId]);
+  for (const text of ['other@example.com', 'only@']) expect(await search(text)).toEqual([]);
+  const masked = await guarded.grant('support', { read: ['customer'], masked: true });
+  expect(await search('only@example.com', masked)).toEqual([]);
 });
 
 it.each<[string | KeyRange, string[]]>([

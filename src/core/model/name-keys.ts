@@ -19,6 +19,10 @@ const OPTIONAL_MARK =
   /[\u0300-\u036f]|[\u0591-\u05bd]|[\u05c1-\u05c2]|[\u064b-\u065f]|\u0640|\p{Cf}|\p{VS}/gu;
 /** Letters that Unicode does not split into a plain letter and an accent. */
 const PLAIN: Record<string, string> = { æ: 'ae', ð: 'd', đ: 'd', ħ: 'h', ł: 'l', ø: 'o', œ: 'oe', þ: 'th' };
+/** Persian and Arabic keyboards have different codes for two letters that look alike. */
+const ARABIC: Record<string, string> = { '\u06a9': '\u0643', '\u06cc': '\u064a' };
+/** Persian writes it between the parts of a name, where many people type a space. */
+const NON_JOINER = /\u200c/g;
 /** How German and Nordic names are written where these letters are missing. */
 const SPELT_OUT: Record<string, string> = { ä: 'ae', å: 'aa', ö: 'oe', ø: 'oe', ü: 'ue' };
 const APOSTROPHE = /['`´‘’ʻʼ]/g;
@@ -36,7 +40,7 @@ export function nameWords(text: string): string[] {
     .normalize('NFD')
     .replace(OPTIONAL_MARK, '')
     .normalize('NFC')
-    .replace(/\P{ASCII}/gu, (letter) => PLAIN[letter] ?? letter)
+    .replace(/\P{ASCII}/gu, (letter) => PLAIN[letter] ?? ARABIC[letter] ?? letter)
     .replace(KATAKANA, (kana) => String.fromCharCode(kana.charCodeAt(0) - KATAKANA_OFFSET));
   return plain.replace(UNSPACED, ' $& ').match(WORD) ?? [];
 }
@@ -44,7 +48,7 @@ export function nameWords(text: string): string[] {
 /** The words as others may type them: `mueller` for "Müller", `o` and `brien` for "O'Brien". */
 export function otherNameWords(text: string): string[] {
   const spelt = foldedTag(text).replace(/\P{ASCII}/gu, (letter) => SPELT_OUT[letter] ?? letter);
-  return nameWords(spelt.replace(APOSTROPHE, ' '));
+  return nameWords(spelt.replace(APOSTROPHE, ' ').replace(NON_JOINER, ' '));
 }
 
 export function nameKeys(name: string | undefined): string[] {

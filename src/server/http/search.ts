@@ -1,10 +1,11 @@
 import type { SearchContext } from '../../core/access/gate.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { nameIndex } from '../../core/model/customer-indexes.js';
 import type { Index, Key, KeySelection } from '../../core/model/derived.js';
 import { nameWords, otherNameWords } from '../../core/model/name-keys.js';
-import { foldedTag, normalPhone, trimmed } from '../../core/model/normal-forms.js';
+import { foldedTag, normalEmail, normalPhone, trimmed } from '../../core/model/normal-forms.js';
 import { momentText } from '../../lib/moment.js';
 import { failureOf } from '../error-mapping.js';
 import type { HttpEnvironment } from './environment.js';
@@ -18,15 +19,15 @@ const LATER_PAGE_KEYS = 1000;
 const FRESH = { consistency: 'linearizable', sessionToken: '' } as const;
 
 /**
- * Tries the text as an id, as a key of every index, as the beginning of a key, and as words of a name in any order.
- * Matches come in that order.
+ * Tries the text as an id, as a key of every index, as an email identifier, as the beginning of a key, and as words of a
+ * name in any order. Matches come in that order.
  */
 export async function search(
   environment: HttpEnvironment,
   text: string,
   context: CallContext,
 ): Promise<SearchResult> {
-  const { calls, model, limits, logger } = environment;
+  const { calls, engine, model, limits, logger } = environment;
   const building = new Set<string>();
   let hasUnreadNames = false;
   const searching: SearchContext = { ...context, isSearch: true };
@@ -62,6 +63,16 @@ export async function search(
     hasUnreadNames ||= !isComplete;
     return customers;
   };
+  // The list shows such an address, although no profile and so no index has it.
+  const byIdentifier = async (key: string): Promise<FoundCustomer[]> => {
+    const who = { kind: 'email', value: key };
+    const { customers, personId } = await calls.getPerson({ who, aggregateType: 'customer' }, context);
+    const holder = customers.find(({ identifiers }) => identifiers.some(({ value }) => value === key));
+    const customerId = holder?.customerId ?? personId;
+    return customerId === '' ? [] : [{ customerId, aggregate: 'customer', index: 'email', key }];
+  };
+  const hasIdentifiers =
+    engine === undefined || engine.catalog.featureLevel >= FEATURE_LEVELS.reservedAggregates;
   const indexes = [...new Map(model.indexes.map((index) => [index.name, index])).values()];
   // Pasted text often has spaces around it, but an id may have them too.
   const bare = trimmed(text) || text;
@@ -71,6 +82,7 @@ export async function search(
   const outcomes = await Promise.allSettled([
     ...texts.flatMap((customerId) => model.aggregates.map(({ type }) => byId(customerId, type))),
     ...keys.flatMap((equals) => indexes.map((index) => byKey(index, { equals }))),
+    ...(hasIdentifiers && bare.includes('@') ? [byIdentifier(normalEmail(bare))] : []),
     ...indexes.flatMap((index) =>
       spellingsFor(index, bare)
         .filter((spelling) => spelling !== bare)
