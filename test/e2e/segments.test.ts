@@ -51,6 +51,7 @@ it('HTTP defines, lists, explains and deletes a segment', async () => {
     isMember: true,
     reason: { value: ['vip'] },
   });
+  expect((await ask('PUT /v1/segments/web', VIP)).json.detail).toBe('the body lacks "condition"');
   expect((await ask('POST /v1/segment-previews', { condition: { not: VIP } })).json).toMatchObject({
     estimate: 0,
     isExact: true,

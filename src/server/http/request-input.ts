@@ -79,6 +79,7 @@ function checked<Value>(schema: z.ZodType<Value>, value: unknown, what: string):
   const result = schema.safeParse(value);
   if (result.success) return result.data;
   const { path, message } = mostSpecific(result.error.issues[0]!);
+  if (message.includes('expected nonoptional')) throw invalid(`${what} lacks "${jsonPath(path)}"`);
   const place = path.length === 0 ? what : `${what} "${jsonPath(path)}"`;
   throw invalid(shorten(`${place} is wrong: ${message.replace('Invalid input: ', '')}`, REASON_LENGTH_MAX));
 }
