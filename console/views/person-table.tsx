@@ -18,7 +18,7 @@ interface Figure {
 
 export const FIGURES: readonly Figure[] = [
   {
-    ...{ sort: 'ordered', title: 'Ordered', meaning: 'The value of all orders, without cancellations' },
+    ...{ sort: 'ordered', title: 'Ordered', meaning: 'The value of all orders, after cancellations' },
     ends: ['highest', 'lowest'],
     cell: (person, currency) => amounts(person, 'orderedMinor', currency),
   },

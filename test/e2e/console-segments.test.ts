@@ -114,7 +114,7 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
       const field = (at: number, label: string) =>
         page.getByLabel(`Condition ${at}`).getByLabel(label, { exact: true });
       const count = page.getByLabel('Live count').locator('strong');
-      await choose(field(1, 'Subject'), 'Value of all orders');
+      await choose(field(1, 'Subject'), 'Sum of orders before cancellations');
       await type(field(1, 'Amount'), '1000.50');
       await textsOf(count).toEqual(['4 people']);
       await press(button(page, 'Add condition'));

@@ -30,7 +30,10 @@ describe("the console's builder", () => {
   });
 
   it.each<[Condition, string]>([
-    [{ state: 'spend.GBP.placedMinor', gt: 100_000 }, 'Value of all orders is more than £1,000.00'],
+    [
+      { state: 'spend.GBP.placedMinor', gt: 100_000 },
+      'Sum of orders before cancellations is more than £1,000.00',
+    ],
     [{ not: { state: 'tags', contains: 'VIP' } }, 'Tags do not include “VIP”'],
     [
       { any: [{ not: { consent: 'post' } }, { not: { did: 'order-placed', within: '90d' } }] },

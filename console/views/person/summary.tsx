@@ -97,7 +97,7 @@ export function Spending({ person, state }: { person: LoadedPerson; state: Custo
           'Ordered',
           ['spend'],
           sums((one) => one.placedMinor - one.cancelledMinor),
-          orders.cancelled > 0 && 'without cancellations',
+          orders.cancelled > 0 && 'after cancellations',
         )}
         {figure(
           'Paid',

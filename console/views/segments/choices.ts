@@ -35,10 +35,10 @@ const SAMPLED_VALUES_MAX = 100;
 const EXAMPLES_MAX = 30;
 
 const CUSTOMER_VALUES: readonly (readonly [path: string, label: string, kind: Kind])[] = [
-  ['spend.*.paidMinor', 'Sum of payments', 'money'],
+  ['spend.*.paidMinor', 'Sum of payments before refunds', 'money'],
   ['spend.*.refundedMinor', 'Sum of refunds', 'money'],
-  ['spend.*.placedMinor', 'Value of all orders', 'money'],
-  ['spend.*.cancelledMinor', 'Value of cancelled orders', 'money'],
+  ['spend.*.placedMinor', 'Sum of orders before cancellations', 'money'],
+  ['spend.*.cancelledMinor', 'Sum of cancellations', 'money'],
   ['orders.placed', 'Number of orders', 'number'],
   ['orders.cancelled', 'Number of cancelled orders', 'number'],
   ['orders.itemsPlaced', 'Number of items ordered', 'number'],

@@ -22,3 +22,5 @@ paid_order() {
 } >shop.jsonl
 ringfold import shop.jsonl
 ringfold append ana page-viewed '{"url":"/tea"}' --aggregate activity
+ringfold append ana-guest registered '{"email":"ana@example.com"}'
+ringfold link ana ana-guest
