@@ -53,6 +53,21 @@ describe('ringfold partitions', () => {
   });
 });
 
+it.each([
+  ['split', '0'],
+  ['move', '0', '--from', nodeIdOf(0), '--to', nodeIdOf(1)],
+])('ringfold partitions %s asks the node that --control names', async (...words) => {
+  const members = new FakeMembers();
+  const asked: string[] = [];
+  await run(['partitions', ...words, '--control', '127.0.0.1:7501'], {
+    adminAt: (address) => {
+      asked.push(address);
+      return members.at(address);
+    },
+  });
+  expect(asked[0]).toBe('127.0.0.1:7501');
+});
+
 describe('ringfold partitions split', () => {
   it('splits where it is told to, or where the cluster likes', async () => {
     const members = new FakeMembers({ partitionCount: 2 });

@@ -33,6 +33,7 @@ export function addPartitionsCommand(program: Command, parts: ProgramParts): voi
     withAdmin(session, parts, options, (admin) => listPartitions(session, parts, admin)),
   );
 
+  // Commander gives `--control` to `partitions`, also when it follows a subcommand.
   const split = list
     .command('split')
     .description('Split a partition into two.')
@@ -41,7 +42,7 @@ export function addPartitionsCommand(program: Command, parts: ProgramParts): voi
     .option('--at <hash>', 'first hash of the new partition (default: the cluster chooses)', parseHash)
     .addHelpText('after', SPLIT_EXAMPLES);
   setAction<SplitOptions, [number]>(split, parts, (session, options, partition) =>
-    splitPartition(session, parts, options, partition),
+    splitPartition(session, parts, { ...options, ...list.opts() }, partition),
   );
 
   const move = list
@@ -53,7 +54,7 @@ export function addPartitionsCommand(program: Command, parts: ProgramParts): voi
     .requiredOption('--to <node>', 'node to move it to')
     .addHelpText('after', MOVE_EXAMPLES);
   setAction<MoveOptions, [number]>(move, parts, (session, options, partition) =>
-    movePartition(session, parts, options, partition),
+    movePartition(session, parts, { ...options, ...list.opts() }, partition),
   );
 }
 
