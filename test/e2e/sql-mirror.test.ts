@@ -1,7 +1,7 @@
 /** `ringfold sql --mirror`: the file follows the cluster, and loses what the cluster erases. */
-import { cp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { cp, open, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 import {
   type Client,
@@ -9,6 +9,7 @@ import {
   connect,
   connectAdmin,
   defineAggregate,
+  type SubscribeOptions,
 } from '../../src/client/index.js';
 import { Prng } from '../../src/lib/prng.js';
 import { TABLE_NAMES } from '../../src/tools/sql/tables.js';
@@ -154,6 +155,33 @@ it('loses the bytes of removed, redacted and truncated events, also behind a sym
   expect(await readdir(directory)).toEqual(['shop.duckdb']);
 });
 
+it('loses an order that retention drops by age, although its customer has no new event', async () => {
+  const customer = defineAggregate({
+    ...{ type: 'customer', stateVersion: 1, initial: {}, retain: { maxAgeMs: 60_000 } },
+    events: { 'order-placed': { schema: z.looseObject({}), fold: (state) => state } },
+  });
+  const { client, rows } = await startSqlNode({ aggregates: [customer] });
+  const { directory, mirror } = await newMirror();
+  const orders = 'select order_id from orders order by 1';
+  for (const id of ['Qzold', 'kept']) await client.append('ana', orderEvent('order-placed', id, 1));
+  expect(await rows(orders, ...mirror)).toEqual([['Qzold'], ['kept']]);
+
+  let aheadMs = 0;
+  for (const clock of [Date, performance]) {
+    const now = clock.now.bind(clock);
+    const later = vi.spyOn(clock, 'now').mockImplementation(() => now() + aheadMs);
+    onTestFinished(() => later.mockRestore());
+  }
+  // The node may not have planned its first sweep yet, so one jump of the clocks is not always enough.
+  const passTime = async () => {
+    aheadMs += 80_000;
+    return await collect(client.read('ana'));
+  };
+  await expect.poll(passTime, { interval: 500, timeout: 20_000 }).toHaveLength(1);
+  expect(await rows(orders, ...mirror)).toEqual([['kept']]);
+  expect(await filesWith(directory, 'Qzold')).toEqual([]);
+});
+
 it('has the members of segments, and erases a removed one even if the query does not name them', async () => {
   const { client, rows } = await startSqlNode();
   const { directory, mirror } = await newMirror();
@@ -267,6 +295,37 @@ it('loads everything again from an older copy of the data directory', async () =
   await rm(dataDir, { recursive: true });
   await cp(older, dataDir, { recursive: true });
   expect(await session('cy')).toEqual([['ana'], ['cy']]);
+});
+
+it('gives up a load that makes no progress, and writes a new file for the next', async () => {
+  const { client, command, rows } = await startSqlNode();
+  const { file, mirror } = await newMirror();
+  await client.append('ana', note('text'));
+  // A subscription does not catch up while a partition has no leader.
+  const stalling: typeof connect = (options) => {
+    const real = connect(options);
+    const subscribe = real.subscribe.bind(real);
+    return Object.assign(real, {
+      subscribe: (filter: SubscribeOptions) => {
+        const feed = subscribe(filter);
+        const items = feed[Symbol.asyncIterator]();
+        const withoutEnd = async function* () {
+          for await (const item of { [Symbol.asyncIterator]: () => items })
+            if (item.kind !== 'caughtUp') yield item;
+        };
+        return Object.assign(feed, { [Symbol.asyncIterator]: withoutEnd });
+      },
+    });
+  };
+  const stalled = await command([IDS, '--deadline', '2s', ...mirror], { connect: stalling });
+  expect(stalled).toMatchObject({ exitCode: 5, stdout: '' });
+  expect(stalled.stderr).toContain('the load has made no progress');
+
+  // DuckDB writes the rows of a large transaction to the file before the commit.
+  const before = await open(file);
+  onTestFinished(() => before.close());
+  expect(await rows(IDS, ...mirror)).toEqual([['ana']]);
+  expect((await before.stat()).nlink).toBe(0);
 });
 
 it('leaves a file alone that is no mirror', async () => {

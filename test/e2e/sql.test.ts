@@ -78,6 +78,20 @@ describe('the tables', () => {
       ['guest', 'ana', []],
     ]);
   });
+
+  it('have the items that a linked customer reports for an order', async () => {
+    const { client, rows } = await startSqlNode();
+    await client.append('ana', [
+      { type: 'registered', data: {} },
+      orderEvent('order-placed', 'a', 100, { items: [item('OLD', 1, 100)] }),
+    ]);
+    await client.append('guest', {
+      type: 'order-itemized',
+      data: { orderId: 'a', items: [item('TEA', 1, 100)] },
+    });
+    await client.link('ana', 'guest');
+    expect(await rows('select customer_id, sku from order_items')).toEqual([['ana', 'TEA']]);
+  });
 });
 
 describe('with accounts', () => {

@@ -3,13 +3,19 @@ import type { FoldedEvent } from '../../core/model/aggregate.js';
 import { findCopies } from '../../core/order-copies.js';
 import { decimalsOf } from '../../lib/money.js';
 import { quoted } from './statements.js';
-import { ITEM_MONEY, QUANTITY, type TableName } from './tables.js';
+import { ITEM_MONEY, QUANTITY, SALES_TABLES, type TableName } from './tables.js';
 import type { Workspace } from './workspace.js';
 
 const ORDER_EVENTS = ['order-placed', 'order-corrected', 'order-itemized', 'order-cancelled'];
 const REFUND_EVENTS = ['payment-refunded', 'refund-corrected'];
 const PAYMENT_EVENTS = ['payment-received', 'payment-corrected', ...REFUND_EVENTS];
-export const SALE_EVENTS: readonly string[] = [...ORDER_EVENTS, ...PAYMENT_EVENTS];
+const SALE_EVENTS = [...ORDER_EVENTS, ...PAYMENT_EVENTS];
+
+/** The event types that these tables are derived from. Orders decide which payments are copies. */
+export function saleEventsFor(tables: readonly TableName[]): readonly string[] {
+  if (tables.includes('payments')) return SALE_EVENTS;
+  return tables.some((name) => SALES_TABLES.includes(name)) ? ORDER_EVENTS : [];
+}
 
 const listOf = (texts: readonly string[]) => `(${texts.map(quoted).join(', ')})`;
 
@@ -42,7 +48,10 @@ export async function deriveSales(work: Workspace, wanted: readonly TableName[])
 
 type SaleRow = [string, string, bigint, string, string, string, bigint, bigint];
 
-/** Uses the code with which nodes merge a person. The rows come in the order of that merge. */
+/**
+ * Uses the code with which nodes merge a person. The rows come by time, and each stream keeps its order. Payments do
+ * not affect the order of the other rows, because they may not be loaded.
+ */
 async function dropCopies(work: Workspace): Promise<void> {
   await work.run('create or replace temp table copies (customer_id VARCHAR, revision VARCHAR)');
   const shared = `
@@ -51,7 +60,9 @@ async function dropCopies(work: Workspace): Promise<void> {
     from sales join touched_events e using (customer_id, revision)
     where person_id in (
       select person_id from sales group by person_id having min(customer_id) <> max(customer_id))
-    order by person_id, max(e.occurred_at) over (partition by customer_id order by revision), customer_id, revision`;
+    order by person_id,
+      max(e.occurred_at) over (partition by customer_id, e.type in ${listOf(ORDER_EVENTS)} order by revision),
+      customer_id, revision`;
   let [personId, events]: [string, FoldedEvent[]] = ['', []];
   const copies: string[][] = [];
   const endPerson = () => {
@@ -141,12 +152,13 @@ async function deriveOrders(work: Workspace, unit: string): Promise<void> {
       from order_events where type <> 'order-itemized' group by all)`);
 }
 
+/** Revisions of different streams are not comparable. A linked customer can only have itemized the order afterwards. */
 async function deriveItems(work: Workspace): Promise<void> {
   await work.run(`
     create or replace temp table items as
     with latest as (
       select head, person_id, min(occurred_at) filter (type = 'order-cancelled') as cancelled_at,
-        arg_max({customer_id: customer_id, revision: revision}, revision)
+        arg_max({customer_id: customer_id, revision: revision}, (customer_id <> head.customer_id, revision, customer_id))
           filter (type in ('order-placed', 'order-itemized')) as source
       from order_events group by all
     ), lists as (

@@ -1,6 +1,6 @@
 /** Brings the table `events` up to date, and lists the streams that have changed in the temporary table `changed`. */
 import type { DuckDBAppender } from '@duckdb/node-api';
-import type { ReadableModel, RecordedEvent, SubscribeOptions } from '../../client/types.js';
+import type { ReadableModel, RecordedEvent, SubscribeOptions, Subscription } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import { counted } from '../../lib/printable.js';
@@ -29,13 +29,11 @@ export async function followEvents(work: Workspace, filter: SubscribeOptions): P
     for (const [table, rows] of Object.entries(pending)) await work.insert(table, rows.splice(0));
   };
   let [checkpoint, items, notices] = ['', 0, 0];
-  await work.append('events', async (events) => {
-    for await (const item of client.subscribe({
-      ...callOptions,
-      ...filter,
-      removals: true,
-      redactions: true,
-    })) {
+  const { deadlineMs } = work.lookupOptions;
+  const feed = client.subscribe({ ...filter, signal: callOptions.signal, removals: true, redactions: true });
+  const stopWatching = closeWhenStalled(feed, deadlineMs);
+  const fill = async (events: DuckDBAppender) => {
+    for await (const item of feed) {
       if (item.kind === 'caughtUp') {
         checkpoint = item.checkpoint;
         return;
@@ -60,10 +58,27 @@ export async function followEvents(work: Workspace, filter: SubscribeOptions): P
       await writePending();
       report(counted(items, 'event'));
     }
-    throw new RingfoldError('CANCELLED', 'the subscription ended before it had caught up');
-  });
+    const message = `the load has made no progress for ${deadlineMs / 1000} s: a node or a partition does not answer`;
+    throw new RingfoldError('UNAVAILABLE', message);
+  };
+  try {
+    await work.append('events', fill);
+  } finally {
+    stopWatching();
+    feed.close();
+  }
   await writePending();
   return { checkpoint, notices };
+}
+
+/** A subscription waits for a lost node for ever, and a scheduled command would keep its mirror locked. */
+function closeWhenStalled(feed: Subscription<unknown>, stalledMs: number): () => void {
+  let last = feed.checkpoint;
+  const timer = setInterval(() => {
+    if (feed.checkpoint === last) feed.close();
+    last = feed.checkpoint;
+  }, stalledMs);
+  return () => clearInterval(timer);
 }
 
 function appendEvent({ duckdb }: Workspace, events: DuckDBAppender, event: RecordedEvent): void {
@@ -145,9 +160,12 @@ export async function applyRetention(work: Workspace, { aggregates }: ReadableMo
       return [customerId, aggregate, String(first?.revision ?? 0)];
     },
   );
+  const isTruncated =
+    'e.customer_id = s.customer_id and e.aggregate = s.aggregate and e.revision < s.revision::BIGINT';
+  // Orders and payments are derived from the events that are left.
   return await work.run(`
-    delete from events e using starts s
-    where e.customer_id = s.customer_id and e.aggregate = s.aggregate and e.revision < s.revision::BIGINT`);
+    insert into changed select distinct e.customer_id, e.aggregate from events e join starts s on ${isTruncated};
+    delete from events e using starts s where ${isTruncated}`);
 }
 
 async function mapInto<Row extends unknown[]>(

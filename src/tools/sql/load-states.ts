@@ -12,7 +12,9 @@ export async function loadStates(work: Workspace): Promise<void> {
   const { report } = work.source;
   await work.run(`delete from states s using changed c
     where s.customer_id = c.customer_id and s.aggregate = c.aggregate`);
-  const streams = `select distinct customer_id, aggregate from changed where aggregate <> '${IDENTITY_AGGREGATE}'`;
+  // The feed's order is that of the nodes' keys, so neighbouring lookups read the same blocks.
+  const streams = `select customer_id, aggregate from changed where aggregate <> '${IDENTITY_AGGREGATE}'
+    group by all order by min(rowid)`;
   let count = 0;
   await work.append('states', async (states) => {
     for await (const page of work.pages<[string, string]>(streams)) {

@@ -8,7 +8,7 @@ import { updateTables } from './update-tables.js';
 import type { Workspace } from './workspace.js';
 
 /** Raise it when the same events would give other rows. Changed columns are noticed without it. */
-const DERIVATION_VERSION = 1;
+const DERIVATION_VERSION = 2;
 
 /** What the tables are a copy of. It changes in the same transaction as they do. */
 interface Position {
@@ -40,7 +40,8 @@ export class LocalCopy {
     const empty: Position = { clusterId, account: model.account, shape, needsRewrite: false };
     let position = await this.readPosition();
     if (position !== undefined) await this.checkOrigin(position, empty);
-    if (position?.shape !== shape || position.clusterId !== clusterId)
+    // A first load that has failed can leave rows in the file's free blocks, where no removal would find them.
+    if (position?.shape !== shape || position.clusterId !== clusterId || position.checkpoint === undefined)
       position = await this.clear({ ...empty, needsRewrite: position !== undefined });
     if (model.aggregates.length === 0) return;
     try {

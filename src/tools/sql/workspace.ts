@@ -4,7 +4,10 @@ import type { DuckDBModule } from './database.js';
 
 /** Rows that are looked up in the cluster together. */
 const PAGE_ROWS = 2000;
-/** A lookup may have to fold a very long stream first. */
+/**
+ * A lookup may have to fold a very long stream first.
+ * @limit command Time that `ringfold sql` waits for a lookup, or for the next events. Exit code 5. `--deadline` changes it.
+ */
 const LOOKUP_DEADLINE_MS = 120_000;
 /** `JSON.stringify` escapes half a surrogate pair, which old events may have and DuckDB refuses. */
 const ESCAPE = /\\(?:\\|ud[89a-f][0-9a-f]{2})/g;
@@ -23,14 +26,17 @@ export class Workspace {
   readonly duckdb: DuckDBModule;
   readonly source: Source;
   /** For calls with a single answer. */
-  readonly lookupOptions: CallOptions;
+  readonly lookupOptions: CallOptions & { readonly deadlineMs: number };
   private readonly connection: DuckDBConnection;
 
   constructor(duckdb: DuckDBModule, connection: DuckDBConnection, source: Source) {
     this.duckdb = duckdb;
     this.connection = connection;
     this.source = source;
-    this.lookupOptions = { deadlineMs: LOOKUP_DEADLINE_MS, ...source.callOptions };
+    this.lookupOptions = {
+      ...source.callOptions,
+      deadlineMs: source.callOptions.deadlineMs ?? LOOKUP_DEADLINE_MS,
+    };
   }
 
   /** Returns the number of rows that the last statement changed. */

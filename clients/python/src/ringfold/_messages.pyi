@@ -38,8 +38,8 @@ class ReadableAggregate(_Message):
     type: str
     fingerprint: str
     max_count: int
-    max_age_ms: float
-    def __init__(self, *, type: str | None = ..., fingerprint: str | None = ..., max_count: int | None = ..., max_age_ms: float | None = ...) -> None: ...
+    max_age_ms: int
+    def __init__(self, *, type: str | None = ..., fingerprint: str | None = ..., max_count: int | None = ..., max_age_ms: int | None = ...) -> None: ...
 
 class RouteNode(_Message):
     node_id: str
