@@ -11,21 +11,27 @@ import { waitUntil } from '../support/wait-until.js';
 /** A client's stream that takes answers only when told. */
 class UntakenStream extends EventEmitter {
   readonly cancelled = false;
-  readonly answers: ExchangeAnswer[] = [];
+  readonly frames: (readonly ExchangeAnswer[])[] = [];
+  /** How many lookups the node has made. */
+  lookups = 0;
   private readonly untaken: (() => void)[] = [];
   private isHeld = false;
+
+  get answers(): ExchangeAnswer[] {
+    return this.frames.flat();
+  }
 
   getDeadline(): number {
     return Number.POSITIVE_INFINITY;
   }
 
   write(answers: readonly ExchangeAnswer[], onTaken: () => void): void {
-    this.answers.push(...answers);
+    this.frames.push(answers);
     this.untaken.push(onTaken);
   }
 
   takeAll(): void {
-    for (const onTaken of this.untaken.splice(0)) onTaken();
+    while (this.untaken.length > 0) this.untaken.shift()!();
   }
 
   pause(): void {
@@ -43,29 +49,36 @@ class UntakenStream extends EventEmitter {
 
 function open(get: CustomerStore['get']): UntakenStream {
   const stream = new UntakenStream();
-  serveExchange({ get }, stream);
+  const counted: CustomerStore['get'] = (request, context) => {
+    stream.lookups++;
+    return get(request, context);
+  };
+  serveExchange({ get: counted }, stream);
   return stream;
 }
 
-/** Sends lookups, a thousand in a message, each when the last one's were answered, until the node reads no further. */
+function lookup(id: number): ExchangeCall {
+  return { id, deadlineMs: 0, passOn: false, kind: 'get', request: aGet('ada') };
+}
+
+/** Sends lookups, a thousand in a message, each when the last one's were made, until the node reads no further. */
 async function sendUntilHeld(stream: UntakenStream, countMax: number): Promise<number> {
   let sent = 0;
   while (!stream.isPaused() && sent < countMax) {
-    const calls = Array.from({ length: 1000 }, (_, at): ExchangeCall => {
-      return { id: sent + at + 1, deadlineMs: 0, passOn: false, kind: 'get', request: aGet('ada') };
-    });
+    const calls = Array.from({ length: 1000 }, (_, at) => lookup(sent + at + 1));
     stream.emit('data', { calls, cancelled: [] });
     sent += calls.length;
-    await waitUntil(() => stream.answers.length === sent, 'an answer to each');
+    await waitUntil(() => stream.lookups === sent, 'a lookup for each');
   }
   return sent;
 }
 
 describe('answers that a client does not take', () => {
   const COUNT_MAX = 1_000_000;
+  const notFound = () => ({ status: 'not_found', sessionToken: 'token' }) as never;
 
   it.each<[string, CustomerStore['get']]>([
-    ['without a state', () => ({ status: 'not_found', sessionToken: 'token' }) as never],
+    ['without a state', notFound],
     [
       'that are refusals',
       () => {
@@ -76,8 +89,8 @@ describe('answers that a client does not take', () => {
     const stream = open(get);
     const sent = await sendUntilHeld(stream, COUNT_MAX);
     expect(sent).toBeLessThan(100_000);
-    expect(stream.answers).toHaveLength(sent);
     stream.takeAll();
+    expect(stream.answers).toHaveLength(sent);
     expect(stream.isPaused()).toBe(false);
   });
 
@@ -86,6 +99,7 @@ describe('answers that a client does not take', () => {
     const found = { status: 'found', state, revision: 0, stateVersion: 1, recordedAtMs: 0, sessionToken: '' };
     const stream = open(() => found as never);
     await sendUntilHeld(stream, COUNT_MAX);
+    stream.takeAll();
     const [states, refusals] = ['get', 'error'].map((kind) =>
       stream.answers.filter((one) => one.kind === kind),
     );
@@ -93,7 +107,18 @@ describe('answers that a client does not take', () => {
     expect(states!.length).toBeGreaterThan(UNTAKEN_BYTES_MAX / state.length / 2);
     expect(states!.length + refusals!.length).toBe(1000);
     expect(refusals![0]).toMatchObject({ error: { code: 'RESOURCE_EXHAUSTED', retryAfterMs: 50 } });
-    stream.takeAll();
     expect(stream.isPaused()).toBe(false);
   });
+
+  it.each(['takes a message', 'ends the stream'])(
+    'collect into one message, which leaves when the client %s',
+    (action) => {
+      const stream = Object.assign(open(notFound), { end: () => undefined });
+      for (let id = 1; id <= 10; id++) stream.emit('data', { calls: [lookup(id)], cancelled: [] });
+      expect(stream.frames.map(({ length }) => length)).toEqual([1, 1]);
+      if (action === 'takes a message') stream.takeAll();
+      else stream.emit('end');
+      expect(stream.frames.map(({ length }) => length)).toEqual([1, 1, 8]);
+    },
+  );
 });

@@ -36,7 +36,10 @@ function aStream(get: CustomerStore['get']) {
   const frames: (readonly ExchangeAnswer[])[] = [];
   const stream = Object.assign(new EventEmitter(), {
     ...{ cancelled: false, getDeadline: () => Number.POSITIVE_INFINITY, isPaused: () => false },
-    write: (answers: readonly ExchangeAnswer[]) => frames.push(answers),
+    write: (answers: readonly ExchangeAnswer[], onTaken: () => void) => {
+      frames.push(answers);
+      queueMicrotask(onTaken);
+    },
   });
   const store = {
     get: (request, context) => {

@@ -40,6 +40,11 @@ const CALL_OVERHEAD_BYTES = 512;
 const ANSWER_OVERHEAD_BYTES = 256;
 /** Larger sets of answers are split into several messages. A single answer may exceed this. */
 const FRAME_BYTES_MAX = 1024 * 1024;
+/**
+ * Messages that the transport has not taken yet. It takes only a few per turn of the event loop, so further answers
+ * collect into one. Otherwise they would queue up on a busy node.
+ */
+const UNTAKEN_FRAMES_MAX = 2;
 const RETRY_MS = 10;
 const RETRY_UNTAKEN_MS = 50;
 
@@ -72,6 +77,7 @@ class Exchange {
   private answers: ExchangeAnswer[] = [];
   private answersBytes = 0;
   private untakenBytes = 0;
+  private untakenFrames = 0;
   /** Calls that wait for their turn or are in progress. */
   private workingBytes = 0;
   private isFlushDue = false;
@@ -282,7 +288,7 @@ class Exchange {
       this.answer({ id: answer.id, kind: 'error', error: refusal });
       return;
     }
-    if (this.answers.length > 0 && this.answersBytes + sizeBytes > FRAME_BYTES_MAX) this.flush();
+    if (this.answers.length > 0 && this.answersBytes + sizeBytes > FRAME_BYTES_MAX) this.sendFrame();
     this.answers.push(answer);
     this.answersBytes += sizeBytes;
     this.memory.addPending(sizeBytes);
@@ -305,15 +311,22 @@ class Exchange {
   }
 
   private flush(): void {
+    if (this.untakenFrames < UNTAKEN_FRAMES_MAX) this.sendFrame();
+  }
+
+  private sendFrame(): void {
     if (this.watch !== undefined) this.sendEnded(this.watch);
     const { answers, answersBytes, stream } = this;
     if (this.isOver || answers.length === 0) return;
     this.answers = [];
     this.answersBytes = 0;
     this.untakenBytes += answersBytes;
+    this.untakenFrames++;
     stream.write(answers, () => {
       this.untakenBytes -= answersBytes;
+      this.untakenFrames--;
       this.memory.addPending(-answersBytes);
+      this.flush();
       this.adjustFlow();
     });
     this.adjustFlow();
@@ -326,8 +339,8 @@ class Exchange {
   }
 
   private endWhenDone(): void {
-    if (!this.isEnding || this.isOver || this.answers.length > 0) return;
-    if (this.calls.size > 0 || this.slices.waitingCount > 0) return;
+    if (!this.isEnding || this.isOver || this.calls.size > 0 || this.slices.waitingCount > 0) return;
+    this.sendFrame();
     this.stream.end();
     this.finish();
   }
@@ -341,7 +354,7 @@ class Exchange {
 
   private fail(thrown: unknown): void {
     if (this.isOver) return;
-    this.flush();
+    this.sendFrame();
     this.stream.emit('error', errorToStatus(failureOf(thrown, this.environment.logger)));
     this.finish();
   }
