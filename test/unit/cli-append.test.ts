@@ -90,6 +90,7 @@ describe('ringfold append', () => {
       'data is not JSON: {tag:1} (INVALID_ARGUMENT)\n       In a shell, quote it',
     ],
     [['alice', 'tagged', '-'], '', 'data from stdin is not JSON: it is empty'],
+    [['alice', 'tagged', '-'], '{"tag":1,}', 'at position 9'],
     [['alice', 'tagged', '--data', '@/no/such/file'], '', '/no/such/file: there is no such file'],
     [['alice', 'tagged', '{}', '--data', '{}'], '', 'give the data once'],
     [['alice', 'tagged', '--events', '-'], '', '--events cannot be used with eventType'],

@@ -30,10 +30,11 @@ export async function readJsonArgument(argument: string, name: string, stdin: In
     return parseJson(await readTextFile(path, LIMITS.requestBytesMax), `${name} in ${path}`);
   }
   checkArgumentText(argument, name);
-  return parseJson(argument, name);
+  return parseJson(argument, name, `In a shell, quote it: '{"key":"value"}'`);
 }
 
-function parseJson(text: string, what: string): unknown {
+/** @param advice without it, the error has the parser's message, which names the place */
+function parseJson(text: string, what: string, advice?: string): unknown {
   try {
     return parseExactJson(text);
   } catch (error) {
@@ -41,7 +42,7 @@ function parseJson(text: string, what: string): unknown {
       throw new RingfoldError('INVALID_EVENT', `${what}: ${error.message}`, { cause: error });
     }
     const seen = shorten(text.trim(), 60);
-    const message = `${what} is not JSON: ${seen === '' ? 'it is empty' : seen}\nIn a shell, quote it: '{"key":"value"}'`;
+    const message = `${what} is not JSON: ${seen === '' ? 'it is empty' : seen}\n${advice ?? (error as Error).message}`;
     throw new RingfoldError('INVALID_ARGUMENT', message, { cause: error });
   }
 }
