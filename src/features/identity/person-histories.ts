@@ -267,7 +267,10 @@ export class PersonHistories {
     upTo?: ReadonlyMap<string, Found>,
   ): Promise<RecordedEvent[][]> {
     let [count, sizeBytes] = [0, 0];
+    const slices = new TimeSlice(this.parts.clock, context);
     const read = async ({ customerId }: Member) => {
+      // A short stream is read without waiting, and a person may have many.
+      if (slices.isOver) await slices.next();
       const all: RecordedEvent[] = [];
       const range = { toRevision: upTo?.get(customerId)?.revision, limit: Number.POSITIVE_INFINITY };
       const batches = this.parts.streams.calls.read(

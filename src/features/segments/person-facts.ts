@@ -139,6 +139,7 @@ export class PersonFacts implements Facts {
     const latest = await this.once(`events ${aggregateType} ${customerId}`, async () => {
       const events: RecordedEvent[] = [];
       for await (const batch of this.read(customerId, aggregateType, KEPT_EVENTS_MAX)) events.push(...batch);
+      await this.budget.spend(events.length);
       return events;
     });
     const isKnown = ({ recordedAtMs }: RecordedEvent) =>

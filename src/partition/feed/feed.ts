@@ -84,6 +84,8 @@ export class Feed {
   private releaseTail: (() => void) | undefined;
   /** The names of the wanted event types. Empty when all are wanted. */
   private readonly wantedNames: readonly Buffer[];
+  /** The same for aggregates. */
+  private readonly wantedAggregates: readonly Buffer[];
   /** The last index that was applied when the feed began. */
   private readonly beganAtIndex: number;
 
@@ -114,6 +116,7 @@ export class Feed {
     };
     this.filter = filter;
     this.wantedNames = [...filter.eventTypes].map((name) => Buffer.from(name));
+    this.wantedAggregates = [...filter.aggregateTypes].map((name) => Buffer.from(name));
     this.beganAtIndex = scope.appliedIndex;
     this.position = startingAt(own, withRemovals);
     this.lastShown = this.position.scan?.last;
@@ -189,7 +192,8 @@ export class Feed {
       else {
         while (entries[end]?.index === entry.index && !isRemoval(entries[end]!)) end++;
         if (end - at > 1) this.passWrite(entries.slice(at, end) as TailCommit[], step);
-        else if (!this.mayHoldWanted(entry.row) || this.isCutOff(entry)) this.position = after(entry.index);
+        else if (!mayName(entry.row, this.wantedNames) || this.isCutOff(entry))
+          this.position = after(entry.index);
         else isWhole = this.passTailCommit(placedOf(entry), entry.index, step);
       }
       if (!isWhole || step.isFull) return step;
@@ -303,10 +307,8 @@ export class Feed {
     return step;
   }
 
-  /** A commit that has none of the wanted names anywhere need not be decoded. */
-  private mayHoldWanted(commit: Uint8Array): boolean {
-    const { wantedNames } = this;
-    return wantedNames.length === 0 || wantedNames.some((name) => asBuffer(commit).includes(name));
+  private mayBeWanted({ key, value }: Row): boolean {
+    return mayName(key, this.wantedAggregates) && mayName(value, this.wantedNames);
   }
 
   /** False when the step was full before the last one's end. */
@@ -315,7 +317,7 @@ export class Feed {
     let skippedFrom = 0;
     for (let at = 0; at < rows.length; at++) {
       const row = rows[at]!;
-      if (indexOfCommit(row.value) <= fromIndex || !this.mayHoldWanted(row.value)) {
+      if (indexOfCommit(row.value) <= fromIndex || !this.mayBeWanted(row)) {
         this.lastKey = row.key;
         // Only the last row of a page is needed as the place where a scan resumes.
         if (at < rows.length - 1) continue;
@@ -460,6 +462,11 @@ export class Feed {
     const address = addressOf(customerId);
     return this.scope.head(address, aggregateType, 'peek')?.firstRevision;
   }
+}
+
+/** A key or commit that has none of the wanted names anywhere need not be decoded. */
+function mayName(bytes: Uint8Array, wanted: readonly Buffer[]): boolean {
+  return wanted.length === 0 || wanted.some((name) => asBuffer(bytes).includes(name));
 }
 
 function addressOf(customerId: string): CustomerAddress {

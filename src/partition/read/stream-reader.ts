@@ -14,6 +14,8 @@ import { recordedEvent } from './recorded-event.js';
 const ROWS_PER_BATCH = 128;
 const ROWS_PER_READ = 16;
 const BATCH_BYTES_MAX = 256 * 1024;
+/** A read of up to this many events from the start of a stream needs no scan. */
+const KEYED_EVENTS_MAX = 64;
 
 /**
  * The events of one stream in batches, as of the call: what is appended later is not sent. No iterator is held between
@@ -35,9 +37,17 @@ export async function* readStream(
   let left = Math.min(request.limit, countUpTo(request, next));
   if (left <= 0 || next < head.firstRevision || next > lastRevision) yield { events: [], lastRevision };
   while (left > 0 && next >= head.firstRevision && next <= head.lastRevision) {
-    const range = await rangeFrom(source, address, head, next, reverse);
-    const rows = await readRows(source, range, reverse, Math.min(left, ROWS_PER_BATCH));
-    const batch = firstOf(eventsOf(rows, next, reverse).slice(0, left));
+    const [low, high] = reverse ? [next - left + 1, next] : [next, Math.min(next + left - 1, lastRevision)];
+    let events = low <= head.firstRevision ? firstEvents(source, address, head, high) : undefined;
+    if (events === undefined) {
+      const range = await rangeFrom(source, address, head, next, reverse);
+      events = eventsOf(
+        await readRows(source, range, reverse, Math.min(left, ROWS_PER_BATCH)),
+        next,
+        reverse,
+      );
+    } else if (reverse) events.reverse();
+    const batch = firstOf(events.slice(0, left));
     await withRows(source, () => checkNoGap(batch, next, source, address, head, reverse));
     yield { events: batch, lastRevision };
     left -= batch.length;
@@ -71,6 +81,34 @@ function firstRevision({ direction, fromRevision }: ReadRequest, head: StreamHea
 function countUpTo({ direction, toRevision }: ReadRequest, first: number): number {
   if (toRevision === undefined) return Number.POSITIVE_INFINITY;
   return direction === 'backwards' ? first - toRevision + 1 : toRevision - first + 1;
+}
+
+/**
+ * A stream's events up to `lastRevision`, read by the keys of their commits. That takes a fraction of the time of a scan,
+ * which needs the thread pool. Undefined if they are too many or too large, or a commit is missing.
+ */
+function firstEvents(
+  source: RowReader,
+  address: CustomerAddress,
+  { aggregateType, firstRevision: start }: StreamHead,
+  lastRevision: number,
+): RecordedEvent[] | undefined {
+  if (source.remote !== undefined || lastRevision - start >= KEYED_EVENTS_MAX) return undefined;
+  const { customerId } = address;
+  const key = source.keys.commit(address, aggregateType, start);
+  const events: RecordedEvent[] = [];
+  for (let sizeBytes = 0; start + events.length <= lastRevision; ) {
+    const firstRevision = start + events.length;
+    source.keys.moveCommit(key, firstRevision);
+    const row = sizeBytes < BATCH_BYTES_MAX ? source.get(key) : undefined;
+    if (row === undefined) return undefined;
+    sizeBytes += row.length;
+    const placed = { customerId, aggregateType, firstRevision, commit: decodeCommit(row) };
+    const count = Math.min(placed.commit.events.length, lastRevision - firstRevision + 1);
+    if (count === 0) return undefined;
+    for (let at = 0; at < count; at++) events.push(recordedEvent(placed, at));
+  }
+  return events;
 }
 
 async function rangeFrom(

@@ -8,8 +8,8 @@ import { type Clock, sleep } from '../../ports/clock.js';
 
 /** Evaluations wait for the disk and for other nodes, so a node runs many at once. */
 const AT_ONCE_MAX = 64;
-/** About two milliseconds of work, which lookups and appends have to wait for. */
-const STARTS_PER_TURN = 8;
+/** About a millisecond of work, which lookups and appends have to wait for. */
+const STARTS_PER_TURN = 4;
 const DEADLINE_MS = 120_000;
 const RETRY_MS = 200;
 /** After reading more events than this, a person rests, so that one busy customer cannot occupy the node. */
