@@ -36,10 +36,11 @@ test('an erasure that waits for a scan ends soon after it, and no other partitio
   const [a] = await cluster.start('a');
   const [removed, reader] = STAYING as [string, string];
   const elsewhere = LEAVING[0]!;
-  await cluster.run(placeOrders(a, reader, 'order'));
+  await cluster.run(placeOrders(a, reader, 'first', 'second'));
   await cluster.run(placeAndRemove(a, removed));
   const scan = a.disk.holdScans(({ kind }) => kind === 'commit');
-  const read = eventsOf(a.node.store, reader);
+  // A short read from the start of a stream would need no scan.
+  const read = eventsOf(a.node.store, reader, { fromRevision: 1 });
   await cluster.until('a scan is open', () => scan.hasCaught);
   scan.disarm();
 

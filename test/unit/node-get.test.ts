@@ -144,7 +144,24 @@ describe('a read', () => {
     };
     expect(await ids({ direction: 'backwards', limit: 2 })).toEqual(['39', '38']);
     expect(rowsRead).toBe(2);
-    expect(await ids({ limit: 20 })).toHaveLength(20);
+    expect(await ids({ direction: 'backwards', limit: 20 })).toHaveLength(20);
     expect(rowsRead).toBe(22);
+    expect(await ids({ limit: 20 })).toHaveLength(20);
+    expect(rowsRead, 'the start of a stream is read by key').toBe(22);
+  });
+
+  it('gives every range of a stream, also if it ends inside a commit', async () => {
+    const all = Array.from({ length: 70 }, (_, at) => `${at}`);
+    for (let at = 0; at < all.length; at += 7)
+      await append(
+        'ada',
+        all.slice(at, at + 7).map((id) => anOrder(id)),
+      );
+    for (const last of [0, 5, 6, 7, 63, 64, 69]) {
+      const expected = all.slice(0, last + 1);
+      expect(await ids({ toRevision: last })).toEqual(expected);
+      expect(await ids({ limit: last + 1 })).toEqual(expected);
+      expect(await ids({ direction: 'backwards', fromRevision: last })).toEqual(expected.toReversed());
+    }
   });
 });
