@@ -49,6 +49,7 @@ const MOVES_AT_ONCE = 64;
 /** Under load replicas are always some appends behind. */
 const LAG_ENTRIES_MAX = 20;
 const STATUS_DEADLINE_MS = 2000;
+const LOG_TAIL_LENGTH = 3000;
 /** On a machine that does other things as well. */
 export const SETTLE_WITHIN_MS = 60_000;
 /** Between a SIGKILL and the kernel's giving back the ports. */
@@ -61,6 +62,7 @@ export class LocalNode {
   readonly number: number;
   private readonly cluster: LocalCluster;
   private current: NodeProcess | undefined;
+  private ownEnd: FinishedCommand | undefined;
   private last: NodeProcess | undefined;
   private openClient: Client | undefined;
   private openAdmin: AdminClient | undefined;
@@ -73,6 +75,11 @@ export class LocalNode {
 
   get isRunning(): boolean {
     return this.current !== undefined;
+  }
+
+  /** Set if the last process has ended without `kill`. */
+  get endedByItself(): FinishedCommand | undefined {
+    return this.ownEnd;
   }
 
   /** While it runs, or as it was when it last ran. */
@@ -105,9 +112,11 @@ export class LocalNode {
       wrapper: [...wrapper, ...place.wrapper],
     });
     this.current = started;
-    void started.ended.then(() => {
-      // By itself.
-      if (this.current === started) this.noteEnd();
+    this.ownEnd = undefined;
+    void started.ended.then((finished) => {
+      if (this.current !== started) return;
+      this.ownEnd = finished;
+      this.noteEnd();
     });
   }
 
@@ -246,10 +255,21 @@ export class LocalCluster {
       for (const node of this.running) {
         result = await this.status(node);
         const complaints = complaintsAbout(result, this.running.length, options);
-        if (complaints.length > 0) return { result, complaints };
+        if (complaints.length > 0) return { result, complaints: [...complaints, ...this.ownEnds()] };
       }
       return { result: result!, complaints: [] };
     });
+  }
+
+  /** Says why nodes have ended that no test has killed. */
+  private ownEnds(): string[] {
+    return this.nodes.flatMap(({ nodeId, endedByItself: end }) =>
+      end === undefined
+        ? []
+        : [
+            `node ${nodeId} has ended with ${end.exitCode ?? end.signal}: ${end.stderr.slice(-LOG_TAIL_LENGTH)}`,
+          ],
+    );
   }
 
   /** To be closed by the caller, which for those of running nodes does nothing: many looks share them. */
