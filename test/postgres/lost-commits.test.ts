@@ -134,6 +134,36 @@ describe.runIf(programs)('a failover that has lost commits', () => {
     await waitUntil(isFresh, 'the near cache', PATIENCE_MS);
   });
 
+  it('is logged although a broken write has made the node drop the partition before', async () => {
+    const [primary, standby] = await Promise.all([startPrimary(), PostgresServer.create(programs!)]);
+    const logger = new RecordingLogger();
+    const { client } = await TestCluster.start({ postgres: urlOf(standby, primary), partitions: 1, logger });
+    await tagAll(client, 'kept');
+    await copyOf(primary, standby);
+    await tagAll(client, 'lost');
+    const hasLock = (isGranted: boolean) => async () => {
+      const locks =
+        "select from pg_locks where relation = 'ringfold.commits'::regclass and mode ~ 'Exclusive'";
+      return (await sql(primary.url, `${locks} and granted = ${isGranted}`)).length > 0;
+    };
+    const locking = codeOf(
+      sql(primary.url, 'begin; lock table ringfold.commits in exclusive mode; select pg_sleep(600)'),
+    );
+    await waitUntil(hasLock(true), 'the lock');
+    const broken = codeOf(client.append('other', { type: 'tagged', data: { tag: 'broken' } }));
+    await waitUntil(hasLock(false), 'the write that waits for the lock');
+
+    await primary.halt();
+    await standby.resume();
+    await sql(standby.url, 'select pg_promote()');
+    await waitUntil(async () => (await tagsOfAll(client)).join() === 'kept', 'the old states', PATIENCE_MS);
+    await Promise.all([locking, broken]);
+    expect(logger.lines.filter((line) => line.startsWith('warn: '))).toEqual([
+      expect.stringContaining('the outcome of a write is unknown'),
+      expect.stringContaining('has lost acknowledged writes of partition 0'),
+    ]);
+  });
+
   it('undoes a lost takeover and a lost account', async () => {
     const [primary, standby] = await Promise.all([startPrimary(), PostgresServer.create(programs!)]);
     const options = { postgres: urlOf(primary, standby), partitions: 4 };

@@ -51,6 +51,8 @@ export class Coordinator {
   isLeaving = false;
   private readonly options: CoordinatorOptions;
   private readonly ticker: Ticker;
+  /** Lost tenures that no poll has compared with the database yet. */
+  private readonly lost = new Set<Tenure>();
   private placedRecord: ClusterRecord | undefined;
   /** When the last renewal that succeeded was sent. */
   private renewedAt: { monotonicMs: number; wallMs: number } | undefined;
@@ -103,6 +105,7 @@ export class Coordinator {
   /** As `TenureHost.onLost`. The next poll takes the partition anew if it is still this node's. */
   lose(tenure: Tenure, reason: string): void {
     if (!this.drop(tenure)) return;
+    this.lost.add(tenure);
     this.options.logger.warn({ partition: tenure.number }, `partition dropped with its cache: ${reason}`);
     this.options.ownership.publish();
     this.pollSoon();
@@ -135,9 +138,8 @@ export class Coordinator {
   private async poll(): Promise<void> {
     const { tables, members, catalog, ownership, owned, clock, random, logger, profile } = this.options;
     const sentAt = { monotonicMs: clock.monotonicMs(), wallMs: clock.nowMs() };
-    const sentAtCounts = [...owned.byNumber.values()].map(
-      ({ tenure }) => [tenure, tenure.batchCount] as const,
-    );
+    const held = [...owned.byNumber.values()].map(({ tenure }) => tenure);
+    const sentAtCounts = new Map([...this.lost, ...held].map((tenure) => [tenure, tenure.batchCount]));
     // Partitions are read before nodes. An owner that is missing afterwards has lost the lease under which it took them.
     const rows = await tables.partitions();
     const renew = () =>
@@ -154,6 +156,7 @@ export class Coordinator {
     checkRecord(renewal.changed, catalog.clusterId);
     // A batch in flight may be ahead of this node, and is checked when it is answered.
     for (const [tenure, count] of sentAtCounts) void tenure.verify(rows.get(tenure.number), count);
+    this.reportLostWrites(sentAtCounts, rows);
     this.renewedAt = sentAt;
 
     for (const { profile: silent, beat } of members.observe(renewal.nodes)) {
@@ -173,6 +176,22 @@ export class Coordinator {
     ownership.publish();
     if (isNewMember || hasReleased || hasTaken) void members.nudge();
     if (this.hasStarted) this.openTaken();
+  }
+
+  /** A failover usually breaks a write first. The node has then dropped the partition before the loss can be seen. */
+  private reportLostWrites(
+    sentAtCounts: ReadonlyMap<Tenure, number>,
+    rows: ReadonlyMap<number, PartitionRow>,
+  ): void {
+    for (const [tenure, count] of sentAtCounts) {
+      this.lost.delete(tenure);
+      const partition = tenure.number;
+      if ((rows.get(partition)?.batchCount ?? 0) >= count) continue;
+      this.options.logger.warn(
+        { partition },
+        `the database has lost acknowledged writes of partition ${partition}. Run \`ringfold status\` to check its settings`,
+      );
+    }
   }
 
   private place(record: ClusterRecord): void {
