@@ -9,6 +9,7 @@ import {
   withoutSegments,
 } from '../../core/model/segment-events.js';
 import { identity } from '../identity/aggregates.js';
+import { isKnown } from '../identity/person-graph.js';
 import { STREAM_EXISTS, unchanged, untilDecided } from '../own-streams.js';
 import { causeOf, type Trigger } from './causes.js';
 import type { Definition, DefinitionStore, Definitions } from './definitions.js';
@@ -25,6 +26,8 @@ type SegmentEvent = EventOf<typeof segmentEvents>;
 interface Stream {
   readonly customerId: string;
   readonly guards: StreamGuard[];
+  /** Whether an evaluation from before a link could still append here. A known customer's device has a guard against that. */
+  readonly isRival: boolean;
   revision: number | undefined;
   /** Without the deleted segments. */
   state: MembershipState;
@@ -98,6 +101,7 @@ class Reconciliation {
         return {
           customerId,
           guards: [{ aggregateType: identity.type, expected: unchanged(member) }],
+          isRival: isKnown(member) || member.links.some(({ isAnonymous }) => isAnonymous),
           revision: found?.revision,
           state: deleted.length === 0 ? stored : withoutSegments(stored, deleted),
           deleted,
@@ -149,40 +153,56 @@ class Reconciliation {
     if (Number.isFinite(timeMs)) wanted.dueAtMs = Math.min(wanted.dueAtMs || timeMs, timeMs);
   }
 
-  /** A stream may share a segment only while the person is in it, or a later `entered` would pass for a backfill. */
+  /**
+   * The other streams are prepared first. A stream may share a segment only while the person is in it, or a later
+   * `entered` would pass for a backfill. And before an `entered`, an append to each rival stream makes an evaluation
+   * fail that has not seen the latest link, and would write its own `entered` there.
+   */
   private async write(): Promise<boolean> {
     const changing = this.streams.filter(({ changes }) => changes.length > 0);
     const others = this.streams.filter(({ changes }) => changes.length === 0);
-    const stopSharing = (stream: Stream) => {
+    const isEntering = this.streams[0]!.changes.some(({ type }) => type === 'entered');
+    if (isEntering && !(await this.hasSameMembers())) return false;
+    for (const stream of changing.length === 0 ? [] : [...others, ...changing.slice(1)]) {
       const shared = stream.wanted.shared.filter((name) => stream.state.shared.includes(name));
-      const wanted = { ...stream.wanted, shared };
-      const hasLeft = changing.length > 0 && shared.length < stream.state.shared.length;
-      return this.append(stream, hasLeft ? this.eventsOf({ ...stream, wanted }) : []);
-    };
-    const finish = (stream: Stream) => this.append(stream, this.eventsOf(stream));
-    for (const [streams, step] of [
-      [others, stopSharing],
-      [changing, finish],
-      [others, finish],
-    ] as const)
-      for (const stream of streams) if (!(await step(stream))) return false;
+      const isNeeded = shared.length < stream.state.shared.length || (isEntering && stream.isRival);
+      const events = isNeeded ? [this.checked(stream, { ...stream.wanted, shared })] : [];
+      if (!(await this.append(stream, events))) return false;
+    }
+    for (const stream of [...changing, ...others])
+      if (!(await this.append(stream, this.eventsOf(stream)))) return false;
     return true;
   }
 
-  private eventsOf({ state, deleted, changes, wanted }: Stream): SegmentEvent[] {
-    const { revision } = this.definitions;
+  /** A link that was made before the streams were read is found here. Without any link, the guards find it. */
+  private async hasSameMembers(): Promise<boolean> {
+    const { members } = this.facts;
+    if (members[0]!.links.length === 0) return true;
+    const now = await membersOf(this.parts, members[0]!.customerId, this.context);
+    return (
+      now.length === members.length && now.every((one, at) => one.customerId === members[at]!.customerId)
+    );
+  }
+
+  private eventsOf(stream: Stream): SegmentEvent[] {
+    const { state, deleted, changes, wanted } = stream;
     // An earlier time may stay. Otherwise every new event of a window would cost an append.
     const isDueInTime =
       state.dueAtMs > this.facts.nowMs && (wanted.dueAtMs === 0 || state.dueAtMs <= wanted.dueAtMs);
     const isSame =
       deleted.length === 0 &&
-      (changes.length === 0 || state.revision === revision) &&
+      (changes.length === 0 || state.revision === this.definitions.revision) &&
       (isDueInTime || state.dueAtMs === wanted.dueAtMs) &&
       String(state.shared) === String(wanted.shared) &&
       String(state.failed) === String(wanted.failed);
-    return isSame
-      ? changes
-      : [{ type: 'checked', data: { ...wanted, revision, deleted: [...deleted] } }, ...changes];
+    return isSame ? changes : [this.checked(stream, wanted), ...changes];
+  }
+
+  private checked({ deleted }: Stream, wanted: Stream['wanted']): SegmentEvent {
+    return {
+      type: 'checked',
+      data: { ...wanted, revision: this.definitions.revision, deleted: [...deleted] },
+    };
   }
 
   private async append(stream: Stream, events: readonly SegmentEvent[]): Promise<boolean> {
