@@ -1,3 +1,4 @@
+import { statfsSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 
 /** Entries that file systems, storage appliances and file managers create by themselves, and git's placeholders. */
@@ -25,5 +26,15 @@ export async function syncDirectory(path: string): Promise<void> {
     if (!UNSUPPORTED.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
   } finally {
     await directory.close();
+  }
+}
+
+/** Returns 0 if the disk is gone. */
+export function freeBytesOf(directory: string): number {
+  try {
+    const { bavail, bsize } = statfsSync(directory);
+    return bavail * bsize;
+  } catch {
+    return 0;
   }
 }

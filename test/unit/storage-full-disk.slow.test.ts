@@ -1,4 +1,5 @@
-import { rm, writeFile } from 'node:fs/promises';
+import { randomBytes } from 'node:crypto';
+import { readFile, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
@@ -6,7 +7,7 @@ import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { verifyFiles } from '../../src/adapters/leveldb/verify-files.js';
 import type { RingfoldError } from '../../src/core/errors.js';
 import { reportNotTested } from '../support/not-tested.js';
-import { bytes } from '../support/rows.js';
+import { ALL_KEYS, bytes } from '../support/rows.js';
 import { smallDisk } from '../support/small-disk.js';
 
 const MIB = 1024 * 1024;
@@ -120,5 +121,56 @@ test('after a failed write nothing else is written, not even by a compaction', a
   await store.open();
   expect(store.getSync(bytes('first'))).toBeDefined();
   expect(store.getSync(bytes('third'))).toBeUndefined();
+  await store.close();
+});
+
+const NO_KEYS = { start: Buffer.of(0xff), end: Buffer.of(0xff) };
+const ROWS = 200_000;
+const rowKey = (number: number) => bytes(`row-${String(number).padStart(6, '0')}`);
+
+/** A store whose next compaction runs for a while and needs no room, because all its rows are deleted. */
+async function withDeletedRows(directory: string): Promise<LevelDbStore> {
+  const store = new LevelDbStore({ directory, writeBufferSizeBytes: MIB });
+  await store.open();
+  const rows = store.batch();
+  for (let number = 0; number < ROWS; number++) rows.put(rowKey(number), bytes('value'));
+  await rows.write();
+  await store.compact(ALL_KEYS);
+  const deletions = store.batch();
+  for (let number = 0; number < ROWS; number++) deletions.delete(rowKey(number));
+  await deletions.write();
+  await store.compact(NO_KEYS);
+  return store;
+}
+
+function writeNoise(store: LevelDbStore, sizeBytes: number): Promise<void> {
+  const batch = store.batch();
+  batch.put(bytes('noise'), randomBytes(sizeBytes));
+  return batch.write();
+}
+
+test.for([
+  { cause: 'a write', next: (store: LevelDbStore) => writeNoise(store, 1) },
+  { cause: 'another compaction', next: (store: LevelDbStore) => store.compact(NO_KEYS) },
+])('the process survives if $cause fills the disk during a compaction', async ({ next }, context) => {
+  const disk = await smallDisk(48);
+  if (disk === undefined) {
+    reportNotTested('a full disk', 'only root on Linux may mount one');
+    return context.skip();
+  }
+  const directory = join(disk, 'store');
+  const store = await withDeletedRows(directory);
+  // The noise fits into LevelDB's log, but not into a table as well.
+  const { bavail, bsize } = await statfs(disk);
+  await writeFile(join(disk, 'ballast'), Buffer.alloc(bavail * bsize - 1.5 * MIB));
+
+  const compacting = store.compact(ALL_KEYS);
+  while (!(await readFile(join(directory, 'LOG'), 'latin1')).includes('Compacting'));
+  await Promise.allSettled([compacting, writeNoise(store, MIB + 1024).then(() => next(store))]);
+
+  await store.close();
+  await rm(join(disk, 'ballast'));
+  await store.open();
+  expect(store.getSync(rowKey(0))).toBeUndefined();
   await store.close();
 });

@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, statfsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { readdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RingfoldError } from '../../core/errors.js';
+import { freeBytesOf } from '../../lib/directories.js';
 import { systemFailureOf } from '../../lib/system-failure.js';
 import type { Storage } from '../../ports/storage.js';
 import { CheckedStorage } from '../checked-storage.js';
@@ -110,16 +111,6 @@ function untrusted(root: string, reason: string): RingfoldError {
     `the store in ${root} is damaged and nothing of it is served: ${reason}. ` +
     `Run \`ringfold recover --data-dir ${root}\` to see what is lost`;
   return new RingfoldError('STORAGE_DAMAGED', message, { details: { directory: root } });
-}
-
-/** Returns 0 if the disk is gone. */
-function freeBytesOf(directory: string): number {
-  try {
-    const { bavail, bsize } = statfsSync(directory);
-    return bavail * bsize;
-  } catch {
-    return 0;
-  }
 }
 
 /** At its opening LevelDB writes what is in its write-ahead files into tables, and then gets the rows of our log. */

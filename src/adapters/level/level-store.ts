@@ -19,6 +19,8 @@ export interface LevelBackend<Database extends ByteLevel> {
   acquire(): Promise<Database>;
   /** Closes what `acquire` gave. */
   release(database: Database): Promise<void>;
+  /** Each write waits for this. */
+  readonly beforeWrite?: () => Promise<void>;
   /** Its own writes must go through the gate. */
   compact(database: Database, range: ByteRange, gate: WriteGate): Promise<void>;
   /** Absent where nothing is on a disk. */
@@ -40,8 +42,14 @@ export class LevelStore<Database extends ByteLevel> implements KeyValueStore {
   constructor(backend: LevelBackend<Database>) {
     this.#backend = backend;
     this.#lifecycle = new StoreLifecycle(
-      async () => ({ database: await this.#translated(backend.acquire()), gate: new WriteGate() }),
-      ({ database }) => this.#translated(backend.release(database)),
+      async () => ({
+        database: await this.#translated(backend.acquire()),
+        gate: new WriteGate(backend.beforeWrite),
+      }),
+      async ({ database, gate }) => {
+        await gate.idle();
+        await this.#translated(backend.release(database));
+      },
     );
   }
 

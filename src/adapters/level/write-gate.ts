@@ -3,13 +3,23 @@
  * to a broken record and drop them at the next open. Each open of a store has its own gate.
  */
 export class WriteGate {
+  readonly #beforeWrite: (() => Promise<void>) | undefined;
   #last: Promise<void> = Promise.resolve();
 
+  constructor(beforeWrite?: () => Promise<void>) {
+    this.#beforeWrite = beforeWrite;
+  }
+
   run(write: () => Promise<void>): Promise<void> {
-    const done = this.#last.then(write);
+    const done = this.#last.then(this.#beforeWrite).then(write);
     this.#last = done;
     // The caller gets the failure. Without this, the gate's copy would be an unhandled rejection.
     done.catch(() => undefined);
     return done;
+  }
+
+  /** Resolves when the writes so far have ended. */
+  idle(): Promise<void> {
+    return this.#last.catch(() => undefined);
   }
 }

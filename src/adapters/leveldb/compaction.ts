@@ -1,31 +1,65 @@
 import type { ClassicLevel } from 'classic-level';
+import { freeBytesOf } from '../../lib/directories.js';
+import { Semaphore } from '../../lib/semaphore.js';
 import type { ByteRange } from '../../ports/key-value-store.js';
 import { DURABLE, KEY_SIZE_BYTES_MAX } from '../level/level-batch.js';
 import type { WriteGate } from '../level/write-gate.js';
 
+/** Several times what LevelDB writes between a write and the end of the flush that it may cause. */
+const SAFE_FREE_BYTES_MIN = 256 * 1024 * 1024;
+
 /**
- * Rewrites the range so that overwritten and deleted rows are gone from every file.
+ * The manual compactions of an open database.
  *
- * One `compactRange` is not enough. When a row and its deletion leave memory together, LevelDB writes both
- * into one table (db/builder.cc drops nothing), may put that table straight into level 2
- * (PickLevelForMemTableOutput), and a manual compaction never rewrites the lowest level that holds the range
- * (DBImpl::CompactRange): the row would stay for good. So: compact, which empties memory into tables; delete
- * two keys that never existed, just outside either end of the range, so that a table appears above the lowest
- * level and spans the range; compact again, which merges that table with every table below it.
- *
- * LevelDB reports no failure of a compaction, but fails every write after one. Hence the last write.
+ * LevelDB 1.20 crashes the process if it fails to flush memory into a table during one: `TEST_CompactRange` returns on the
+ * error, and `BackgroundCompaction` then follows a null pointer (db/db_impl.cc). Another compaction causes such a flush,
+ * and so can a write. So compactions run one at a time, and writes wait for them while the disk is nearly full.
  */
-export async function compactThoroughly(
-  database: ClassicLevel<Uint8Array, Uint8Array>,
-  range: ByteRange,
-  gate: WriteGate,
-): Promise<void> {
-  const deleteMarkers = () =>
-    gate.run(() => database.batch().del(markerBelow(range.start)).del(markerAbove(range.end)).write(DURABLE));
-  await database.compactRange(range.start, range.end);
-  await deleteMarkers();
-  await database.compactRange(range.start, range.end);
-  await deleteMarkers();
+export class Compactions {
+  readonly #database: ClassicLevel<Uint8Array, Uint8Array>;
+  readonly #turns = new Semaphore(1);
+  #running: Promise<void> | undefined;
+
+  constructor(database: ClassicLevel<Uint8Array, Uint8Array>) {
+    this.#database = database;
+  }
+
+  /**
+   * Rewrites the range so that overwritten and deleted rows are gone from every file.
+   *
+   * One `compactRange` is not enough. When a row and its deletion leave memory together, LevelDB writes both
+   * into one table (db/builder.cc drops nothing), may put that table straight into level 2
+   * (PickLevelForMemTableOutput), and a manual compaction never rewrites the lowest level that holds the range
+   * (DBImpl::CompactRange): the row would stay for good. So: compact, which empties memory into tables; delete
+   * two keys that never existed, just outside either end of the range, so that a table appears above the lowest
+   * level and spans the range; compact again, which merges that table with every table below it.
+   *
+   * LevelDB reports no failure of a compaction, but fails every write after one. Hence the last write.
+   */
+  async compact(range: ByteRange, gate: WriteGate): Promise<void> {
+    const deleteMarkers = () =>
+      gate.run(() =>
+        this.#database.batch().del(markerBelow(range.start)).del(markerAbove(range.end)).write(DURABLE),
+      );
+    await this.#compactOnce(range);
+    await deleteMarkers();
+    await this.#compactOnce(range);
+    await deleteMarkers();
+  }
+
+  async untilWriteIsSafe(): Promise<void> {
+    while (this.#running !== undefined && freeBytesOf(this.#database.location) < SAFE_FREE_BYTES_MIN)
+      await Promise.allSettled([this.#running]);
+  }
+
+  #compactOnce({ start, end }: ByteRange): Promise<void> {
+    return this.#turns.run(() => {
+      this.#running = this.#database.compactRange(start, end).finally(() => {
+        this.#running = undefined;
+      });
+      return this.#running;
+    });
+  }
 }
 
 /**

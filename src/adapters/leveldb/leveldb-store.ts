@@ -1,7 +1,7 @@
 import { ClassicLevel } from 'classic-level';
 import { toStoreError } from '../level/level-errors.js';
 import { type LevelBackend, LevelStore } from '../level/level-store.js';
-import { compactThoroughly } from './compaction.js';
+import { Compactions } from './compaction.js';
 import { claimDirectory, type DirectoryClaim } from './directory-claims.js';
 import { KeyScrubber } from './key-scrubber.js';
 
@@ -43,6 +43,7 @@ const LEVELDB_DEFAULTS = {
  * - LevelDB does not check its checksums when it reads: `verifyFiles` before the open, CheckedStorage after
  *   it;
  * - after a failed write it goes on acknowledging what the next open drops: CheckedStorage stops;
+ * - it can crash when the disk fills during a manual compaction: Compactions avoids that;
  * - rows that an open scan can still see stay on disk through `compact`: whoever wants them gone waits for those;
  * - keys outlive a compaction in LevelDB's MANIFEST and LOG: KeyScrubber, after each one and at each open.
  */
@@ -61,6 +62,7 @@ export class LevelDbStore extends LevelStore<LevelDatabase> {
 
 function levelDbBackend(options: LevelDbOptions): LevelBackend<LevelDatabase> {
   let claim: DirectoryClaim | undefined;
+  let compactions: Compactions;
   let scrubber = new KeyScrubber(options.directory);
   const release = async (database: LevelDatabase | undefined) => {
     try {
@@ -76,6 +78,7 @@ function levelDbBackend(options: LevelDbOptions): LevelBackend<LevelDatabase> {
       let database: LevelDatabase | undefined;
       try {
         database = await openDatabase(options);
+        compactions = new Compactions(database);
         scrubber = new KeyScrubber(options.directory);
         // A crash, or an earlier version, may have left keys behind.
         await scrubber.scrub();
@@ -86,8 +89,9 @@ function levelDbBackend(options: LevelDbOptions): LevelBackend<LevelDatabase> {
       }
     },
     release,
-    async compact(database, range, gate) {
-      await compactThoroughly(database, range, gate);
+    beforeWrite: () => compactions.untilWriteIsSafe(),
+    async compact(_, range, gate) {
+      await compactions.compact(range, gate);
       await scrubber.scrub();
     },
     sizeBytes: (database, { start, end }) => database.approximateSize(start, end),
