@@ -10,6 +10,7 @@ import { temporaryDirectory } from '../support/temporary-directory.js';
 const PATIENTLY = { deadlineMs: 60_000 };
 const SOON = { timeout: 60_000, interval: 100 };
 const CUSTOMERS_PER_STEP = 8;
+const THANKED = { state: 'tags', contains: 'Thanked' };
 const TOTAL = { amountMinor: 1200, currency: 'EUR' };
 
 it('keeps indexes, values, consumers and backups of the second release working through an upgrade, and the way back', {
@@ -90,12 +91,16 @@ it('keeps indexes, values, consumers and backups of the second release working t
   await expect(orderWithItems()).rejects.toThrow('ringfold upgrade');
   // The released nodes lack this index, so it must catch up with the customers that they store.
   expect(await found(current, 'name', 'ana')).toEqual(customers.toSorted());
+  await expect(current.segments.define('thanked', THANKED, PATIENTLY)).rejects.toThrow('ringfold upgrade');
+  expect(await current.segmentsOf('customer-0', PATIENTLY)).toEqual([]);
   await roll('released');
   await roll('new');
   expect(await found(current, 'name', 'ana')).toEqual(customers.toSorted());
   const control = cluster.nodes[0]!.process.controlAddress;
   expect(await runRingfold('upgrade', '--control', control)).toMatchObject({ exitCode: 0 });
+  await current.segments.define('thanked', THANKED, PATIENTLY);
   await use();
+  await expect.poll(() => current.segments.get('thanked'), SOON).toMatchObject({ count: customers.length });
   expect(await backUp('released', 'second', 'first')).toEqual({ format: 1, isFull: false });
   expect(await backUp('new', 'third', 'second')).toEqual({ format: 2, isFull: true });
 

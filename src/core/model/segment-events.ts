@@ -8,6 +8,9 @@ import { defineReserved } from './define-aggregate.js';
 export const BACKFILL_CAUSES = ['definition', 'import', 'restore', 'link', 'removal'] as const;
 export type BackfillCause = (typeof BACKFILL_CAUSES)[number];
 
+/** How far a partition has evaluated its persons. Splits and backups treat it as the checkpoint of a view without rows. */
+export const SEGMENTS_CHECKPOINT_ID = 'projection/$segments/1';
+
 /** What the lists of members know of a customer. Ask `segmentsOf` for a person's segments. */
 export interface MembershipState {
   /** The segments that its person has entered in this stream. */

@@ -1,12 +1,9 @@
 import { decodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
-import { segmentEvents } from '../../core/model/segment-events.js';
+import { SEGMENTS_CHECKPOINT_ID, segmentEvents } from '../../core/model/segment-events.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import type { PartitionScope } from '../../partition/scope.js';
 import { saveCheckpoints } from '../../partition/write/save-checkpoints.js';
-
-/** Splits, backups and recoveries treat it as the checkpoint of a view without rows. */
-const ID = 'projection/$segments/1';
 
 /** How far a partition has come. It is stored as the checkpoint's fingerprint. */
 export interface Progress {
@@ -45,7 +42,11 @@ export async function saveCheckpoint(
   progress: Progress,
 ): Promise<Cursor> {
   const change = {
-    ...{ id: ID, counter: recordOf(scope)?.counter ?? 0, fingerprint: JSON.stringify(progress) },
+    ...{
+      id: SEGMENTS_CHECKPOINT_ID,
+      counter: recordOf(scope)?.counter ?? 0,
+      fingerprint: JSON.stringify(progress),
+    },
     ...{ aggregateType: segmentEvents.type, isByCustomer: true, customers: [], totals: [] },
   };
   const changes = { keepers: [change], dropped: [], derivedAtIndex: scope.appliedIndex, isRedefining: true };
@@ -58,10 +59,10 @@ export async function dropCheckpoint(scope: PartitionScope): Promise<void> {
   await saveCheckpoints(
     scope,
     { fromIndex: 0, sentEvents: 0 },
-    { keepers: [], dropped: [ID], derivedAtIndex: 0 },
+    { keepers: [], dropped: [SEGMENTS_CHECKPOINT_ID], derivedAtIndex: 0 },
   );
 }
 
 function recordOf(scope: PartitionScope) {
-  return scope.checkpoints().keepers.find(({ id }) => id === ID);
+  return scope.checkpoints().keepers.find(({ id }) => id === SEGMENTS_CHECKPOINT_ID);
 }

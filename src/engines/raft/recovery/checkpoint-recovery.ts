@@ -8,6 +8,7 @@ import {
 import { decodeCustomerRecord } from '../../../codec/rows.js';
 import { customerHash } from '../../../core/hash.js';
 import { decodeKey } from '../../../core/model/ordered-key.js';
+import { SEGMENTS_CHECKPOINT_ID } from '../../../core/model/segment-events.js';
 import { type CheckpointRecord, type Checkpoints, NO_CHECKPOINTS } from '../../../core/stream/checkpoints.js';
 import type { ConsumedStream } from '../../../core/stream/consumed-stream.js';
 import { headOf } from '../../../core/stream/records.js';
@@ -107,6 +108,14 @@ export class CheckpointRecovery {
       return prefix.equals(key.subarray(0, prefix.length));
     });
   }
+}
+
+/** A healthy partition builds its segments again too, because a definition or a linked customer may be lost elsewhere. */
+export async function restartSegments(recovery: Recovery, keys: SlotKeys): Promise<void> {
+  const { value: all = NO_CHECKPOINTS } = await recovery.read(keys.checkpoints(), decodeCheckpoints);
+  const keepers = all.keepers.filter(({ id }) => id !== SEGMENTS_CHECKPOINT_ID);
+  if (keepers.length < all.keepers.length)
+    recovery.put(keys.checkpoints(), encodeCheckpoints({ ...all, keepers }));
 }
 
 /** New events reuse the revisions of lost ones, and the consumer must not skip them as already handled. */

@@ -5,10 +5,11 @@ import type { RecoveredPartition, RecoveryReport } from '../../../core/recovery-
 import { markOf } from '../../../core/stream/history-marks.js';
 import { shorten } from '../../../lib/shorten.js';
 import { uuidText } from '../../../lib/uuid.js';
-import { FOUNDING_KEY } from '../../../partition/rows/keys.js';
+import { FOUNDING_KEY, SlotKeys } from '../../../partition/rows/keys.js';
 import type { Random } from '../../../ports/random.js';
 import type { SalvagedLog } from '../../../ports/recoverable-storage.js';
 import { CLUSTER_GROUP } from '../groups.js';
+import { restartSegments } from './checkpoint-recovery.js';
 import { finishedRestoreOf, restorationOf } from './found-restore.js';
 import { storeLoggedEntries } from './logged-entries.js';
 import { PartitionRecovery } from './partition-recovery.js';
@@ -64,6 +65,9 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
     const partition = new PartitionRecovery(recovery, replica, layout.rangeSinceSplit(replica), restored);
     partitions.push(await partition.run(isUnsure, hasRowBackups ? markOf(options.random.uuid()) : undefined));
   }
+  if (Object.keys(log.lost).length > 0)
+    for (const { group, slot } of layout.replicas)
+      if (group !== CLUSTER_GROUP) await restartSegments(recovery, new SlotKeys(slot));
   if (standing === 'member' && log.problems > 0) {
     if (acceptsLoss) throw refusal(layout);
     log.note(WHERE, adviceTo(layout));
