@@ -35,7 +35,7 @@ const model = createModel([
     type: 'cards',
     stateVersion: 1,
     initial: { list: [], total: 0 },
-    events,
+    events: { ...events, picked: { ...events.seen, schema: z.strictObject({ sizes: z.array(z.number()) }) } },
     mask: ['list.*.number'],
   }),
 ]);
@@ -58,6 +58,7 @@ describe('a condition is refused', () => {
     [{ state: 'spend.eur.paidMinor', gt: 1 }, "Did you mean 'EUR'?"],
     [{ state: 'spend.EUR', gt: 1 }, 'Name one of its fields: placedMinor'],
     [{ state: 'points', gt: '1' }, `'points' is a number, and cannot be compared with "1"`],
+    [{ state: 'points', contains: 5 }, `'points' is a number, but 'contains' needs a text or a list`],
     [{ state: 'points' }, 'it needs a comparison'],
     [{ state: 'tags[0]', eq: 'a' }, 'leave the index out'],
     [{ state: 'closed', eq: null }, "use 'exists'"],
@@ -190,4 +191,9 @@ it.each<[object, boolean]>([
     masked: true,
   });
   expect(refusalOf(viewer, parse(condition))?.code).toBe(isAllowed ? undefined : 'PERMISSION_DENIED');
+});
+
+it("accepts 'contains' for a list of numbers", async () => {
+  const condition = { did: 'picked', aggregate: 'cards', where: { sizes: { contains: 42 } } };
+  await expect(check(condition)).resolves.toBeUndefined();
 });

@@ -11,7 +11,7 @@ import { shorten } from '../../lib/shorten.js';
 import { valuesAt } from './comparison.js';
 import { type EventRule, invalid, nearest, type StateRule } from './rule.js';
 
-type Shape = z.core.JSONSchema.JSONSchema;
+type Shape = z.core.JSONSchema.JSONSchema & { isListItem?: boolean };
 
 const numbers = (...names: string[]) =>
   z.strictObject(Object.fromEntries(names.map((name) => [name, z.number()])));
@@ -110,7 +110,10 @@ function choicesOf(shape: Shape | boolean | undefined): Shape[] {
   if (typeof shape !== 'object') return [{}];
   const choices = shape.anyOf ?? shape.oneOf;
   if (choices !== undefined) return choices.flatMap(choicesOf);
-  if (shape.type === 'array') return Array.isArray(shape.items) ? [{}] : choicesOf(shape.items);
+  if (shape.type === 'array')
+    return Array.isArray(shape.items)
+      ? [{}]
+      : choicesOf(shape.items).map((item) => ({ ...item, isListItem: true }));
   return shape.type === 'null' ? [] : [shape];
 }
 
@@ -152,6 +155,14 @@ function checkOperands(
   const { exists: _, ...others } = rule.comparison;
   const types = shapes.map(({ type }) => TYPE_NAMES[String(type)]);
   if (types.includes(undefined)) return;
+  if (
+    others.contains !== undefined &&
+    !shapes.some(({ type, isListItem }) => isListItem || type === 'string')
+  )
+    throw invalid(
+      rule.place,
+      `'${pathText(rule.path)}' is ${types[0]}, but 'contains' needs a text or a list`,
+    );
   const wrong = Object.values(others)
     .flat()
     .find((operand) => !types.includes(TYPE_NAMES[typeof operand]));
