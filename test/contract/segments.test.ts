@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import type { Calls } from '../../src/api/calls.js';
 import { activity } from '../../src/core/model/activity.js';
 import { createModel, customer, defineAggregate } from '../../src/core/model/index.js';
 import type { Condition } from '../../src/core/segments.js';
@@ -10,7 +9,7 @@ import { NO_BYTES } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { peopleOf } from '../support/people.js';
-import { DAY_MS, movableClock, segmentsOf } from '../support/segments.js';
+import { DAY_MS, listsOf, movableClock, segmentsOf } from '../support/segments.js';
 import { anAppend, anEvent, anOrder, eventsOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 import { type Database, newDatabase, openNode } from './engine.js';
@@ -35,53 +34,12 @@ afterEach(() => node.close());
 
 const { append, identify, link, unlink } = peopleOf(() => node.store);
 const { define, get, of, why, preview, members, changes } = segmentsOf(() => node.store);
+const { settled, built } = listsOf(
+  () => node.store,
+  () => clock,
+);
 const BIG: Condition = { state: 'spend.USD.placedMinor', gte: 1000 };
 const LAPSED: Condition = { all: [BIG, { not: { did: 'order-placed', within: '90d' } }] };
-
-/** Waits until the lists have everything up to now. */
-async function settled(name: string) {
-  const nowMs = clock.nowMs();
-  await waitUntil(
-    async () => get(name).then(({ status, asOfMs }) => status === 'live' && asOfMs >= nowMs),
-    name,
-  );
-  return await get(name);
-}
-
-async function built(name: string, condition: Condition) {
-  await define(name, condition);
-  return await settled(name);
-}
-
-/** Holds the node's next own call that matches. */
-function holdCall<Name extends 'get' | 'append'>(
-  name: Name,
-  matches: (request: Parameters<Calls[Name]>[0]) => boolean,
-) {
-  const call = node.ownCalls[name].bind(node.ownCalls) as (...all: unknown[]) => unknown;
-  let release: (() => void) | undefined;
-  let answer: Promise<unknown> | undefined;
-  Object.assign(node.ownCalls, {
-    [name](...all: Parameters<Calls[Name]>) {
-      if (answer !== undefined || !matches(all[0])) return call(...all);
-      answer = new Promise<void>((resolve) => {
-        release = resolve;
-      }).then(() => call(...all));
-      return answer;
-    },
-  });
-  return {
-    caught: () => waitUntil(() => answer !== undefined, `the ${name}`),
-    /** Resolves when the call has ended, however. */
-    async release() {
-      release!();
-      await Promise.allSettled([answer]);
-    },
-  };
-}
-
-const holdEntered = (id: string) =>
-  holdCall('append', ({ customerId, events }) => customerId === id && events.at(-1)!.type === 'entered');
 
 describe('entering and leaving', () => {
   it('marks what the first build finds, and nothing later', async () => {
@@ -253,44 +211,6 @@ describe('linked customers', () => {
       ['entered big'],
       ['entered big', 'backfill-left big: link', 'backfill-entered big: link'],
     ]);
-  });
-
-  it('enter once if a link of another customer overtakes the entering', async () => {
-    for (const id of ['ben', 'ana', 'guest']) await append(id, anOrder(id, 1));
-    await link('ana', 'guest');
-    await built('big', BIG);
-    const [before, after] = [holdEntered('ana'), holdEntered('ben')];
-    await append('ana', anOrder('2', 1000));
-    await before.caught();
-    await link('ben', 'guest');
-    await after.caught();
-    await before.release();
-    await after.release();
-    await settled('big');
-    expect([await changes('ben'), await changes('ana')]).toEqual([['entered big'], []]);
-  });
-
-  it('enter once if their link is completed while one of them is evaluated', async () => {
-    for (const id of ['ana', 'ben']) await append(id, anOrder(id, 1));
-    await built('big', BIG);
-    const secondHalf = holdCall(
-      'append',
-      ({ customerId, events }) => customerId === 'ana' && events[0]!.type === 'linked',
-    );
-    const linking = link('ana', 'ben');
-    await secondHalf.caught();
-    await settled('big');
-    const reading = holdCall('get', ({ aggregateType }) => aggregateType === '$segments');
-    await append('ben', anOrder('2', 1000));
-    await reading.caught();
-    const entering = holdEntered('ana');
-    await Promise.all([secondHalf.release(), linking, entering.caught()]);
-    await reading.release();
-    const both = async () => [...(await changes('ana')), ...(await changes('ben'))];
-    await waitUntil(async () => (await both()).length > 0, 'somebody enters');
-    await entering.release();
-    await settled('big');
-    expect(await both()).toEqual(['entered big']);
   });
 
   it('enter by a backfill if an import has linked them', async () => {

@@ -5,6 +5,7 @@ import { utf8Text } from '../../src/lib/bytes.js';
 import type { Clock } from '../../src/ports/clock.js';
 import { anyCall } from './open-node.js';
 import { eventsOf } from './store-requests.js';
+import { waitUntil } from './wait-until.js';
 
 export const DAY_MS = 86_400_000;
 
@@ -47,8 +48,23 @@ export function segmentsOf(store: () => Calls) {
       const events = await eventsOf(store(), customerId, { aggregateType: '$segments' });
       return events.flatMap(({ type, data }) => {
         const { segment, cause } = JSON.parse(utf8Text(data));
-        return type === 'checked' ? [] : `${type} ${segment}${cause ? `: ${cause}` : ''}`;
+        return segment === undefined ? [] : `${type} ${segment}${cause ? `: ${cause}` : ''}`;
       });
     },
   };
+}
+
+export function listsOf(store: () => Calls, clock: () => Clock) {
+  const { define, get } = segmentsOf(store);
+  /** Waits until the lists have everything up to now. */
+  const settled = async (name: string) => {
+    const nowMs = clock().nowMs();
+    await waitUntil(() => get(name).then(({ status, asOfMs }) => status === 'live' && asOfMs >= nowMs), name);
+    return await get(name);
+  };
+  const built = async (name: string, condition: Condition) => {
+    await define(name, condition);
+    return await settled(name);
+  };
+  return { settled, built };
 }

@@ -9,7 +9,6 @@ import {
   withoutSegments,
 } from '../../core/model/segment-events.js';
 import { identity } from '../identity/aggregates.js';
-import { isKnown } from '../identity/person-graph.js';
 import { STREAM_EXISTS, unchanged, untilDecided } from '../own-streams.js';
 import { causeOf, type Trigger } from './causes.js';
 import type { Definition, DefinitionStore, Definitions } from './definitions.js';
@@ -22,12 +21,12 @@ const RETRY_FAILED_MS = 600_000;
 
 type SegmentEvent = EventOf<typeof segmentEvents>;
 
+const FENCED: SegmentEvent = { type: 'fenced', data: {} };
+
 /** One customer's `$segments` stream, and what it must become. */
 interface Stream {
   readonly customerId: string;
   readonly guards: StreamGuard[];
-  /** Whether an evaluation from before a link could still append here. A known customer's device has a guard against that. */
-  readonly isRival: boolean;
   revision: number | undefined;
   /** Without the deleted segments. */
   state: MembershipState;
@@ -101,7 +100,6 @@ class Reconciliation {
         return {
           customerId,
           guards: [{ aggregateType: identity.type, expected: unchanged(member) }],
-          isRival: isKnown(member) || member.links.some(({ isAnonymous }) => isAnonymous),
           revision: found?.revision,
           state: deleted.length === 0 ? stored : withoutSegments(stored, deleted),
           deleted,
@@ -155,18 +153,22 @@ class Reconciliation {
 
   /**
    * The other streams are prepared first. A stream may share a segment only while the person is in it, or a later
-   * `entered` would pass for a backfill. And before an `entered`, an append to each rival stream makes an evaluation
-   * fail that has not seen the latest link, and would write its own `entered` there.
+   * `entered` would pass for a backfill. And whether a person enters depends on all its streams, so they are fenced:
+   * an evaluation that has read them earlier then fails, also if it has not seen the latest link.
    */
   private async write(): Promise<boolean> {
     const changing = this.streams.filter(({ changes }) => changes.length > 0);
     const others = this.streams.filter(({ changes }) => changes.length === 0);
-    const isEntering = this.streams[0]!.changes.some(({ type }) => type === 'entered');
-    if (isEntering && !(await this.hasSameMembers())) return false;
+    const needsFence = this.streams[0]!.changes.some(dependsOnOtherStreams);
+    if (needsFence && !(await this.hasSameMembers())) return false;
     for (const stream of changing.length === 0 ? [] : [...others, ...changing.slice(1)]) {
       const shared = stream.wanted.shared.filter((name) => stream.state.shared.includes(name));
-      const isNeeded = shared.length < stream.state.shared.length || (isEntering && stream.isRival);
-      const events = isNeeded ? [this.checked(stream, { ...stream.wanted, shared })] : [];
+      const hasLeft = shared.length < stream.state.shared.length;
+      const events = hasLeft
+        ? [this.checked(stream, { ...stream.wanted, shared })]
+        : needsFence
+          ? [FENCED]
+          : [];
       if (!(await this.append(stream, events))) return false;
     }
     for (const stream of [...changing, ...others])
@@ -210,10 +212,17 @@ class Reconciliation {
     const { customerId, guards } = stream;
     const change = { events, expected: unchanged(stream), guards };
     stream.revision = await this.parts.parts.streams.append(customerId, segmentEvents, change, this.context);
-    if (events[0]!.type === 'checked') stream.state = { ...stream.state, ...events[0]!.data };
-    stream.deleted = [];
+    if (events[0]!.type === 'checked') {
+      stream.state = { ...stream.state, ...events[0]!.data };
+      stream.deleted = [];
+    }
     return stream.revision !== undefined;
   }
+}
+
+/** An `entered` assumes that no other stream has the segment. Its backfill by a link assumes that one shares it. */
+function dependsOnOtherStreams({ type, data }: SegmentEvent): boolean {
+  return type === 'entered' || (type === 'backfill-entered' && data.cause === 'link');
 }
 
 function changeEvent(segment: string, isIn: boolean, cause: BackfillCause | undefined): SegmentEvent {

@@ -20,8 +20,9 @@ export function concernedBy(event: RecordedEvent, definitions: Definitions, afte
   const { customerId, aggregateType, type, recordedAtMs } = event;
   const isLink = aggregateType === identity.type && LINK_EVENTS.includes(type);
   // An append to `$segments` may rest on facts that have changed since, so its person is evaluated once more.
+  // A fence changes nothing, and a new evaluation would compete with the one that has set it.
   const isRelevant = isReserved(aggregateType)
-    ? isLink || aggregateType === segmentEvents.type
+    ? isLink || (aggregateType === segmentEvents.type && type !== 'fenced')
     : definitions.isRelevant(event);
   if (!isRelevant) return [];
   let backfill: Backfill | undefined;

@@ -1,0 +1,139 @@
+/** Evaluations of one person that overlap with each other, or with a link. */
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { Calls } from '../../src/api/calls.js';
+import type { Condition } from '../../src/core/segments.js';
+import type { RingfoldNode } from '../../src/service/node.js';
+import { anyCall } from '../support/open-node.js';
+import { peopleOf } from '../support/people.js';
+import { listsOf, movableClock, segmentsOf } from '../support/segments.js';
+import { anAppend, anEvent, anOrder } from '../support/store-requests.js';
+import { waitUntil } from '../support/wait-until.js';
+import { newDatabase, openNode } from './engine.js';
+
+const clock = movableClock();
+let node: RingfoldNode;
+beforeEach(async () => {
+  node = await openNode({ database: newDatabase(), clock });
+  await node.start({ client: 'node:1', control: 'node:2' });
+});
+afterEach(() => node.close());
+
+const store = () => node.store;
+const { append, link } = peopleOf(store);
+const { changes } = segmentsOf(store);
+const { settled, built } = listsOf(store, () => clock);
+const BIG: Condition = { state: 'spend.USD.placedMinor', gte: 1000 };
+
+/** Holds the node's next own call that matches. */
+function holdCall<Name extends 'get' | 'append'>(
+  name: Name,
+  matches: (request: Parameters<Calls[Name]>[0]) => boolean,
+) {
+  const call = node.ownCalls[name].bind(node.ownCalls) as (...all: unknown[]) => unknown;
+  let release: (() => void) | undefined;
+  let answer: Promise<unknown> | undefined;
+  Object.assign(node.ownCalls, {
+    [name](...all: Parameters<Calls[Name]>) {
+      if (answer !== undefined || !matches(all[0])) return call(...all);
+      answer = new Promise<void>((resolve) => {
+        release = resolve;
+      }).then(() => call(...all));
+      return answer;
+    },
+  });
+  return {
+    caught: () => waitUntil(() => answer !== undefined, `the ${name}`),
+    /** Resolves when the call has ended, however. */
+    async release() {
+      release!();
+      await Promise.allSettled([answer]);
+    },
+  };
+}
+
+const holdEntered = (id: string) =>
+  holdCall('append', ({ customerId, events }) => customerId === id && events.at(-1)!.type === 'entered');
+
+describe('linked customers', () => {
+  it('enter once if a link of another customer overtakes the entering', async () => {
+    for (const id of ['ben', 'ana', 'guest']) await append(id, anOrder(id, 1));
+    await link('ana', 'guest');
+    await built('big', BIG);
+    const [before, after] = [holdEntered('ana'), holdEntered('ben')];
+    await append('ana', anOrder('2', 1000));
+    await before.caught();
+    await link('ben', 'guest');
+    await after.caught();
+    await before.release();
+    await after.release();
+    await settled('big');
+    expect([await changes('ben'), await changes('ana')]).toEqual([['entered big'], []]);
+  });
+
+  it('enter once if their link is completed while one of them is evaluated', async () => {
+    for (const id of ['ana', 'ben']) await append(id, anOrder(id, 1));
+    await built('big', BIG);
+    const secondHalf = holdCall(
+      'append',
+      ({ customerId, events }) => customerId === 'ana' && events[0]!.type === 'linked',
+    );
+    const linking = link('ana', 'ben');
+    await secondHalf.caught();
+    await settled('big');
+    const reading = holdCall('get', ({ aggregateType }) => aggregateType === '$segments');
+    await append('ben', anOrder('2', 1000));
+    await reading.caught();
+    const entering = holdEntered('ana');
+    await Promise.all([secondHalf.release(), linking, entering.caught()]);
+    await reading.release();
+    const both = async () => [...(await changes('ana')), ...(await changes('ben'))];
+    await waitUntil(async () => (await both()).length > 0, 'somebody enters');
+    await entering.release();
+    await settled('big');
+    expect(await both()).toEqual(['entered big']);
+  });
+
+  it('enter again for real, although a slow evaluation has read that they shared the segment', async () => {
+    for (const id of ['ana', 'guest']) await append(id, anEvent('tagged', { tag: id }));
+    await link('ana', 'guest');
+    await built('tagged', { state: 'tags', contains: 'ana' });
+    await settled('tagged');
+    const reading = holdCall(
+      'get',
+      ({ customerId, aggregateType }) => customerId === 'ana' && aggregateType === '$segments',
+    );
+    await append('guest', anOrder('1', 1));
+    await reading.caught();
+    await append('ana', anEvent('untagged', { tag: 'ana' }));
+    await waitUntil(async () => (await changes('ana')).includes('left tagged'), 'the person leaves');
+    const entering = holdEntered('ana');
+    await append('ana', anEvent('tagged', { tag: 'ana' }));
+    await entering.caught();
+    await reading.release();
+    await waitUntil(async () => (await changes('ana')).length > 2, 'the slow evaluation ends');
+    await entering.release();
+    await settled('tagged');
+    expect((await changes('ana')).slice(1)).toEqual(['left tagged', 'entered tagged']);
+  });
+
+  it('keep the mark of an import while their entering of another segment is slow', async () => {
+    for (const id of ['ana', 'guest']) await append(id, anOrder(id, 1));
+    await link('ana', 'guest');
+    await built('big', BIG);
+    await built('vip', { state: 'tags', contains: 'vip' });
+    const reading = holdCall('get', ({ aggregateType }) => aggregateType === '$segments');
+    const entering = holdEntered('ana');
+    await node.store.append(anAppend('ana', [anOrder('2', 1000)], { isImported: true }), anyCall);
+    await reading.caught();
+    await append('ana', anEvent('tagged', { tag: 'vip' }));
+    await Promise.all([reading.release(), entering.caught()]);
+    // Meanwhile the other customer's partition passes the appends that prepare the entering.
+    for (const id of ['ben', 'cem']) {
+      await append(id, anOrder(id, 1000));
+      await waitUntil(async () => (await changes(id)).length > 0, `${id} enters`);
+    }
+    await entering.release();
+    await settled('big');
+    expect(await changes('ana')).toEqual(['backfill-entered big: import', 'entered vip']);
+  });
+});
