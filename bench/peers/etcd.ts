@@ -2,8 +2,9 @@ import { join } from 'node:path';
 import { type Client, credentials, loadPackageDefinition, type ServiceError } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { checkState, customerNames, foldHistory, historyOf, orderEvent, writerNames } from '../customers.js';
+import { freePorts } from '../free-ports.js';
 import { checkThat, packageRoot } from '../harness.js';
-import { freePorts, ServerProcess } from '../server-process.js';
+import { ServerProcess } from '../server-process.js';
 import { eachOf, type Peer, programOf, type RunningPeer } from './peer.js';
 
 const NODES = 3;

@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { type JetStreamManager, jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { orderEvent, writerNames } from '../customers.js';
+import { freePorts } from '../free-ports.js';
 import { checkThat } from '../harness.js';
-import { freePorts, ServerProcess } from '../server-process.js';
+import { ServerProcess } from '../server-process.js';
 import { type Peer, programOf, type RunningPeer } from './peer.js';
 
 const NODES = 3;

@@ -9,8 +9,9 @@ import {
   revenueCheck,
   writerNames,
 } from '../customers.js';
+import { freePorts } from '../free-ports.js';
 import { checkThat } from '../harness.js';
-import { freePorts, type ServerProcess } from '../server-process.js';
+import type { ServerProcess } from '../server-process.js';
 import { eachOf, type Operation, type Peer, type PeerOptions, programOf, type RunningPeer } from './peer.js';
 import { startPostgresql } from './postgresql-server.js';
 

@@ -9,8 +9,9 @@ import {
   writerNames,
 } from '../customers.js';
 import { Delivered } from '../delivered.js';
+import { freePorts } from '../free-ports.js';
 import { checkThat } from '../harness.js';
-import { freePorts, ServerProcess } from '../server-process.js';
+import { ServerProcess } from '../server-process.js';
 import { eachOf, type Operation, type Peer, programOf, type RunningPeer } from './peer.js';
 
 /** One node, every command on disk before its answer; the client sends the commands of a turn together. */

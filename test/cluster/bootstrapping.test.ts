@@ -1,9 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { freeAddress } from '../../bench/free-ports.js';
 import { connect } from '../../src/client/index.js';
 import { type RunningNode, type StartNodeOptions, startNode } from '../../src/embedded.js';
 import { type ExposedSample, parseExposition } from '../support/exposition.js';
@@ -81,27 +80,13 @@ class TestNode {
 
 /** Three that are told the same, none of which has started. */
 async function threeToBootstrap(): Promise<Three> {
-  const gossip = await freeGossipAddresses(3);
+  const gossip = [await freeAddress(), await freeAddress(), await freeAddress()];
   const nodes: TestNode[] = [];
   for (const gossipListen of gossip) {
     const dataDir = await temporaryDirectory();
     nodes.push(new TestNode({ dataDir, gossipListen, join: gossip, bootstrap: true }));
   }
   return nodes as Three;
-}
-
-async function freeGossipAddresses(count: number): Promise<string[]> {
-  const sockets = Array.from({ length: count }, () => createSocket('udp4'));
-  for (const socket of sockets) {
-    socket.bind(0, '127.0.0.1');
-    await once(socket, 'listening');
-  }
-  const addresses = sockets.map((socket) => `127.0.0.1:${socket.address().port}`);
-  for (const socket of sockets) {
-    socket.close();
-    await once(socket, 'close');
-  }
-  return addresses;
 }
 
 /** Waits until all are members of one cluster; returns its id. */

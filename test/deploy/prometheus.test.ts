@@ -5,7 +5,7 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { freePorts } from '../../bench/server-process.js';
+import { freeAddress } from '../../bench/free-ports.js';
 import { connect, connectAdmin } from '../../src/client/index.js';
 import { ERROR_CODES } from '../../src/core/errors.js';
 import { codeBlocks } from '../docs/markdown.js';
@@ -136,7 +136,7 @@ async function startPrometheus(node: NodeProcess, token: string) {
   writeFileSync(join(directory, 'ringfold.token'), `${token}\n`);
   copyFileSync(ALERTS_FILE, join(directory, 'alerts.yml'));
 
-  const address = `127.0.0.1:${await freePorts(1)}`;
+  const address = await freeAddress();
   const args = [
     '--config.file=prometheus.yml',
     '--storage.tsdb.path=data',

@@ -6,7 +6,7 @@ import {
   PutBucketVersioningCommand,
 } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { freePorts } from '../../bench/server-process.js';
+import { freePorts } from '../../bench/free-ports.js';
 import type { RunningNode } from '../../src/embedded.js';
 import {
   createFile,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { freePorts } from '../../bench/server-process.js';
+import { freeAddress } from '../../bench/free-ports.js';
 import { connect } from '../../src/client/index.js';
 import type { RunningNode, StartNodeOptions } from '../../src/embedded.js';
 import { type CodeBlock, codeBlocks } from '../docs/markdown.js';
@@ -94,11 +94,10 @@ describe.skipIf(BROWSER_PATH === undefined || NGINX_PATH === undefined)('a brows
   it('follows the feed through a restart, with the client of the docs and in the console', async () => {
     const dataDir = mkdtempSync(join(tmpdir(), 'ringfold-restart-'));
     onTestFinished(() => rmSync(dataDir, { recursive: true }));
-    const [httpPort] = await freePorts(1);
     const options = {
       ephemeral: false,
       dataDir,
-      httpListen: `127.0.0.1:${httpPort}`,
+      httpListen: await freeAddress(),
       httpHost: [PROXY_NAME],
     };
     const first = await start(options);

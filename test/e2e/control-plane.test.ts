@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { freeAddress } from '../../bench/free-ports.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { connect, connectAdmin } from '../../src/client/connect.js';
 import { type ErrorCode, RingfoldError } from '../../src/core/errors.js';
@@ -134,7 +135,7 @@ describe('watching the topology', () => {
   });
 
   it('begins anew after the node was away', async () => {
-    const first = await pairs.open();
+    const first = await pairs.open({ listen: await freeAddress() });
     const updates = first.client.watchTopology()[Symbol.asyncIterator]();
     expect((await updates.next()).value.version).toBe(7);
     await first.server.close(0);

@@ -7,7 +7,7 @@ import { jetstreamManager } from '@nats-io/jetstream';
 import { connect as connectToNats } from '@nats-io/transport-node';
 import { Webhook } from 'standardwebhooks';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { freePorts } from '../../bench/server-process.js';
+import { freePorts } from '../../bench/free-ports.js';
 import { connect } from '../../src/client/index.js';
 import { hasProgram } from '../support/not-tested.js';
 import { startRingfold } from '../support/ringfold-process.js';

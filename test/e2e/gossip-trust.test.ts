@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { freeAddress } from '../../bench/free-ports.js';
 import type { SwimMembershipOptions } from '../../src/adapters/swim/swim-membership.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import type { Membership } from '../../src/ports/membership.js';
@@ -88,7 +89,7 @@ test('two processes with one node id are warned about by all', async () => {
 
 test('a node whose clock went back is believed after a restart, at its old address and at another', async () => {
   const a = await startNode('a');
-  const b = await startNode('b');
+  const b = await startNode('b', {}, await freeAddress());
   b.seek([a.address]);
   await untilHealth(a, 'b', 'alive');
   let hoursBack = 0;

@@ -1,11 +1,10 @@
-import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect as connectTcp, type Socket } from 'node:net';
-import { promisify } from 'node:util';
 import { type ClientReadableStream, credentials, loadPackageDefinition } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { protoPath } from 'grpc-health-check';
 import { describe, expect, it } from 'vitest';
+import { freeAddress } from '../../bench/free-ports.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { connect } from '../../src/client/connect.js';
 import type { Client } from '../../src/client/types.js';
@@ -117,7 +116,7 @@ describe('a server', () => {
   });
 
   it('ends subscriptions when it closes; they go on with the one that comes after it', async () => {
-    const pair = await pairs.open();
+    const pair = await pairs.open(await freeAddress());
     const { server, store, client } = pair;
     const subscription = client.subscribe({ from: 'beginning' });
     const items = subscription[Symbol.asyncIterator]();
@@ -136,7 +135,7 @@ describe('a server', () => {
   });
 
   it('is reached again by calls that were made while it was away', async () => {
-    const pair = await pairs.open();
+    const pair = await pairs.open(await freeAddress());
     await pair.client.get('ada');
     await pair.server.close(0);
     const append = pair.client.append('ada', { type: 'registered', data: {} });
@@ -170,14 +169,11 @@ describe('health', () => {
   });
 
   it('of a node is good once it belongs to a cluster', async () => {
-    const socket = createSocket('udp4').bind(0, '127.0.0.1');
-    await once(socket, 'listening');
-    const member = `127.0.0.1:${socket.address().port}`;
+    const member = await freeAddress();
     await using node = await startRealNode({ join: [member] });
     const ports = [node.address, node.controlAddress].map(healthClient);
     const watched = ports.map((port) => port.watch(''));
     for (const one of watched) expect(await one.next()).toMatchObject({ value: { status: 'NOT_SERVING' } });
-    await promisify(socket.close.bind(socket))();
     await using _ = await startRealNode({ gossipListen: member });
     for (const one of watched) expect(await one.next()).toMatchObject({ value: { status: 'SERVING' } });
     for (const port of ports) port.close();

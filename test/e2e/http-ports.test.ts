@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { freePorts } from '../../bench/free-ports.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { encodeCheckpoint } from '../../src/codec/checkpoint.js';
 import { parseConfig } from '../../src/config.js';
@@ -15,7 +16,6 @@ import { startHttpPorts } from '../../src/http-ports.js';
 import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
 import { Admission, CONTROL_LIMITS } from '../../src/server/admission.js';
 import { type HttpServerOptions, startHttpServer } from '../../src/server/http/http-server.js';
-import { refuseTaken } from '../../src/server/listen.js';
 import { CERTIFICATES } from '../support/certificates.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { askHttp, openHttp } from '../support/http-api.js';
@@ -56,21 +56,6 @@ function unfinishedBody(port: number, lengthBytes = 999) {
     `PUT /v1/customers/a/values/b HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: ${lengthBytes}\r\n\r\n${' '.repeat(100)}`,
   );
   return socket;
-}
-
-/** A free port, with another one so far below it. Both lie outside the range that the system hands out. */
-async function withFreePortBelow(distance: number): Promise<number> {
-  for (let port = 21_000; port < 22_000; port += 20) {
-    const attempt = refuseTaken([`127.0.0.1:${port}`, `127.0.0.1:${port - distance}`], []);
-    if (
-      await attempt.then(
-        () => true,
-        () => false,
-      )
-    )
-      return port;
-  }
-  throw new Error('no ports are free');
 }
 
 describe('an HTTP port', () => {
@@ -218,7 +203,7 @@ describe("a node's HTTP ports", () => {
   it('leave the ports of a member on the same host alone, even while it is down', async () => {
     const dataDir = await mkdtemp(join(tmpdir(), 'ringfold-neighbours-'));
     onTestFinished(() => rm(dataDir, { recursive: true }));
-    const port = await withFreePortBelow(5);
+    const port = (await freePorts(6))[5]!;
     const first = { ephemeral: false, dataDir, partitions: 1, listen: `127.0.0.1:${port - 5}` };
     {
       await using node = await startRealNode({ ...first, httpListen: 'off' });

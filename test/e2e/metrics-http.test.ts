@@ -4,6 +4,7 @@ import { Agent, get, request as httpRequest, type IncomingMessage } from 'node:h
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { freeAddress } from '../../bench/free-ports.js';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import { connectAdmin, connect as connectClient } from '../../src/client/index.js';
 import { customer, filter } from '../../src/core/model/index.js';
@@ -357,7 +358,7 @@ describe('the life of the server', () => {
   });
 
   it('gives its port back', async () => {
-    const { server } = await open();
+    const { server } = await open({ listen: await freeAddress() });
     await server.close();
     const { server: next } = await open({ listen: server.address });
     expect(next.address).toBe(server.address);

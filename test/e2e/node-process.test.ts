@@ -1,12 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, readdir, writeFile } from 'node:fs/promises';
-import { type AddressInfo, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
+import { freeAddress } from '../../bench/free-ports.js';
 import { connect } from '../../src/client/index.js';
 import { CERTIFICATES } from '../support/certificates.js';
 import { dataPlaneByReflection } from '../support/data-plane-by-reflection.js';
@@ -61,10 +60,7 @@ describe('a node process', () => {
 
   // Linux has a device that is always full.
   it.runIf(hasFullDevice)('serves on when nothing that it says can be written', async () => {
-    const server = createServer().listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-    await promisify(server.close.bind(server))();
+    const address = await freeAddress(8);
     const others = ['control', 'peer', 'gossip', 'metrics'].flatMap((port) => [
       `--${port}-listen`,
       '127.0.0.1:0',
@@ -137,10 +133,7 @@ describe('where no node is running', () => {
     ['get', 'alice', '--address'],
     ['status', '--control'],
   ])('ringfold %s says so at once', async (...words) => {
-    const server = createServer();
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-    await new Promise((resolve) => server.close(resolve));
+    const address = await freeAddress();
     // With the time that a client would wait for it, this would never end.
     const { exitCode, stderr } = await runRingfold(...words, address, '--deadline', '1h');
     expect(exitCode).toBe(5);

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inMemoryReactor } from '@event-driven-io/emmett';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { freeAddress } from '../../bench/free-ports.js';
 import { getRingfoldEventStore, type RingfoldConsumer } from '../../clients/emmett/src/index.js';
 import {
   type Client,
@@ -164,7 +165,7 @@ describe('a checkpoint from before a restore', () => {
 
 describe('a client that meets the restored cluster at the same address', () => {
   it('never takes a lost state for the current one, and its session recovers', async () => {
-    const old = await started(4);
+    const old = await started(4, { listen: await freeAddress() });
     const { client } = old;
     const tag = (name: string) => ({ type: 'tagged', data: { tag: name } });
     await client.append('ana', tag('kept'));

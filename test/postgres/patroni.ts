@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
-import { freePorts } from '../../bench/server-process.js';
+import { freePorts } from '../../bench/free-ports.js';
 import { serverDirectory, serverUser, sql } from '../support/postgres-server.js';
 
 const MEMBER_COUNT = 3;

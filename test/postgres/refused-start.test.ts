@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { freePorts } from '../../bench/server-process.js';
+import { freePorts } from '../../bench/free-ports.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { StartNodeOptions } from '../../src/embedded.js';
 import { CERTIFICATES } from '../support/certificates.js';

@@ -4,7 +4,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CreateBucketCommand, PutBucketPolicyCommand, S3Client } from '@aws-sdk/client-s3';
-import { findProgram, freePorts } from '../../bench/server-process.js';
+import { freePorts } from '../../bench/free-ports.js';
+import { findProgram } from '../../bench/server-process.js';
 import { reportNotInstalled } from './not-tested.js';
 import { waitUntil } from './wait-until.js';
 

@@ -1,4 +1,4 @@
-import { createServer } from 'node:net';
+import { freeAddress } from '../../bench/free-ports.js';
 
 /** Where the nodes of a cluster run, and how this process reaches them. */
 export interface NodeHosts {
@@ -15,33 +15,11 @@ export interface NodePlace {
   wrapper: readonly string[];
 }
 
+/** A node's other ports follow the one in `--listen`. */
+const PORTS_PER_NODE = 8;
+
 /** All on this machine. */
 export const ON_LOOPBACK: NodeHosts = {
-  place: async () => ({ args: ['--listen', `127.0.0.1:${await freePortBlock()}`], wrapper: [] }),
+  place: async () => ({ args: ['--listen', await freeAddress(PORTS_PER_NODE)], wrapper: [] }),
   reach: (address) => address,
 };
-
-/** The blocks lie below the ports that the system hands out, so no other test takes them while their node is down. */
-const FIRST_PORT = 20_000;
-const BLOCK_PORTS = 8;
-const BLOCKS_PER_WORKER = 256;
-const WORKERS_MAX = 4;
-let blockCount = process.pid;
-
-/** Returns the first of the ports in a row that a node takes. */
-async function freePortBlock(): Promise<number> {
-  const firstBlock = (Number(process.env.VITEST_POOL_ID ?? 0) % WORKERS_MAX) * BLOCKS_PER_WORKER;
-  for (let attempt = 0; attempt < BLOCKS_PER_WORKER; attempt++) {
-    const first = FIRST_PORT + BLOCK_PORTS * (firstBlock + (blockCount++ % BLOCKS_PER_WORKER));
-    const ports = Array.from({ length: BLOCK_PORTS }, (_, at) => first + at);
-    if ((await Promise.all(ports.map(isFree))).every(Boolean)) return first;
-  }
-  throw new Error(`no ${BLOCK_PORTS} ports in a row are free from ${FIRST_PORT} on`);
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer().once('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-  });
-}

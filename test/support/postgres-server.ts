@@ -14,7 +14,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import pg from 'pg';
-import { findProgram, freePorts } from '../../bench/server-process.js';
+import { freePorts } from '../../bench/free-ports.js';
+import { findProgram } from '../../bench/server-process.js';
 import { reportNotInstalled } from './not-tested.js';
 import { waitUntil } from './wait-until.js';
 
