@@ -14,7 +14,9 @@ describe('a leader that cannot go on hands over without an election timeout', ()
   const start = () =>
     MemoryCluster.start({
       nodes: 3,
-      settings: { partitions: 3, electionTimeoutMs: 600_000 },
+      // A leader that sends too many snapshots refuses the next one, and offers it again after an election timeout.
+      // One move at a time stays below that limit.
+      settings: { partitions: 3, electionTimeoutMs: 600_000, concurrentMoves: 1 },
       makeStore: () => new CrashDisk({ seed: 1 }),
     });
 
