@@ -9,6 +9,9 @@ export function isReserved(aggregateType: string): boolean {
 /** The reserved aggregate that holds a customer's identifiers and links. */
 export const IDENTITY_AGGREGATE = '$identity';
 
+/** The events of `$identity` that change which customers are one person. */
+export const LINK_EVENTS: readonly string[] = ['linked', 'unlinked', 'link-dropped'];
+
 /** Its events are a person's entering and leaving of segments. */
 export const SEGMENTS_AGGREGATE = '$segments';
 

@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Calls } from '../../src/api/calls.js';
 import type { Condition } from '../../src/core/segments.js';
+import { utf8Bytes } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { peopleOf } from '../support/people.js';
@@ -54,6 +55,17 @@ function holdCall<Name extends 'get' | 'append'>(
 const holdEntered = (id: string) =>
   holdCall('append', ({ customerId, events }) => customerId === id && events.at(-1)!.type === 'entered');
 
+const holdLinkHalf = (id: string) =>
+  holdCall('append', ({ customerId, events }) => customerId === id && events[0]!.type === 'linked');
+
+/** Lets the partitions pass the appends that prepare a held change. */
+async function othersEnter(): Promise<void> {
+  for (const id of ['ben', 'cem']) {
+    await append(id, anOrder(id, 1000));
+    await waitUntil(async () => (await changes(id)).length > 0, `${id} enters`);
+  }
+}
+
 describe('linked customers', () => {
   it('enter once if a link of another customer overtakes the entering', async () => {
     for (const id of ['ben', 'ana', 'guest']) await append(id, anOrder(id, 1));
@@ -73,10 +85,7 @@ describe('linked customers', () => {
   it('enter once if their link is completed while one of them is evaluated', async () => {
     for (const id of ['ana', 'ben']) await append(id, anOrder(id, 1));
     await built('big', BIG);
-    const secondHalf = holdCall(
-      'append',
-      ({ customerId, events }) => customerId === 'ana' && events[0]!.type === 'linked',
-    );
+    const secondHalf = holdLinkHalf('ana');
     const linking = link('ana', 'ben');
     await secondHalf.caught();
     await settled('big');
@@ -127,13 +136,57 @@ describe('linked customers', () => {
     await reading.caught();
     await append('ana', anEvent('tagged', { tag: 'vip' }));
     await Promise.all([reading.release(), entering.caught()]);
-    // Meanwhile the other customer's partition passes the appends that prepare the entering.
-    for (const id of ['ben', 'cem']) {
-      await append(id, anOrder(id, 1000));
-      await waitUntil(async () => (await changes(id)).length > 0, `${id} enters`);
-    }
+    await othersEnter();
     await entering.release();
     await settled('big');
     expect(await changes('ana')).toEqual(['backfill-entered big: import', 'entered vip']);
+  });
+
+  it('keep the mark of a redaction while their leaving is slow', async () => {
+    await append('ana', anEvent('tagged', { tag: 'vip' }));
+    await append('guest', anOrder('1', 1));
+    await link('ana', 'guest');
+    await built('big', BIG);
+    await built('vip', { state: 'tags', contains: 'vip' });
+    await settled('vip');
+    const leaving = holdCall('append', ({ events }) => events.at(-1)!.type === 'backfill-left');
+    const tag = { customerId: 'ana', aggregateType: 'customer', revision: 0, path: ['tag'] };
+    await node.store.redact({ ...tag, replacement: utf8Bytes('"other"') }, anyCall);
+    await leaving.caught();
+    await othersEnter();
+    await leaving.release();
+    await settled('vip');
+    expect((await changes('ana')).slice(1)).toEqual(['backfill-left vip: removal']);
+  });
+
+  it('keep the mark of an import if a later event of the other customer is evaluated first', async () => {
+    for (const id of ['ana', 'guest']) await append(id, anOrder(id, 1));
+    await link('ana', 'guest');
+    await built('big', BIG);
+    const reading = holdCall('get', ({ aggregateType }) => aggregateType === '$segments');
+    await node.store.append(anAppend('ana', [anOrder('2', 1000)], { isImported: true }), anyCall);
+    await reading.caught();
+    await append('guest', anOrder('3', 1));
+    await waitUntil(async () => (await changes('ana')).length > 0, 'the person enters');
+    await reading.release();
+    await settled('big');
+    expect(await changes('ana')).toEqual(['backfill-entered big: import']);
+  });
+
+  it('enter for real by a link of imported customers, although a later event is evaluated first', async () => {
+    await built('big', BIG);
+    for (const id of ['ana', 'guest'])
+      await node.store.append(anAppend(id, [anOrder(id, 500)], { isImported: true }), anyCall);
+    const secondHalf = holdLinkHalf('ana');
+    const linking = link('ana', 'guest');
+    await secondHalf.caught();
+    await settled('big');
+    const entering = holdEntered('ana');
+    await Promise.all([secondHalf.release(), linking, entering.caught()]);
+    await append('guest', anOrder('3', 1));
+    await waitUntil(async () => (await changes('ana')).length > 0, 'the person enters');
+    await entering.release();
+    await settled('big');
+    expect(await changes('ana')).toEqual(['entered big']);
   });
 });

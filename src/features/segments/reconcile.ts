@@ -21,8 +21,6 @@ const RETRY_FAILED_MS = 600_000;
 
 type SegmentEvent = EventOf<typeof segmentEvents>;
 
-const FENCED: SegmentEvent = { type: 'fenced', data: {} };
-
 /** One customer's `$segments` stream, and what it must become. */
 interface Stream {
   readonly customerId: string;
@@ -30,7 +28,7 @@ interface Stream {
   revision: number | undefined;
   /** Without the deleted segments. */
   state: MembershipState;
-  deleted: readonly string[];
+  readonly deleted: readonly string[];
   readonly changes: SegmentEvent[];
   readonly wanted: { shared: string[]; failed: string[]; dueAtMs: number };
 }
@@ -162,14 +160,11 @@ class Reconciliation {
     const needsFence = this.streams[0]!.changes.some(dependsOnOtherStreams);
     if (needsFence && !(await this.hasSameMembers())) return false;
     for (const stream of changing.length === 0 ? [] : [...others, ...changing.slice(1)]) {
-      const shared = stream.wanted.shared.filter((name) => stream.state.shared.includes(name));
-      const hasLeft = shared.length < stream.state.shared.length;
-      const events = hasLeft
-        ? [this.checked(stream, { ...stream.wanted, shared })]
-        : needsFence
-          ? [FENCED]
-          : [];
-      if (!(await this.append(stream, events))) return false;
+      const { state, wanted } = stream;
+      const unshared = state.shared.filter((name) => !wanted.shared.includes(name));
+      if (!needsFence && unshared.length === 0) continue;
+      if (!(await this.append(stream, [{ type: 'fenced', data: { unshared } }]))) return false;
+      stream.state = { ...state, shared: state.shared.filter((name) => wanted.shared.includes(name)) };
     }
     for (const stream of [...changing, ...others])
       if (!(await this.append(stream, this.eventsOf(stream)))) return false;
@@ -197,14 +192,9 @@ class Reconciliation {
       (isDueInTime || state.dueAtMs === wanted.dueAtMs) &&
       String(state.shared) === String(wanted.shared) &&
       String(state.failed) === String(wanted.failed);
-    return isSame ? changes : [this.checked(stream, wanted), ...changes];
-  }
-
-  private checked({ deleted }: Stream, wanted: Stream['wanted']): SegmentEvent {
-    return {
-      type: 'checked',
-      data: { ...wanted, revision: this.definitions.revision, deleted: [...deleted] },
-    };
+    if (isSame) return changes;
+    const data = { ...wanted, revision: this.definitions.revision, deleted: [...deleted] };
+    return [{ type: 'checked', data }, ...changes];
   }
 
   private async append(stream: Stream, events: readonly SegmentEvent[]): Promise<boolean> {
@@ -212,10 +202,6 @@ class Reconciliation {
     const { customerId, guards } = stream;
     const change = { events, expected: unchanged(stream), guards };
     stream.revision = await this.parts.parts.streams.append(customerId, segmentEvents, change, this.context);
-    if (events[0]!.type === 'checked') {
-      stream.state = { ...stream.state, ...events[0]!.data };
-      stream.deleted = [];
-    }
     return stream.revision !== undefined;
   }
 }

@@ -1,7 +1,7 @@
 /** Which persons must be evaluated after a step of a partition's feed. */
 import type { RecordedEvent, StreamRemoval } from '../../core/customer-store.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
-import { isReserved } from '../../core/reserved.js';
+import { isReserved, LINK_EVENTS } from '../../core/reserved.js';
 import { identity } from '../../features/identity/aggregates.js';
 import type { Backfill, Trigger } from '../../features/segments/causes.js';
 import type { Definitions } from '../../features/segments/definitions.js';
@@ -9,7 +9,6 @@ import { utf8Text } from '../../lib/bytes.js';
 
 /** An event that is this much older than the feed's position comes from a restored history. Clocks differ by less. */
 const RESTORED_AFTER_MS = 60_000;
-const LINK_EVENTS = ['linked', 'unlinked', 'link-dropped'];
 
 export interface Concerned extends Omit<Trigger, 'buildOf'> {
   readonly customerId: string;
@@ -20,7 +19,7 @@ export function concernedBy(event: RecordedEvent, definitions: Definitions, afte
   const { customerId, aggregateType, type, recordedAtMs } = event;
   const isLink = aggregateType === identity.type && LINK_EVENTS.includes(type);
   // An append to `$segments` may rest on facts that have changed since, so its person is evaluated once more.
-  // A fence changes nothing, and a new evaluation would compete with the one that has set it.
+  // A fence only prepares such an append. A new evaluation could overtake that, without knowing its cause.
   const isRelevant = isReserved(aggregateType)
     ? isLink || (aggregateType === segmentEvents.type && type !== 'fenced')
     : definitions.isRelevant(event);

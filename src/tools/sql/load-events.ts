@@ -2,12 +2,10 @@
 import type { DuckDBAppender } from '@duckdb/node-api';
 import type { ReadableModel, RecordedEvent, SubscribeOptions, Subscription } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
+import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved.js';
 import { counted } from '../../lib/printable.js';
 import { quoted } from './statements.js';
 import { appendText, jsonText, type Workspace } from './workspace.js';
-
-export const LINK_EVENTS: readonly string[] = ['linked', 'unlinked', 'link-dropped'];
 
 /** Rows for the temporary tables are written in batches of this size. */
 const BATCH_ROWS = 10_000;

@@ -1,10 +1,10 @@
 /** One update of the tables from the cluster. docs/internals/decisions/0048-sql-runs-in-the-command.md explains it. */
 import type { ReadableModel, SubscribeOptions } from '../../client/types.js';
 import { CUSTOMER } from '../../core/access/caller.js';
-import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
+import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved.js';
 import { deriveCustomers } from './derive-customers.js';
 import { deriveSales, saleEventsFor } from './derive-sales.js';
-import { applyRedactions, applyRemovals, applyRetention, followEvents, LINK_EVENTS } from './load-events.js';
+import { applyRedactions, applyRemovals, applyRetention, followEvents } from './load-events.js';
 import { loadPersons } from './load-persons.js';
 import { loadSegments } from './load-segments.js';
 import { loadStates } from './load-states.js';
