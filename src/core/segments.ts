@@ -113,6 +113,8 @@ export interface SegmentPreview {
   readonly customers: number;
   readonly estimate: number;
   readonly isExact: boolean;
+  /** The customers in the sample whose person could not be evaluated. They count as not matching. */
+  readonly failed: number;
 }
 
 /** What a caller may ask depends on a segment's condition, so the check of rights adds the caller to the request. */

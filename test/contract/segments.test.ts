@@ -305,7 +305,14 @@ describe('questions', () => {
     await append('ana', anOrder('1', 1000));
     await append('ben', anOrder('2', 1000));
     await link('ana', 'ben');
-    expect(await preview(BIG)).toEqual({ sampled: 2, matching: 1, customers: 2, estimate: 1, isExact: true });
+    expect(await preview(BIG)).toEqual({
+      sampled: 2,
+      matching: 1,
+      customers: 2,
+      estimate: 1,
+      isExact: true,
+      failed: 0,
+    });
     for (let round = 0; round < 6; round++)
       await Promise.all(
         Array.from({ length: 500 }, (_, at) => append(`c${round}-${at}`, anOrder('1', at * 4))),

@@ -117,7 +117,11 @@ it('a customer with too many events is reported, and the others go on', async ()
   try {
     await root.append('bot', views(400), { aggregate: 'activity' });
     await root.append('cem', views(2), { aggregate: 'activity' });
-    await root.segments.define('twice', { did: 'page-viewed', aggregate: 'activity', eq: 2 });
+    const twice: Condition = { did: 'page-viewed', aggregate: 'activity', eq: 2 };
+    expect(await root.segments.preview(twice)).toMatchObject({ matching: 1, failed: 1 });
+    const { stdout, stderr } = await command('preview', JSON.stringify(twice));
+    expect([stdout, stderr]).toEqual(['1 person\n', expect.stringMatching(/^Left out: 1 customer /)]);
+    await root.segments.define('twice', twice);
     expect(await collect(root.segments.members('twice'))).toMatchObject([{ personId: 'cem' }]);
     expect((await root.segments.get('twice')).problem).toMatch(
       /^1 person could not be evaluated.*why twice "bot"$/,

@@ -146,6 +146,8 @@ function Preview({ draft }: { draft: GroupDraft }) {
           {result.isExact
             ? `Counted among all ${counted(result.customers, 'customer')}.`
             : `Estimated: ${result.matching.toLocaleString()} of a sample of ${counted(result.sampled, 'customer')} match.`}
+          {result.failed > 0 &&
+            ` Left out: ${counted(result.failed, 'customer')} that could not be evaluated.`}
         </small>
       )}
       {problem && (

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import type { Client, Condition, Segment, SegmentReason } from '../../client/index.js';
 import { ageText } from '../../lib/duration.js';
-import { printable } from '../../lib/printable.js';
+import { counted, printable } from '../../lib/printable.js';
 import { readJsonArgument } from '../../tools/input/json-argument.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -174,11 +174,16 @@ function reasonLines({ kind, text, holds, value, events, parts }: SegmentReason,
 async function preview(session: Session, _: object, file: string): Promise<ExitCode> {
   const condition = await readCondition(session, file);
   const found = await session.withClient((client) => client.segments.preview(condition, session.callOptions));
-  const { isExact, estimate, matching, sampled } = found;
+  const { isExact, estimate, matching, sampled, failed } = found;
   const text = isExact
     ? personsText(matching)
     : `about ${personsText(estimate)}: ${matching} in a sample of ${sampled} customers`;
   await session.out.line(session.settings.json ? JSON.stringify(found) : text);
+  if (failed > 0)
+    await session.notes.prose(
+      `Left out: ${counted(failed, 'customer')} that could not be evaluated. ` +
+        'Once the segment is defined, `ringfold segments list` names such a customer.',
+    );
   return EXIT.ok;
 }
 

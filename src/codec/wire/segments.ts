@@ -181,12 +181,13 @@ export const previewSegmentCodec = {
   response: coding(
     v1.PreviewSegmentResponse,
     (preview: SegmentPreview) => preview,
-    ({ sampled, matching, customers, estimate, isExact }) => ({
+    ({ sampled, matching, customers, estimate, isExact, failed }) => ({
       sampled,
       matching,
       customers,
       estimate,
       isExact,
+      failed,
     }),
   ),
 };

@@ -39,15 +39,16 @@ export async function preview(
     const facts = new PersonFacts(sources, await membersOf(sources, customerId, context), context);
     return (await facts.firstStream())?.customerId === customerId && (await evaluate(rule, facts)).holds;
   };
-  let [sampled, matching, share] = [0, 0, 1];
+  let [sampled, matching, failed, share] = [0, 0, 0, 1];
   for await (const { customerIds, isLast } of samplePages(sources, context)) {
     const results = await inTurns(sources, customerIds, (id) => counts(id).catch(unlessDataFailure), context);
     sampled += results.length;
     matching += results.filter(Boolean).length;
+    failed += results.filter((result) => result === undefined).length;
     share = isLast ? 1 : (customerHash('', customerIds.at(-1)!) + 1) / HASH_SPACE_SIZE;
   }
   const [customers, estimate] = [Math.round(sampled / share), Math.round(matching / share)];
-  return { sampled, matching, customers, estimate, isExact: share === 1 };
+  return { sampled, matching, customers, estimate, isExact: share === 1, failed };
 }
 
 export async function sampledStates(

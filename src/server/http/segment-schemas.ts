@@ -68,6 +68,7 @@ export const SegmentPreview = named(
     customers: count.describe('All customers.'),
     estimate: count.describe('All matching persons.'),
     isExact: z.boolean().describe('The sample has all customers.'),
+    failed: count.describe('The customers in the sample whose person could not be evaluated.'),
   }),
 );
 

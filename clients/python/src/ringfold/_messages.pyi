@@ -912,4 +912,5 @@ class PreviewSegmentResponse(_Message):
     customers: int
     estimate: int
     is_exact: bool
-    def __init__(self, *, sampled: int | None = ..., matching: int | None = ..., customers: int | None = ..., estimate: int | None = ..., is_exact: bool | None = ...) -> None: ...
+    failed: int
+    def __init__(self, *, sampled: int | None = ..., matching: int | None = ..., customers: int | None = ..., estimate: int | None = ..., is_exact: bool | None = ..., failed: int | None = ...) -> None: ...
