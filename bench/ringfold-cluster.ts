@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type AdminClient, connectAdmin, type PartitionView } from '../src/client/index.js';
+import { freeAddress } from './free-ports.js';
 import { checkThat, packageRoot } from './harness.js';
 import { ServerProcess } from './server-process.js';
 
@@ -65,7 +66,7 @@ export class RingfoldCluster {
   /** Resolves when the node serves; partitions move to it for a while longer. */
   async addNode(): Promise<ClusterNode> {
     const dataDirectory = join(this.options.directory, `node-${this.nodes.length}`);
-    const node = await this.startNode(dataDirectory, '127.0.0.1:0');
+    const node = await this.startNode(dataDirectory, await freeAddress());
     this.nodes.push(node);
     return node;
   }

@@ -203,7 +203,7 @@ describe("a node's HTTP ports", () => {
   it('leave the ports of a member on the same host alone, even while it is down', async () => {
     const dataDir = await mkdtemp(join(tmpdir(), 'ringfold-neighbours-'));
     onTestFinished(() => rm(dataDir, { recursive: true }));
-    const port = (await freePorts(6))[5]!;
+    const port = (await freePorts(12))[5]!;
     const first = { ephemeral: false, dataDir, partitions: 1, listen: `127.0.0.1:${port - 5}` };
     {
       await using node = await startRealNode({ ...first, httpListen: 'off' });

@@ -165,7 +165,7 @@ describe('a checkpoint from before a restore', () => {
 
 describe('a client that meets the restored cluster at the same address', () => {
   it('never takes a lost state for the current one, and its session recovers', async () => {
-    const old = await started(4, { listen: await freeAddress() });
+    const old = await started(4, { listen: await freeAddress(8) });
     const { client } = old;
     const tag = (name: string) => ({ type: 'tagged', data: { tag: name } });
     await client.append('ana', tag('kept'));

@@ -50,14 +50,8 @@ export const segmentEvents = defineReserved({
     left: { schema: change, fold: changed(false) },
     'backfill-entered': { schema: backfill, fold: changed(true) },
     'backfill-left': { schema: backfill, fold: changed(false) },
-    /** Ringfold's bookkeeping before a change in a linked customer's stream. It makes a concurrent evaluation fail. */
-    fenced: {
-      schema: z.strictObject({ unshared: names }),
-      fold: (state, { data }) => ({
-        ...state,
-        shared: state.shared.filter((name) => !data.unshared.includes(name)),
-      }),
-    },
+    /** Ringfold's bookkeeping. It only raises the revision, so that a concurrent evaluation fails. */
+    fenced: { schema: z.strictObject({}), fold: (state) => state },
     /** Ringfold's bookkeeping. */
     checked: {
       schema: z.strictObject({

@@ -2,7 +2,7 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { BackfillCause } from '../../core/model/segment-events.js';
-import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved.js';
+import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import type { Definition } from './definitions.js';
 import { evaluate } from './evaluate.js';
 import type { PersonFacts } from './person-facts.js';
@@ -56,9 +56,11 @@ export async function causeOf(
   for (const backfill of [isFirst ? build : undefined, trigger.backfill])
     if (backfill !== undefined && (await wasDoneAt(backfill.untilMs))) return backfill.cause;
 
-  const sinceMs = Math.min(trigger.sinceMs, build?.untilMs ?? trigger.sinceMs);
-  const overtakenMs = facts.members.length > 1 ? await overtakenImportMs(change, sinceMs, facts) : undefined;
-  const recent = await recentEvents(rule, facts, overtakenMs ?? sinceMs, RECENT_EVENTS_MAX);
+  const recent = await recentEvents(
+    rule,
+    facts,
+    Math.min(trigger.sinceMs, build?.untilMs ?? trigger.sinceMs),
+  );
   if (!recent.some(({ isImported }) => isImported)) return undefined;
   // Imported and other events may alternate. A bisection finds the run of events in which the answer changed.
   const runEnds = recent.filter(
@@ -73,36 +75,6 @@ export async function causeOf(
   return runEnds[low]?.isImported ? 'import' : undefined;
 }
 
-/**
- * Linked customers lie in several partitions, so an event of one can be evaluated before an earlier import of another.
- * If that may have happened, returns the time from which the cause must be searched.
- */
-async function overtakenImportMs(
-  { segment, rule, isIn, lastChangeMs }: Change,
-  sinceMs: number,
-  facts: PersonFacts,
-): Promise<number | undefined> {
-  // Earlier facts say nothing about this change: they met another condition, or belonged to other persons.
-  const fromMs = Math.max(lastChangeMs, segment.definedAtMs, await lastLinkEventMs(facts));
-  if (fromMs >= sinceMs) return undefined;
-  // Most changes have no import before them, so this reads only each stream's first batch.
-  const latest = await recentEvents(rule, facts, fromMs, 0);
-  if (!latest.some(({ isImported }) => isImported)) return undefined;
-  return (await heldAt(rule, facts.at(sinceMs - 1))) === isIn ? fromMs : undefined;
-}
-
-async function lastLinkEventMs(facts: PersonFacts): Promise<number> {
-  let lastMs = 0;
-  for (const { customerId } of facts.members)
-    for await (const events of facts.recordedAfter(customerId, IDENTITY_AGGREGATE, lastMs)) {
-      const latest = events.find(({ type }) => LINK_EVENTS.includes(type));
-      if (latest === undefined) continue;
-      lastMs = Math.max(lastMs, latest.recordedAtMs);
-      break;
-    }
-  return lastMs;
-}
-
 /** Undefined if that cannot be known, for example because the events were not retained. */
 async function heldAt(rule: Rule, facts: PersonFacts): Promise<boolean | undefined> {
   try {
@@ -113,16 +85,8 @@ async function heldAt(rule: Rule, facts: PersonFacts): Promise<boolean | undefin
   }
 }
 
-/**
- * Oldest first. Links count too, and so does the first stream, whose first event may be all that the person needed.
- * @param enoughEvents no further batch of a stream is read after this many
- */
-async function recentEvents(
-  rule: Rule,
-  facts: PersonFacts,
-  sinceMs: number,
-  enoughEvents: number,
-): Promise<RecordedEvent[]> {
+/** Oldest first. Links count too, and so does the first stream, whose first event may be all that the person needed. */
+async function recentEvents(rule: Rule, facts: PersonFacts, sinceMs: number): Promise<RecordedEvent[]> {
   const types = new Set(leavesOf(rule).map(({ aggregate }) => aggregate.type));
   const first = await facts.firstStream();
   if (first !== undefined) types.add(first.aggregateType);
@@ -134,7 +98,7 @@ async function recentEvents(
     for (const type of types) {
       const recent: RecordedEvent[] = [];
       for await (const events of facts.recordedAfter(customerId, type, sinceMs - 1))
-        if (recent.push(...events.filter(isRecent)) >= enoughEvents) break;
+        if (recent.push(...events.filter(isRecent)) >= RECENT_EVENTS_MAX) break;
       all.push(recent);
     }
   return all.flat().sort((one, other) => one.recordedAtMs - other.recordedAtMs);
