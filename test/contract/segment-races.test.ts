@@ -6,7 +6,7 @@ import { utf8Bytes } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { peopleOf } from '../support/people.js';
-import { listsOf, movableClock, segmentsOf } from '../support/segments.js';
+import { DAY_MS, listsOf, movableClock, segmentsOf } from '../support/segments.js';
 import { anAppend, anEvent, anOrder } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 import { newDatabase, openNode } from './engine.js';
@@ -20,9 +20,11 @@ beforeEach(async () => {
 afterEach(() => node.close());
 
 const store = () => node.store;
-const { append, link } = peopleOf(store);
+const { append, link, unlink } = peopleOf(store);
 const { changes } = segmentsOf(store);
 const { settled, built } = listsOf(store, () => clock);
+const importTo = (id: string, event: ReturnType<typeof anOrder>) =>
+  node.store.append(anAppend(id, [event], { isImported: true }), anyCall);
 const BIG: Condition = { state: 'spend.USD.placedMinor', gte: 1000 };
 
 /** Holds the node's next own call that matches. */
@@ -132,7 +134,7 @@ describe('linked customers', () => {
     await built('vip', { state: 'tags', contains: 'vip' });
     const reading = holdCall('get', ({ aggregateType }) => aggregateType === '$segments');
     const entering = holdEntered('ana');
-    await node.store.append(anAppend('ana', [anOrder('2', 1000)], { isImported: true }), anyCall);
+    await importTo('ana', anOrder('2', 1000));
     await reading.caught();
     await append('ana', anEvent('tagged', { tag: 'vip' }));
     await Promise.all([reading.release(), entering.caught()]);
@@ -164,7 +166,7 @@ describe('linked customers', () => {
     await link('ana', 'guest');
     await built('big', BIG);
     const reading = holdCall('get', ({ aggregateType }) => aggregateType === '$segments');
-    await node.store.append(anAppend('ana', [anOrder('2', 1000)], { isImported: true }), anyCall);
+    await importTo('ana', anOrder('2', 1000));
     await reading.caught();
     await append('guest', anOrder('3', 1));
     await waitUntil(async () => (await changes('ana')).length > 0, 'the person enters');
@@ -175,8 +177,7 @@ describe('linked customers', () => {
 
   it('enter for real by a link of imported customers, although a later event is evaluated first', async () => {
     await built('big', BIG);
-    for (const id of ['ana', 'guest'])
-      await node.store.append(anAppend(id, [anOrder(id, 500)], { isImported: true }), anyCall);
+    for (const id of ['ana', 'guest']) await importTo(id, anOrder(id, 500));
     const secondHalf = holdLinkHalf('ana');
     const linking = link('ana', 'guest');
     await secondHalf.caught();
@@ -188,5 +189,57 @@ describe('linked customers', () => {
     await entering.release();
     await settled('big');
     expect(await changes('ana')).toEqual(['entered big']);
+  });
+
+  it('lapse for real, long after an import that a real order had outdated at once', async () => {
+    await built('lapsed', { all: [BIG, { not: { did: 'order-placed', within: '90d' } }] });
+    for (const id of ['ana', 'guest']) await append(id, anEvent('tagged', { tag: id }));
+    await link('ana', 'guest');
+    await settled('lapsed');
+    const reading = holdCall('get', ({ aggregateType }) => aggregateType === '$segments');
+    await importTo('ana', { ...anOrder('old', 1000), occurredAtMs: clock.nowMs() - 200 * DAY_MS });
+    await reading.caught();
+    await append('ana', anOrder('new', 1));
+    await reading.release();
+    await settled('lapsed');
+    clock.jump(91 * DAY_MS);
+    await settled('lapsed');
+    expect(await changes('ana')).toEqual(['entered lapsed']);
+  });
+
+  it('leave for real by half an unlink, although an import came before it', async () => {
+    for (const id of ['ana', 'guest']) await append(id, anOrder(id, 1));
+    await append('zed', anOrder('zed', 1000));
+    for (const id of ['guest', 'zed']) await link('ana', id);
+    await built('big', BIG);
+    await importTo('ana', anOrder('old', 1));
+    await settled('big');
+    const secondHalf = holdCall(
+      'append',
+      ({ customerId, events }) => customerId === 'ana' && events[0]!.type === 'unlinked',
+    );
+    const unlinking = unlink('zed', 'ana');
+    await secondHalf.caught();
+    await settled('big');
+    await Promise.all([secondHalf.release(), unlinking]);
+    expect((await changes('ana')).slice(1)).toEqual(['left big']);
+  });
+
+  it('do not enter again after an unlink has outdated their leaving', async () => {
+    for (const id of ['ana', 'guest', 'zed']) await append(id, anOrder(id, 1000));
+    for (const id of ['guest', 'zed']) await link('ana', id);
+    await built('good', { all: [BIG, { not: { state: 'tags', contains: 'bad' } }] });
+    await built('big', BIG);
+    await settled('big');
+    const preparing = holdCall('append', ({ events }) => events[0]!.type === 'unshared');
+    await append('zed', anEvent('tagged', { tag: 'bad' }));
+    await preparing.caught();
+    await unlink('ana', 'zed');
+    await othersEnter();
+    await preparing.release();
+    await settled('good');
+    await unlink('ana', 'guest');
+    await settled('good');
+    expect(await changes('guest')).toEqual(['backfill-entered big: link', 'backfill-entered good: link']);
   });
 });

@@ -181,8 +181,8 @@ async function preview(session: Session, _: object, file: string): Promise<ExitC
   await session.out.line(session.settings.json ? JSON.stringify(found) : text);
   if (failed > 0)
     await session.notes.prose(
-      `Left out: ${counted(failed, 'customer')} that could not be evaluated. ` +
-        'Once the segment is defined, `ringfold segments list` names such a customer.',
+      `Left out: ${counted(failed, 'customer')} that could not be evaluated, ` +
+        'for example because the condition reads too many events. Try a shorter window.',
     );
   return EXIT.ok;
 }

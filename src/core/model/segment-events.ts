@@ -52,6 +52,21 @@ export const segmentEvents = defineReserved({
     'backfill-left': { schema: backfill, fold: changed(false) },
     /** Ringfold's bookkeeping. It only raises the revision, so that a concurrent evaluation fails. */
     fenced: { schema: z.strictObject({}), fold: (state) => state },
+    /**
+     * Ringfold's bookkeeping, before a `left` in a linked customer's stream. The evaluation that this event starts may
+     * write the `left` first, so the event passes on why the person was evaluated.
+     */
+    unshared: {
+      schema: z.strictObject({
+        segments: names,
+        sinceMs: z.number(),
+        backfill: z.strictObject({ cause: z.enum(BACKFILL_CAUSES), untilMs: z.number() }).optional(),
+      }),
+      fold: (state, { data }) => ({
+        ...state,
+        shared: state.shared.filter((name) => !data.segments.includes(name)),
+      }),
+    },
     /** Ringfold's bookkeeping. */
     checked: {
       schema: z.strictObject({

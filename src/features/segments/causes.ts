@@ -2,7 +2,7 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { BackfillCause } from '../../core/model/segment-events.js';
-import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
+import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved.js';
 import type { Definition } from './definitions.js';
 import { evaluate } from './evaluate.js';
 import type { PersonFacts } from './person-facts.js';
@@ -39,6 +39,8 @@ export interface Change {
 
 /** The latest events of each stream that are searched for imported ones. */
 const RECENT_EVENTS_MAX = 1000;
+/** How long before its trigger an evaluation looks for an import that still waits in another partition. */
+const OVERTAKEN_MS_MAX = 3_600_000;
 
 /**
  * Undefined if the person, or the passing of time, has caused the change. An evaluation sees newer events than its
@@ -56,11 +58,10 @@ export async function causeOf(
   for (const backfill of [isFirst ? build : undefined, trigger.backfill])
     if (backfill !== undefined && (await wasDoneAt(backfill.untilMs))) return backfill.cause;
 
-  const recent = await recentEvents(
-    rule,
-    facts,
-    Math.min(trigger.sinceMs, build?.untilMs ?? trigger.sinceMs),
-  );
+  const sinceMs = Math.min(trigger.sinceMs, build?.untilMs ?? trigger.sinceMs);
+  if (facts.members.length > 1 && (await hasOvertakenImport(change, sinceMs, facts))) return 'import';
+
+  const recent = await recentEvents(rule, facts, sinceMs);
   if (!recent.some(({ isImported }) => isImported)) return undefined;
   // Imported and other events may alternate. A bisection finds the run of events in which the answer changed.
   const runEnds = recent.filter(
@@ -73,6 +74,38 @@ export async function causeOf(
     else low = middle + 1;
   }
   return runEnds[low]?.isImported ? 'import' : undefined;
+}
+
+/**
+ * Linked customers lie in several partitions, so an event of one can be evaluated before an earlier import of another.
+ * Returns true only if the answer is known to have changed during that import. A wrong mark would suppress a mail.
+ */
+async function hasOvertakenImport(change: Change, sinceMs: number, facts: PersonFacts): Promise<boolean> {
+  const { segment, rule, isIn, lastChangeMs } = change;
+  // Earlier facts say nothing about this change: they met another condition, or belonged to other persons.
+  const linkedMs = await lastLinkEventMs(facts);
+  const fromMs = Math.max(sinceMs - OVERTAKEN_MS_MAX, lastChangeMs, segment.definedAtMs, linkedMs);
+  if (fromMs >= sinceMs) return false;
+  const earlier = (await recentEvents(rule, facts, fromMs)).filter((event) => event.recordedAtMs < sinceMs);
+  const last = earlier.findLastIndex(({ isImported }) => isImported);
+  if (last === -1) return false;
+  const first = earlier.slice(0, last).findLastIndex(({ isImported }) => !isImported) + 1;
+  for (const timeMs of [sinceMs - 1, earlier.at(-1)!.recordedAtMs, earlier[last]!.recordedAtMs])
+    if ((await heldAt(rule, facts.at(timeMs))) !== isIn) return false;
+  return (await heldAt(rule, facts.at(earlier[first]!.recordedAtMs - 1))) === !isIn;
+}
+
+/** When the person's links last changed other than by an import. 0: never. */
+async function lastLinkEventMs(facts: PersonFacts): Promise<number> {
+  let lastMs = 0;
+  for (const { customerId } of facts.members)
+    for await (const events of facts.recordedAfter(customerId, IDENTITY_AGGREGATE, lastMs)) {
+      const latest = events.find(({ type, isImported }) => !isImported && LINK_EVENTS.includes(type));
+      if (latest === undefined) continue;
+      lastMs = Math.max(lastMs, latest.recordedAtMs);
+      break;
+    }
+  return lastMs;
 }
 
 /** Undefined if that cannot be known, for example because the events were not retained. */

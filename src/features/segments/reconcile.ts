@@ -159,16 +159,20 @@ class Reconciliation {
     const others = this.streams.filter(({ changes }) => changes.length === 0);
     const needsFence = this.streams[0]!.changes.some(dependsOnOtherStreams);
     if (needsFence && !(await this.hasSameMembers())) return false;
-    for (const stream of changing.length === 0 ? [] : [...others, ...changing.slice(1)]) {
-      const { state, wanted } = stream;
-      const unshared = state.shared.filter((name) => !wanted.shared.includes(name));
-      if (!needsFence && unshared.length === 0) continue;
-      if (!(await this.append(stream, [{ type: 'fenced', data: { unshared } }]))) return false;
-      stream.state = { ...state, shared: state.shared.filter((name) => wanted.shared.includes(name)) };
-    }
+    for (const stream of changing.length === 0 ? [] : [...others, ...changing.slice(1)])
+      if (!(await this.prepare(stream, needsFence))) return false;
     for (const stream of [...changing, ...others])
       if (!(await this.append(stream, this.eventsOf(stream)))) return false;
     return true;
+  }
+
+  private prepare(stream: Stream, needsFence: boolean): Promise<boolean> {
+    const { state, wanted } = stream;
+    const segments = state.shared.filter((name) => !wanted.shared.includes(name));
+    if (segments.length === 0) return this.append(stream, needsFence ? [{ type: 'fenced', data: {} }] : []);
+    stream.state = { ...state, shared: state.shared.filter((name) => !segments.includes(name)) };
+    const { sinceMs, backfill } = this.trigger;
+    return this.append(stream, [{ type: 'unshared', data: { segments, sinceMs, backfill } }]);
   }
 
   /** A link that was made before the streams were read is found here. Without any link, the guards find it. */

@@ -19,7 +19,7 @@ export function concernedBy(event: RecordedEvent, definitions: Definitions, afte
   const { customerId, aggregateType, type, recordedAtMs } = event;
   const isLink = aggregateType === identity.type && LINK_EVENTS.includes(type);
   // An append to `$segments` may rest on facts that have changed since, so its person is evaluated once more.
-  // A fence only prepares such an append. A new evaluation could overtake that, without knowing its cause.
+  // A fence changes nothing, and a new evaluation would compete with the one that has set it.
   const isRelevant = isReserved(aggregateType)
     ? isLink || (aggregateType === segmentEvents.type && type !== 'fenced')
     : definitions.isRelevant(event);
@@ -27,6 +27,10 @@ export function concernedBy(event: RecordedEvent, definitions: Definitions, afte
   let backfill: Backfill | undefined;
   if (recordedAtMs < afterMs - RESTORED_AFTER_MS) backfill = { cause: 'restore', untilMs: afterMs };
   else if (type === 'link-dropped' && isLink) backfill = { cause: 'removal', untilMs: recordedAtMs };
+  else if (type === 'unshared' && aggregateType === segmentEvents.type) {
+    const { sinceMs, backfill } = JSON.parse(utf8Text(event.data));
+    return [{ customerId, sinceMs, backfill }];
+  }
   // The first write of an unlink ends the link for both customers, and the second may never come.
   const otherId = isLink && type !== 'linked' ? JSON.parse(utf8Text(event.data)).customerId : undefined;
   return [customerId, ...(otherId ? [otherId] : [])].map((id) => ({
