@@ -26,6 +26,7 @@ const { settled, built } = listsOf(store, () => clock);
 const importTo = (id: string, event: ReturnType<typeof anOrder>) =>
   node.store.append(anAppend(id, [event], { isImported: true }), anyCall);
 const BIG: Condition = { state: 'spend.USD.placedMinor', gte: 1000 };
+const GOOD: Condition = { all: [BIG, { not: { state: 'tags', contains: 'bad' } }] };
 
 /** Holds the node's next own call that matches. */
 function holdCall<Name extends 'get' | 'append'>(
@@ -207,28 +208,28 @@ describe('linked customers', () => {
     expect(await changes('ana')).toEqual(['entered lapsed']);
   });
 
-  it('leave for real by half an unlink, although an import came before it', async () => {
+  it('enter for real by half an unlink, although that would not happen without an earlier import', async () => {
     for (const id of ['ana', 'guest']) await append(id, anOrder(id, 1));
-    await append('zed', anOrder('zed', 1000));
+    await append('zed', anEvent('tagged', { tag: 'bad' }));
     for (const id of ['guest', 'zed']) await link('ana', id);
-    await built('big', BIG);
-    await importTo('ana', anOrder('old', 1));
-    await settled('big');
+    await built('good', GOOD);
+    await importTo('ana', anOrder('old', 1000));
+    await settled('good');
     const secondHalf = holdCall(
       'append',
       ({ customerId, events }) => customerId === 'ana' && events[0]!.type === 'unlinked',
     );
     const unlinking = unlink('zed', 'ana');
     await secondHalf.caught();
-    await settled('big');
+    await settled('good');
     await Promise.all([secondHalf.release(), unlinking]);
-    expect((await changes('ana')).slice(1)).toEqual(['left big']);
+    expect(await changes('ana')).toEqual(['entered good']);
   });
 
   it('do not enter again after an unlink has outdated their leaving', async () => {
     for (const id of ['ana', 'guest', 'zed']) await append(id, anOrder(id, 1000));
     for (const id of ['guest', 'zed']) await link('ana', id);
-    await built('good', { all: [BIG, { not: { state: 'tags', contains: 'bad' } }] });
+    await built('good', GOOD);
     await built('big', BIG);
     await settled('big');
     const preparing = holdCall('append', ({ events }) => events[0]!.type === 'unshared');

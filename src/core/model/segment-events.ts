@@ -54,14 +54,10 @@ export const segmentEvents = defineReserved({
     fenced: { schema: z.strictObject({}), fold: (state) => state },
     /**
      * Ringfold's bookkeeping, before a `left` in a linked customer's stream. The evaluation that this event starts may
-     * write the `left` first, so the event passes on why the person was evaluated.
+     * write the `left` first, so the event says which of the leavings are backfills.
      */
     unshared: {
-      schema: z.strictObject({
-        segments: names,
-        sinceMs: z.number(),
-        backfill: z.strictObject({ cause: z.enum(BACKFILL_CAUSES), untilMs: z.number() }).optional(),
-      }),
+      schema: z.strictObject({ segments: names, backfills: z.array(backfill) }),
       fold: (state, { data }) => ({
         ...state,
         shared: state.shared.filter((name) => !data.segments.includes(name)),

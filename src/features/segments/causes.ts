@@ -14,11 +14,19 @@ export interface Backfill {
   readonly untilMs: number;
 }
 
+/** A `backfill-left` that another evaluation was about to write at `atMs`. */
+export interface Leaving {
+  readonly segment: string;
+  readonly cause: BackfillCause;
+  readonly atMs: number;
+}
+
 /** Why a person is evaluated. */
 export interface Trigger {
   /** The events from this time on may not have been evaluated yet. */
   readonly sinceMs: number;
   readonly backfill: Backfill | undefined;
+  readonly leavings?: readonly Leaving[];
   /** Returns the backfill of a segment that is still being built in the customer's partition. */
   buildOf(segment: Definition): Backfill | undefined;
 }
@@ -26,7 +34,8 @@ export interface Trigger {
 /** One evaluation for two triggers. */
 export function joinTriggers(earlier: Trigger, later: Trigger): Trigger {
   const sinceMs = Math.min(earlier.sinceMs, later.sinceMs);
-  return { sinceMs, backfill: later.backfill ?? earlier.backfill, buildOf: earlier.buildOf };
+  const leavings = [...(earlier.leavings ?? []), ...(later.leavings ?? [])];
+  return { sinceMs, backfill: later.backfill ?? earlier.backfill, leavings, buildOf: earlier.buildOf };
 }
 
 export interface Change {
@@ -52,6 +61,9 @@ export async function causeOf(
   facts: PersonFacts,
 ): Promise<BackfillCause | undefined> {
   const { segment, rule, isIn, lastChangeMs } = change;
+  const leaving = trigger.leavings?.find((one) => one.segment === segment.name && one.atMs > lastChangeMs);
+  if (!isIn && leaving !== undefined) return leaving.cause;
+
   const wasDoneAt = async (timeMs: number) => (await heldAt(rule, facts.at(timeMs))) !== !isIn;
   const build = trigger.buildOf(segment);
   const isFirst = build !== undefined && lastChangeMs <= build.untilMs;
@@ -82,6 +94,9 @@ export async function causeOf(
  */
 async function hasOvertakenImport(change: Change, sinceMs: number, facts: PersonFacts): Promise<boolean> {
   const { segment, rule, isIn, lastChangeMs } = change;
+  // Half an unlink is only in the stream of the customer that has left, so its time is unknown here.
+  const ids = new Set(facts.members.map(({ customerId }) => customerId));
+  if (facts.members.some(({ links }) => links.some(({ customerId }) => !ids.has(customerId)))) return false;
   // Earlier facts say nothing about this change: they met another condition, or belonged to other persons.
   const linkedMs = await lastLinkEventMs(facts);
   const fromMs = Math.max(sinceMs - OVERTAKEN_MS_MAX, lastChangeMs, segment.definedAtMs, linkedMs);

@@ -58,6 +58,7 @@ class Reconciliation {
   /** The person's own customer comes first. */
   private streams: Stream[] = [];
   private readonly definitions: Definitions;
+  private readonly leavingBackfills: { segment: string; cause: BackfillCause }[] = [];
 
   constructor(parts: ReconcileParts, facts: PersonFacts, trigger: Trigger, context: CallContext) {
     this.parts = parts;
@@ -135,6 +136,7 @@ class Reconciliation {
       const change = { segment, rule, isIn, lastChangeMs: changedMs };
       const cause = wasShared ? 'link' : await causeOf(change, this.trigger, this.facts);
       target.changes.push(changeEvent(name, isIn, cause));
+      if (!isIn && cause !== undefined) this.leavingBackfills.push({ segment: name, cause });
     }
     for (const stream of surplus) stream.changes.push(changeEvent(name, false, 'link'));
     if (isIn) for (const stream of streams) if (stream !== target) stream.wanted.shared.push(name);
@@ -171,8 +173,8 @@ class Reconciliation {
     const segments = state.shared.filter((name) => !wanted.shared.includes(name));
     if (segments.length === 0) return this.append(stream, needsFence ? [{ type: 'fenced', data: {} }] : []);
     stream.state = { ...state, shared: state.shared.filter((name) => !segments.includes(name)) };
-    const { sinceMs, backfill } = this.trigger;
-    return this.append(stream, [{ type: 'unshared', data: { segments, sinceMs, backfill } }]);
+    const backfills = this.leavingBackfills.filter(({ segment }) => segments.includes(segment));
+    return this.append(stream, [{ type: 'unshared', data: { segments, backfills } }]);
   }
 
   /** A link that was made before the streams were read is found here. Without any link, the guards find it. */

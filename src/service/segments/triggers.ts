@@ -3,7 +3,7 @@ import type { RecordedEvent, StreamRemoval } from '../../core/customer-store.js'
 import { segmentEvents } from '../../core/model/segment-events.js';
 import { isReserved, LINK_EVENTS } from '../../core/reserved.js';
 import { identity } from '../../features/identity/aggregates.js';
-import type { Backfill, Trigger } from '../../features/segments/causes.js';
+import type { Backfill, Leaving, Trigger } from '../../features/segments/causes.js';
 import type { Definitions } from '../../features/segments/definitions.js';
 import { utf8Text } from '../../lib/bytes.js';
 
@@ -27,17 +27,20 @@ export function concernedBy(event: RecordedEvent, definitions: Definitions, afte
   let backfill: Backfill | undefined;
   if (recordedAtMs < afterMs - RESTORED_AFTER_MS) backfill = { cause: 'restore', untilMs: afterMs };
   else if (type === 'link-dropped' && isLink) backfill = { cause: 'removal', untilMs: recordedAtMs };
-  else if (type === 'unshared' && aggregateType === segmentEvents.type) {
-    const { sinceMs, backfill } = JSON.parse(utf8Text(event.data));
-    return [{ customerId, sinceMs, backfill }];
-  }
   // The first write of an unlink ends the link for both customers, and the second may never come.
   const otherId = isLink && type !== 'linked' ? JSON.parse(utf8Text(event.data)).customerId : undefined;
   return [customerId, ...(otherId ? [otherId] : [])].map((id) => ({
     customerId: id,
     sinceMs: recordedAtMs,
     backfill,
+    leavings: leavingsIn(event),
   }));
+}
+
+function leavingsIn({ aggregateType, type, data, recordedAtMs }: RecordedEvent): Leaving[] | undefined {
+  if (type !== 'unshared' || aggregateType !== segmentEvents.type) return undefined;
+  const backfills: Omit<Leaving, 'atMs'>[] = JSON.parse(utf8Text(data)).backfills;
+  return backfills.map((backfill) => ({ ...backfill, atMs: recordedAtMs }));
 }
 
 /** After a removal or redaction, which changes the past too. The id is empty if nothing of the customer is left. */
