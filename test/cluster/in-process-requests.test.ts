@@ -205,11 +205,6 @@ describe('requests to a cluster in trouble', () => {
       MemoryNode,
       MemoryNode,
     ];
-    // A replica that has ended still answers UNAVAILABLE until its removal is on disk.
-    await waitUntil(
-      () => [one, other].every(({ node }) => node.partitions.length === 0),
-      'those who held the partition on its way have let it go',
-    );
     for (const [member, taken] of [
       [one, other],
       [other, one],

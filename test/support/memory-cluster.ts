@@ -209,6 +209,12 @@ export class MemoryCluster implements AsyncDisposable {
       }
       for (const { node, id } of running) {
         const own = raftOf(node).groups.replicas.get(groupOf(partition))?.log?.raft;
+        // A removed replica answers UNAVAILABLE until its removal is on disk.
+        if (
+          node.partitions.some(({ number }) => number === partition) &&
+          !this.holdersOf(partition).includes(id)
+        )
+          return `${id} still has its removed replica of partition ${partition}`;
         if (own?.leader === 0) return `the replica of partition ${partition} on ${id} knows no leader`;
         if (raftOf(node).groups.table.leaderNodeId(groupOf(partition)) !== leader.id)
           return `${id} does not know that ${leader.id} leads partition ${partition}`;
