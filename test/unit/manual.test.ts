@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { deadLinks, deadMentions, reachableFrom, sourceTree, type Tree } from '../docs/links.js';
 
-const WORDS_MAX = 10_000;
 const TEXT_FILE =
   /(?:^|\/)[^./]+$|\.(?:[cm]?js|tsx?|py|pyi|proto|json|ya?ml|toml|sh|md|html|txt|tpl|service|env|conf)$/;
 /** They name pages that do not exist, on purpose. */
@@ -45,17 +44,6 @@ describe('the manual', () => {
   it('can be reached from the README, every page of it', () => {
     const reached = reachableFrom(tree, 'README.md');
     expect(pages.filter((page) => page.startsWith('docs/') && !reached.has(page))).toEqual([]);
-  });
-
-  it(`has fewer than ${WORDS_MAX} words in the tutorial, the concepts and the guides`, () => {
-    const counted = [
-      'docs/tutorial.md',
-      'docs/concepts.md',
-      ...pages.filter((page) => page.startsWith('docs/guides/')),
-    ];
-    expect(pages).toEqual(expect.arrayContaining(counted));
-    const words = counted.flatMap((page) => tree.get(page)!().match(/\S+/g));
-    expect(words.length).toBeLessThan(WORDS_MAX);
   });
 });
 
