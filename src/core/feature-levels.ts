@@ -49,6 +49,8 @@ export const FEATURE_LEVELS = {
   reservedAggregates: 7,
   /** Segments are kept in reserved aggregates, and an append can depend on the customer's other streams. */
   segments: 7,
+  /** A write can depend on its customer not having been removed since a position. */
+  removalGuards: 8,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

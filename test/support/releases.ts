@@ -14,6 +14,7 @@ import { temporaryDirectory } from './temporary-directory.js';
 const COMMITS = {
   first: '8daa1f8b520245ec0ef65300676002472e5279c3',
   second: '4faa682dc4cec4bd56be6f6b18f17e64e62d73a3',
+  third: '55a4617bfc11ab32fa1e5ce05779ee7f06b0f29e',
 };
 const REPOSITORY = fileURLToPath(new URL('../..', import.meta.url));
 const STARTER = fileURLToPath(new URL('./start-build.mjs', import.meta.url));
