@@ -51,6 +51,8 @@ export const FEATURE_LEVELS = {
   segments: 7,
   /** A write can depend on its customer not having been removed since a position. */
   removalGuards: 8,
+  /** The record of the last backup names the other clusters in its repository. */
+  sharedRepositories: 8,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

@@ -111,7 +111,9 @@ export class NodeAdmin implements ClusterAdmin {
     await catalog.requireLevel(FEATURE_LEVELS.rowBackups, 'remember its backups');
     // A time in the future would keep the age at 0, and an alert silent.
     const takenAtMs = Math.min(backup.takenAtMs, Math.floor(clock.nowMs()));
-    await catalog.propose({ kind: 'record_backup', backup: { ...backup, takenAtMs } });
+    const { id, location } = backup;
+    const known = this.record().featureLevel >= FEATURE_LEVELS.sharedRepositories ? backup : { id, location };
+    await catalog.propose({ kind: 'record_backup', backup: { ...known, takenAtMs } });
   }
 
   async describeNode(context: CallContext, otherNodeId?: string): Promise<NodeView> {

@@ -97,7 +97,14 @@ describe('--keep', () => {
   it('keeps the last chain of a cluster that was replaced by an empty one, and says so', async () => {
     await aChain(12, 11);
     const last = await aChain(10, 9);
-    const { made, stderr } = await runOneRound(empty, repository, '--keep', '1s');
+    const { made, stderr } = await runOneRound(
+      empty,
+      repository,
+      '--keep',
+      '1s',
+      '--successor-of',
+      shop.clusterId,
+    );
     expect(stderr).toMatch(/WARNING: the cluster is another one than before.*restore that backup/);
     expect(await backupsIn(repository)).toEqual([...last, made]);
     await expectRestorable(last[1]);

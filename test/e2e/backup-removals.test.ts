@@ -343,6 +343,7 @@ describe('the ledger', () => {
     const elsewhere = await temporaryDirectory();
     await cp(directory, elsewhere, { recursive: true });
     expect(await statusOf(await restoredFrom('tuesday'), 'ben')).toBe('removed');
+    await successor.must('backup', directory, '--once', '--successor-of', source.node.clusterId);
     await scrub(successor);
     expect(await filesWith(directory, 'of ben')).toEqual([]);
 

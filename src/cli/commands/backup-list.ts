@@ -39,9 +39,12 @@ const COLUMNS: readonly Column[] = [
 /** Enough to tell clusters apart. */
 const CLUSTER_ID_LENGTH = 8;
 
-async function list({ settings, out, notes, colours }: Session, directory: string): Promise<ExitCode> {
+async function list(
+  { settings, out, notes, colours, stopped }: Session,
+  directory: string,
+): Promise<ExitCode> {
   const { listBackups } = await import('../../tools/backup/repository/list-backups.js');
-  const backups = await listBackups(directory);
+  const backups = await listBackups(directory, stopped);
   if (settings.json) for (const backup of backups) await out.line(JSON.stringify(backup));
   else if (backups.length === 0) await notes.line(`${printable(directory)} has no backups`);
   else {

@@ -1,4 +1,6 @@
 import { type Command, InvalidArgumentError } from 'commander';
+import { successionAdvice } from '../../core/backup-admin.js';
+import { RingfoldError } from '../../core/errors.js';
 import { parseDurationMs } from '../../lib/duration.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
@@ -11,6 +13,12 @@ export function addScrubCommand(backup: Command, parts: ProgramParts): void {
     .requiredOption('--removed-before <duration>', 'erase what was removed at least this long ago', parseAge)
     .addHelpText('after', EXAMPLES);
   setAction<{ removedBefore: number }, [string]>(command, parts, async (session, options, location) => {
+    const { successorOf } = backup.opts<{ successorOf?: string }>();
+    if (successorOf !== undefined)
+      throw new RingfoldError(
+        'INVALID_ARGUMENT',
+        `a scrub contacts no cluster, so it cannot declare the successor of ${successorOf}. ${successionAdvice(location, successorOf)}`,
+      );
     parts.lowerPriority();
     const { scrubAndReport } = await import('../../tools/backup/scrub/scrub-and-report.js');
     return await scrubAndReport({ session, location, ageMs: options.removedBefore });
@@ -24,7 +32,10 @@ Examples:
 
 An erased customer cannot be restored. The command does not contact the cluster:
 it only knows the removals that a backup has recorded, so back up first. If it
-is interrupted, the backups stay valid; run it again.`;
+is interrupted, the backups stay valid; run it again.
+
+A cluster's removals are erased from another cluster's backups only after
+\`ringfold backup --once --successor-of\`.`;
 
 /** A bare number is refused: it means milliseconds, so 7 typed for seven days would erase everything. */
 export function parseAge(text: string): number {

@@ -44,7 +44,7 @@ async function verify(
   const { openChain } = await import('../../tools/backup/repository/repository.js');
   const { isStreamed, spoolBackup } = await import('../../tools/backup/files/spool.js');
   const { verifyChainDigests } = await import('../../tools/backup/verify/verify-backup.js');
-  const { ROW_FORMAT } = await import('../../tools/backup/format/manifest.js');
+  const { isScrubbed, ROW_FORMAT } = await import('../../tools/backup/format/manifest.js');
   const spool = (await isStreamed(location)) ? await spoolBackup(location, session) : undefined;
   const nameOf = ({ directory }: Backup) => (spool === undefined ? directory : location);
   try {
@@ -61,8 +61,9 @@ async function verify(
     }
     for (const backup of chain)
       await report(session, backup, nameOf(backup), restore === true && backup === newest);
+    const restored = isScrubbed(newest) ? RESTORED_AFTER_SCRUB : RESTORED;
     if (restore && !session.settings.json)
-      await session.out.prose(hasDigests ? RESTORED : RESTORED_WITHOUT_DIGESTS);
+      await session.out.prose(hasDigests ? restored : RESTORED_WITHOUT_DIGESTS);
     return EXIT.ok;
   } finally {
     if (spool !== undefined) await rm(spool, { recursive: true });
@@ -70,6 +71,8 @@ async function verify(
 }
 
 const RESTORED = 'Restored into a scratch node: the result equals the cluster at the time of the backup.';
+const RESTORED_AFTER_SCRUB =
+  'Restored into a scratch node: the result has all data of the backup, except what a scrub has erased.';
 const RESTORED_WITHOUT_DIGESTS =
   'Restored into a scratch node. The backup is of format 1, which has no digests to compare the result with.';
 

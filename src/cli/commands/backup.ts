@@ -18,6 +18,7 @@ interface BackupCommandOptions extends ControlOptions {
   once?: boolean;
   keep?: number;
   scrubAfter?: number;
+  successorOf?: string;
   rate?: number;
 }
 
@@ -41,6 +42,10 @@ export function addBackupCommand(program: Command, parts: ProgramParts): void {
       '--scrub-after <duration>',
       'with --every or --once: erase customers from the backups this long after their removal',
       parseAge,
+    )
+    .option(
+      '--successor-of <cluster>',
+      'with --every or --once: take over the backups of a cluster that this one has replaced',
     )
     .option('--rate <size>', 'read at most this much per second, like 20MiB', parseRate)
     .addHelpText('after', EXAMPLES);
@@ -109,7 +114,15 @@ async function backUp(
   admin: AdminClient,
   directory: string,
 ): Promise<ExitCode> {
-  const { since, every, once, keep, scrubAfter, rate: bytesPerSecond = Number.POSITIVE_INFINITY } = options;
+  const {
+    since,
+    every,
+    once,
+    keep,
+    scrubAfter,
+    successorOf,
+    rate: bytesPerSecond = Number.POSITIVE_INFINITY,
+  } = options;
   const isPipe = directory === '-';
   if (once && every !== undefined)
     throw new RingfoldError('INVALID_ARGUMENT', '--once exits and --every keeps running: use one of them');
@@ -124,6 +137,8 @@ async function backUp(
     );
   if (keep !== undefined && !isRegular)
     throw new RingfoldError('INVALID_ARGUMENT', '--keep needs --every or --once');
+  if (successorOf !== undefined && !isRegular)
+    throw new RingfoldError('INVALID_ARGUMENT', '--successor-of needs --every or --once');
   if (scrubAfter !== undefined && !isRegular)
     throw new RingfoldError(
       'INVALID_ARGUMENT',
@@ -146,6 +161,7 @@ async function backUp(
       everyMs: every ?? 0,
       keepMs: keep,
       scrubAfterMs: scrubAfter,
+      successorOf,
       rate,
     });
   }

@@ -5,6 +5,7 @@ import { groupBy } from '../../lib/group-by.js';
 import { counted, printable } from '../../lib/printable.js';
 import type { ClusterStatus, MemberStatusView } from './cluster-status.js';
 import { numberRanges } from './number-ranges.js';
+import { otherBackups } from './other-backups.js';
 
 /** A problem makes the cluster degraded; a warning is worth knowing. */
 export interface Finding {
@@ -37,6 +38,7 @@ export type FindingKind =
   | 'consumer_blocked'
   | 'consumer_lagging'
   | 'consumer_parked'
+  | 'backups_left'
   | 'ports_unprotected'
   | 'database_unavailable'
   | 'database_unsafe'
@@ -62,6 +64,7 @@ export function findingsOf(status: ClusterStatus, idOf: (nodeId: string) => stri
     ...(outages.length === 0 && !isOnDatabase ? tolerance(status) : []),
     ...ports(status, idOf),
     ...upgrades(status),
+    ...otherBackups(status),
   ];
   return found.toSorted((a, b) => Number(b.severity === 'problem') - Number(a.severity === 'problem'));
 }

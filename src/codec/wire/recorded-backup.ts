@@ -7,7 +7,13 @@ import { EMPTY } from './admin-requests.js';
 export function recordedBackupFromWire(
   message: ringfold.v1.IRecordedBackup | null | undefined,
 ): RecordedBackup {
-  return { id: message?.id ?? '', location: message?.location ?? '', takenAtMs: message?.takenAtMs ?? 0 };
+  const otherClusterIds = message?.otherClusterIds ?? [];
+  return {
+    id: message?.id ?? '',
+    location: message?.location ?? '',
+    takenAtMs: message?.takenAtMs ?? 0,
+    ...(otherClusterIds.length > 0 && { otherClusterIds }),
+  };
 }
 
 function recordBackupRequestFromWire(message: ringfold.v1.RecordBackupRequest): RecordBackupRequest {

@@ -83,10 +83,19 @@ function wrongProfile({ nodeId, addresses, zone, featureLevelMax }: MemberProfil
   );
 }
 
-function wrongBackup({ id, location, takenAtMs }: RecordedBackup): string | undefined {
+function wrongBackup({ id, location, takenAtMs, otherClusterIds = [] }: RecordedBackup): string | undefined {
   return (
     wrongText('the id of a backup', id, CLUSTER_LIMITS.backupIdBytesMax) ??
     wrongText('the location of a backup', location, CLUSTER_LIMITS.backupLocationBytesMax) ??
+    wrongInteger(
+      'the number of other clusters',
+      otherClusterIds.length,
+      0,
+      CLUSTER_LIMITS.backupOtherClustersMax,
+    ) ??
+    otherClusterIds
+      .map((one) => wrongText('a cluster id', one, CLUSTER_LIMITS.backupIdBytesMax))
+      .find(Boolean) ??
     wrongInteger('the time of a backup', takenAtMs, 1, Number.MAX_SAFE_INTEGER)
   );
 }

@@ -21,6 +21,8 @@ export const CLUSTER_LIMITS = {
   backupIdBytesMax: 64,
   /** `ringfold backup` shortens a longer one. */
   backupLocationBytesMax: 4096,
+  /** `ringfold backup` records the newest ones. */
+  backupOtherClustersMax: 8,
 } as const;
 
 /** What a node reports about itself when it joins, and whenever that changes. */

@@ -58,6 +58,8 @@ export interface RecordedBackup {
   readonly location: string;
   /** It has everything that was acknowledged before this time, by the nodes' clocks. */
   readonly takenAtMs: number;
+  /** Origins and copies of this cluster that have backups beside it, which this cluster may not scrub or delete. */
+  readonly otherClusterIds?: string[];
 }
 
 /** The state of the cluster group: what the members have agreed on. Gossip only leads to proposals. */

@@ -369,7 +369,13 @@ export const Cluster = named(
     members: listOf(Member),
     partitions: listOf(Partition),
     lastBackup: z
-      .object({ id: z.string(), location: z.string(), takenAtMs: count, ageMs: count })
+      .object({
+        id: z.string(),
+        location: z.string(),
+        takenAtMs: count,
+        ageMs: count,
+        otherClusterIds: listOf(z.string()).optional(),
+      })
       .optional()
       .describe('The last successful backup. Absent if none was recorded.'),
   }),

@@ -98,7 +98,14 @@ const MANIFEST = z.object({
   clusterId: z.string(),
   ...{ startedAt: time, finishedAt: time },
   /** The backup that this one continues. */
-  since: z.object({ id: z.string(), directory: z.string() }).optional(),
+  since: z
+    .object({
+      id: z.string(),
+      directory: z.string(),
+      /** The command checked that no scrub had erased rows from the chain that this backup needs. */
+      isChecked: z.boolean().optional(),
+    })
+    .optional(),
   /** Format 2: as in `BackupMoment`. Accounts have the hashes of their tokens. */
   foundedPartitionCount: count.optional(),
   model: MODEL.optional(),

@@ -31,10 +31,12 @@ function withoutStream(customer: CustomerHeads, removal: StreamRemoval): Custome
   const isOther = (stream: { aggregateType: string }) => stream.aggregateType !== aggregateType;
   const known = tombstone.streams.find((stream) => !isOther(stream));
   const head = headOf(record, aggregateType);
+  // A successor's removal can end before the revision at which this cluster has since truncated the stream.
+  const isTruncated = tombstone.cuts?.some((cut) => !isOther(cut)) === true;
   // The backup knows the removal, or the stream began after it.
   if (
     removal.lastRevision <= (known?.lastRevision ?? -1) ||
-    removal.lastRevision < (head?.firstRevision ?? 0)
+    (!isTruncated && removal.lastRevision < (head?.firstRevision ?? 0))
   )
     return customer;
   const lastRevision = Math.max(removal.lastRevision, head?.lastRevision ?? 0);

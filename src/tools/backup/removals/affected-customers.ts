@@ -3,7 +3,7 @@ import type { CustomerHistory } from '../../../core/customer-store.js';
 import { redactionsAt } from '../../../core/redaction.js';
 import { type CustomerRecord, headOf } from '../../../core/stream/records.js';
 import { hexText } from '../../../lib/bytes.js';
-import type { BackupRow } from '../../../partition/backup/backup-rows.js';
+import { type BackupRow, streamOf } from '../../../partition/backup/backup-rows.js';
 import { type Backup, HISTORY_FORMAT } from '../format/manifest.js';
 import { digestOfRow } from '../merge/customer-heads.js';
 import { mergedHistories } from '../merge/merged-histories.js';
@@ -33,14 +33,17 @@ export function affectedInRows(
   removed: RemovedCustomers,
 ): AsyncGenerator<RemovedCustomer> {
   const customerRows = async function* () {
-    for await (const rows of pages) yield* rows.filter(({ kind }) => kind === 'customer');
+    for await (const rows of pages) yield* rows.filter(({ kind }) => kind === 'customer' || kind === 'cut');
   };
   return affected(
     customerRows(),
     new HashLookup(removed),
     (row) => row.hash,
     (customer, row) =>
-      customer.digest === digestOfRow(row) && takesFromRecord(customer, decodeCustomerRecord(row.value)),
+      customer.digest === digestOfRow(row) &&
+      (row.kind === 'cut'
+        ? customer.streams.some(({ aggregate }) => aggregate === streamOf(row).aggregateType)
+        : takesFromRecord(customer, decodeCustomerRecord(row.value))),
   );
 }
 

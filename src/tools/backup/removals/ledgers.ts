@@ -6,17 +6,9 @@ import { deleteFile, join, kindOf, list, nameOf, parentOf } from '../files/files
 import { withLock } from '../files/lock.js';
 import type { Backup } from '../format/manifest.js';
 import { faultOf } from '../repository/check-chain.js';
-import { type Repository, readRepository } from '../repository/repository.js';
-import {
-  clusterOfLedger,
-  type Ledger,
-  type LedgerHeader,
-  ledgerFile,
-  readLedger,
-  readLedgerHeader,
-  writeLedger,
-} from './ledger-file.js';
-import { type RemovedCustomer, type RemovedCustomers, union } from './removal.js';
+import { momentOf, readRepository, repositoryOf } from '../repository/repository.js';
+import { type Ledger, ledgerFile, readLedger, writeLedger } from './ledger-file.js';
+import { type Removal, type RemovedCustomer, type RemovedCustomers, union } from './removal.js';
 import { type Kept, type Scratch, withScratch } from './scratch.js';
 import { removalsIn } from './tombstones.js';
 
@@ -88,73 +80,23 @@ export class Ledgers {
     });
   }
 
-  /**
-   * Returns the removals that concern a cluster's backups: its own, and those of the clusters that took its place.
-   * A cluster never gets the removals of its ancestors, so data that a restore brought back on purpose stays.
-   */
-  async reaching(ledger: Ledger): Promise<Kept<RemovedCustomer>> {
+  /** Returns a cluster's own removals together with those of its successors. */
+  async reaching(ledger: Ledger, successorIds: readonly string[]): Promise<Kept<RemovedCustomer>> {
     let all = ledger.customers;
-    for (const clusterId of await this.#successorsOf(ledger)) {
-      const { customers } = await this.completed(await this.read(clusterId));
-      all = await this.#options.scratch.keep(
-        union(all, forAncestor(customers, this.backupsOf(ledger.clusterId))),
-      );
-      customers.drop();
-    }
+    for (const successorId of successorIds)
+      all = await this.#options.scratch.keep(union(all, this.handedBack(successorId, ledger.clusterId)));
     return all;
+  }
+
+  /** Returns a successor's removals as they apply to the backups of the cluster that it has replaced. */
+  async *handedBack(successorId: string, clusterId: string): AsyncGenerator<RemovedCustomer> {
+    const { customers } = await this.completed(await this.read(successorId));
+    yield* forPredecessor(customers, this.backupsOf(clusterId));
+    customers.drop();
   }
 
   backupsOf(clusterId: string): Backup[] {
     return this.#options.backups.filter(({ manifest }) => manifest.clusterId === clusterId);
-  }
-
-  /** A restored cluster takes the place of its origin unless that has made a backup since: then it is a clone. */
-  async #successorsOf(ledger: Ledger): Promise<string[]> {
-    const headers = await this.#otherHeaders(ledger.clusterId);
-    const backedUpAtMs = (clusterId: string) =>
-      Math.max(
-        (clusterId === ledger.clusterId ? ledger : headers.get(clusterId))?.backedUpAtMs ?? 0,
-        ...this.backupsOf(clusterId).map(momentOf),
-      );
-    const origins = new Map([...headers].map(([clusterId, header]) => [clusterId, header.origins]));
-    for (const { manifest } of this.#options.backups)
-      if (manifest.origins !== undefined) origins.set(manifest.clusterId, manifest.origins.map(linkOf));
-    const isSuccessor = (links: LedgerHeader['origins']) => {
-      const at = links.findIndex(({ clusterId }) => clusterId === ledger.clusterId);
-      return (
-        at >= 0 && links.slice(0, at + 1).every((link) => backedUpAtMs(link.clusterId) <= link.restoredAtMs)
-      );
-    };
-    return [...origins]
-      .filter(([, links]) => isSuccessor(links))
-      .map(([clusterId]) => clusterId)
-      .sort();
-  }
-
-  async #otherHeaders(ownId: string): Promise<Map<string, LedgerHeader>> {
-    const { repository, onWarning } = this.#options;
-    const headers = new Map<string, LedgerHeader>();
-    for (const { name } of await list(repository)) {
-      const clusterId = clusterOfLedger(name);
-      if (clusterId === undefined || clusterId === ownId) continue;
-      try {
-        headers.set(clusterId, await readLedgerHeader(repository, clusterId));
-      } catch (thrown) {
-        await onWarning(`${faultOf(thrown)}.`);
-      }
-    }
-    return headers;
-  }
-}
-
-/** Returns the refusal if the user may read only the backup itself. @throws when the store fails */
-export async function repositoryOf({ directory }: Backup): Promise<Repository | RingfoldError> {
-  try {
-    return await readRepository(parentOf(directory));
-  } catch (thrown) {
-    const error = RingfoldError.from(thrown);
-    if (error.code === 'PERMISSION_DENIED' || error.code === 'INVALID_ARGUMENT') return error;
-    throw error;
   }
 }
 
@@ -193,31 +135,39 @@ export async function recordRemovals(backup: Backup, options: RecordOptions): Pr
   }
 }
 
-/** The ancestor may have written values after the backup that its successor began with. */
-async function* forAncestor(
+/**
+ * The predecessor may have written values and made backups after the backup that its successor began with. None of its
+ * backups knows these removals, so they count as later than all of them.
+ */
+async function* forPredecessor(
   customers: RemovedCustomers,
   backups: readonly Backup[],
 ): AsyncGenerator<RemovedCustomer> {
   const highestVersion = backups
     .flatMap(({ manifest }) => manifest.parts)
     .reduce((highest, part) => Math.max(highest, part.versionsUntil ?? part.index), 0);
+  const afterMs = backups.reduce((latest, backup) => Math.max(latest, momentOf(backup)), 0) + 1;
+  const later = <One extends Removal>(removal: One): One => ({
+    ...removal,
+    seenAtMs: Math.max(removal.seenAtMs, afterMs),
+  });
   for await (const customer of customers) {
     const values = customer.values.map((removal) =>
       removal.isInherited
         ? removal
         : { ...removal, lastVersion: Math.max(removal.lastVersion, highestVersion) },
     );
-    yield { ...customer, values };
+    yield {
+      ...customer,
+      streams: customer.streams.map(later),
+      values: values.map(later),
+      redactions: customer.redactions?.map(later),
+    };
   }
 }
 
 function linkOf({ clusterId, restoredAtMs }: { clusterId: string; restoredAtMs: number }) {
   return { clusterId, restoredAtMs };
-}
-
-/** The time of a backup's last part, by the cluster's clock. */
-export function momentOf({ manifest }: Backup): number {
-  return manifest.parts.reduce((latest, { takenAt }) => Math.max(latest, Date.parse(takenAt)), 0);
 }
 
 /** The repository may be a directory that other programs write to, so only the ledger's own drafts are deleted. */

@@ -8,10 +8,12 @@ import { momentText } from '../../../lib/moment.js';
 import { counted } from '../../../lib/printable.js';
 import type { IsRemoved } from '../../../partition/backup/checkpoints-section.js';
 import { list, parentOf } from '../files/files.js';
-import { type Backup, isPartFile } from '../format/manifest.js';
+import { type Backup, isPartFile, isScrubbed } from '../format/manifest.js';
 import { faultOf } from '../repository/check-chain.js';
+import { Lineage } from '../repository/lineage.js';
+import { momentOf, repositoryOf } from '../repository/repository.js';
 import { affectedCustomers } from './affected-customers.js';
-import { Ledgers, momentOf, repositoryOf } from './ledgers.js';
+import { Ledgers } from './ledgers.js';
 import {
   countOf,
   HashLookup,
@@ -96,7 +98,9 @@ async function gather(
   if (!applied.isEmpty)
     lines.push(
       `The repository knows later removals of ${counted(await countOf(applied), 'customer')}. That data stays ` +
-        'removed, unless you restore with --ignore-ledger.',
+        (isScrubbed(chain.at(-1)!)
+          ? 'removed. --ignore-ledger brings back only what no scrub has erased.'
+          : 'removed, unless you restore with --ignore-ledger.'),
     );
   const digest = createHash('sha256').update(file?.checksum ?? '');
   for await (const customer of applied) digest.update(JSON.stringify(historyOf(customer)));
@@ -183,8 +187,19 @@ async function removalsAfter(context: Context, isForInformation: boolean): Promi
     .filter((one) => momentOf(one) > momentOf(backup) && !stored.backupIds.includes(one.manifest.id));
   // The chain comes first, so that a removal that it knows does not count as a later one.
   const ledger = newer.length === 0 ? stored : await ledgers.completed(stored, [...chain, ...newer]);
-  const all = (await ledgers.reaching(ledger).catch(tolerated)) ?? ledger.customers;
+  const lineage = await Lineage.read({ location: repository, backups }, (message) => lines.push(message));
+  const successorIds = lineage.successorsOf(clusterId);
+  const all = (await ledgers.reaching(ledger, successorIds).catch(tolerated)) ?? ledger.customers;
+  if (!isForInformation && successorIds.length > 0 && (await countOf(without(all, ledger.customers))) > 0)
+    lines.push(...successorIds.map((id) => successorText(id, lineage.owns(id, clusterId))));
   return await scratch.keep(newerThan(backup, all));
+}
+
+function successorText(successorId: string, isDeclared: boolean): string {
+  const reason = isDeclared
+    ? "it is the declared successor of this backup's cluster"
+    : "it was restored from this backup's cluster, which has made no backup since";
+  return `The removals of cluster ${successorId} apply too, because ${reason}.`;
 }
 
 async function backupsBeside(backup: Backup, lines: string[]): Promise<readonly Backup[] | undefined> {

@@ -1,6 +1,7 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { Lock } from '../files/lock.js';
 import type { Backup } from '../format/manifest.js';
+import { checkFits, checkNotTakenOver } from './chain-fit.js';
 import { checkChain, checkFiles, faultOf } from './check-chain.js';
 import { openChain } from './repository.js';
 
@@ -14,13 +15,15 @@ const CHAIN_CHECK_BYTES_MAX = 256 * 1024 * 1024;
 export class ChainBase {
   readonly #backup: Backup;
   readonly #lock: Lock | undefined;
+  readonly #signal: AbortSignal;
 
-  private constructor(backup: Backup, lock: Lock | undefined) {
+  private constructor(backup: Backup, lock: Lock | undefined, signal: AbortSignal) {
     this.#backup = backup;
     this.#lock = lock;
+    this.#signal = signal;
   }
 
-  /** @throws INVALID_ARGUMENT with `details.cannotContinue` if the chain is broken */
+  /** @throws INVALID_ARGUMENT with `details.cannotContinue` if the chain is broken, or with `details.needsFullBackup` */
   static async open(backup: Backup, signal: AbortSignal): Promise<ChainBase> {
     const { directory } = backup;
     const lock = await Lock.take({
@@ -29,15 +32,15 @@ export class ChainBase {
       command: 'ringfold backup --since',
       signal,
     }).catch((thrown) => {
-      // A base may be read-only. `checkStillThere` covers that case.
+      // A base may be read-only. `checkContinuedBy` covers that case.
       const { code } = RingfoldError.from(thrown);
       if (code === 'INVALID_ARGUMENT' || code === 'PERMISSION_DENIED' || code === 'STORAGE_FULL')
         return undefined;
       throw thrown;
     });
-    const base = new ChainBase(backup, lock);
+    const base = new ChainBase(backup, lock, signal);
     try {
-      await base.#check((chain) => checkChain(chain, signal, CHAIN_CHECK_BYTES_MAX));
+      await checkNotTakenOver(await base.#check((chain) => checkChain(chain, signal, CHAIN_CHECK_BYTES_MAX)));
       return base;
     } catch (thrown) {
       await base.close();
@@ -46,22 +49,27 @@ export class ChainBase {
   }
 
   /** A backup can take hours, and other programs respect no lock. @throws as `open` */
-  async checkStillThere(): Promise<void> {
-    await this.#check(async (chain) => {
+  async checkContinuedBy(next: Backup): Promise<void> {
+    const chain = await this.#check(async (chain) => {
       for (const backup of chain) await checkFiles(backup);
     });
+    await checkFits(chain, next, this.#signal);
+    await checkNotTakenOver(chain);
   }
 
   async close(): Promise<void> {
     await this.#lock?.release();
   }
 
-  async #check(check: (chain: readonly Backup[]) => Promise<void>): Promise<void> {
+  async #check(check: (chain: readonly Backup[]) => Promise<void>): Promise<Backup[]> {
     const { directory, manifest } = this.#backup;
     let fault: string;
     try {
       const chain = await openChain(directory);
-      if (chain.at(-1)!.manifest.id === manifest.id) return await check(chain);
+      if (chain.at(-1)!.manifest.id === manifest.id) {
+        await check(chain);
+        return chain;
+      }
       fault = 'another backup has replaced it';
     } catch (thrown) {
       fault = faultOf(thrown);

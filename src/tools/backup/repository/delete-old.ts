@@ -1,15 +1,20 @@
 /** Deletes old backups for `backup --every`. In any doubt it deletes nothing. */
+import { successionAdvice } from '../../../core/backup-admin.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { deleteDrafts, deleteEmptyDirectory, deleteFile, join, list } from '../files/files.js';
 import { isLockFile, Lock } from '../files/lock.js';
 import { type Backup, MANIFEST_FILE } from '../format/manifest.js';
+import { checkOlderFit } from './chain-fit.js';
 import { checkChain, faultOf } from './check-chain.js';
+import { Lineage } from './lineage.js';
 import { isRegular, regularTimeMs } from './regular-name.js';
 import { chainIn, type Repository, readBackup, startOf, subdirectoriesOf } from './repository.js';
 
 export interface DeletionContext {
   /** Read under the lock. */
   repository: Repository;
+  /** The cluster that was just backed up. */
+  ownerId: string;
   /** The lock of the repository. */
   lock: Lock;
   signal: AbortSignal;
@@ -24,10 +29,11 @@ const UNFINISHED_MS_MIN = 24 * 60 * 60 * 1000;
 
 /**
  * Deletes the regular backups from before a time that no other backup needs. Each cluster keeps its newest chain that
- * can be restored, and all later backups.
+ * can be restored, and all later backups. Another cluster's backups stay unless the owner is its declared successor.
  */
 export async function deleteOld(context: DeletionContext, beforeMs: number): Promise<void> {
-  const { backups, unreadable } = context.repository;
+  const { location, backups, unreadable } = context.repository;
+  const lineage = await Lineage.read(context.repository, context.note);
   const regular = backups.filter(({ directory }) => isRegular(directory));
   for (const clusterId of new Set(regular.map(({ manifest }) => manifest.clusterId))) {
     const own = regular.filter(({ manifest }) => manifest.clusterId === clusterId);
@@ -37,12 +43,18 @@ export async function deleteOld(context: DeletionContext, beforeMs: number): Pro
         own.slice(0, own.indexOf(kept)).filter((backup) => startOf(backup) < beforeMs),
       );
     if (unneededBefore(own.at(-1)!).length === 0) continue;
+    if (!lineage.owns(context.ownerId, clusterId)) {
+      await context.note(
+        `old backups of cluster ${clusterId} stay. ${successionAdvice(location, clusterId)}`,
+      );
+      continue;
+    }
     const [doubt] = unreadable;
     if (doubt !== undefined)
       return await context.note(
         `old backups stay, because ${doubt.directory} may need them: ${faultOf(doubt.error)}. Mend it, or move it away`,
       );
-    const kept = await newestRestorable(context, own);
+    const kept = await newestRestorable(context, own, lineage);
     if (kept !== undefined) await deleteInOrder(context, unneededBefore(kept));
   }
 }
@@ -64,6 +76,7 @@ function unneeded(backups: readonly Backup[], candidates: readonly Backup[]): Ba
 async function newestRestorable(
   { repository, signal, note, unrestorable }: DeletionContext,
   backups: readonly Backup[],
+  lineage: Lineage,
 ): Promise<Backup | undefined> {
   const checked = new Map<string, Promise<void>>();
   const check = (backup: Backup) => {
@@ -72,7 +85,9 @@ async function newestRestorable(
   };
   for (const backup of backups.toReversed()) {
     try {
-      for (const link of await chainIn(repository, backup)) await check(link);
+      const chain = await chainIn(repository, backup);
+      for (const link of chain) await check(link);
+      await checkOlderFit(chain, lineage, signal);
       return backup;
     } catch (thrown) {
       const fault = faultOf(thrown);

@@ -59,6 +59,17 @@ export async function readRepository(location: string): Promise<Repository> {
   };
 }
 
+/** Returns the refusal if the user may read only the backup itself. @throws when the store fails */
+export async function repositoryOf({ directory }: Backup): Promise<Repository | RingfoldError> {
+  try {
+    return await readRepository(parentOf(directory));
+  } catch (thrown) {
+    const error = RingfoldError.from(thrown);
+    if (error.code === 'PERMISSION_DENIED' || error.code === 'INVALID_ARGUMENT') return error;
+    throw error;
+  }
+}
+
 /** Returns the directories that may be backups. */
 export async function subdirectoriesOf(location: string): Promise<string[]> {
   return (await list(location))
@@ -68,6 +79,11 @@ export async function subdirectoriesOf(location: string): Promise<string[]> {
 
 export function startOf({ manifest }: Backup): number {
   return Date.parse(manifest.startedAt);
+}
+
+/** The time of a backup's last part, by the cluster's clock. */
+export function momentOf({ manifest }: Backup): number {
+  return manifest.parts.reduce((latest, { takenAt }) => Math.max(latest, Date.parse(takenAt)), 0);
 }
 
 /** Returns undefined if there is no manifest. @throws STORAGE_DAMAGED, or the failure of the store */
@@ -101,7 +117,7 @@ async function reasonForNone(directory: string): Promise<string> {
 
 /** Returns the reference by which a backup in `directory` finds its base. */
 export function sinceOf(base: Backup, directory: string): Since {
-  return { id: base.manifest.id, directory: relative(directory, base.directory) };
+  return { id: base.manifest.id, directory: relative(directory, base.directory), isChecked: true };
 }
 
 /**

@@ -6,7 +6,6 @@ import type { IsRemoved } from '../../../partition/backup/checkpoints-section.js
 import { startProgress } from '../../terminal/progress.js';
 import type { Session } from '../../terminal/session.js';
 import { ByteRate } from '../byte-rate.js';
-import { absolute, parentOf } from '../files/files.js';
 import { type Backup, isScrubbed, ROW_FORMAT } from '../format/manifest.js';
 import { checkPart } from '../format/read-part.js';
 import { removalsToApply } from '../removals/removals-to-apply.js';
@@ -59,8 +58,14 @@ export async function restoreCluster(
   const removals = await removalsToApply({ chain, file, ignoreLedger, isStreamed, signal: session.stopped });
   try {
     const isVerified = mustVerifyFirst(chain, removals.read !== undefined || untilMs !== undefined);
-    if (isVerified) await verifyRemainingRows({ chain, removals: removals.read?.() }, session.stopped);
-    const lines = [...(untilMs === undefined ? [] : untilNotes(chain, untilMs)), ...removals.lines];
+    const warnings = isVerified
+      ? await verifyRemainingRows({ chain, removals: removals.read?.() }, session.stopped)
+      : [];
+    const lines = [
+      ...(untilMs === undefined ? [] : untilNotes(chain, untilMs)),
+      ...removals.lines,
+      ...warnings,
+    ];
     for (const line of lines) await session.notes.prose(printable(line));
     const { read, isRemoved, digest: removalsDigest } = removals;
     const selection = {
@@ -79,12 +84,11 @@ export async function restoreCluster(
   }
 }
 
-/** Other restores compare the digests while they send the rows. A scrub cannot see a backup outside its repository. */
+/** Other restores compare the digests while they send the rows. A scrubbed base may no longer fit its chain. */
 function mustVerifyFirst(chain: readonly Backup[], leavesRowsOut: boolean): boolean {
-  const last = chain.at(-1)!;
-  const repositoryOf = ({ directory }: Backup) => absolute(parentOf(directory));
-  const isScrubbedElsewhere = (base: Backup) => isScrubbed(base) && repositoryOf(base) !== repositoryOf(last);
-  return last.manifest.format === ROW_FORMAT && (leavesRowsOut || chain.some(isScrubbedElsewhere));
+  return (
+    chain.at(-1)!.manifest.format === ROW_FORMAT && (leavesRowsOut || chain.slice(0, -1).some(isScrubbed))
+  );
 }
 
 async function restoreWithProgress(session: Session, client: Client, what: Selection): Promise<Restored> {

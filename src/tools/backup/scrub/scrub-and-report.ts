@@ -1,39 +1,39 @@
+import { successionAdvice } from '../../../core/backup-admin.js';
 import { momentText } from '../../../lib/moment.js';
 import { counted } from '../../../lib/printable.js';
 import { EXIT, type ExitCode, exitCodeOf } from '../../terminal/exit-codes.js';
 import type { Session } from '../../terminal/session.js';
 import { keepsOldVersions } from '../files/files.js';
 import type { Erased } from './rewrite-backup.js';
-import { noRepository, type ScrubReport, scrubRepository } from './scrub-repository.js';
+import { noRepository, type ScrubOptions, type ScrubReport, scrubRepository } from './scrub-repository.js';
 
 export interface ScrubRequest {
   session: Session;
   location: string;
   /** The age from which a removal is erased. */
   ageMs: number;
-  /** Nothing is printed when there was nothing to do. */
-  isRegular?: boolean;
+  /** In a round, nothing is printed when there was nothing to do. */
+  round?: ScrubOptions['round'];
 }
 
 /** Scrubs a repository, and prints what was erased, what is not due yet, and what may still hold removed customers. */
-export async function scrubAndReport({
-  session,
-  location,
-  ageMs,
-  isRegular = false,
-}: ScrubRequest): Promise<ExitCode> {
+export async function scrubAndReport({ session, location, ageMs, round }: ScrubRequest): Promise<ExitCode> {
   const { out, notes, settings, stopped: signal } = session;
   const rewritten: ({ directory: string } & Erased)[] = [];
   const report = await scrubRepository({
-    ...{ location, removedUntilMs: Date.now() - ageMs, signal },
+    location,
+    removedUntilMs: Date.now() - ageMs,
+    round,
+    signal,
     onWarning: (message) => notes.line(message),
     onRewritten: async (directory, erased) => {
       rewritten.push({ directory, ...erased });
       if (!settings.json) await out.line(`${directory}: ${erasedText(erased)}`);
     },
   });
-  const { backups, deleted, notDue, failures } = report;
-  if (isRegular && rewritten.length + deleted.length + failures.length === 0) return EXIT.ok;
+  const { backups, deleted, notDue, failures, left } = report;
+  for (const one of left) await notes.line(leftText(report.repository, one));
+  if (round !== undefined && rewritten.length + deleted.length + failures.length === 0) return EXIT.ok;
   if (backups + deleted.length + failures.length === 0) throw noRepository(location);
   for (const { directory, error } of failures)
     await notes.line(`${directory} was not scrubbed, and may hold removed customers: ${error.message}`);
@@ -43,9 +43,23 @@ export async function scrubAndReport({
   if (settings.json) {
     const failed = failures.map(({ directory }) => directory);
     const rest = { notDue: notDue.customers, nextDueAt, keepsOldVersions: keepsVersions ?? null };
-    await out.line(JSON.stringify({ repository: location, backups, rewritten, deleted, failed, ...rest }));
+    await out.line(
+      JSON.stringify({ repository: location, backups, rewritten, deleted, failed, left, ...rest }),
+    );
   } else for (const line of summaryLines(report, rewritten.length, nextDueAt)) await out.line(line);
   return failures.length === 0 ? EXIT.ok : exitCodeOf(failures[0]!.error.code);
+}
+
+function leftText(
+  repository: string,
+  { clusterId, backups, removedBy }: ScrubReport['left'][number],
+): string {
+  const which = `${counted(backups, 'backup')} of cluster ${clusterId}`;
+  const fact =
+    removedBy.length === 0
+      ? `--scrub-after has skipped ${which}`
+      : `What cluster ${removedBy.join(' or ')} has removed was left in ${which}`;
+  return `${fact}. ${successionAdvice(repository, clusterId)}.`;
 }
 
 function erasedText({ customers, events, values }: Erased): string {
@@ -57,12 +71,17 @@ function erasedText({ customers, events, values }: Erased): string {
 }
 
 function summaryLines(
-  { backups, deleted, notDue, failures }: ScrubReport,
+  { backups, deleted, notDue, failures, left }: ScrubReport,
   rewritten: number,
   nextDueAt: string | null,
 ): string[] {
   const failed = failures.length === 0 ? '' : `, ${failures.length} failed`;
-  const outcome = rewritten + failures.length === 0 ? 'nothing to erase' : `${rewritten} rewritten${failed}`;
+  const leftCount = left.reduce((sum, one) => sum + one.backups, 0);
+  const waiting = leftCount === 0 ? '' : `, ${leftCount} left without a declared successor`;
+  const outcome =
+    rewritten + failures.length + leftCount === 0
+      ? 'nothing to erase'
+      : `${rewritten} rewritten${failed}${waiting}`;
   return [
     ...deleted.map((directory) => `${directory}: deleted a backup that was never finished`),
     `${counted(backups, 'backup')} checked: ${outcome}`,

@@ -5,8 +5,18 @@ import { type Lock, withLock } from '../files/lock.js';
 import { type Backup, HISTORY_FORMAT, isPartFile, manifestText } from '../format/manifest.js';
 import { damaged } from '../format/records.js';
 import { Ledgers } from '../removals/ledgers.js';
-import { allRemovalsOf, newerThan, type Removal, type RemovedCustomer, select } from '../removals/removal.js';
+import {
+  allRemovalsOf,
+  countOf,
+  newerThan,
+  type Removal,
+  type RemovedCustomer,
+  select,
+  without,
+} from '../removals/removal.js';
 import { type Kept, type Scratch, withScratch } from '../removals/scratch.js';
+import { faultOf } from '../repository/check-chain.js';
+import { Lineage } from '../repository/lineage.js';
 import {
   chainIn,
   openBackup,
@@ -33,12 +43,18 @@ export interface ScrubOptions {
   location: string;
   /** Removals after this time can still be undone. */
   removedUntilMs: number;
+  /**
+   * Set in a round of `--every` or `--once`, whose time limit applies only to the backups that its cluster owns. The id is
+   * undefined if the cluster has not answered.
+   */
+  round?: { clusterId: string | undefined } | undefined;
   signal: AbortSignal;
   onWarning: (message: string) => unknown;
   onRewritten: (directory: string, erased: Erased) => unknown;
 }
 
 export interface ScrubReport {
+  repository: string;
   /** The backups that were examined. */
   backups: number;
   /** Directories of backups that had broken off. */
@@ -47,6 +63,8 @@ export interface ScrubReport {
   notDue: { customers: number; oldestAtMs: number | undefined };
   /** These may still hold removed customers. */
   failures: { directory: string; error: RingfoldError }[];
+  /** Backups that may hold removed customers, and stay as they are until their cluster has a declared successor. */
+  left: { clusterId: string; backups: number; removedBy: string[] }[];
 }
 
 const COMMAND = 'ringfold backup scrub';
@@ -77,8 +95,11 @@ class Scrub {
   readonly #repository: string;
   readonly #lock: Lock;
   readonly #scratch: Scratch;
-  readonly #report: ScrubReport = {
-    ...{ backups: 0, deleted: [], failures: [] },
+  readonly #report: Omit<ScrubReport, 'repository'> = {
+    backups: 0,
+    deleted: [],
+    failures: [],
+    left: [],
     notDue: { customers: 0, oldestAtMs: undefined },
   };
 
@@ -103,11 +124,42 @@ class Scrub {
     const chains = new Chains(found);
     const wanted = backups.filter((backup) => single === undefined || chains.areRelated(backup, single));
     const ledgers = new Ledgers({ repository, backups, scratch: this.#scratch, signal, onWarning });
+    const lineage = await Lineage.read(found, onWarning);
     for (const clusterId of new Set(wanted.map(({ manifest }) => manifest.clusterId))) {
       const own = wanted.filter(({ manifest }) => manifest.clusterId === clusterId);
-      await this.#scrubCluster(ledgers, chains, own, single !== undefined);
+      const successorIds = lineage.declaredSuccessorsOf(clusterId);
+      const mayRewrite = this.#mayRewrite(lineage, clusterId, backups);
+      if (mayRewrite) await this.#scrubCluster(ledgers, successorIds, chains, own, single !== undefined);
+      const copyIds = lineage.copiesOf(clusterId).filter((id) => !successorIds.includes(id));
+      const removedBy = await this.#removersAmong(copyIds, ledgers, clusterId);
+      if (!mayRewrite || removedBy.length > 0)
+        report.left.push({ clusterId, backups: own.length, removedBy });
     }
-    return { ...report, backups: wanted.length };
+    return { ...report, repository, backups: wanted.length };
+  }
+
+  #mayRewrite(lineage: Lineage, makerId: string, all: readonly Backup[]): boolean {
+    const { round } = this.#options;
+    if (round === undefined) return true;
+    if (round.clusterId !== undefined) return lineage.owns(round.clusterId, makerId);
+    // The round is taken to be the owner's, if the repository has only one.
+    return lineage.clusterIds.some((id) => all.every(({ manifest }) => lineage.owns(id, manifest.clusterId)));
+  }
+
+  /** Returns the copies of a cluster that have due removals of their own. */
+  async #removersAmong(copyIds: readonly string[], ledgers: Ledgers, clusterId: string): Promise<string[]> {
+    const removerIds: string[] = [];
+    for (const copyId of copyIds) {
+      try {
+        const { customers: known } = await ledgers.read(clusterId);
+        const due = select(ledgers.handedBack(copyId, clusterId), (removal) => this.#isDue(removal));
+        if ((await countOf(without(due, known))) > 0) removerIds.push(copyId);
+        known.drop();
+      } catch (thrown) {
+        await this.#options.onWarning(`${faultOf(thrown)}.`);
+      }
+    }
+    return removerIds;
   }
 
   /** It comes first, because it waits for the backups that are still running. */
@@ -125,11 +177,17 @@ class Scrub {
   }
 
   /** @param backups the oldest first @param isPartial the cluster may have others */
-  async #scrubCluster(ledgers: Ledgers, chains: Chains, backups: readonly Backup[], isPartial: boolean) {
+  async #scrubCluster(
+    ledgers: Ledgers,
+    successorIds: readonly string[],
+    chains: Chains,
+    backups: readonly Backup[],
+    isPartial: boolean,
+  ) {
     const { clusterId } = backups[0]!.manifest;
     // The ledger is written first: a rewritten backup no longer shows when a removal was first seen.
     const ledger = await ledgers.update(clusterId);
-    const removals = await ledgers.reaching(ledger);
+    const removals = await ledgers.reaching(ledger, successorIds);
     const due = await this.#dueOf(removals);
     await this.#countNotDue(removals, backups[0]!);
     const rows = new RowChanges(due.customers, this.#scratch, this.#options.signal);

@@ -1,4 +1,5 @@
 import type { AdminClient } from '../../../client/admin-types.js';
+import { CLUSTER_LIMITS } from '../../../core/cluster/commands.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { counted, printable } from '../../../lib/printable.js';
 import { shorten } from '../../../lib/shorten.js';
@@ -9,7 +10,8 @@ import type { ByteRate } from '../byte-rate.js';
 import { absolute } from '../files/files.js';
 import { type Backup, HISTORY_FORMAT } from '../format/manifest.js';
 import { recordRemovals } from '../removals/ledgers.js';
-import { sinceOf } from '../repository/repository.js';
+import { Lineage } from '../repository/lineage.js';
+import { repositoryOf, sinceOf } from '../repository/repository.js';
 import { contentsOf } from '../verify/verify-backup.js';
 import { DirectoryTarget, PipeTarget } from './backup-target.js';
 import { takeBackup } from './take-backup.js';
@@ -31,6 +33,17 @@ export interface BackUpOptions {
 
 /** Takes one backup and reports it. A failed backup leaves nothing behind. */
 export async function backUpOnce(options: BackUpOptions): Promise<Backup> {
+  try {
+    return await attempt(options);
+  } catch (thrown) {
+    const { message, details } = RingfoldError.from(thrown);
+    if (details.needsFullBackup === undefined) throw thrown;
+    await options.session.notes.line(`${printable(message)}, so this backup is a full one`);
+    return await attempt({ ...options, base: undefined });
+  }
+}
+
+async function attempt(options: BackUpOptions): Promise<Backup> {
   const { session, admin, directory, base, rate, isInRepository = false } = options;
   const { terminal, settings, callOptions } = session;
   const isPipe = directory === '-';
@@ -79,11 +92,27 @@ async function recordBackup(
     takenAtMs: Math.min(...manifest.parts.map(({ takenAt }) => Date.parse(takenAt))),
   };
   try {
-    await admin.recordBackup({ ...session.callOptions, clusterId: manifest.clusterId, backup });
+    const otherClusterIds = directory === '-' ? [] : await otherClustersBeside({ directory, manifest });
+    await admin.recordBackup({
+      ...session.callOptions,
+      clusterId: manifest.clusterId,
+      backup: { ...backup, ...(otherClusterIds.length > 0 && { otherClusterIds }) },
+    });
   } catch (thrown) {
     await session.notes.prose(
       'warning: the backup is complete, but the cluster could not record it, so `ringfold status` may not ' +
         `show it: ${printable(RingfoldError.from(thrown).message)}`,
     );
   }
+}
+
+/** Returns the origins and copies of a backup's cluster that have backups beside it, unless it is their successor. */
+async function otherClustersBeside(backup: Backup): Promise<string[]> {
+  const repository = await repositoryOf(backup);
+  if (repository instanceof RingfoldError) return [];
+  const ownId = backup.manifest.clusterId;
+  const lineage = await Lineage.read(repository);
+  return [...new Set(repository.backups.map(({ manifest }) => manifest.clusterId))]
+    .filter((id) => lineage.areRelated(ownId, id) && !lineage.owns(ownId, id))
+    .slice(-CLUSTER_LIMITS.backupOtherClustersMax);
 }

@@ -111,8 +111,8 @@ export class DirectoryTarget implements BackupTarget {
 
   async finish(manifest: Manifest): Promise<void> {
     const directory = this.#directory;
-    if (manifest.since !== undefined) await this.#base?.checkStillThere();
     await checkFiles({ directory, manifest });
+    if (manifest.since !== undefined) await this.#base?.checkContinuedBy({ directory, manifest });
     await this.#lock!.check();
     await writeText(join(directory, MANIFEST_FILE), manifestText(manifest));
     this.#isUnfinished = false;

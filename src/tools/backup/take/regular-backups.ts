@@ -10,6 +10,7 @@ import { HANDOVER_MS, type Lock, withLock } from '../files/lock.js';
 import type { Backup } from '../format/manifest.js';
 import { pause } from '../pause.js';
 import { faultOf } from '../repository/check-chain.js';
+import { declareSuccessor } from '../repository/declare-successor.js';
 import { deleteOld, deleteUnfinished } from '../repository/delete-old.js';
 import { isRegular, regularName } from '../repository/regular-name.js';
 import { chainIn, type Repository, readRepository, startOf } from '../repository/repository.js';
@@ -27,6 +28,8 @@ export interface RegularBackupOptions {
   keepMs: number | undefined;
   /** The age from which removals are erased from the backups. Undefined: never. */
   scrubAfterMs: number | undefined;
+  /** The cluster that this one has replaced, as the user typed it. */
+  successorOf: string | undefined;
   rate: ByteRate;
 }
 
@@ -71,6 +74,8 @@ class Schedule {
   readonly #options: RegularBackupOptions;
   /** The last backup that this process has made or waited for. */
   #previous: Backup | undefined;
+  /** Undefined until the cluster has answered. */
+  #clusterId: string | undefined;
   readonly #reportedUnreadable = new Set<string>();
   /** `--keep` reads more of a chain than the check before a backup does. */
   readonly #unrestorable = new Set<string>();
@@ -100,7 +105,12 @@ class Schedule {
     // Removals also become due while the cluster is unreachable.
     if (ageMs !== undefined)
       await this.#reportingFailure('no scrub', async () => {
-        const exitCode = await scrubAndReport({ session, location: directory, ageMs, isRegular: true });
+        const exitCode = await scrubAndReport({
+          session,
+          location: directory,
+          ageMs,
+          round: { clusterId: this.#clusterId },
+        });
         this.exitCode ||= exitCode;
       });
     return dueAtMs ?? startedAtMs + everyMs;
@@ -110,14 +120,17 @@ class Schedule {
     const { session, admin, directory, everyMs } = this.#options;
     const startedAtMs = Date.now();
     const { clusterId } = await admin.listPartitions(session.callOptions);
+    this.#clusterId = clusterId;
     const repository = await readRepository(directory);
+    // A refused claim must not cost the cluster its backup.
+    await this.#reportingFailure('no succession', () => this.#declare(repository, clusterId));
     for (const { directory, error } of repository.unreadable) {
       if (isRegular(directory) && !this.#reportedUnreadable.has(directory)) await this.#note(error.message);
       this.#reportedUnreadable.add(directory);
     }
     const regular = repository.backups.filter((backup) => isRegular(backup.directory));
     const newest = regular.findLast(({ manifest }) => manifest.clusterId === clusterId);
-    const previous = this.#previous ?? regular.at(-1);
+    const previous = this.#previous ?? newest ?? regular.at(-1);
     if (newest !== undefined && (await this.#isRecent(newest))) return startOf(newest) + everyMs;
     const made = await this.#backUp(
       newest && (await this.#canContinue(repository, newest)) ? newest : undefined,
@@ -131,6 +144,16 @@ class Schedule {
       await this.#backUp(undefined);
     }
     return startedAtMs + everyMs;
+  }
+
+  async #declare(repository: Repository, clusterId: string): Promise<void> {
+    const { successorOf } = this.#options;
+    if (successorOf === undefined) return;
+    const replacedId = await declareSuccessor(repository, clusterId, successorOf);
+    if (replacedId !== undefined)
+      await this.#note(
+        `this cluster is the successor of ${replacedId}: its removals and --keep apply to that cluster's backups`,
+      );
   }
 
   async #canContinue(repository: Repository, backup: Backup): Promise<boolean> {
@@ -183,7 +206,14 @@ class Schedule {
     const { session, directory, keepMs } = this.#options;
     const repository = await readRepository(directory);
     const note = (line: string) => this.#note(line);
-    const context = { repository, lock, signal: session.stopped, note, unrestorable: this.#unrestorable };
+    const context = {
+      repository,
+      ownerId: made.manifest.clusterId,
+      lock,
+      signal: session.stopped,
+      note,
+      unrestorable: this.#unrestorable,
+    };
     await deleteUnfinished(context);
     if (keepMs !== undefined) await deleteOld(context, Math.min(Date.now() - keepMs, startOf(made)));
   }

@@ -63,18 +63,29 @@ export async function verifyChainDigests(chain: readonly Backup[], signal: Abort
   checkDigests(chain.at(-1)!, await digestsOf(chain, signal));
 }
 
+/** As `verifyChainDigests`, but returns the answer. */
+export async function addsUp(chain: readonly Backup[], signal: AbortSignal): Promise<boolean> {
+  return wrongKinds(chain.at(-1)!, await digestsOf(chain, signal)).length === 0;
+}
+
 /**
  * As `verifyChainDigests`, before a restore. A backup that a scrub has missed counts rows that its base
  * no longer has. It is accepted if no customer that the removals leave has lost an event or a value.
+ * @returns a warning in that case
  */
 export async function verifyRemainingRows(
   { chain, removals }: Pick<MergeOptions, 'chain' | 'removals'>,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<string[]> {
   const [last, found] = [chain.at(-1)!, await digestsOf(chain, signal)];
   const mayHaveMissedScrub = chain.slice(0, -1).some(isScrubbed) && wrongKinds(last, found).length > 0;
-  if (mayHaveMissedScrub && (await isWhole(unlessStopped(mergedRows({ chain, removals }), signal)))) return;
+  if (mayHaveMissedScrub && (await isWhole(unlessStopped(mergedRows({ chain, removals }), signal))))
+    return [
+      `Warning: ${last.directory} had data that a scrub has erased from the backups that it continues. That data is ` +
+        'restored as removed, even if the scrub was for another cluster.',
+    ];
   checkDigests(last, found, mayHaveMissedScrub ? MISSED_SCRUB_ADVICE : '');
+  return [];
 }
 
 async function digestsOf(chain: readonly Backup[], signal: AbortSignal): Promise<Digests> {

@@ -1,0 +1,184 @@
+import { cp, rm, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { connect, connectAdmin } from '../../src/client/index.js';
+import { startNode } from '../../src/embedded.js';
+import { manifestText } from '../../src/tools/backup/format/manifest.js';
+import { openBackup } from '../../src/tools/backup/repository/repository.js';
+import { BackedUpNode } from '../support/backed-up-node.js';
+import { backUpDaysAgo, backupsIn } from '../support/backup-repository.js';
+import { run } from '../support/command-line.js';
+import { checkedRowsOf } from '../support/node-backups.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
+import { filesWith } from '../support/unpacked-backups.js';
+
+let repository: string;
+let origin: BackedUpNode;
+/** It was restored from `first`, and has removed ana. */
+let copy: BackedUpNode;
+let first: string;
+
+const tag = (node: BackedUpNode, id: string) =>
+  node.client.append(id, { type: 'tagged', data: { tag: `tag of ${id}` } });
+const scrub = (...words: string[]) =>
+  copy.must('backup', 'scrub', repository, '--removed-before', '0s', ...words);
+const takeOver = (location = repository) =>
+  copy.backUp(location, '--successor-of', origin.id.slice(0, 8), '--scrub-after', '0s');
+const isFull = async (directory: string) => (await openBackup(directory)).manifest.since === undefined;
+const declaration = () => join(repository, `.successor-of-${origin.id}.json`);
+
+async function restored(directory: string, ...words: string[]) {
+  await using target = await BackedUpNode.start();
+  const { stderr } = await target.must('restore', directory, ...words);
+  return { stderr, ana: (await target.client.get('ana')).status };
+}
+
+beforeEach(async () => {
+  [repository, origin, copy] = await Promise.all([
+    temporaryDirectory(),
+    BackedUpNode.start(),
+    BackedUpNode.start(),
+  ]);
+  for (const id of ['ana', 'ben']) await tag(origin, id);
+  first = await backUpDaysAgo(origin.node, repository, 10);
+  await copy.must('restore', first);
+  await copy.client.remove('ana');
+  return async () => {
+    for (const node of [origin, copy]) await node[Symbol.asyncDispose]();
+  };
+});
+
+describe('a restored copy', () => {
+  it('leaves the backups of its origin alone, and the scrub and status name the option', async () => {
+    await copy.backUp(repository);
+    const { stdout, stderr } = await scrub();
+    expect(await restored(first, '--ignore-ledger')).toMatchObject({ ana: 'found' });
+    const advice = `--once --successor-of ${origin.id}`;
+    expect(stderr).toContain(advice);
+    expect(stdout).toContain('1 left without a declared successor');
+    expect(JSON.parse((await scrub('--json')).stdout).left).toEqual([
+      { clusterId: origin.id, backups: 1, removedBy: [copy.id] },
+    ]);
+    expect((await copy.must('status')).stdout).toContain(advice);
+  });
+
+  it('is named by a restore that applies its removals, until the origin backs up again', async () => {
+    await copy.backUp(repository);
+    expect(await restored(first)).toEqual({
+      ana: 'removed',
+      stderr: expect.stringContaining(`The removals of cluster ${copy.id} apply too`),
+    });
+    await origin.backUp(repository);
+    expect(await restored(first)).toEqual({ ana: 'found', stderr: '' });
+  });
+
+  it("applies its own --keep and --scrub-after to the origin's backups only as the declared successor", async () => {
+    await origin.client.remove('ben');
+    const second = await backUpDaysAgo(origin.node, repository, 9);
+    const limits = ['--keep', '1d', '--scrub-after', '0s'];
+    const { stderr } = await copy.backUp(repository, ...limits);
+    expect(await filesWith(first, 'tag of ben')).toHaveLength(1);
+    expect(stderr).toContain(`old backups of cluster ${origin.id} stay`);
+
+    await copy.backUp(repository, '--successor-of', origin.id);
+    await copy.backUp(repository, ...limits);
+    expect((await backupsIn(repository))[0]).toBe(second);
+    expect(await filesWith(repository, 'tag of ana')).toEqual([]);
+    expect((await copy.must('status')).stdout).not.toContain('--successor-of');
+    const { stdout } = await run(['backup', 'verify', second, '--restore'], {
+      startNode,
+      connect,
+      connectAdmin,
+    });
+    expect(stdout.replace(/\s+/g, ' ')).toContain('except what a scrub has erased');
+  });
+});
+
+describe('two clusters that claim the same backups', () => {
+  it('the origin ends the succession with a full backup, and the claim is refused from then on', async () => {
+    await takeOver();
+    const { directory, stderr } = await origin.backUp(repository);
+    expect(stderr).toContain(`cluster ${copy.id} was declared the successor`);
+    expect(await isFull(directory)).toBe(true);
+    const refused = await copy.run(
+      'backup',
+      repository,
+      '--once',
+      '--successor-of',
+      origin.id,
+      '--scrub-after',
+      '0s',
+    );
+    expect(refused).toMatchObject({
+      exitCode: 2,
+      stdout: expect.stringContaining('backed up'),
+      stderr: expect.stringContaining('two clusters claim'),
+    });
+    expect(await restored(directory)).toMatchObject({ ana: 'found' });
+    expect(await isFull((await origin.backUp(repository)).directory)).toBe(false);
+    await rm(declaration());
+    await takeOver();
+    expect(await filesWith(repository, 'tag of ana')).toEqual([]);
+  });
+
+  it('one of two copies wins, and the other can succeed the winner', async () => {
+    await using rival = await BackedUpNode.start();
+    await rival.must('restore', first);
+    const results = await Promise.all(
+      [copy, rival].map((node) => node.run('backup', repository, '--once', '--successor-of', origin.id)),
+    );
+    expect(results.map(({ exitCode }) => exitCode).sort()).toEqual([0, 2]);
+    const [winner, loser] = results[0]!.exitCode === 0 ? [copy, rival] : [rival, copy];
+    expect(results.map(({ stderr }) => stderr).join()).toContain(`its successor is ${winner.id}`);
+    await loser.client.remove('ben');
+    await loser.backUp(repository, '--successor-of', winner.id, '--scrub-after', '0s');
+    expect(await filesWith(repository, 'tag of ben')).toEqual([]);
+  });
+
+  it('an unknown id or a damaged declaration gives no rights', async () => {
+    for (const name of ['', 'production', copy.id])
+      expect((await copy.run('backup', repository, '--once', '--successor-of', name)).stderr).toContain(
+        'names no other cluster',
+      );
+    await writeFile(declaration(), '{');
+    expect((await scrub()).stderr).toContain('is damaged');
+    expect(await filesWith(first, 'tag of ana')).toHaveLength(1);
+  });
+});
+
+describe('a base that an earlier release has scrubbed for a copy', () => {
+  let second: string;
+  beforeEach(async () => {
+    const elsewhere = await temporaryDirectory();
+    await copy.backUp(repository);
+    await cp(repository, elsewhere, { recursive: true });
+    await takeOver(elsewhere);
+    await tag(origin, 'ana');
+    second = (await origin.backUp(repository)).directory;
+    const { manifest } = await openBackup(second);
+    delete manifest.since!.isChecked;
+    await writeFile(join(second, 'manifest.json'), manifestText(manifest));
+    await rm(first, { recursive: true });
+    await cp(join(elsewhere, basename(first)), first, { recursive: true });
+  });
+
+  it('makes the next backup a full one, also with --since', async () => {
+    const named = join(await temporaryDirectory(), 'named');
+    await origin.must('backup', named, '--since', first);
+    const { directory, stderr } = await origin.backUp(repository, '--keep', '30d');
+    for (const backup of [named, directory])
+      expect(await restored(backup)).toEqual({ ana: 'found', stderr: '' });
+    expect(stderr).toContain('so this backup is a full one');
+    await checkedRowsOf((await origin.backUp(repository)).directory);
+  });
+
+  it('has backups that are listed as broken, and are refused before the target is closed', async () => {
+    for (const location of [repository, second]) {
+      const lines = (await origin.must('backup', 'list', location, '--json')).stdout.trim().split('\n');
+      expect(JSON.parse(lines.at(-1)!)).toMatchObject({ directory: second, state: 'broken' });
+    }
+    await using target = await BackedUpNode.start();
+    expect((await target.run('restore', second)).exitCode).toBe(6);
+    await target.must('restore', first);
+  });
+});
