@@ -130,7 +130,7 @@ describe('--keep', () => {
     const good = await aChain(12, 11);
     const [first, last] = await aChain(10, 9);
     await damage(first);
-    const { stderr } = await runOneRound(empty, repository, '--keep', '1s');
+    const { stderr } = await runOneRound(empty, repository, '--keep', '1s', '--successor-of', shop.clusterId);
     expect(stderr).toContain(`${last} cannot be restored`);
     expect((await backupsIn(repository)).slice(0, 2)).toEqual(good);
     await expectRestorable(good[1]);

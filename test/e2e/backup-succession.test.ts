@@ -2,15 +2,28 @@ import { cp, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { connect, connectAdmin } from '../../src/client/index.js';
+import { defineAggregate, z } from '../../src/core/model/index.js';
 import { startNode } from '../../src/embedded.js';
 import { manifestText } from '../../src/tools/backup/format/manifest.js';
 import { openBackup } from '../../src/tools/backup/repository/repository.js';
+import { scrubRepository } from '../../src/tools/backup/scrub/scrub-repository.js';
 import { BackedUpNode } from '../support/backed-up-node.js';
 import { backUpDaysAgo, backupsIn } from '../support/backup-repository.js';
+import { collect } from '../support/collect.js';
 import { run } from '../support/command-line.js';
 import { checkedRowsOf } from '../support/node-backups.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { filesWith } from '../support/unpacked-backups.js';
+import { waitUntil } from '../support/wait-until.js';
+
+const visits = defineAggregate({
+  type: 'visits',
+  stateVersion: 1,
+  initial: { page: '' },
+  events: { came: { schema: z.strictObject({ page: z.string() }), fold: (_, { data }) => data } },
+  retain: { maxCount: 4 },
+});
+const start = () => BackedUpNode.start({ aggregates: [visits] });
 
 let repository: string;
 let origin: BackedUpNode;
@@ -28,17 +41,13 @@ const isFull = async (directory: string) => (await openBackup(directory)).manife
 const declaration = () => join(repository, `.successor-of-${origin.id}.json`);
 
 async function restored(directory: string, ...words: string[]) {
-  await using target = await BackedUpNode.start();
+  await using target = await start();
   const { stderr } = await target.must('restore', directory, ...words);
   return { stderr, ana: (await target.client.get('ana')).status };
 }
 
 beforeEach(async () => {
-  [repository, origin, copy] = await Promise.all([
-    temporaryDirectory(),
-    BackedUpNode.start(),
-    BackedUpNode.start(),
-  ]);
+  [repository, origin, copy] = await Promise.all([temporaryDirectory(), start(), start()]);
   for (const id of ['ana', 'ben']) await tag(origin, id);
   first = await backUpDaysAgo(origin.node, repository, 10);
   await copy.must('restore', first);
@@ -94,6 +103,51 @@ describe('a restored copy', () => {
   });
 });
 
+describe('a declared successor keeps the chain of its origin whole', () => {
+  it('if the origin has backed up after the removal', async () => {
+    await copy.backUp(repository);
+    await tag(origin, 'ana');
+    const { directory } = await origin.backUp(repository);
+    await takeOver();
+    await checkedRowsOf(directory);
+    expect(await filesWith(repository, 'tag of ana')).toEqual([]);
+  });
+
+  it('if it has redacted an event whose removal in the origin is not due yet', async () => {
+    await copy.client.redact('ben', 0, 'tag');
+    const removedUntilMs = Date.now();
+    await copy.backUp(repository);
+    await origin.client.remove('ben');
+    const { directory } = await origin.backUp(repository);
+    await copy.backUp(repository, '--successor-of', origin.id);
+    const { signal } = new AbortController();
+    await scrubRepository({ location: repository, removedUntilMs, signal, onWarning() {}, onRewritten() {} });
+    await checkedRowsOf(directory);
+  });
+
+  it('if the origin has truncated the stream beyond the removal', async () => {
+    const visit = (node: BackedUpNode, length: number) =>
+      node.client.append(
+        'cid',
+        Array.from({ length }, () => ({ type: 'came', data: { page: 'page of cid' } })),
+        { aggregate: 'visits' },
+      );
+    await visit(copy, 1);
+    await copy.client.remove('cid');
+    for (const length of [15, 3]) await visit(origin, length);
+    await origin.backUp(repository);
+    await visit(origin, 2);
+    const oldest = async () =>
+      (await collect(origin.client.read('cid', { aggregate: 'visits' })))[0]!.revision;
+    await waitUntil(async () => (await oldest()) > 0n, 'the truncation');
+    const { directory } = await origin.backUp(repository);
+    await origin.must('backup', join(repository, 'full'));
+    await takeOver();
+    await checkedRowsOf(directory);
+    expect(await filesWith(repository, 'page of cid')).toEqual([]);
+  });
+});
+
 describe('two clusters that claim the same backups', () => {
   it('the origin ends the succession with a full backup, and the claim is refused from then on', async () => {
     await takeOver();
@@ -122,7 +176,7 @@ describe('two clusters that claim the same backups', () => {
   });
 
   it('one of two copies wins, and the other can succeed the winner', async () => {
-    await using rival = await BackedUpNode.start();
+    await using rival = await start();
     await rival.must('restore', first);
     const results = await Promise.all(
       [copy, rival].map((node) => node.run('backup', repository, '--once', '--successor-of', origin.id)),
@@ -177,7 +231,7 @@ describe('a base that an earlier release has scrubbed for a copy', () => {
       const lines = (await origin.must('backup', 'list', location, '--json')).stdout.trim().split('\n');
       expect(JSON.parse(lines.at(-1)!)).toMatchObject({ directory: second, state: 'broken' });
     }
-    await using target = await BackedUpNode.start();
+    await using target = await start();
     expect((await target.run('restore', second)).exitCode).toBe(6);
     await target.must('restore', first);
   });

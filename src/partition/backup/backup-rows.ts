@@ -1,7 +1,7 @@
 /** Customers' rows as a backup holds them: without their slot, and with all rows of one hash together. */
 
-import { asBuffer } from '../../lib/bytes.js';
-import { parseStreamKey, SlotKeys, type StreamKeyParts } from '../rows/keys.js';
+import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
+import { customerAddress, parseStreamKey, SlotKeys, type StreamKeyParts } from '../rows/keys.js';
 import { BACKUP_ROW_KINDS, type BackupRowKind, ROW_KINDS } from '../rows/row-kinds.js';
 
 export { BACKUP_ROW_KINDS, type BackupRowKind };
@@ -28,6 +28,17 @@ export function backupRow(kind: BackupRowKind, key: Uint8Array, value: Uint8Arra
 /** The row's key in a slot, as the parsers of keys take it. */
 export function storeKeyOf({ kind, key }: BackupRow, keys = ANY_SLOT): Buffer {
   return keys.withRest(kind, key);
+}
+
+/** Returns the keys that a customer's rows have in a backup. */
+export function customerRowKeys(customerId: string, hash: number) {
+  const address = customerAddress('', customerId, hash);
+  const prefixBytes = ANY_SLOT.withRest('customer', NO_BYTES).length;
+  return {
+    customer: ANY_SLOT.customer(address).subarray(prefixBytes),
+    commit: (aggregateType: string, firstRevision: number) =>
+      ANY_SLOT.commit(address, aggregateType, firstRevision).subarray(prefixBytes),
+  };
 }
 
 /** Names the stream of a commit or truncation row. For a value row, `aggregateType` is the value's name. */

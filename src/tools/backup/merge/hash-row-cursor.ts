@@ -45,9 +45,18 @@ export class HashRowCursor {
   }
 
   /** Takes rows of a hash as long as they pass the test, at most to the end of the page. */
-  async takePage(hash: number, test?: (row: BackupRow) => boolean): Promise<BackupRow[]> {
+  takePage(hash: number, test?: (row: BackupRow) => boolean): Promise<BackupRow[]> {
+    return this.#takeWhile((row) => row.hash === hash && (test === undefined || test(row)));
+  }
+
+  /** Takes the rows of lower hashes, at most to the end of the page. */
+  takePageBelow(hash: number): Promise<BackupRow[]> {
+    return this.#takeWhile((row) => row.hash < hash);
+  }
+
+  async #takeWhile(test: (row: BackupRow) => boolean): Promise<BackupRow[]> {
     const start = this.#at;
-    while (this.hash === hash && (test === undefined || test(this.next!))) this.#at++;
+    while (this.next !== undefined && test(this.next)) this.#at++;
     const rows = this.#page.slice(start, this.#at);
     if (this.#at === this.#page.length) await this.load();
     return rows;

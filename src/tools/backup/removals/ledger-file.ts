@@ -19,6 +19,8 @@ const HEADER = z.object({
   backupIds: z.array(z.string()),
   /** Fingerprints of the backups that a scrub has finished, with the removals that were due for them. */
   scrubbed: z.array(z.string()),
+  /** An earlier release drops this field and the suppressions when it writes the ledger. */
+  hasSuppressions: z.boolean().optional(),
 });
 
 export type LedgerHeader = z.infer<typeof HEADER>;

@@ -10,6 +10,7 @@ import { momentOf, readRepository, repositoryOf } from '../repository/repository
 import { type Ledger, ledgerFile, readLedger, writeLedger } from './ledger-file.js';
 import { type Removal, type RemovedCustomer, type RemovedCustomers, union } from './removal.js';
 import { type Kept, type Scratch, withScratch } from './scratch.js';
+import { onlySuppressions } from './suppressions.js';
 import { removalsIn } from './tombstones.js';
 
 export interface LedgersOptions {
@@ -37,13 +38,21 @@ export class Ledgers {
 
   async empty(clusterId: string): Promise<Ledger> {
     const customers = await this.#options.scratch.keep<RemovedCustomer>([]);
-    return { clusterId, origins: [], backedUpAtMs: 0, backupIds: [], scrubbed: [], customers };
+    return {
+      clusterId,
+      origins: [],
+      backedUpAtMs: 0,
+      backupIds: [],
+      scrubbed: [],
+      hasSuppressions: true,
+      customers,
+    };
   }
 
   /** Adds the removals of the backups that the ledger lacks. Returns the same ledger if there are no such backups. */
   async completed(ledger: Ledger, backups = this.backupsOf(ledger.clusterId)): Promise<Ledger> {
     const { scratch, signal, onWarning } = this.#options;
-    let result = ledger;
+    let result = ledger.hasSuppressions ? ledger : await this.#withSuppressions(ledger);
     for (const backup of backups) {
       const { id, origins = [] } = backup.manifest;
       if (result.backupIds.includes(id)) continue;
@@ -97,6 +106,23 @@ export class Ledgers {
 
   backupsOf(clusterId: string): Backup[] {
     return this.#options.backups.filter(({ manifest }) => manifest.clusterId === clusterId);
+  }
+
+  /** Completes the ledger of an earlier release. A suppression never ends, so the newest chain has them all. */
+  async #withSuppressions(ledger: Ledger): Promise<Ledger> {
+    const { scratch, signal, onWarning } = this.#options;
+    let { customers } = ledger;
+    for (const backup of this.backupsOf(ledger.clusterId).toReversed()) {
+      try {
+        const before = customers;
+        customers = await scratch.keep(union(before, onlySuppressions(removalsIn(backup, signal))));
+        before.drop();
+        if (backup.manifest.since === undefined) break;
+      } catch (thrown) {
+        await onWarning(`${faultOf(thrown)}. Suppressions that only ${backup.directory} knows are missing.`);
+      }
+    }
+    return { ...ledger, customers, hasSuppressions: true };
   }
 }
 

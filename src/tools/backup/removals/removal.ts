@@ -44,6 +44,16 @@ const REMOVED_VALUES = z.object({
 const REDACTED_EVENT = REDACTION.extend(TIMES);
 type RedactedEvent = z.infer<typeof REDACTED_EVENT>;
 
+/** What a hidden customer holds to keep removed persons out. Its id is a keyed digest, or the name of the keys. */
+const SUPPRESSION = z.object({
+  customerId: z.string(),
+  /** When the identifier's person was last removed. 0 for the customer that has the keys. */
+  atMs: z.number(),
+  keys: z.array(z.string()).optional(),
+});
+
+export type Suppression = z.infer<typeof SUPPRESSION>;
+
 /** A customer who came back and was removed again has several removals, since each is due for a scrub at its own time. */
 export const REMOVED_CUSTOMER = z.object({
   hash: count,
@@ -53,6 +63,8 @@ export const REMOVED_CUSTOMER = z.object({
   values: z.array(REMOVED_VALUES),
   /** One for each redacted event. Absent: none. */
   redactions: z.array(REDACTED_EVENT).optional(),
+  /** It erases nothing, so `select` and `without` leave it out. */
+  suppression: SUPPRESSION.optional(),
 });
 
 export type RemovedCustomer = z.infer<typeof REMOVED_CUSTOMER>;
@@ -81,7 +93,7 @@ function bare({ aggregateType, revision, appendIds, replacements, atMs, actor }:
   return { aggregateType, revision, appendIds, replacements, atMs, actor };
 }
 
-function compareCustomers(one: RemovedCustomer, other: RemovedCustomer): number {
+export function compareCustomers(one: RemovedCustomer, other: RemovedCustomer): number {
   return one.hash - other.hash || Number(one.digest > other.digest) - Number(one.digest < other.digest);
 }
 
@@ -119,11 +131,27 @@ function joined(known: RemovedCustomer, found: RemovedCustomer): RemovedCustomer
     .filter(({ lastVersion }) => !known.values.some((one) => one.lastVersion === lastVersion))
     .map((removal) => ({ ...removal, removedAtMs: timeOf(removal) }));
   const { hash, digest } = known;
-  const all = { hash, digest, streams: [...known.streams, ...streams], values: [...known.values, ...values] };
+  const suppression = joinSuppressions(known.suppression, found.suppression);
+  const all = {
+    hash,
+    digest,
+    streams: [...known.streams, ...streams],
+    values: [...known.values, ...values],
+    ...(suppression && { suppression }),
+  };
   const redactions = (found.redactions ?? []).reduce(withRedaction, known.redactions ?? []);
   return redactions.length === 0
     ? all
     : { ...all, redactions: redactions.map((one) => blankIfRemoved(one, all)) };
+}
+
+export function joinSuppressions(
+  known: Suppression | undefined,
+  found: Suppression | undefined,
+): Suppression | undefined {
+  if (known === undefined || found === undefined) return known ?? found;
+  const keys = [...new Set([...(known.keys ?? []), ...(found.keys ?? [])])];
+  return { ...known, atMs: Math.max(known.atMs, found.atMs), ...(keys.length > 0 && { keys }) };
 }
 
 /** A second redaction of an event is due as early as the first, and concerns all backups before its own. */

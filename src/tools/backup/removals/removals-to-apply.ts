@@ -29,6 +29,7 @@ import {
 import { indexRemovals } from './removal-index.js';
 import { openRemovalsFile, type RemovalsFile } from './removals-file.js';
 import { type Kept, Scratch, withScratch } from './scratch.js';
+import { onlySuppressions, suppressesAnybody } from './suppressions.js';
 import { removalsInChain } from './tombstones.js';
 
 export interface RemovalsRequest {
@@ -37,6 +38,8 @@ export interface RemovalsRequest {
   /** `--removals` */
   file?: string | undefined;
   ignoreLedger?: boolean | undefined;
+  /** `--until` may leave out the backup's own suppressions, although their persons stay removed. */
+  hasUntil?: boolean;
   /** The backup came through a pipe, so it has no repository. */
   isStreamed?: boolean | undefined;
   signal: AbortSignal;
@@ -49,6 +52,8 @@ export interface RemovalsToApply {
   readonly isRemoved: IsRemoved;
   /** Equal for the same removals, also after a scrub. Null: there are none. */
   readonly digest: string | null;
+  /** The suppressions and keys that the restored cluster must have. Undefined: only those of the backup. */
+  readonly suppressions: RemovedCustomers | undefined;
   /** Sentences to print before the restore begins. */
   readonly lines: readonly string[];
   close(): Promise<void>;
@@ -78,21 +83,26 @@ export async function removalsToApply(request: RemovalsRequest): Promise<Removal
 }
 
 async function gather(
-  { file: path, ignoreLedger = false, isStreamed = false }: RemovalsRequest,
+  { file: path, ignoreLedger = false, isStreamed = false, hasUntil = false }: RemovalsRequest,
   context: Context,
-): Promise<Pick<RemovalsToApply, 'read' | 'isRemoved' | 'digest'>> {
+): Promise<Pick<RemovalsToApply, 'read' | 'isRemoved' | 'digest' | 'suppressions'>> {
   const { chain, scratch, signal, lines } = context;
   const file = path === undefined ? undefined : await openRemovalsFile(path, scratch);
   if (file !== undefined) checkCluster(path!, file, chain.at(-1)!);
   const listed = await scratch.keep(file === undefined ? [] : removedCustomersOf(file.read(), 0));
   const none = await scratch.keep<RemovedCustomer>([]);
-  const later = isStreamed ? none : await removalsAfter(context, ignoreLedger);
+  const recorded = isStreamed ? none : await recordedFor(context, ignoreLedger);
+  const later = await scratch.keep(newerThan(chain.at(-1)!, recorded));
+  const ofChain = hasUntil ? await removalsInChain(chain, scratch, signal) : undefined;
+  const wanted = await scratch.keep(onlySuppressions(union(ofChain ?? none, ignoreLedger ? none : recorded)));
+  const suppressions = (await suppressesAnybody(wanted)) ? wanted : undefined;
   if (ignoreLedger)
     lines.push(await broughtBackText(chain, await scratch.keep(without(later, listed)), signal));
   const applied = ignoreLedger ? none : later;
-  if (file === undefined && applied.isEmpty) return { read: undefined, isRemoved: () => false, digest: null };
+  if (file === undefined && applied.isEmpty)
+    return { read: undefined, isRemoved: () => false, digest: null, suppressions };
 
-  const known = await removalsInChain(chain, scratch, signal);
+  const known = ofChain ?? (await removalsInChain(chain, scratch, signal));
   if (file !== undefined && file.clusterId === undefined)
     lines.push(await checkUnmarked(path!, listed, known));
   if (!applied.isEmpty)
@@ -109,6 +119,7 @@ async function gather(
       file === undefined ? historiesOfRemoved(applied) : byHash(file.read(), historiesOfRemoved(applied)),
     isRemoved: await indexRemovals(without(union(applied, listed), known), scratch),
     digest: digest.digest('hex'),
+    suppressions,
   };
 }
 
@@ -125,7 +136,7 @@ export async function removalNote(
   const ownOf = async (customers: RemovedCustomers) =>
     (await new HashLookup(customers).at(customerHash('', customerId))).find((one) => one.digest === digest);
   const found = await withScratch(async (scratch) => {
-    const later = await removalsAfter({ chain, scratch, signal, lines: [] }, true);
+    const later = await removalsAfter({ chain, scratch, signal, lines: [] });
     const own = await ownOf(later);
     if (own === undefined || own.streams.length + own.values.length === 0) return undefined;
     // Only a scrub puts a later removal into a backup.
@@ -154,7 +165,7 @@ export function laterRedactions(
   signal: AbortSignal,
 ): Promise<readonly Redaction[]> {
   return withScratch(async (scratch) => {
-    const later = new HashLookup(await removalsAfter({ chain, scratch, signal, lines: [] }, true));
+    const later = new HashLookup(await removalsAfter({ chain, scratch, signal, lines: [] }));
     const own = (await later.at(customerHash('', customerId))).find(
       ({ digest }) => digest === customerDigest(customerId),
     );
@@ -162,8 +173,15 @@ export function laterRedactions(
   });
 }
 
-/** @param isForInformation a damaged ledger is then reported, and not refused */
-async function removalsAfter(context: Context, isForInformation: boolean): Promise<Kept<RemovedCustomer>> {
+async function removalsAfter(context: Context): Promise<Kept<RemovedCustomer>> {
+  return await context.scratch.keep(newerThan(context.chain.at(-1)!, await recordedFor(context, true)));
+}
+
+/**
+ * Returns what the repository has recorded for the backup's cluster and its successors.
+ * @param isForInformation a damaged ledger is then reported, and not refused
+ */
+async function recordedFor(context: Context, isForInformation: boolean): Promise<Kept<RemovedCustomer>> {
   const { chain, scratch, signal, lines } = context;
   const backup = chain.at(-1)!;
   const { clusterId } = backup.manifest;
@@ -186,13 +204,13 @@ async function removalsAfter(context: Context, isForInformation: boolean): Promi
     .backupsOf(clusterId)
     .filter((one) => momentOf(one) > momentOf(backup) && !stored.backupIds.includes(one.manifest.id));
   // The chain comes first, so that a removal that it knows does not count as a later one.
-  const ledger = newer.length === 0 ? stored : await ledgers.completed(stored, [...chain, ...newer]);
+  const ledger = await ledgers.completed(stored, newer.length === 0 ? [] : [...chain, ...newer]);
   const lineage = await Lineage.read({ location: repository, backups }, (message) => lines.push(message));
   const successorIds = lineage.successorsOf(clusterId);
   const all = (await ledgers.reaching(ledger, successorIds).catch(tolerated)) ?? ledger.customers;
   if (!isForInformation && successorIds.length > 0 && (await countOf(without(all, ledger.customers))) > 0)
     lines.push(...successorIds.map((id) => successorText(id, lineage.owns(id, clusterId))));
-  return await scratch.keep(newerThan(backup, all));
+  return all;
 }
 
 function successorText(successorId: string, isDeclared: boolean): string {

@@ -7,6 +7,8 @@ import { type Backup, type BackupPart, HISTORY_FORMAT } from '../format/manifest
 import { readPart, readRows } from '../format/read-part.js';
 import { digestOfRow } from '../merge/customer-heads.js';
 import {
+  compareCustomers,
+  joinSuppressions,
   type RemovedCustomer,
   type RemovedCustomers,
   redactedEventOf,
@@ -15,8 +17,9 @@ import {
   withRemovals,
 } from './removal.js';
 import type { Kept, Scratch } from './scratch.js';
+import { suppressionOfRow } from './suppressions.js';
 
-/** The removals that a backup's own files have. @throws STORAGE_DAMAGED, INVALID_ARGUMENT */
+/** The removals and suppressions that a backup's own files have. @throws STORAGE_DAMAGED, INVALID_ARGUMENT */
 export async function* removalsIn(backup: Backup, signal: AbortSignal): AsyncGenerator<RemovedCustomer> {
   for (const part of backup.manifest.parts) {
     const seenAtMs = Date.parse(part.takenAt);
@@ -24,10 +27,28 @@ export async function* removalsIn(backup: Backup, signal: AbortSignal): AsyncGen
       yield* removedCustomersOf(historiesIn(backup, part, signal), seenAtMs);
       continue;
     }
-    if (part.digests !== undefined && part.digests.tombstone === undefined) continue;
-    for await (const rows of unlessStopped(readRows(backup, part), signal))
-      for (const row of rows) if (row.kind === 'tombstone') yield* removalsOfRow(row, part);
+    yield* removalsInRows(unlessStopped(readRows(backup, part), signal), part);
   }
+}
+
+async function* removalsInRows(
+  pages: AsyncIterable<readonly BackupRow[]>,
+  part: BackupPart,
+): AsyncGenerator<RemovedCustomer> {
+  const ofHash: RemovedCustomer[] = [];
+  for await (const rows of pages) {
+    for (const row of rows) {
+      if (ofHash.length > 0 && ofHash[0]!.hash !== row.hash) yield* ofHash.splice(0).sort(compareCustomers);
+      if (row.kind === 'tombstone') ofHash.push(...removalsOfRow(row, part));
+      const suppression = suppressionOfRow(row);
+      if (suppression === undefined) continue;
+      const digest = digestOfRow(row);
+      const known = ofHash.find((one) => one.digest === digest);
+      if (known === undefined) ofHash.push({ hash: row.hash, digest, streams: [], values: [], suppression });
+      else known.suppression = joinSuppressions(known.suppression, suppression);
+    }
+  }
+  yield* ofHash.sort(compareCustomers);
 }
 
 /** The removals that the backups of a chain have. */

@@ -8,6 +8,8 @@ import { RowDigest } from '../../../partition/backup/row-digest.js';
 import type { ByteRate } from '../byte-rate.js';
 import type { Backup, Manifest } from '../format/manifest.js';
 import { mergedRows } from '../merge/merged-rows.js';
+import { withSuppressions } from '../merge/with-suppressions.js';
+import type { RemovedCustomers } from '../removals/removal.js';
 import { checkDigests } from '../verify/verify-backup.js';
 import { noTotals, type RestoredTotals } from './history-writer.js';
 import type { CheckpointsRestore } from './restore-checkpoints.js';
@@ -21,6 +23,7 @@ export interface LoadOptions {
   checkpoints: CheckpointsRestore;
   /** The removals to apply. Each call starts from the beginning. */
   removals?: (() => AsyncIterable<CustomerHistory>) | undefined;
+  suppressions?: RemovedCustomers | undefined;
   untilMs?: number | undefined;
   /** The caller has compared the digests. It must do so if rows are left out. */
   isVerified?: boolean;
@@ -38,7 +41,7 @@ const STEP_DEADLINE_MS = 30_000;
  * @throws STORAGE_DAMAGED when the rows differ from the manifest's digests; any error with which the cluster refuses a step
  */
 export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
-  const { chain, restoreId, removals, untilMs, rate, callOptions, onProgress } = options;
+  const { chain, restoreId, removals, suppressions, untilMs, rate, callOptions, onProgress } = options;
   const { manifest } = chain.at(-1)!;
   const source = originOf(manifest, untilMs);
   const versionsUntil = Math.max(...manifest.parts.map((part) => part.versionsUntil ?? 0));
@@ -50,13 +53,18 @@ export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
   });
   const totals = noTotals();
   const digest = options.isVerified ? undefined : new RowDigest();
-  for await (const rows of mergedRows({ chain, removals: removals?.(), untilMs })) {
-    let sizeBytes = 0;
-    for (const row of rows) {
-      digest?.add(row);
-      count(row, totals);
-      sizeBytes += packedSizeBytes(row);
+  const backedUp = async function* () {
+    for await (const rows of mergedRows({ chain, removals: removals?.(), untilMs })) {
+      for (const row of rows) {
+        digest?.add(row);
+        count(row, totals);
+      }
+      yield rows;
     }
+  };
+  const pages = suppressions ? withSuppressions(backedUp(), suppressions, chain.at(-1)!) : backedUp();
+  for await (const rows of pages) {
+    const sizeBytes = rows.reduce((sum, row) => sum + packedSizeBytes(row), 0);
     await rate?.take(sizeBytes, callOptions.signal);
     await sender.add(rows);
     if (rows.length > 0) onProgress?.(rows[0]!.hash / HASH_SPACE_SIZE, totals.events);

@@ -26,7 +26,7 @@ export interface ClusterRestoreOptions {
   rate?: number;
 }
 
-interface Selection extends Pick<RestoreOptions, 'chain' | 'untilMs' | 'removals' | 'rate'> {
+interface Selection extends Pick<RestoreOptions, 'chain' | 'untilMs' | 'removals' | 'suppressions' | 'rate'> {
   readonly removalsDigest: string | null;
   readonly isRemoved: IsRemoved;
   readonly isVerified: boolean;
@@ -55,7 +55,14 @@ export async function restoreCluster(
   const untilMs = until?.getTime();
   if (untilMs !== undefined) await checkUntil(chain, untilMs);
   for (const backup of chain) for (const part of backup.manifest.parts) await checkPart(backup, part);
-  const removals = await removalsToApply({ chain, file, ignoreLedger, isStreamed, signal: session.stopped });
+  const removals = await removalsToApply({
+    chain,
+    file,
+    ignoreLedger,
+    isStreamed,
+    hasUntil: until !== undefined,
+    signal: session.stopped,
+  });
   try {
     const isVerified = mustVerifyFirst(chain, removals.read !== undefined || untilMs !== undefined);
     const warnings = isVerified
@@ -72,6 +79,7 @@ export async function restoreCluster(
       chain,
       untilMs,
       removals: read,
+      suppressions: removals.suppressions,
       isRemoved,
       removalsDigest,
       isVerified,

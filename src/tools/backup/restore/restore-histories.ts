@@ -1,10 +1,14 @@
 import type { CallOptions, CustomerHistory } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
 import { equalKeyRanges, type KeyRange } from '../../../core/key-range.js';
+import { eventsOfRow } from '../../../partition/backup/row-events.js';
 import type { ByteRate } from '../byte-rate.js';
 import type { Backup } from '../format/manifest.js';
 import { mergedHistories } from '../merge/merged-histories.js';
+import { completedRows } from '../merge/with-suppressions.js';
+import { historyOf, type RemovedCustomers } from '../removals/removal.js';
 import { HistoryWriter, noTotals, type RestoredTotals, WRITER_COUNT } from './history-writer.js';
 import type { RestoreProgress } from './restore-progress.js';
 import type { RestoreTarget } from './restore-target.js';
@@ -15,6 +19,7 @@ export interface RestoreOptions {
   chain: readonly Backup[];
   /** The removals to apply. Each call starts from the beginning. */
   removals: (() => AsyncIterable<CustomerHistory>) | undefined;
+  suppressions?: RemovedCustomers | undefined;
   untilMs: number | undefined;
   progress: RestoreProgress;
   rate: ByteRate;
@@ -52,6 +57,7 @@ export async function restoreHistories(options: RestoreOptions): Promise<Restore
     const writers = ranges.map((range, at) => restoreRange(options, range, nextHashes, at, totals));
     const ends = await Promise.allSettled(writers);
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
+    await restoreSuppressions(options);
   } catch (thrown) {
     if (canResume) await progress.write(nextHashes);
     throw thrown;
@@ -85,6 +91,28 @@ async function restoreRange(
   }
   await writer.flush();
   nextHashes[at] = end;
+}
+
+/** A backup of format 1 has no hidden customers. A cluster below their feature level checks no suppressions. */
+async function restoreSuppressions({
+  client,
+  chain,
+  suppressions,
+  callOptions,
+}: RestoreOptions): Promise<void> {
+  if (
+    suppressions === undefined ||
+    (await client.featureLevel(callOptions)) < FEATURE_LEVELS.reservedAggregates
+  )
+    return;
+  const writer = new HistoryWriter(client, callOptions, noTotals());
+  for await (const customer of suppressions) {
+    const commit = completedRows(customer, [], chain.at(-1)!).find(({ kind }) => kind === 'commit');
+    if (commit === undefined) continue;
+    const events = eventsOfRow(commit, new Map());
+    await writer.add({ ...historyOf(customer), customerId: events[0]!.customerId, events });
+  }
+  await writer.flush();
 }
 
 function shareOf(nextHashes: readonly number[]): number {

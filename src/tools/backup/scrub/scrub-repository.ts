@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { RingfoldError } from '../../../core/errors.js';
+import { isOfSameEvent } from '../../../core/redaction.js';
 import { absolute, kindOf, list, nameOf, parentOf, resolve } from '../files/files.js';
 import { type Lock, withLock } from '../files/lock.js';
 import { type Backup, HISTORY_FORMAT, isPartFile, manifestText } from '../format/manifest.js';
@@ -8,10 +9,13 @@ import { Ledgers } from '../removals/ledgers.js';
 import {
   allRemovalsOf,
   countOf,
+  HashLookup,
   newerThan,
   type Removal,
   type RemovedCustomer,
+  type RemovedCustomers,
   select,
+  takesEvent,
   without,
 } from '../removals/removal.js';
 import { type Kept, type Scratch, withScratch } from '../removals/scratch.js';
@@ -188,7 +192,7 @@ class Scrub {
     // The ledger is written first: a rewritten backup no longer shows when a removal was first seen.
     const ledger = await ledgers.update(clusterId);
     const removals = await ledgers.reaching(ledger, successorIds);
-    const due = await this.#dueOf(removals);
+    const due = await this.#dueOf(withoutMootRedactions(removals, ledger.customers));
     await this.#countNotDue(removals, backups[0]!);
     const rows = new RowChanges(due.customers, this.#scratch, this.#options.signal);
     const scrubbed = new Set(isPartial ? ledger.scrubbed : []);
@@ -249,7 +253,7 @@ class Scrub {
     });
   }
 
-  async #dueOf(removals: Kept<RemovedCustomer>): Promise<Due> {
+  async #dueOf(removals: RemovedCustomers): Promise<Due> {
     const customers = await this.#scratch.keep(select(removals, (removal) => this.#isDue(removal)));
     const checksum = createHash('sha256');
     let lastSeenAtMs = 0;
@@ -290,6 +294,24 @@ class Scrub {
     const { signal, onWarning: onWait } = this.#options;
     return withLock({ directory, kind: 'write', command: COMMAND, signal, onWait }, work);
   };
+}
+
+/**
+ * Leaves out a successor's redactions of events that the cluster itself has removed. They would change the rows of append
+ * ids that the backups after the removal count as they are. The scrub of the removal erases these events.
+ */
+async function* withoutMootRedactions(all: RemovedCustomers, ofCluster: RemovedCustomers): RemovedCustomers {
+  const lookup = new HashLookup(ofCluster);
+  for await (const customer of all) {
+    const own = (await lookup.at(customer.hash)).find(({ digest }) => digest === customer.digest);
+    const redactions = customer.redactions?.filter(
+      (one) =>
+        own === undefined ||
+        !takesEvent(own, one.aggregateType, one.revision) ||
+        own.redactions?.some((known) => isOfSameEvent(known, one)),
+    );
+    yield { ...customer, redactions };
+  }
 }
 
 /** It changes when the backup is replaced by an earlier copy, or when more removals are due. */

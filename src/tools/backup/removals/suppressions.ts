@@ -1,0 +1,56 @@
+/** The streams that keep removed persons out, as `features/identity/aggregates.ts` defines them. */
+import { decodeCommit } from '../../../codec/rows.js';
+import { HIDDEN_ID_PREFIX } from '../../../core/reserved.js';
+import { asBuffer, utf8Text } from '../../../lib/bytes.js';
+import { type BackupRow, streamOf } from '../../../partition/backup/backup-rows.js';
+import {
+  joinSuppressions,
+  type RemovedCustomer,
+  type RemovedCustomers,
+  type Suppression,
+} from './removal.js';
+
+const RULE = '$rule';
+const DIGEST_KEYS = '$digest-keys';
+const HIDDEN_ID_BYTES = Buffer.from(HIDDEN_ID_PREFIX);
+
+/** The events of the block list are left out, because they have the identifier itself. */
+export function suppressionOfRow(row: BackupRow): Suppression | undefined {
+  if (row.kind !== 'commit' || !asBuffer(row.key).includes(HIDDEN_ID_BYTES)) return undefined;
+  const { customerId, aggregateType } = streamOf(row);
+  if (aggregateType !== RULE && aggregateType !== DIGEST_KEYS) return undefined;
+  let found: Suppression | undefined;
+  for (const { type, data } of decodeCommit(row.value).events) {
+    const { atMs, key } = Object(JSON.parse(utf8Text(data)));
+    if (type === 'suppressed' && Number.isFinite(atMs)) found = joinSuppressions(found, { customerId, atMs });
+    if (type === 'key-added' && typeof key === 'string')
+      found = joinSuppressions(found, { customerId, atMs: 0, keys: [key] });
+  }
+  return found;
+}
+
+/** Returns the events that turn a hidden customer's stored state into the wanted one. */
+export function missingEvents(
+  { atMs, keys }: Suppression,
+  stored: Suppression | undefined,
+): { aggregateType: string; events: { type: string; data: object }[] } {
+  if (keys === undefined)
+    return {
+      aggregateType: RULE,
+      events: atMs > (stored?.atMs ?? 0) ? [{ type: 'suppressed', data: { atMs } }] : [],
+    };
+  const missing = keys.filter((key) => !stored?.keys?.includes(key));
+  return { aggregateType: DIGEST_KEYS, events: missing.map((key) => ({ type: 'key-added', data: { key } })) };
+}
+
+/** Keeps the suppressions and their keys, without any removal. */
+export async function* onlySuppressions(customers: RemovedCustomers): AsyncGenerator<RemovedCustomer> {
+  for await (const { hash, digest, suppression } of customers)
+    if (suppression !== undefined) yield { hash, digest, streams: [], values: [], suppression };
+}
+
+/** Whether a person is suppressed. Keys alone keep nobody out. */
+export async function suppressesAnybody(customers: RemovedCustomers): Promise<boolean> {
+  for await (const { suppression } of customers) if (suppression?.atMs) return true;
+  return false;
+}
