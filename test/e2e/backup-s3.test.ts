@@ -1,6 +1,7 @@
 import { createCipheriv } from 'node:crypto';
 import {
   CreateMultipartUploadCommand,
+  HeadObjectCommand,
   ListMultipartUploadsCommand,
   ListObjectsV2Command,
   PutBucketVersioningCommand,
@@ -19,6 +20,7 @@ import {
 } from '../../src/tools/backup/files/files.js';
 import { S3Connection } from '../../src/tools/backup/files/s3/s3-connection.js';
 import { S3Store } from '../../src/tools/backup/files/s3/s3-store.js';
+import { S3_PART_BYTES } from '../../src/tools/backup/files/s3/s3-writer.js';
 import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { backUpDaysAgo, backupsIn, runOn, runOneRound } from '../support/backup-repository.js';
 import { run } from '../support/command-line.js';
@@ -172,6 +174,38 @@ describe.skipIf(MINIO_PATH === undefined)('S3', () => {
       expect(await runOn(copy, ['restore', `${repository}/two`])).toMatchObject({ exitCode: 0 });
     });
 
+    it('needs only the documented rights for its own prefix, also before the first backup', async () => {
+      const [Effect, Resource] = ['Allow', `arn:aws:s3:::${Bucket}`];
+      setVariables(
+        await minio.credentialsFor([
+          {
+            Effect,
+            Resource,
+            Action: ['s3:ListBucket'],
+            Condition: { StringLike: { 's3:prefix': ['shop/*'] } },
+          },
+          { Effect, Resource, Action: ['s3:ListBucketMultipartUploads', 's3:GetBucketVersioning'] },
+          {
+            Effect,
+            Resource: `${Resource}/shop/*`,
+            Action: ['s3:GetObject', 's3:PutObject', 's3:DeleteObject', 's3:AbortMultipartUpload'],
+          },
+        ]),
+      );
+      const own = `s3://${Bucket}/shop`;
+      const scrub = ['backup', 'scrub', own, '--removed-before', '0s'];
+      expect(await run(['backup', 'list', own])).toMatchObject({
+        exitCode: 0,
+        stderr: `${own} has no backups\n`,
+      });
+      for (const words of [scrub, ['backup', 'verify', own]])
+        expect((await run(words)).exitCode).toBe(EXIT.invalid);
+      expect((await run(['backup', 'list', `s3://${Bucket}/other`])).exitCode).toBe(EXIT.denied);
+      const round = ['backup', own, '--once', '--keep', '1d'];
+      for (const words of [round, round, scrub, ['backup', 'list', own]])
+        expect(await runOn(shop, words)).toMatchObject({ exitCode: 0, stderr: '' });
+    });
+
     it('has nothing left of a backup that failed', async () => {
       failInTurn([/^PUT .*manifest/, 'refuse']);
       expect(await runOn(shop, ['backup', repository])).toMatchObject({ exitCode: EXIT.denied, stdout: '' });
@@ -197,9 +231,9 @@ describe.skipIf(MINIO_PATH === undefined)('S3', () => {
   });
 
   describe('a large file', () => {
-    const content = noise(17 * MIB);
+    const content = noise(2 * S3_PART_BYTES + MIB);
 
-    it('is uploaded in parts and read in ranges, whatever is dropped', async () => {
+    it('is uploaded in equal parts and read in ranges, whatever is dropped', async () => {
       const faultsLeft = failInTurn(
         [/partNumber=1/, 'drop request', 'throttle'],
         [/partNumber=3/, 'lose answer'],
@@ -212,8 +246,14 @@ describe.skipIf(MINIO_PATH === undefined)('S3', () => {
         await file.write(content.subarray(at, at + 3 * MIB));
       await file.commit();
       await file.discard();
+      const sizes = [1, 2, 3].map(
+        async (PartNumber) =>
+          (await minio.client.send(new HeadObjectCommand({ Bucket, Key: 'shop ü+1/large', PartNumber })))
+            .ContentLength,
+      );
+      expect(await Promise.all(sizes)).toEqual([S3_PART_BYTES, S3_PART_BYTES, MIB]);
       const reader = await openFile(location, 5);
-      expect((await reader.read(20 * MIB)).equals(content.subarray(5))).toBe(true);
+      expect((await reader.read(content.length)).equals(content.subarray(5))).toBe(true);
       expect(await (await openFile(location, content.length)).read(1)).toHaveLength(0);
       expect(faultsLeft()).toEqual([]);
     });

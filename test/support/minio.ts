@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CreateBucketCommand, PutBucketPolicyCommand, S3Client } from '@aws-sdk/client-s3';
+import { expect } from 'vitest';
 import { freePorts } from '../../bench/free-ports.js';
 import { findProgram } from '../../bench/server-process.js';
 import { reportNotInstalled } from './not-tested.js';
@@ -24,6 +25,8 @@ export interface Minio {
   readonly client: S3Client;
   /** Returns the name of a new bucket. Anybody may list it, so that a proxy can change the signed query of a listing. */
   createBucket(): Promise<string>;
+  /** Returns the variables for temporary credentials that have only the rights of these policy statements. */
+  credentialsFor(statements: readonly object[]): Promise<Record<string, string>>;
   stop(): Promise<void>;
 }
 
@@ -90,5 +93,27 @@ export async function startMinio(): Promise<Minio> {
     await client.send(new PutBucketPolicyCommand({ Bucket, Policy }));
     return Bucket;
   };
-  return { port, client, createBucket, stop };
+  const credentialsFor = async (Statement: readonly object[]) => {
+    const Policy = JSON.stringify({ Version: '2012-10-17', Statement });
+    const body = new URLSearchParams({ Action: 'AssumeRole', Version: '2011-06-15', Policy }).toString();
+    const { protocol, hostname, host } = new URL(endpoint);
+    const request = {
+      method: 'POST',
+      protocol,
+      hostname,
+      port,
+      path: '/',
+      body,
+      headers: { host, 'content-type': 'application/x-www-form-urlencoded' },
+    };
+    const { headers } = await (await client.config.signer()).sign(request, { signingService: 'sts' });
+    const answer = await (await fetch(endpoint, { method: 'POST', headers, body })).text();
+    const field = (name: string) => new RegExp(`<${name}>(.*?)<`).exec(answer)?.[1] ?? expect.fail(answer);
+    return {
+      AWS_ACCESS_KEY_ID: field('AccessKeyId'),
+      AWS_SECRET_ACCESS_KEY: field('SecretAccessKey'),
+      AWS_SESSION_TOKEN: field('SessionToken'),
+    };
+  };
+  return { port, client, createBucket, credentialsFor, stop };
 }

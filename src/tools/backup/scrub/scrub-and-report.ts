@@ -94,6 +94,7 @@ function summaryLines(
 function versionsText(isCertain: true | undefined): string {
   const fact = isCertain
     ? 'Warning: the bucket keeps old versions of objects, and these still hold the erased data.'
-    : 'The store does not say whether the bucket keeps old versions of objects, which would still hold the erased data.';
+    : 'The store does not say whether the bucket keeps old versions of objects, which would still hold the erased data. ' +
+      'Asking needs s3:GetBucketVersioning.';
   return `${fact} Let a lifecycle rule expire noncurrent versions.`;
 }

@@ -7,6 +7,7 @@ import {
   type ListObjectsV2CommandOutput,
   type MultipartUpload,
 } from '@aws-sdk/client-s3';
+import { RingfoldError } from '../../../../core/errors.js';
 import type { DirectoryEntry, FileReader, FileStore, FileWriter } from '../file-store.js';
 import { join } from '../locations.js';
 import { addressOf } from './s3-address.js';
@@ -43,9 +44,14 @@ export class S3Store implements FileStore {
     const { Key } = addressOf(location);
     for await (const { CommonPrefixes = [], Contents = [] } of this.#pages(location, prefixOf(location)))
       if (Key === '' || CommonPrefixes.length + Contents.length > 0) return 'directory';
-    // A key comes before all keys that begin with it.
-    for await (const { CommonPrefixes = [], Contents = [] } of this.#pages(location, Key))
-      if (CommonPrefixes.length + Contents.length > 0) return Contents[0]?.Key === Key ? 'file' : undefined;
+    try {
+      // A key comes before all keys that begin with it.
+      for await (const { CommonPrefixes = [], Contents = [] } of this.#pages(location, Key))
+        if (CommonPrefixes.length + Contents.length > 0) return Contents[0]?.Key === Key ? 'file' : undefined;
+    } catch (thrown) {
+      // Rights for `shop/*` cover the listing above, but neither this one nor an object named `shop`.
+      if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
+    }
     return undefined;
   }
 

@@ -13,15 +13,10 @@ import { addressOf, type S3Address } from './s3-address.js';
 import type { S3Connection } from './s3-connection.js';
 import { storeError } from './s3-failure.js';
 
-const MIB = 1024 * 1024;
-
-/** S3 takes 10,000 parts, and a file's size is unknown until its end. So parts grow once a file has passed 31 GiB. */
-const PART_SIZES = [
-  { lastPart: 4000, sizeBytes: 8 * MIB },
-  { lastPart: 7000, sizeBytes: 64 * MIB },
-  { lastPart: 9500, sizeBytes: 256 * MIB },
-  { lastPart: 10_000, sizeBytes: 1024 * MIB },
-];
+/** Cloudflare R2 requires all parts but the last to have the same size, and a file's size is unknown until its end. */
+export const S3_PART_BYTES = 32 * 1024 * 1024;
+/** @limit backup Parts of 32 MiB in one partition's file in S3, which is 312 GiB. The backup fails. */
+const S3_PARTS_MAX = 10_000;
 
 /** Parts that are uploaded while the next one fills. */
 const UPLOADS_AT_ONCE_MAX = 2;
@@ -45,14 +40,18 @@ export class S3Writer implements FileWriter {
   }
 
   async write(bytes: Uint8Array): Promise<void> {
-    // Some stores want all parts but the last to have the same size.
     for (let rest = bytes; rest.length > 0; ) {
-      const partBytes = this.#nextPartBytes();
-      const chunk = rest.subarray(0, partBytes - this.#bufferedBytes);
+      if (this.#parts.length === S3_PARTS_MAX)
+        throw storeError(
+          'STORAGE_FULL',
+          this.#location,
+          'a file in S3 can have 312 GiB. Split the partition, or back up to a directory',
+        );
+      const chunk = rest.subarray(0, S3_PART_BYTES - this.#bufferedBytes);
       rest = rest.subarray(chunk.length);
       this.#chunks.push(chunk);
       this.#bufferedBytes += chunk.length;
-      if (this.#bufferedBytes === partBytes) await this.#startPart();
+      if (this.#bufferedBytes === S3_PART_BYTES) await this.#startPart();
     }
   }
 
@@ -77,12 +76,6 @@ export class S3Writer implements FileWriter {
     // A part that arrives after the abort would be stored.
     await Promise.allSettled(this.#parts);
     await abortUpload(this.#connection, this.#location, uploadId).catch(() => undefined);
-  }
-
-  #nextPartBytes(): number {
-    const size = PART_SIZES.find(({ lastPart }) => this.#parts.length < lastPart);
-    if (size !== undefined) return size.sizeBytes;
-    throw storeError('STORAGE_FULL', this.#location, 'a file in S3 can have 1.3 TiB. Split the partition');
   }
 
   #takeBody(): { Body: Buffer; ContentMD5: string } {
