@@ -1,8 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import type { Command } from 'commander';
 import picocolors from 'picocolors';
+import { RingfoldError } from '../core/errors.js';
 import { EXIT, type ExitCode } from '../tools/terminal/exit-codes.js';
 import { LineWriter } from '../tools/terminal/line-writer.js';
+import { NoteWriter } from '../tools/terminal/note-writer.js';
 import type { Session } from '../tools/terminal/session.js';
 import { columnsOf, type Terminal } from '../tools/terminal/terminal.js';
 import { readTlsFiles } from './client-tls.js';
@@ -26,7 +28,7 @@ function openSession(command: Command, terminal: Terminal, connect: Connect): Se
     colours: picocolors.createColors(settings.colours),
     stopped,
     out: new LineWriter(terminal.stdout, stopped, terminal.stdout.isTTY),
-    notes: new LineWriter(terminal.stderr, stopped, terminal.stdout.isTTY),
+    notes: new NoteWriter(terminal.stderr, stopped, terminal.stdout.isTTY),
     columnsMax: terminal.stdout.isTTY ? columnsOf(terminal.stdout) : undefined,
     callOptions: {
       signal: stopped,
@@ -62,6 +64,19 @@ export function setAction<Options, Words extends unknown[] = []>(
     const session = openSession(command, parts.terminal, parts.connect);
     // Commander passes the arguments, then the options and the command itself.
     const words = received.slice(0, -2) as Words;
-    parts.finish((await action(session, command.opts() as Options, ...words)) ?? EXIT.ok);
+    if (session.settings.json) session.notes.hold();
+    try {
+      parts.finish((await action(session, command.opts() as Options, ...words)) ?? EXIT.ok);
+    } catch (thrown) {
+      throw withNotes(thrown, session.notes.takeHeld());
+    }
+    await session.notes.release();
   });
+}
+
+/** A remark may say how to continue after the error, so it must not be lost. */
+function withNotes(thrown: unknown, notes: string | undefined): unknown {
+  if (notes === undefined) return thrown;
+  const { code, message, details, cause } = RingfoldError.from(thrown);
+  return new RingfoldError(code, message, { cause, details: { ...details, notes } });
 }

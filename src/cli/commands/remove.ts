@@ -199,10 +199,11 @@ function resultText(
     : `removed ${removed.join(' and ')} of ${name}`;
 }
 
-async function confirm({ terminal, stopped }: Session, what: string): Promise<void> {
+async function confirm({ terminal, notes, stopped }: Session, what: string): Promise<void> {
   if (!terminal.stdin.isTTY) {
     throw new RingfoldError('INVALID_ARGUMENT', 'there is no terminal to confirm on: add --yes to remove');
   }
+  await notes.release();
   const question = `Remove ${what} for good? [y/N] `;
   const prompt = createInterface({ input: terminal.stdin, output: terminal.stderr });
   // Ctrl-C and Ctrl-D close the prompt and leave the question unanswered.

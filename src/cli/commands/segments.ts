@@ -194,8 +194,8 @@ async function remove(session: Session, _: object, name: string): Promise<ExitCo
   return deleted ? EXIT.ok : EXIT.notFound;
 }
 
-async function nobody({ notes }: Session, customerId: string): Promise<ExitCode> {
-  await notes.prose(printable(`the customer ${customerId} has no events`));
+async function nobody({ settings, notes }: Session, customerId: string): Promise<ExitCode> {
+  if (!settings.json) await notes.prose(printable(`the customer ${customerId} has no events`));
   return EXIT.notFound;
 }
 

@@ -83,6 +83,7 @@ async function watchStatus(
       const error = RingfoldError.from(thrown);
       // Keep watching while a node restarts.
       if (!error.retryable) throw error;
+      await session.notes.release();
       await session.notes.line(`${clear}${session.colours.red('error:')} ${printable(error.message)}`);
     }
     await pause(session, interval);

@@ -107,6 +107,7 @@ attempt, and an event is parked after --retries: see \`ringfold consumers\`.`;
 
 async function tail(session: Session, options: TailCommandOptions): Promise<ExitCode> {
   checkCombination(options);
+  await session.notes.release();
   if (!session.settings.json) await remarkOnTypos(session, options);
   if (options.consumer !== undefined)
     return await consumeByCommand(session, options.consumer, options.exec!, consumeOptionsOf(options));

@@ -13,6 +13,7 @@ export async function runPrompt(
   run: (text: string, signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const { terminal, notes, colours, stopped } = session;
+  await notes.release();
   await notes.prose(GREETING);
   const reader = createInterface({ input: terminal.stdin, output: terminal.stderr, signal: stopped });
   let text = '';

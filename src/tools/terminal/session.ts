@@ -1,6 +1,7 @@
 import type { Colors } from 'picocolors/types.js';
 import type { CallOptions, Client, ConnectOptions } from '../../client/types.js';
 import type { LineWriter } from './line-writer.js';
+import type { NoteWriter } from './note-writer.js';
 import type { Terminal } from './terminal.js';
 
 /** What a command works with while it runs. */
@@ -12,8 +13,8 @@ export interface Session {
   readonly stopped: AbortSignal;
   /** Results, to stdout. */
   readonly out: LineWriter;
-  /** Remarks beside the results, to stderr. */
-  readonly notes: LineWriter;
+  /** Remarks beside the results, to stderr. With `--json`, they are held until the command ends. */
+  readonly notes: NoteWriter;
   /** The terminal's width, for truncating long lines. Undefined if stdout is not a terminal. */
   readonly columnsMax: number | undefined;
   /** Options for every request: the command's signal and the user's deadline. */

@@ -45,8 +45,10 @@ export async function backUpRegularly(options: RegularBackupOptions): Promise<Ex
   const schedule = new Schedule(options);
   if (everyMs === 0) {
     await schedule.runRound();
+    if (session.settings.json && schedule.failure !== undefined) throw schedule.failure;
     return schedule.exitCode;
   }
+  await session.notes.release();
   while (!session.stopped.aborted) {
     const startedAtMs = Date.now();
     const dueAtMs = await schedule.runRound();
@@ -71,6 +73,8 @@ async function checkLocation(directory: string): Promise<void> {
 class Schedule {
   /** The code of the first failure. */
   exitCode: ExitCode = EXIT.ok;
+  /** The first error. */
+  failure: RingfoldError | undefined;
   readonly #options: RegularBackupOptions;
   /** The last backup that this process has made or waited for. */
   #previous: Backup | undefined;
@@ -228,6 +232,7 @@ class Schedule {
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       if (error.code === 'CANCELLED') throw error;
+      this.failure ??= error;
       this.exitCode ||= exitCodeOf(error.code);
       await this.#note(`${consequence}: ${error.message} (${error.code})`);
       return undefined;
