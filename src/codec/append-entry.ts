@@ -39,6 +39,7 @@ export function encodeAppendEntry(entry: AppendEntry): Uint8Array {
   writer.lengthField(2).string(entry.customerId);
   writer.varintField(3).int64(entry.stampedAtMs);
   if (entry.actor) writer.lengthField(4).string(entry.actor);
+  if (entry.notRemovedAfter !== undefined) writer.varintField(7).uint64(entry.notRemovedAfter);
   const form = formOf(entry);
   writer.lengthField(form).fork();
   if (form === FORMS.write || form === FORMS.restoredWrite) writeWithValues(writer, entry);
@@ -119,6 +120,7 @@ export function decodeAppendEntry(bytes: Uint8Array): AppendEntry | undefined {
     else if (field === 2) entry.customerId = reader.string();
     else if (field === 3) entry.stampedAtMs = reader.int64();
     else if (field === 4) entry.actor = reader.name();
+    else if (field === 7) entry.notRemovedAfter = reader.uint64();
     else if (readForm(reader, field, entry)) form = field;
     else reader.skipField();
   }

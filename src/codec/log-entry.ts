@@ -33,6 +33,7 @@ export function encodeLogEntry(entry: LogEntry): Uint8Array {
     customerId,
     stampedAtMs,
     actor: actor || undefined,
+    notRemovedAfter: 'notRemovedAfter' in entry ? entry.notRemovedAfter : undefined,
     // Last: V8 takes a microsecond for each new property that comes after a spread.
     ...contentToMessage(entry),
   }).finish();
@@ -64,11 +65,15 @@ function contentToMessage(entry: Exclude<LogEntry, AppendEntry>): ringfold.inter
 
 /** @throws INTERNAL for a kind that this version does not know, RangeError for invalid bytes */
 export function decodeLogEntry(bytes: Uint8Array): LogEntry {
-  return decodeAppendEntry(bytes) ?? decodeOtherEntry(bytes);
+  const append = decodeAppendEntry(bytes);
+  if (append !== undefined) return append;
+  const message = CustomerCommand.decode(bytes);
+  const { notRemovedAfter } = message;
+  const entry = entryFromMessage(message);
+  return notRemovedAfter == null ? entry : Object.assign(entry, { notRemovedAfter });
 }
 
-function decodeOtherEntry(bytes: Uint8Array): LogEntry {
-  const message = CustomerCommand.decode(bytes);
+function entryFromMessage(message: ringfold.internal.CustomerCommand): LogEntry {
   const { space, customerId, stampedAtMs, actor } = message;
   if (message.set != null) return { space, customerId, stampedAtMs, actor, ...setFromMessage(message.set) };
   if (message.redefine != null)

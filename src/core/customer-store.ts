@@ -1,4 +1,5 @@
 import type { Redaction } from './redaction.js';
+import type { RemovalGuarded } from './stream/removal-guard.js';
 /**
  * The data plane in domain types, shared by the gRPC services and the embedded node. Revisions are plain numbers, and
  * data is JSON in UTF-8 bytes.
@@ -91,7 +92,7 @@ export interface StreamEvents {
   events: readonly ProposedEvent[];
 }
 
-export interface AppendRequest extends StreamEvents {
+export interface AppendRequest extends StreamEvents, RemovalGuarded {
   customerId: string;
   /** 16 bytes; empty: the node makes one. */
   appendId: Uint8Array;
@@ -118,7 +119,7 @@ export interface AppendResult {
 }
 
 /** One atomic change of a customer: events for its streams, values, or both. */
-export interface WriteRequest {
+export interface WriteRequest extends RemovalGuarded {
   customerId: string;
   /** As in AppendRequest. */
   appendId: Uint8Array;
@@ -346,7 +347,7 @@ export interface ExportChunk {
 }
 
 /** The stored data of a customer, or a part of it. */
-export interface CustomerHistory {
+export interface CustomerHistory extends RemovalGuarded {
   /** Empty if the whole customer was removed. The hash and digest then identify it. */
   customerId: string;
   customerHash: number;

@@ -57,6 +57,7 @@ const ENTRIES: [form: string, entries: fc.Arbitrary<AppendEntry>][] = [
   ['append', fc.record({ ...plain, isStamped: fc.constant(false) })],
   ['stampedAppend', fc.record(plain)],
   ['importedAppend', fc.record({ ...plain, isImported: fc.constant(true) })],
+  ['stampedAppend', fc.record({ ...plain, notRemovedAfter: fc.nat() })],
   ['write', fc.record(write)],
   ['write', fc.record({ ...plain, streams: fc.oneof(fc.constant([]), fc.tuple(stream, stream)) })],
   ['restoredWrite', fc.record({ ...write, restoredVersion: fc.integer({ min: 1 }) })],

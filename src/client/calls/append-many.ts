@@ -17,7 +17,15 @@ import { appendResult } from './results.js';
 const REQUESTS_AT_ONCE_MAX = 4;
 /** Fewer items are not worth a separate request. */
 const ITEMS_PER_LANE_MIN = 250;
-const ITEM_FIELDS = ['customerId', 'events', 'aggregate', 'appendId', 'expected', 'imported'];
+const ITEM_FIELDS = [
+  'customerId',
+  'events',
+  'aggregate',
+  'appendId',
+  'expected',
+  'imported',
+  'notRemovedAfter',
+];
 const SUCCEEDED = { ok: true } as const;
 
 /**

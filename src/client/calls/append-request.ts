@@ -18,7 +18,7 @@ export function appendRequest(item: AppendItem): AppendRequest {
   checkText(item.customerId, 'the customer id');
   checkCustomerId(item.customerId);
   const { aggregateType, expected, events } = streamEvents(item);
-  const { customerId, appendId, imported } = item;
+  const { customerId, appendId, imported, notRemovedAfter } = item;
   const request: AppendRequest = {
     customerId,
     aggregateType,
@@ -26,6 +26,8 @@ export function appendRequest(item: AppendItem): AppendRequest {
     expected,
     events,
   };
+  if (notRemovedAfter !== undefined)
+    request.notRemovedAfter = revisionNumber(notRemovedAfter, 'notRemovedAfter');
   if (imported === undefined) return request;
   if (typeof imported !== 'boolean') throw invalid(`imported must be true or false, not ${shown(imported)}`);
   request.isImported = imported;

@@ -23,6 +23,7 @@ function appendRequestFromWire(message: ringfold.v1.AppendRequest): AppendReques
     events: message.events.map(proposedEventFromWire),
   };
   if (message.isImported) request.isImported = true;
+  if (message.notRemovedAfter != null) request.notRemovedAfter = message.notRemovedAfter;
   if (message.guards.length > 0)
     request.guards = message.guards.map(({ aggregateType, expectedRevision }) => ({
       aggregateType: aggregateType ?? '',
@@ -39,6 +40,7 @@ function appendRequestToWire(request: AppendRequest): ringfold.v1.IAppendRequest
     expectedRevision: expectedRevisionToWire(request.expected),
     events: request.events.map(proposedEventToWire),
     isImported: request.isImported || undefined,
+    notRemovedAfter: request.notRemovedAfter,
     guards: request.guards?.map(({ aggregateType, expected }) => ({
       aggregateType,
       expectedRevision: expectedRevisionToWire(expected),

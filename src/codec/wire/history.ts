@@ -74,6 +74,7 @@ function historyToWire(history: CustomerHistory): ringfold.v1.ICustomerHistory {
     removedValueVersion,
     earlierStates: earlierStates as EarlierState[] | undefined,
     knownAppends: history.knownAppends as KnownAppend[] | undefined,
+    notRemovedAfter: history.notRemovedAfter,
     revivesValues: history.revivesValues,
     redactions: history.redactions?.map(redactionToWire),
   };
@@ -95,6 +96,7 @@ function historyFromWire(message: ringfold.v1.CustomerHistory): CustomerHistory 
     }),
     ...(message.removedValueVersion > 0 && { removedValueVersion: message.removedValueVersion }),
     ...(message.knownAppends.length > 0 && { knownAppends: message.knownAppends.map(knownAppendFromWire) }),
+    ...(message.notRemovedAfter != null && { notRemovedAfter: message.notRemovedAfter }),
     ...(message.revivesValues && { revivesValues: true }),
     ...(message.redactions.length > 0 && { redactions: message.redactions.map(redactionFromWire) }),
   };

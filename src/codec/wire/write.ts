@@ -36,6 +36,7 @@ export function writeRequestFromWire(message: ringfold.v1.WriteRequest): WriteRe
         ...(expectedVersion != null && { expectedVersion }),
       }),
     ),
+    ...(message.notRemovedAfter != null && { notRemovedAfter: message.notRemovedAfter }),
   };
 }
 
@@ -49,6 +50,7 @@ export function writeRequestToWire(request: WriteRequest): ringfold.v1.IWriteReq
       events: events.map(proposedEventToWire),
     })),
     values: request.values as ValueChange[],
+    notRemovedAfter: request.notRemovedAfter,
   };
 }
 

@@ -7,6 +7,7 @@ import type {
 } from '../customer-store.js';
 import type { Redaction } from '../redaction.js';
 import type { Commit, FoldedState } from './records.js';
+import type { RemovalGuarded } from './removal-guard.js';
 
 /**
  * An entry of a partition's log: the requested changes of one customer. They are validated, and their outcome is
@@ -31,7 +32,7 @@ export interface EntryBase {
 }
 
 /** One atomic change of a customer. */
-export interface AppendEntry extends EntryBase {
+export interface AppendEntry extends EntryBase, RemovalGuarded {
   kind: 'append';
   /** 16 bytes. Empty if the entry is safe to propose repeatedly, and then no id is stored. */
   appendId: Uint8Array;
@@ -106,7 +107,7 @@ export interface RedactEntry extends EntryBase {
 }
 
 /** Deletes the oldest events of a stream, and stores the state that they led to. From feature level 4 on. */
-export interface TruncationEntry extends EntryBase {
+export interface TruncationEntry extends EntryBase, RemovalGuarded {
   kind: 'cut';
   aggregateType: string;
   /** The first revision that stays. It is the first of an append. */
@@ -130,7 +131,7 @@ export interface TruncationEntry extends EntryBase {
 }
 
 /** Restores data that was stored elsewhere or earlier, without changing it. */
-export interface RestoreEntry extends EntryBase {
+export interface RestoreEntry extends EntryBase, RemovalGuarded {
   kind: 'restore';
   /** The hash and digest name the customer when its id is no longer known (`customerId` is empty). */
   customerHash: number;

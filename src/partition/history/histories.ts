@@ -13,6 +13,7 @@ import type { Model } from '../../core/model/model.js';
 import { isReserved } from '../../core/reserved.js';
 import type { Digest } from '../../ports/digest.js';
 import type { PartitionCopy } from '../copy.js';
+import { checkGuard } from '../erasure/guard-removal.js';
 import type { Positions } from '../read/positions.js';
 import { restoreStatesBefore, withStatesBefore } from '../retention/exported-truncations.js';
 import { hashAfterSlot } from '../rows/keys.js';
@@ -89,6 +90,7 @@ export class Histories {
     if ([...history.events, ...history.removals].some(({ aggregateType }) => isReserved(aggregateType)))
       checkFeatureLevel(level, FEATURE_LEVELS.reservedAggregates, 'keep identifiers and links');
     checkRestoredEventLevels(history.events, model, level);
+    checkGuard(history, history.customerHash, copy, level);
     const options = { copy, digest, context, featureLevel: level, stampedAtMs: copy.clock.nowMs() };
     if (history.events.some(({ stateBefore }) => stateBefore !== undefined)) {
       checkFeatureLevel(level, FEATURE_LEVELS.retention, 'restore streams without their oldest events');

@@ -65,6 +65,7 @@ export async function restoreHistory(
     customerDigest: digest,
     stampedAtMs: options.stampedAtMs,
     actor: options.context.principal,
+    notRemovedAfter: history.notRemovedAfter,
     commit,
     removals: NONE,
     removedAppends: NONE,

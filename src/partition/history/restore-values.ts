@@ -14,7 +14,7 @@ import type { RestoredCounts, RestoreOptions } from './restore-history.js';
  * @throws what proposing fails with
  */
 export async function restoreValues(
-  { customerId, customerHash, values = [], revivesValues = false }: CustomerHistory,
+  { customerId, customerHash, values = [], revivesValues = false, notRemovedAfter }: CustomerHistory,
   options: RestoreOptions,
 ): Promise<Partial<RestoredCounts>> {
   if (values.length === 0) return {};
@@ -31,7 +31,7 @@ export async function restoreValues(
       result.removedValues++;
       continue;
     }
-    const outcome = await propose(entryOf(address, value, revivesValues, options));
+    const outcome = await propose({ ...entryOf(address, value, revivesValues, options), notRemovedAfter });
     if (outcome.kind === 'refused' && outcome.error.code !== 'REVISION_CONFLICT') throw outcome.error;
     if (outcome.kind !== 'appended' || outcome.repeated) {
       result.repeatedValues++;

@@ -101,7 +101,7 @@ export function withNewestStates(history: CustomerHistory, model: Model): Custom
  * @throws as `PartitionLog.propose`
  */
 export async function restoreStatesBefore(
-  { events, customerId }: CustomerHistory,
+  { events, customerId, notRemovedAfter }: CustomerHistory,
   { copy, context, stampedAtMs }: RestoreOptions,
 ): Promise<void> {
   for (const { stateBefore: before, aggregateType, revision: firstRevision, appendId } of events) {
@@ -112,6 +112,7 @@ export async function restoreStatesBefore(
         ...{ stampedAtMs, actor: context.principal },
         ...{ expectedFirstRevision: undefined, countedIndex: 0 },
         before: { ...before, revision: firstRevision - 1 },
+        notRemovedAfter,
       },
       context,
     );

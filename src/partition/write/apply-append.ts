@@ -30,6 +30,9 @@ export type Erasure = Pick<RemovedStream, 'aggregateType' | 'lastRevision'>;
 /** Values have no stream. */
 export const ERASED_VALUES: Erasure = { aggregateType: '', lastRevision: 0 };
 
+/** Stands for a refused entry of a removed customer. Every erasure clears the log, and that of values deletes no row. */
+export const ERASED_FROM_LOG = ERASED_VALUES;
+
 /** Stands for the old bytes of a customer's redacted events. No stream has this type, and no row is deleted. */
 export const ERASED_BY_REDACTION: Erasure = { aggregateType: '\0', lastRevision: 0 };
 
@@ -74,7 +77,9 @@ export function applyAppend(
 
   const refusal = firstRefusal(entry, customer, address);
   if (refusal !== undefined) {
-    return { outcome: { kind: 'refused', error: refusal }, commits: [] };
+    const isRemoved = customer === undefined && tombstone?.customerRemovedIndex !== undefined;
+    const erasures = isRemoved ? [ERASED_FROM_LOG] : undefined;
+    return { outcome: { kind: 'refused', error: refusal }, commits: [], erasures };
   }
 
   // Every replica runs this for every append, so it makes no closures, and no arrays that have to grow.

@@ -15,6 +15,7 @@ import { checkOrdinaryWrite } from '../../core/reserved.js';
 import { expectationFailure, IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import type { AppendEntry, RemoveEntry } from '../../core/stream/log-entry.js';
 import { type CustomerRecord, headOf } from '../../core/stream/records.js';
+import type { RemovalGuarded } from '../../core/stream/removal-guard.js';
 import { assert } from '../../lib/assert.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { promised } from '../../lib/reply.js';
@@ -23,6 +24,7 @@ import type { Clock } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
 import type { Random } from '../../ports/random.js';
 import type { PartitionCopy } from '../copy.js';
+import { checkGuard, guardFailure } from '../erasure/guard-removal.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
 import type { Positions } from '../read/positions.js';
 import { type CustomerAddress, customerAddress } from '../rows/keys.js';
@@ -131,7 +133,7 @@ export class CustomerWrites {
     await this.copy.log.readBarrier();
   }
 
-  /** The first answer, if the request is a retry. Call it after `catchUp`. @throws APPEND_ID_REUSED */
+  /** The first answer, if the request is a retry. Call it after `catchUp`. @throws APPEND_ID_REUSED, CUSTOMER_REMOVED */
   recall(incoming: IncomingWrite, hash: number): WriteResult | undefined | Promise<WriteResult | undefined> {
     return withRows(this.copy, () => this.recallLoaded(incoming, hash));
   }
@@ -141,6 +143,9 @@ export class CustomerWrites {
     const { customers } = this.copy;
     const { request } = incoming;
     const address = customerAddress('', request.customerId, hash);
+    // No stage may see the data of a removed person.
+    const failure = this.copy.guard(() => guardFailure(request, address, customers));
+    if (failure !== undefined) throw failure;
     const first = this.copy.guard(() => firstAnswer(incoming, address, customers, this.environment.digest));
     if (first === undefined) return undefined;
     this.checkRepeat(incoming.hidden, hash);
@@ -260,7 +265,7 @@ export class CustomerWrites {
     this.proposeAppend(entry, call, answer, mayLackRoom ? () => this.refuseWithoutRoom(call) : undefined);
   }
 
-  private proposeAppend<Request, Result>(
+  private proposeAppend<Request extends RemovalGuarded, Result>(
     entry: AppendEntry,
     call: WriteCall<Request, Result>,
     answer: Answerer<Request, Result>,
@@ -268,6 +273,10 @@ export class CustomerWrites {
   ): void {
     if (!this.copy.keys.has(call.hash)) throw movedOn();
     checkEventLevels(entry.streams, this.environment.model, this.environment.featureLevel());
+    if (call.request.notRemovedAfter !== undefined) {
+      entry.notRemovedAfter = call.request.notRemovedAfter;
+      checkGuard(entry, call.hash, this.copy, this.environment.featureLevel());
+    }
     const expected = entry.streams[0]?.expected;
     const isDryRun = expected?.kind === 'exact' && expected.revision === IMPOSSIBLE_REVISION;
     this.runs.add(entry, call, answer, isDryRun ? this.dryRunCheck(entry, call.hash, check) : check);

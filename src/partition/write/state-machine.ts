@@ -20,6 +20,7 @@ import type { RowBatch } from '../../ports/storage.js';
 import type { PartitionCopy } from '../copy.js';
 import { applyRemove } from '../erasure/apply-remove.js';
 import type { ErasureJob } from '../erasure/erasure-job.js';
+import { guardFailure } from '../erasure/guard-removal.js';
 import type { TailCommit, TailRemoval } from '../feed/packed-entries.js';
 import { redactionNotice } from '../feed/removal-scan.js';
 import { applyRestore } from '../history/apply-restore.js';
@@ -36,7 +37,7 @@ import { type CustomerAddress, customerAddress, type SlotKeys } from '../rows/ke
 import { movedOn } from '../split/moved-on.js';
 import type { Splitting } from '../split/splitting.js';
 import type { ExpiryJob } from '../values/expiry-job.js';
-import { type AppendDecision, applyAppend, type Erasure } from './apply-append.js';
+import { type AppendDecision, applyAppend, ERASED_FROM_LOG, type Erasure } from './apply-append.js';
 import { applySet, keptOf } from './apply-set.js';
 import { expectRowsOfCustomer, expectRowsOfSet } from './expected-rows.js';
 import type { Outcome } from './outcome.js';
@@ -143,6 +144,11 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       if (entry.kind === 'remove') return this.applyRemove(entry, address, index, batch);
       if (entry.kind === 'redact') return this.applyRedaction(entry, address, index, batch);
       const { rows } = this.target;
+      const failure = guardFailure(entry, address, rows);
+      if (failure !== undefined) {
+        this.putErasure(ERASED_FROM_LOG, address, index, batch);
+        return { kind: 'refused', error: failure };
+      }
       const decision =
         entry.kind === 'append'
           ? applyAppend(entry, address, index, rows, batch)

@@ -66,6 +66,7 @@ export class Intake {
       streams: [request],
       values: [],
       isImported: request.isImported,
+      notRemovedAfter: request.notRemovedAfter,
     };
     if (!meetsStages(this.options.model, write)) return await this.unstaged(APPEND, request, context);
     return await this.admit(request, eventCountOf(write), async (turn) => {

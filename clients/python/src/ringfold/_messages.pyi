@@ -178,7 +178,8 @@ class AppendRequest(_Message):
     space: str
     is_imported: bool
     guards: Sequence[StreamGuard]
-    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., append_id: bytes | None = ..., expected_revision: ExpectedRevision | None = ..., events: Sequence[ProposedEvent] | None = ..., space: str | None = ..., is_imported: bool | None = ..., guards: Sequence[StreamGuard] | None = ...) -> None: ...
+    not_removed_after: int
+    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., append_id: bytes | None = ..., expected_revision: ExpectedRevision | None = ..., events: Sequence[ProposedEvent] | None = ..., space: str | None = ..., is_imported: bool | None = ..., guards: Sequence[StreamGuard] | None = ..., not_removed_after: int | None = ...) -> None: ...
 
 class StreamGuard(_Message):
     aggregate_type: str
@@ -426,7 +427,8 @@ class CustomerHistory(_Message):
     known_appends: Sequence[CustomerHistory.KnownAppend]
     revives_values: bool
     redactions: Sequence[Redaction]
-    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ..., known_appends: Sequence[CustomerHistory.KnownAppend] | None = ..., revives_values: bool | None = ..., redactions: Sequence[Redaction] | None = ...) -> None: ...
+    not_removed_after: int
+    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ..., known_appends: Sequence[CustomerHistory.KnownAppend] | None = ..., revives_values: bool | None = ..., redactions: Sequence[Redaction] | None = ..., not_removed_after: int | None = ...) -> None: ...
 
 class RestoreRequest(_Message):
     customers: Sequence[CustomerHistory]
@@ -471,7 +473,8 @@ class WriteRequest(_Message):
     streams: Sequence[WriteRequest.Stream]
     values: Sequence[ValueChange]
     space: str
-    def __init__(self, *, customer_id: str | None = ..., append_id: bytes | None = ..., streams: Sequence[WriteRequest.Stream] | None = ..., values: Sequence[ValueChange] | None = ..., space: str | None = ...) -> None: ...
+    not_removed_after: int
+    def __init__(self, *, customer_id: str | None = ..., append_id: bytes | None = ..., streams: Sequence[WriteRequest.Stream] | None = ..., values: Sequence[ValueChange] | None = ..., space: str | None = ..., not_removed_after: int | None = ...) -> None: ...
 
 class ValueChange(_Message):
     name: str
