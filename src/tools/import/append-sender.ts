@@ -1,11 +1,13 @@
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import { isReserved } from '../../core/reserved.js';
+import { removalPositionOf } from '../../core/stream/removal-guard.js';
+import { groupBy } from '../../lib/group-by.js';
 import { AppendLane } from './append-lane.js';
 import type { AppendWriter } from './append-writer.js';
 import type { Fates } from './fate.js';
 import type { ImportTally } from './import-tally.js';
-import type { NumberedAppend } from './imported-append.js';
+import { type NumberedAppend, recordOf } from './imported-append.js';
 import type { ImportTarget } from './run-import.js';
 
 /** The number of batches in flight at a time. */
@@ -57,13 +59,16 @@ export class AppendSender implements ImportTarget {
 
   #count(fates: Fates): void {
     let fatal: RingfoldError | undefined;
+    const suppressed: NumberedAppend[] = [];
     for (const [append, fate] of fates) {
       if ((fate === 'written' || fate === 'revived') && !isReserved(append.aggregate))
         this.#onWritten?.(append);
       if (!(fate instanceof RingfoldError)) this.#tally.add(fate, append);
+      else if (removalPositionOf(fate) !== undefined) suppressed.push(append);
       else if (isFatal(fate)) fatal ??= fate;
       else this.#fail(append, fate);
     }
+    for (const record of groupBy(suppressed, recordOf).values()) this.#tally.suppress(record);
     if (fatal !== undefined) throw fatal;
   }
 

@@ -14,6 +14,7 @@ import { RemovedStreams } from './known/removed-streams.js';
 import { StoredStreams } from './known/stored-streams.js';
 import { ListComparison } from './lists/list-comparison.js';
 import { UndatedConsents } from './lists/undated-consents.js';
+import { GuardedWrites, type PeopleChecks } from './people/guarded-writes.js';
 import { SalesComparison } from './sales/sales-comparison.js';
 import { StoredAppends } from './stored-appends.js';
 import { explained } from './values/explain-refusal.js';
@@ -27,6 +28,7 @@ export class AppendWriter {
   readonly streams: StoredStreams;
   readonly #client: ImportStore;
   readonly #callOptions: CallOptions;
+  readonly #writes: GuardedWrites;
   readonly #policy: WritePolicy;
   readonly #mender: ValueMender;
   readonly #earlierImports: EarlierImports;
@@ -36,15 +38,22 @@ export class AppendWriter {
   /** Each comparison gets the appends that the previous one left to send. */
   readonly #comparisons: readonly Comparison[];
 
-  constructor(client: ImportStore, callOptions: CallOptions, policy: WritePolicy, tally: ImportTally) {
+  constructor(
+    client: ImportStore,
+    callOptions: CallOptions,
+    policy: WritePolicy,
+    tally: ImportTally,
+    people?: PeopleChecks,
+  ) {
     this.#client = client;
     this.#callOptions = callOptions;
     this.#policy = policy;
-    this.#storedAppends = new StoredAppends(client, callOptions);
+    this.#writes = new GuardedWrites(client, callOptions, people);
+    this.#storedAppends = new StoredAppends(this.#writes);
     this.#mender = new ValueMender(client, callOptions);
     this.#earlierImports = new EarlierImports(client, callOptions);
     this.#removedStreams = new RemovedStreams(client, callOptions);
-    this.#changedLines = new ChangedLines(client, callOptions, policy.onChange, tally.remarks);
+    this.#changedLines = new ChangedLines(client, callOptions, this.#writes, policy.onChange, tally.remarks);
     this.streams = new StoredStreams(client, callOptions);
     this.#comparisons = [
       new UndatedConsents(tally),
@@ -107,7 +116,7 @@ export class AppendWriter {
   async #append(batch: readonly NumberedAppend[]): Promise<Fates> {
     const known = await this.#earlierImports.among(batch);
     const others = known.size === 0 ? batch : batch.filter((append) => !known.has(append));
-    const outcomes = await this.#client.appendMany(others.map(requestOf), this.#callOptions);
+    const outcomes = await this.#writes.append(others, others.map(requestOf));
     const fates: Fates = new Map();
     const reused = new Map<NumberedAppend, RingfoldError>();
     for (const [at, append] of others.entries()) {
@@ -170,7 +179,7 @@ export class AppendWriter {
         const appendId = followingId(append.appendId, 'restored', number);
         return isToRestore ? { ...requestOf(append), appendId } : question(append, appendId);
       });
-      const outcomes = await this.#client.appendMany(items, this.#callOptions);
+      const outcomes = await this.#writes.append(left, items);
       const known = new Map<NumberedAppend, bigint>();
       for (const [at, append] of left.entries()) {
         const outcome = outcomes[at]!;

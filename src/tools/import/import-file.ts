@@ -23,7 +23,7 @@ import {
 } from './import-summary.js';
 import { ImportTally } from './import-tally.js';
 import { warningsOf } from './import-warnings.js';
-import { peopleTarget } from './people/people-target.js';
+import { peopleChecks, peopleTarget } from './people/people-target.js';
 import { reconciliationJson, reconciliationLines } from './reconciliation/reconciliation.js';
 import { RefusedFile, refusedPathFor } from './refused-file.js';
 import { type ImportParts, runImport } from './run-import.js';
@@ -160,9 +160,14 @@ async function targetOf(
   const callOptions = { deadlineMs: BATCH_DEADLINE_MS, ...session.callOptions };
   const store = preview?.dryRun.storeFor(client, callOptions) ?? client!;
   const announced = client ? audience.around(store, client, callOptions) : store;
-  const writer = new AppendWriter(announced, callOptions, { onChange, onRemoved, onOverlap }, tally);
+  const people = client && peopleChecks(client, callOptions, tally, options);
+  const writer = new AppendWriter(announced, callOptions, { onChange, onRemoved, onOverlap }, tally, people);
   const sender = new AppendSender(writer, tally, (append) => preview?.events.add(append));
-  const target = peopleTarget(sender, { client, callOptions, streams: writer.streams, tally }, options);
+  const target = peopleTarget(
+    sender,
+    { client, people, callOptions, streams: writer.streams, tally },
+    options,
+  );
   return { target, leftOutOrders: new LeftOutOrders(store, callOptions, writer.streams, tally.remarks) };
 }
 

@@ -53,8 +53,15 @@ export interface NumberedAppend extends ImportedAppend {
   mending?: string;
   /** How many of its events the model's filters dropped. */
   filteredEvents?: number;
+  /** Its person was removed at this time, and the import has found that it may be stored all the same. */
+  followsRemovalAtMs?: number | undefined;
   /** How it is counted once it is written; default `written`. */
   writtenAs?: 'corrected';
+}
+
+/** Returns an object that the appends of one record share. */
+export function recordOf(append: NumberedAppend): object {
+  return append.person ?? append.record ?? append;
 }
 
 /** @throws BadLine */

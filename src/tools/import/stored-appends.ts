@@ -1,4 +1,4 @@
-import type { CallOptions, NewEvent, RestoreOutcome } from '../../client/types.js';
+import type { NewEvent, RestoreOutcome } from '../../client/types.js';
 import type { CustomerHistory, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -7,8 +7,8 @@ import { utf8Text } from '../../lib/bytes.js';
 import { uuidText } from '../../lib/uuid.js';
 import { parseHistoryLine } from '../histories/history-lines.js';
 import type { Fate, Fates } from './fate.js';
-import type { ImportStore } from './import-store.js';
 import { BadLine, type ImportedAppend, type NumberedAppend } from './imported-append.js';
+import type { GuardedWrites } from './people/guarded-writes.js';
 
 /** Parses an export line. Returns undefined for any other line. @throws BadLine */
 export function storedAppend(text: string): ImportedAppend | undefined {
@@ -55,14 +55,12 @@ function newEventOf({ type, version, data, metadata, occurredAtMs }: RecordedEve
 
 /** Restores export lines unchanged, if the cluster can. */
 export class StoredAppends {
-  readonly #client: ImportStore;
-  readonly #callOptions: CallOptions;
+  readonly #writes: GuardedWrites;
   /** Becomes false once an answer shows that the cluster cannot restore histories. */
   #isUnderstood = true;
 
-  constructor(client: ImportStore, callOptions: CallOptions) {
-    this.#client = client;
-    this.#callOptions = callOptions;
+  constructor(writes: GuardedWrites) {
+    this.#writes = writes;
   }
 
   /** Returns the outcomes of the lines that were restored or refused. The caller appends the others. */
@@ -70,12 +68,7 @@ export class StoredAppends {
     const fates: Fates = new Map();
     const stored = batch.filter((append) => append.stored !== undefined);
     if (stored.length === 0) return fates;
-    const outcomes = this.#isUnderstood
-      ? await this.#client.restore(
-          stored.map((append) => append.stored!),
-          this.#callOptions,
-        )
-      : [];
+    const outcomes = this.#isUnderstood ? await this.#writes.restore(stored) : [];
     for (const [at, append] of stored.entries()) {
       const outcome = outcomes[at];
       // There is no fallback to an append for a value, or for an event whose predecessors survive only as a state.

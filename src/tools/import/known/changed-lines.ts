@@ -5,6 +5,7 @@ import type { OnChange } from '../choices.js';
 import type { Fate, Fates } from '../fate.js';
 import type { ImportStore } from '../import-store.js';
 import type { NumberedAppend } from '../imported-append.js';
+import type { GuardedWrites } from '../people/guarded-writes.js';
 import type { Remark, Remarks } from '../reconciliation/remarks.js';
 import { correctingEvents } from './correcting-events.js';
 import { changeOf, type Statement, withoutItems } from './event-difference.js';
@@ -32,8 +33,14 @@ export class ChangedLines {
   readonly #remarks: Remarks;
   readonly #waiting = new Map<string, [NumberedAppend, bigint]>();
 
-  constructor(client: ImportStore, callOptions: CallOptions, onChange: OnChange, remarks: Remarks) {
-    this.#recorded = new RecordedStatements(client, callOptions);
+  constructor(
+    client: ImportStore,
+    callOptions: CallOptions,
+    writes: GuardedWrites,
+    onChange: OnChange,
+    remarks: Remarks,
+  ) {
+    this.#recorded = new RecordedStatements(client, callOptions, writes);
     this.#onChange = onChange;
     this.#remarks = remarks;
   }

@@ -3,7 +3,8 @@ import { RingfoldError } from '../../../core/errors.js';
 import { CORRECTED_TO_FIELD } from '../../../core/names.js';
 import { followingId } from '../append-ids.js';
 import type { ImportStore } from '../import-store.js';
-import type { ImportedAppend } from '../imported-append.js';
+import type { ImportedAppend, NumberedAppend } from '../imported-append.js';
+import type { GuardedWrites } from '../people/guarded-writes.js';
 import { type Statement, withoutItems } from './event-difference.js';
 import { firstRevisionOf, question } from './impossible-revision.js';
 
@@ -22,10 +23,12 @@ const CORRECTIONS_MAX = 1000;
 
 /** Reads and corrects the events that earlier imports wrote under the names that a file uses again. */
 export class RecordedStatements {
+  readonly #writes: GuardedWrites;
   readonly #client: ImportStore;
   readonly #callOptions: CallOptions;
 
-  constructor(client: ImportStore, callOptions: CallOptions) {
+  constructor(client: ImportStore, callOptions: CallOptions, writes: GuardedWrites) {
+    this.#writes = writes;
     this.#client = client;
     this.#callOptions = callOptions;
   }
@@ -55,7 +58,7 @@ export class RecordedStatements {
 
   /** Appends the events that turn the recorded version into the file's version. */
   async correct(
-    append: ImportedAppend,
+    append: NumberedAppend,
     { corrections }: Recorded,
     events: readonly NewEvent[],
   ): Promise<void> {
@@ -66,7 +69,7 @@ export class RecordedStatements {
       ...{ customerId, aggregate, appendId: correctionId(append, corrections + 1) },
       events: events.map((event) => ({ ...event, metadata: { [CORRECTED_TO_FIELD]: correctedTo } })),
     };
-    const [outcome] = await this.#client.appendMany([item], this.#callOptions);
+    const [outcome] = await this.#writes.append([append], [item]);
     if (outcome?.ok === false) throw outcome.error;
   }
 

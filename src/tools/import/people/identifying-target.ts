@@ -6,7 +6,7 @@ import type { NumberedAppend } from '../imported-append.js';
 import { recentEntries } from '../recent-entries.js';
 import type { ImportTarget } from '../run-import.js';
 import type { Evidence, EvidenceFinder } from './evidence.js';
-import { type Answer, type Identities, isUsable } from './identities.js';
+import { type Answer, type Identities, isUsable, removedAtMs } from './identities.js';
 import { LINKED, refusedIdentifier } from './identity-remarks.js';
 import { NOT_CHECKED, phoneOf } from './joining-target.js';
 import type { KnownCustomer } from './known-customer.js';
@@ -39,7 +39,11 @@ interface Choice {
 }
 
 /** The real id of the record's customer, or why the record is not stored there. */
-type Outcome = { customerId: string } | 'suppressed' | 'unidentified' | RingfoldError;
+type Outcome =
+  | Pick<NumberedAppend, 'customerId' | 'followsRemovalAtMs'>
+  | 'suppressed'
+  | 'unidentified'
+  | RingfoldError;
 
 /**
  * Runs `--identify`. The resolver chooses each record's customer, as it does without that option. `identify` then
@@ -98,7 +102,7 @@ export class IdentifyingTarget extends RecordWindows {
         const { customerId } = outcome;
         const isNew = evidence[at]!.own === undefined && finder.hasPhoneIndex;
         const phone = isNew ? phoneOf(record, this.#namedBy(record, customerId)) : [];
-        for (const append of [...phone, ...record.appends]) await sender.add({ ...append, customerId });
+        for (const append of [...phone, ...record.appends]) await sender.add({ ...append, ...outcome });
       }
     }
   }
@@ -197,7 +201,7 @@ export class IdentifyingTarget extends RecordWindows {
     const customerId = this.#realIds.get(chosenId) ?? chosenId;
     for (const reason of new Set(answer.refusals.map((refusal) => refusal.reason)))
       this.tally.remarks.add(refusedIdentifier(reason), { ...record.appends[0]!, customerId });
-    return { customerId };
+    return { customerId, followsRemovalAtMs: removedAtMs(answer) };
   }
 
   /** A stored customer gets the address that is its id before any link, so that the address stays with it after an unlink. */

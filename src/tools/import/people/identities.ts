@@ -34,7 +34,7 @@ export class Identities {
 
   /** Whether the cluster had identifiers or removed persons at the first call. False if the account may not ask. */
   existed(): Promise<boolean> {
-    this.#existed ??= this.#probe();
+    this.#existed ??= this.exist();
     return this.#existed;
   }
 
@@ -85,7 +85,15 @@ export class Identities {
     }
   }
 
-  async #probe(): Promise<boolean> {
+  /** Whether the cluster can guard a write against a removal. A dry run writes nothing. */
+  async hasGuards(): Promise<boolean> {
+    return (
+      !this.isDryRun && (await this.#client.featureLevel(this.#callOptions)) >= FEATURE_LEVELS.removalGuards
+    );
+  }
+
+  /** As `existed`, but asks again. */
+  async exist(): Promise<boolean> {
     try {
       if ((await this.#client.featureLevel(this.#callOptions)) < FEATURE_LEVELS.reservedAggregates)
         return false;

@@ -5,15 +5,18 @@ import type { StoredStreams } from '../known/stored-streams.js';
 import type { ImportTarget } from '../run-import.js';
 import { EvidenceFinder } from './evidence.js';
 import { ExportedIdentities } from './exported-identities.js';
+import type { PeopleChecks } from './guarded-writes.js';
 import { IdentifyingTarget } from './identifying-target.js';
 import { Identities } from './identities.js';
 import { JoiningTarget } from './joining-target.js';
 import { RecordNames } from './named-records.js';
 import { SuppressingTarget } from './suppressing-target.js';
+import { Suppressions } from './suppressions.js';
 
 interface Parts {
   /** Undefined in a dry run that reaches no node. */
   readonly client: Client | undefined;
+  readonly people: PeopleChecks | undefined;
   readonly callOptions: CallOptions;
   readonly streams: StoredStreams;
   readonly tally: ImportTally;
@@ -26,20 +29,31 @@ interface Options {
   readonly onRemoved?: OnRemoved;
 }
 
+export function peopleChecks(
+  client: Client,
+  callOptions: CallOptions,
+  tally: ImportTally,
+  { source, dryRun }: Options,
+): PeopleChecks {
+  const identities = new Identities(client, callOptions, dryRun === true);
+  return { identities, suppressions: new Suppressions(identities, tally, source) };
+}
+
 /** Puts the steps that decide on each record's customer in front of the sender. */
 export function peopleTarget(
   sender: ImportTarget,
-  { client, callOptions, streams, tally }: Parts,
-  { source, identify, dryRun, onRemoved }: Options,
+  { client, people, callOptions, streams, tally }: Parts,
+  { source, identify, onRemoved }: Options,
 ): ImportTarget {
-  if (client === undefined) return new JoiningTarget(sender, tally, undefined, onRemoved);
-  const identities = new Identities(client, callOptions, dryRun === true);
+  if (client === undefined || people === undefined)
+    return new JoiningTarget(sender, tally, undefined, onRemoved);
+  const { identities, suppressions } = people;
   const finder = new EvidenceFinder(client, callOptions, streams);
   const unidentified = new SuppressingTarget(
     new ExportedIdentities(sender, tally, identities),
     tally,
     identities,
-    source,
+    suppressions,
   );
   if (identify !== true) return new JoiningTarget(unidentified, tally, finder, onRemoved);
   const names = new RecordNames(identities, streams, tally.remarks, source);

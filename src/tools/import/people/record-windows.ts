@@ -1,5 +1,5 @@
 import type { ImportTally } from '../import-tally.js';
-import type { NumberedAppend } from '../imported-append.js';
+import { type NumberedAppend, recordOf } from '../imported-append.js';
 import type { ImportTarget } from '../run-import.js';
 
 /** This many records are resolved together, because one stored order can identify the customer of the others. */
@@ -53,8 +53,4 @@ export abstract class RecordWindows implements ImportTarget {
     this.#waitingBytes = 0;
     if (records.length > 0) await this.pass(records);
   }
-}
-
-function recordOf(append: NumberedAppend): object {
-  return append.person ?? append.record ?? append;
 }
