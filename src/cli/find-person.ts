@@ -1,4 +1,4 @@
-import type { Identifiers, Person } from '../client/people-types.js';
+import type { Identifiers, Person, PersonOptions } from '../client/people-types.js';
 import type { Client } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
 import { printable } from '../lib/printable.js';
@@ -27,27 +27,32 @@ export function parseIdentifiers(words: readonly string[]): Identifiers {
   return Object.fromEntries(identifiers);
 }
 
-/**
- * Looks a person up by a customer id, or else by `KIND=VALUE`: an id may have that form too. Says so if there is nobody.
- */
+/** As `personNamed`, and says so if there is nobody. */
 export async function findPerson(
   session: Session,
   client: Client,
   who: string,
   aggregate?: string,
 ): Promise<Person | undefined> {
-  const options = { ...session.callOptions, aggregate };
-  const isIdentifier = looksLikeIdentifier(who);
-  const person =
-    (await client.person(who, options)) ??
-    (isIdentifier ? await client.person(parseIdentifiers([who]), options) : undefined);
-  if (person === undefined && !session.settings.json)
-    await session.notes.prose(printable(nobodyText(who, isIdentifier)));
+  const person = await personNamed(client, who, { ...session.callOptions, aggregate });
+  if (person === undefined && !session.settings.json) await session.notes.prose(printable(nobodyText(who)));
   return person;
 }
 
-function nobodyText(who: string, isIdentifier: boolean): string {
-  if (isIdentifier)
+/** Looks a person up by a customer id, or else by `KIND=VALUE`: an id may have that form too. */
+export async function personNamed(
+  client: Client,
+  who: string,
+  options: PersonOptions,
+): Promise<Person | undefined> {
+  const byId = await client.person(who, options);
+  return (
+    byId ?? (looksLikeIdentifier(who) ? await client.person(parseIdentifiers([who]), options) : undefined)
+  );
+}
+
+function nobodyText(who: string): string {
+  if (looksLikeIdentifier(who))
     return `Nobody has the identifier ${who}. To search the profiles too, use \`ringfold find\`.`;
   return `There is no customer ${who}.${who.includes('@') ? ` To look up an address, write email=${who}` : ''}`;
 }

@@ -152,7 +152,7 @@ export interface Persons {
   ): Promise<Omit<Explanation<Value>, 'revision'>>;
   /**
    * Removes all customers and identifiers of a person permanently, and keeps its older data out from now on. After a
-   * failure, look the person up by its `id` and remove what is left.
+   * failure, look the person up again and remove what is left.
    * @param person as `person` has returned it
    * @throws REVISION_CONFLICT if the person has changed since, or is in conflict
    */

@@ -53,6 +53,8 @@ export const FEATURE_LEVELS = {
   removalGuards: 8,
   /** The record of the last backup names the other clusters in its repository. */
   sharedRepositories: 8,
+  /** The removal of a person is recorded until it is finished, so that each of the person's names leads to the rest. */
+  removalRecords: 8,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

@@ -138,7 +138,7 @@ export interface RemovePersonRequest {
 
 export interface RemovePersonResult {
   readonly customerIds: readonly string[];
-  /** Other customers whose reserved streams named the person. A receipt must cover them too. */
+  /** Other customers that named the person, or that an earlier attempt has removed. A receipt must cover them too. */
   readonly otherIds: readonly string[];
   readonly removedStreams: number;
   readonly removedValues: number;

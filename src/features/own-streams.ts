@@ -35,6 +35,12 @@ export interface Revised<State> {
   readonly revision: number;
 }
 
+/** Returns the newest state that a reachable copy has. It may lag, so use it only while the partition has no owner. */
+export type ReadCopies = <Defined extends Aggregate>(
+  customerId: string,
+  aggregate: Defined,
+) => Promise<Revised<StateOf<Defined>> | undefined>;
+
 /** Typed reads and conditional writes of reserved streams. */
 export class OwnStreams {
   readonly calls: FeatureCalls;
@@ -79,20 +85,29 @@ export class OwnStreams {
   async append<Defined extends Aggregate>(
     customerId: string,
     { type: aggregateType }: Defined,
-    change: Pick<AppendRequest, 'expected' | 'guards' | 'isImported'> & {
+    change: Pick<AppendRequest, 'expected' | 'guards' | 'isImported' | 'notRemovedAfter'> & {
       events: readonly EventOf<Defined>[];
       appendId?: Uint8Array;
     },
     context: CallContext,
   ): Promise<number | undefined> {
-    const { expected, guards, isImported, appendId = this.random.uuid() } = change;
+    const { expected, guards, isImported, notRemovedAfter, appendId = this.random.uuid() } = change;
     const events = (change.events as readonly { type: string; data: unknown }[]).map(({ type, data }) => ({
       type,
       data: utf8Bytes(JSON.stringify(data)),
       metadata: NO_BYTES,
     }));
     try {
-      const request = { customerId, aggregateType, expected, events, appendId, guards, isImported };
+      const request = {
+        customerId,
+        aggregateType,
+        expected,
+        events,
+        appendId,
+        guards,
+        isImported,
+        notRemovedAfter,
+      };
       return (await this.calls.append(request, context)).lastRevision;
     } catch (thrown) {
       return unlessConflict(thrown);

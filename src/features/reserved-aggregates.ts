@@ -1,14 +1,23 @@
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { Model } from '../core/model/model.js';
 import { segmentEvents } from '../core/model/segment-events.js';
-import { claim, digestKeys, identity, rule } from './identity/aggregates.js';
-import { linksIndex, membersIndex, segmentDefinitions } from './segments/aggregates.js';
+import {
+  claim,
+  digestKeys,
+  identity,
+  linksIndex,
+  refusalsIndex,
+  removal,
+  rule,
+} from './identity/aggregates.js';
+import { membersIndex, segmentDefinitions } from './segments/aggregates.js';
 import { writeKeysAggregate } from './tracking/write-keys-aggregate.js';
 
 const RESERVED: readonly Aggregate[] = [
   identity,
   claim,
   rule,
+  removal,
   digestKeys,
   writeKeysAggregate,
   segmentDefinitions,
@@ -20,7 +29,7 @@ export function withReservedAggregates(model: Model): Model {
   const byType = new Map([...model.aggregates, ...RESERVED].map((aggregate) => [aggregate.type, aggregate]));
   return {
     ...model,
-    indexes: [...model.indexes, membersIndex, linksIndex],
+    indexes: [...model.indexes, membersIndex, linksIndex, refusalsIndex],
     aggregate: (type) => byType.get(type) ?? model.aggregate(type),
   };
 }

@@ -51,6 +51,7 @@ import { routeUpdates } from './routing/route-updates.js';
 import { routedExport } from './routing/routed-export.js';
 import { Router } from './routing/router.js';
 import { Routes } from './routing/routes.js';
+import { survivingCopies } from './routing/surviving-copies.js';
 import { SegmentService } from './segments/segment-service.js';
 import { routedSubscribe } from './subscribe/routed-subscription.js';
 import { NodeStateWatches } from './watches/state-watches.js';
@@ -208,14 +209,22 @@ export class RingfoldNode {
 
     // The dispatcher needs the features' handlers, so it does not exist yet.
     const calls = featureCalls(() => this.ownCalls);
-    this.people = new NodePeople({ calls, model: parts.model, clock, random }, catalog);
+    const readCopies = survivingCopies(this.localStore, peers, clock);
+    this.people = new NodePeople({ calls, readCopies, model: parts.model, clock, random }, catalog);
     const segments = new SegmentService(engine, local, this.people);
 
     // ---- the operator's calls
 
     const routing = new RestoreRouting({ directory: local, peers, routes, ownerWatch });
     this.restores = new NodeRestores({ ...parts, engine, routing, partitions: local, gate: this.gate });
-    this.writeKeys = new WriteKeys({ store: () => this.ownCalls, catalog, clock, digest });
+    this.writeKeys = new WriteKeys({
+      store: () => this.ownCalls,
+      readCopies,
+      people: this.people,
+      catalog,
+      clock,
+      digest,
+    });
     const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
     this.admin = new NodeAdmin({
       ...{ engine, model, clock, stopping },

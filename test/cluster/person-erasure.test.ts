@@ -34,6 +34,8 @@ it('remove --person --receipt leaves nothing in any file, and a restore brings n
   await client.values.put(account, 'cart', MARKER);
   await client.link(account, shopId, { evidence: MARKER });
   await client.identify({ customerId: 'bob', email: 'bob@example.com', anonymous: 'tablet' });
+  const shared = await client.identify({ customerId: 'bob', email, anonymous: `laptop-${MARKER}` });
+  expect(shared.refusals).toHaveLength(2);
   await client.link('bob', account, { evidence: `a mistake about ${MARKER}` });
   await client.unlink('bob', account, { evidence: MARKER });
   await client.find('email', email).toArray();
@@ -45,6 +47,12 @@ it('remove --person --receipt leaves nothing in any file, and a restore brings n
   const remove = ['remove', '--person', `email=${email}`, '--receipt', '--yes', '--address', process.address];
   const receipt = await succeed(...remove);
   expect(receipt).toContain('cleared from the files of all nodes');
+  const late = {
+    customerId: account,
+    events: { type: 'note-added', data: { text: MARKER } },
+    notRemovedAfter: 0,
+  };
+  expect(await client.appendMany([late])).toMatchObject([{ error: { code: 'CUSTOMER_REMOVED' } }]);
   expect(await placesWithText(cluster.nodes, MARKER)).toEqual([]);
   const repeat = await runRingfold(...remove);
   expect(repeat).toMatchObject({

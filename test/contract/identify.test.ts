@@ -231,7 +231,8 @@ describe('the removal of a person', () => {
   it('removes all its customers and identifiers', async () => {
     const { ids } = await person('u1');
     const { customerIds, otherIds } = await removePerson('u1');
-    expect([customerIds.toSorted(), otherIds.length]).toEqual([ids, 2]);
+    // The others are the claims of two identifiers, and the record of the removal.
+    expect([customerIds.toSorted(), otherIds.length]).toEqual([ids, 3]);
     for (const who of [...ids, { email }, { anonymous: 'device' }] as Who[])
       expect((await person(who)).ids).toEqual([]);
   });

@@ -1,22 +1,22 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
-import { sha256Digest } from '../../src/adapters/sha256-digest.js';
-import { systemClock } from '../../src/adapters/system-clock.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { activity } from '../../src/core/model/activity.js';
 import { customer } from '../../src/core/model/customer.js';
 import { defineAggregate, filter } from '../../src/core/model/index.js';
 import { createModel, type Model } from '../../src/core/model/model.js';
 import type { Fields } from '../../src/features/tracking/message.js';
-import { Tracker, type TrackerParts } from '../../src/features/tracking/tracker.js';
+import type { Tracker, TrackerParts } from '../../src/features/tracking/tracker.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import { newWriteKey } from '../../src/lib/write-key-text.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { collect } from '../support/collect.js';
 import { anyCall } from '../support/open-node.js';
+import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anAppend, anEvent } from '../support/store-requests.js';
+import { trackerOn } from '../support/tracker.js';
 import { waitUntil } from '../support/wait-until.js';
 import { type Database, newDatabase, openNode } from './engine.js';
 
@@ -37,8 +37,7 @@ async function open(model: Model = createModel([customer, activity])): Promise<v
 }
 
 function trackerWith(parts: Partial<TrackerParts>): Tracker {
-  const { store, people, writeKeys: keys } = node;
-  return new Tracker({ store, people, keys, metrics, clock: systemClock, digest: sha256Digest, ...parts });
+  return trackerOn(node, { metrics, ...parts });
 }
 
 async function reopen(model?: Model): Promise<void> {
@@ -466,7 +465,36 @@ describe('a removed person', () => {
     expect((await person({ kind: 'anonymous', value: 'bob-device' })).personId).toBe('bob');
   });
 
-  it('stays removed if the removal overtakes a message', async () => {
+  it('keeps the order of a batch after the person has begun anew', async () => {
+    await send(history());
+    await removePerson('ana');
+    const removedAtMs = Date.now();
+    await waitUntil(() => Date.now() > removedAtMs);
+    const now = { timestamp: iso() };
+    expect(await send([order('Completed', EUR_30, now), order('Refunded', {}, now)])).toEqual({});
+    expect(await types('ana', 'customer')).toEqual(['order-placed', 'payment-refunded']);
+  });
+
+  it('has no rejected messages, whichever of its names they have', async () => {
+    await send([...history(), page({ userId: 'cai' })]);
+    const names = [
+      { userId: 'ana' },
+      { anonymousId: 'device' },
+      { traits: { email: 'ANA@example.com' } },
+      { userId: 'cai' },
+      { userId: 'ben' },
+    ];
+    await send(names);
+    const listed = async () =>
+      (await node.store.listRejectedMessages({ name: 'shop' }, anyCall)).map(({ excerpt }) => excerpt);
+    expect(await listed()).toHaveLength(5);
+    await removePerson('ana');
+    await node.store.remove({ customerId: 'cai' }, anyCall);
+    expect(await listed()).toEqual(['{"userId":"ben"}']);
+  });
+
+  it.each([7, 8])('stays removed if the removal overtakes a message, at feature level %i', async (level) => {
+    stayAtFeatureLevel(level, node);
     await send([identify({ name: 'Ana' }, { anonymousId: 'device' })]);
     const append: TrackerParts['store']['append'] = async (request, context) => {
       await removePerson('ana');
@@ -475,5 +503,34 @@ describe('a removed person', () => {
     tracker = trackerWith({ store: { ...node.store, append } });
     await send([page({ userId: 'ana' })]);
     expect(await types('ana')).toEqual([]);
+  });
+});
+
+describe('a batch that cannot be stored whole', () => {
+  function failWritesOf(customerId: string): void {
+    const write: TrackerParts['store']['write'] = async (request, context) => {
+      if (request.customerId === customerId) throw new RingfoldError('UNAVAILABLE', 'no leader');
+      return await node.store.write(request, context);
+    };
+    tracker = trackerWith({ store: { ...node.store, write } });
+  }
+
+  it("stores other senders' messages once, and holds back what depends on the failed one", async () => {
+    const ben = (messageId?: string) => ({ userId: 'ben', messageId });
+    const batch = [
+      order('Completed', EUR_30, { messageId: 'a1' }),
+      page({ userId: 'ana', messageId: 'a2' }),
+      order('Refunded', { total: 5 }, { userId: 'linked', messageId: 'a3' }),
+      order('Completed', { ...EUR_30, order_id: '2' }, ben('b1')),
+      order('Refunded', { total: 5, order_id: '2' }, ben('b2')),
+      order('Refunded', { total: 1, order_id: '2' }, ben()),
+    ];
+    failWritesOf('ana');
+    for (let attempt = 0; attempt < 2; attempt++) await expect(send(batch)).rejects.toThrow('no leader');
+    expect([await types('ana'), await types('linked', 'customer')]).toEqual([[], []]);
+    expect((await person('ben')).state.spend.EUR.refundedMinor).toBe(500);
+    tracker = trackerWith({});
+    await send(batch);
+    expect((await person('ben')).state.spend.EUR.refundedMinor).toBe(600);
   });
 });

@@ -8,7 +8,7 @@ import { counted, printable } from '../../lib/printable.js';
 import { parseRevision } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
-import { findPerson, looksLikeIdentifier } from '../find-person.js';
+import { findPerson, looksLikeIdentifier, personNamed } from '../find-person.js';
 import { customersTable } from '../output/person-text.js';
 import { awaitReceipt, receiptText } from '../output/receipt.js';
 import type { ProgramParts } from '../program-parts.js';
@@ -121,6 +121,7 @@ async function removePerson(
   const { otherIds, ...result } = await client.persons
     .remove(person, { deadlineMs: PERSON_DEADLINE_MS, ...session.callOptions })
     .catch((thrown) => Promise.reject(withNextStep(RingfoldError.from(thrown), person.id)));
+  await checkNobodyElse(session, client, who, result.customerIds);
   const ids = [...result.customerIds, ...otherIds];
   const identifiers = counted(
     person.customers.flatMap((customer) => customer.identifiers).length,
@@ -131,6 +132,21 @@ async function removePerson(
     `released ${identifiers}; older data stays out from now on`,
   ];
   return (await reportPerson(session, client, options, { result, ids, lines })) ?? EXIT.ok;
+}
+
+/** After an interrupted removal, a new customer can take the name and hide what that removal has left. */
+async function checkNobodyElse(
+  session: Session,
+  client: Client,
+  who: string,
+  removedIds: readonly string[],
+): Promise<void> {
+  const other = await personNamed(client, who, session.callOptions);
+  if (other === undefined || removedIds.includes(other.id)) return;
+  const message =
+    `the person was removed, but ${JSON.stringify(who)} still leads to the customer ${JSON.stringify(other.id)}: ` +
+    'repeat the command to remove that one too';
+  throw new RingfoldError('REVISION_CONFLICT', message);
 }
 
 /** A customer that was never identified is not linked, although its profile may have the person's address or number. */
@@ -177,11 +193,11 @@ async function reportPerson(
   return receipt?.complete === false ? EXIT.unavailable : undefined;
 }
 
-/** The id that was typed may be gone after a failure, but the person's own id goes last. */
+/** Below feature level 8, only the person's own id is sure to find what a failure has left. */
 function withNextStep(error: RingfoldError, personId: string): RingfoldError {
   if (!error.retryable) return error;
   const reason = (error.cause instanceof RingfoldError ? error.cause : error).message;
-  const message = `${reason}; the person may be removed in part: repeat the command with the id ${JSON.stringify(personId)}`;
+  const message = `${reason}; the person may be removed in part: repeat the command. If that finds nobody, repeat it with the id ${JSON.stringify(personId)}`;
   return new RingfoldError(error.code, message, { details: error.details, cause: error });
 }
 

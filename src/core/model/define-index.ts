@@ -191,3 +191,8 @@ function searchedKeys(
   };
   return { equals: searched(equals), prefix: searched(prefix), from: searched(from), to: searched(to) };
 }
+
+/** Gives an index a name that callers can neither list nor search. */
+export function reservedIndex(index: Index): Index {
+  return { ...index, name: `$${index.name}` };
+}

@@ -1,6 +1,9 @@
 /** The reserved streams that hold identifiers and links. docs/internals/decisions/0043-links-have-two-halves.md explains them. */
+
 import { z } from 'zod';
+import { customerHash } from '../../core/hash.js';
 import { defineReserved } from '../../core/model/define-aggregate.js';
+import { defineBuiltInIndex, reservedIndex } from '../../core/model/define-index.js';
 import type { CustomerKind, Identifier, Refusal } from '../../core/people.js';
 import { REFUSAL_REASONS } from '../../core/refusal-reasons.js';
 import { IDENTITY_LIMITS } from './limits.js';
@@ -133,7 +136,11 @@ export interface Rule {
   /** When its person was removed. 0: never. */
   readonly removedAtMs: number;
   readonly isBlocked: boolean;
+  /** The hidden customers in which its latest removals were recorded. A finished removal has no record. */
+  readonly recordIds?: readonly string[];
 }
+
+const RECORD_IDS_MAX = 8;
 
 export const NO_RULE: Rule = { removedAtMs: 0, isBlocked: false };
 
@@ -144,13 +151,62 @@ export const rule = defineReserved({
   initial: NO_RULE,
   events: {
     suppressed: {
-      schema: z.strictObject({ atMs: z.number() }),
-      fold: (state, { data }) => ({ ...state, removedAtMs: Math.max(state.removedAtMs, data.atMs) }),
+      schema: z.strictObject({ atMs: z.number(), recordId: z.string().optional() }),
+      fold: (state, { data: { atMs, recordId } }) => ({
+        ...state,
+        removedAtMs: Math.max(state.removedAtMs, atMs),
+        ...(recordId !== undefined && {
+          recordIds: [...new Set([recordId, ...(state.recordIds ?? [])])].slice(0, RECORD_IDS_MAX),
+        }),
+      }),
     },
     blocked: { schema: z.strictObject(identifier), fold: (state) => ({ ...state, isBlocked: true }) },
     unblocked: { schema: z.strictObject({}), fold: (state) => ({ ...state, isBlocked: false }) },
   },
 });
+
+/** In the hidden customer of a person's id, while the person is being removed. The last step removes the stream. */
+export const removal = defineReserved({
+  type: 'removal',
+  stateVersion: 1,
+  initial: { customerId: '' },
+  events: {
+    listed: {
+      schema: z.strictObject({
+        /** The person's id. */
+        customerId: z.string(),
+        names: z.array(z.strictObject(identifier)),
+        otherIds: z.array(z.string()),
+      }),
+      fold: (_, { data: { customerId } }) => ({ customerId }),
+    },
+  },
+});
+
+/** Finds the customers that were linked to a removed one, of which only the hash is left. */
+export const linksIndex = reservedIndex(
+  defineBuiltInIndex({
+    name: 'links',
+    version: 1,
+    of: identity,
+    eventKeys: (event) => (event.type === 'linked' ? [customerHash('', event.data.customerId)] : []),
+    events: ['linked'],
+  }),
+);
+
+/** Finds the customers that were refused an identifier. Junk and blocked identifiers belong to nobody. */
+export const refusalsIndex = reservedIndex(
+  defineBuiltInIndex({
+    name: 'refusals',
+    version: 1,
+    of: identity,
+    eventKeys: (event) =>
+      event.type === 'refused' && !['junk', 'blocked'].includes(event.data.reason)
+        ? [customerHash('', event.data.value)]
+        : [],
+    events: ['refused'],
+  }),
+);
 
 /** The keys of the digests that name hidden customers. An import of another cluster's export adds that cluster's key. */
 export const digestKeys = defineReserved({

@@ -1,4 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
 import type { Identifier } from '../../core/people.js';
 import { uuidBytes, uuidText } from '../../lib/uuid.js';
 import type { Random } from '../../ports/random.js';
@@ -16,6 +17,12 @@ import type { Member, Members } from './members.js';
 
 /** The customer to give a free identifier to. With `beginning`, the claim creates it. */
 export type Claimant = { customerId: string; beginning?: Beginning };
+
+/** An identifier's rule under all keys. */
+export interface CheckedRule extends Required<Rule> {
+  /** The revision of the stream that a suppression would be appended to. */
+  readonly revision: number | undefined;
+}
 
 interface StoredClaim extends Revised<Claim> {
   readonly hiddenId: string;
@@ -45,24 +52,39 @@ export class Claims {
     return stored && (await this.holderOf(stored.state, context));
   }
 
-  /** Returns the identifier's holder, which is the claimant if the identifier was free. */
-  take(identifier: Identifier, claimant: Claimant, context: CallContext): Promise<Member> {
+  /**
+   * Returns the identifier's holder, which is the claimant if the identifier was free.
+   * @param checked the rule that has allowed the claim
+   * @throws CUSTOMER_REMOVED if that rule has changed, or the claimant was removed
+   */
+  take(
+    identifier: Identifier,
+    checked: CheckedRule,
+    claimant: Claimant,
+    context: CallContext,
+  ): Promise<Member> {
     return untilDecided('the identifier', async () => {
       const earlier = await this.first(identifier, context);
-      const stored = earlier ?? (await this.stake(identifier, claimant, context));
-      if (stored === undefined) return undefined;
+      const stored = earlier ?? (await this.stake(identifier, checked, claimant, context));
+      if (stored === undefined) {
+        if ((await this.ruleOf(identifier, context)).revision !== checked.revision) throw overtaken();
+        return undefined;
+      }
       const holder =
         (earlier && (await this.holderOf(earlier.state, context))) ??
         (await this.complete(identifier, stored.state, context));
-      if (holder === undefined) await this.streams.remove(stored.hiddenId, claim, stored.revision, context);
-      return holder;
+      if (holder !== undefined) return holder;
+      await this.streams.remove(stored.hiddenId, claim, stored.revision, context);
+      if (earlier === undefined) throw overtaken();
+      return undefined;
     });
   }
 
   /** Claims what the customer's stream has and no claim backs, as after an import of this customer alone. */
   async restore(member: Member, context: CallContext): Promise<void> {
     for (const { claimId, ...identifier } of member.identifiers) {
-      const holder = await this.take(identifier, { customerId: member.customerId }, context);
+      const checked = await this.ruleOf(identifier, context);
+      const holder = await this.take(identifier, checked, { customerId: member.customerId }, context);
       if (holder.customerId !== member.customerId) await this.releaseAt(member.customerId, claimId, context);
     }
   }
@@ -83,31 +105,41 @@ export class Claims {
     return holderId;
   }
 
-  /** Removes the claims of a customer that is being removed, because they name it. Returns their hidden customers. */
-  async erase({ customerId, identifiers }: Pick<Member, 'customerId' | 'identifiers'>, context: CallContext) {
-    const erased = await Promise.all(
+  /** Removes the claims of a customer that is being removed, because they name it. */
+  async erase(
+    { customerId, identifiers }: Pick<Member, 'customerId' | 'identifiers'>,
+    context: CallContext,
+  ): Promise<void> {
+    await Promise.all(
       identifiers.map(async (identifier) => {
         for (const { hiddenId, state, revision } of await this.all(identifier, context))
           if (state.customerId === customerId && state.claimId === identifier.claimId)
             await this.streams.remove(hiddenId, claim, revision, context);
-        return this.hiddenIds.of(identifier);
       }),
     );
-    return erased.flat();
   }
 
-  async ruleOf(identifier: Identifier, context: CallContext): Promise<Rule> {
+  async ruleOf(identifier: Identifier, context: CallContext): Promise<CheckedRule> {
     let { removedAtMs, isBlocked } = NO_RULE;
-    for (const hiddenId of this.hiddenIds.of(identifier)) {
-      const { state } = (await this.streams.get(hiddenId, rule, context)) ?? { state: NO_RULE };
-      removedAtMs = Math.max(removedAtMs, state.removedAtMs);
-      isBlocked ||= state.isBlocked;
+    let revision: number | undefined;
+    const recordIds: string[] = [];
+    for (const [at, hiddenId] of this.hiddenIds.of(identifier).entries()) {
+      const found = await this.streams.get(hiddenId, rule, context);
+      if (found === undefined) continue;
+      if (at === 0) revision = found.revision;
+      removedAtMs = Math.max(removedAtMs, found.state.removedAtMs);
+      isBlocked ||= found.state.isBlocked;
+      recordIds.push(...(found.state.recordIds ?? []));
     }
-    return { removedAtMs, isBlocked };
+    return { removedAtMs, isBlocked, recordIds, revision };
   }
 
-  async suppress(identifier: Identifier, atMs: number, context: CallContext): Promise<void> {
-    const events = [{ type: 'suppressed', data: { atMs } }] as const;
+  async suppress(
+    identifier: Identifier,
+    data: { atMs: number; recordId?: string },
+    context: CallContext,
+  ): Promise<void> {
+    const events = [{ type: 'suppressed', data }] as const;
     await this.streams.append(this.hiddenIds.of(identifier)[0]!, rule, { events, expected: ANY }, context);
   }
 
@@ -141,11 +173,20 @@ export class Claims {
     return member.identifiers.some((identifier) => identifier.claimId === claimId) ? member : undefined;
   }
 
-  /** Undefined if another caller was first. */
-  private async stake(identifier: Identifier, claimant: Claimant, context: CallContext) {
+  /** Undefined if another caller was first, or the rule has changed. */
+  private async stake(
+    identifier: Identifier,
+    checked: CheckedRule,
+    claimant: Claimant,
+    context: CallContext,
+  ) {
     const hiddenId = this.hiddenIds.of(identifier)[0]!;
     const state: Claim = { ...claimant, claimId: uuidText(this.random.uuid()) };
-    const change = { events: [{ type: 'claimed', data: state }], expected: unchanged(undefined) } as const;
+    const change = {
+      events: [{ type: 'claimed', data: state }],
+      expected: unchanged(undefined),
+      guards: [{ aggregateType: rule.type, expected: unchanged(checked) }],
+    } as const;
     const revision = await this.streams.append(hiddenId, claim, change, context);
     return revision === undefined ? undefined : { hiddenId, state, revision };
   }
@@ -175,6 +216,10 @@ export class Claims {
     const events = [{ type: 'identifier-released', data: { claimId } }] as const;
     await this.streams.append(customerId, identity, { events, expected: STREAM_EXISTS }, context);
   }
+}
+
+function overtaken(): RingfoldError {
+  return new RingfoldError('CUSTOMER_REMOVED', 'the identifier or its customer was removed during the claim');
 }
 
 /** A repeated append must have the same bytes, whoever sends it. */

@@ -4,7 +4,7 @@ import type { Identifier } from '../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
-import { type OwnStreams, unchanged } from '../own-streams.js';
+import { type OwnStreams, type ReadCopies, unchanged } from '../own-streams.js';
 import { digestKeys } from './aggregates.js';
 
 const KEYS_ID = `${HIDDEN_ID_PREFIX}digest-keys`;
@@ -19,11 +19,13 @@ export class HiddenIds {
   private readonly streams: OwnStreams;
   private readonly clock: Clock;
   private readonly random: Random;
+  private readonly readCopies: ReadCopies | undefined;
   private keys: readonly string[] = [];
   private refreshAtMs = 0;
   private refreshing: Promise<void> | undefined;
 
-  constructor(streams: OwnStreams, clock: Clock, random: Random) {
+  constructor(streams: OwnStreams, clock: Clock, random: Random, readCopies?: ReadCopies) {
+    this.readCopies = readCopies;
     this.streams = streams;
     this.clock = clock;
     this.random = random;
@@ -67,7 +69,11 @@ export class HiddenIds {
   }
 
   private async read(context: CallContext): Promise<void> {
-    const found = await this.streams.get(KEYS_ID, digestKeys, context);
+    const found = await this.streams.get(KEYS_ID, digestKeys, context).catch(async (thrown) => {
+      const copy = this.keys.length === 0 ? await this.readCopies?.(KEYS_ID, digestKeys) : undefined;
+      if (copy === undefined) throw thrown;
+      return copy;
+    });
     if (found === undefined) return;
     this.keys = found.state.keys;
     this.refreshAtMs = this.clock.monotonicMs() + REFRESH_MS;

@@ -95,3 +95,8 @@ function strengthOf(kind: string): number {
 export function isSameIdentifier(one: Identifier, other: Identifier): boolean {
   return one.kind === other.kind && one.value === other.value;
 }
+
+/** Returns a text that is equal for the same identifiers. */
+export function nameOf({ kind, value }: Identifier): string {
+  return `${kind} ${value}`;
+}

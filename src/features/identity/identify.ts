@@ -13,47 +13,69 @@ import { asBuffer } from '../../lib/bytes.js';
 import { shorten } from '../../lib/shorten.js';
 import { unchanged, untilDecided } from '../own-streams.js';
 import { identity } from './aggregates.js';
-import { ANONYMOUS, byStrength, CUSTOMER_ID, isJunk, isSameIdentifier, normalized } from './identifiers.js';
+import type { CheckedRule } from './claims.js';
+import {
+  ANONYMOUS,
+  byStrength,
+  CUSTOMER_ID,
+  isJunk,
+  isSameIdentifier,
+  nameOf,
+  normalized,
+} from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { areLinked, type Member } from './members.js';
+import { redactMentions } from './mentions.js';
 import type { IdentityParts } from './parts.js';
 import { isKnown } from './person-graph.js';
+import type { RemovalGuards } from './removal-guards.js';
 
-/** An identifier that no guard has refused, with the time at which its person was removed, or 0. */
-interface Usable extends Identifier {
-  readonly removedAtMs: number;
-}
+/** An identifier that no guard has refused, with its rule. */
+type Usable = Identifier & CheckedRule;
 
-/** One call of `identify`. Every step can be repeated, so a retry finishes what a failure has left. */
+/** One attempt of `identify`. Every step can be repeated, so a retry finishes what a failure has left. */
 export class Identification {
   private readonly parts: IdentityParts;
+  private readonly guards: RemovalGuards;
   private readonly request: IdentifyRequest;
   private readonly context: CallContext;
   private readonly refusals: Refusal[] = [];
   private readonly linked: string[] = [];
   /** The customers whose identities this call has begun. */
   private readonly begunIds: string[] = [];
+  /** The customer in whose stream this attempt has listed refusals. */
+  private refusedId: string | undefined;
   private usable: readonly Usable[] = [];
   private hasKeys = true;
 
-  constructor(parts: IdentityParts, request: IdentifyRequest, context: CallContext) {
+  constructor(parts: IdentityParts, request: IdentifyRequest, guards: RemovalGuards, context: CallContext) {
+    this.guards = guards;
     this.parts = parts;
     this.request = request;
     this.context = context;
   }
 
-  /** A removal may overtake the call. Its suppression comes first, so the call checks for one after it has created something. */
-  async run(): Promise<IdentifyResult> {
-    const attempt = this.attempt();
+  /** Returns undefined if a removal has overtaken the attempt. The next attempt then sees its suppression. */
+  async run(): Promise<IdentifyResult | undefined> {
+    const attempt = this.attempt().catch((thrown) => {
+      if (RingfoldError.from(thrown).code !== 'CUSTOMER_REMOVED') throw thrown;
+      return undefined;
+    });
     await attempt.catch(() => undefined);
-    if (this.begunIds.length === 0 || !(await this.wasOvertaken())) return await attempt;
+    // A removal does not reach a customer that is not linked to the person yet, so no guard protects these writes.
+    if (this.begunIds.length === 0 && this.refusedId === undefined) return await attempt;
+    const suppressed = await this.suppressedSince();
+    if (suppressed.size === 0) return await attempt;
     for (const customerId of this.begunIds) await this.takeBack(customerId);
-    return await new Identification(this.parts, this.request, this.context).run();
+    if (this.refusedId !== undefined)
+      await redactMentions(this.parts, this.refusedId, suppressed, this.context);
+    return undefined;
   }
 
-  private async wasOvertaken(): Promise<boolean> {
+  /** Returns the names that were suppressed after this attempt had checked them. */
+  private async suppressedSince(): Promise<Set<string>> {
     const rules = await Promise.all(this.usable.map((one) => this.parts.claims.ruleOf(one, this.context)));
-    return rules.some(({ removedAtMs }, at) => removedAtMs > this.usable[at]!.removedAtMs);
+    return new Set(this.usable.filter((one, at) => rules[at]!.removedAtMs > one.removedAtMs).map(nameOf));
   }
 
   private async takeBack(customerId: string): Promise<void> {
@@ -64,7 +86,7 @@ export class Identification {
     await streams.remove(customerId, identity, member.revision, this.context);
   }
 
-  private async attempt(): Promise<IdentifyResult> {
+  private async attempt(): Promise<IdentifyResult | undefined> {
     const { parts, request, context } = this;
     const given = givenIdentifiers(request);
     if (request.isDryRun) this.hasKeys = await parts.hiddenIds.load(context);
@@ -81,7 +103,9 @@ export class Identification {
     const [naming, ...others] = usable as [Usable, ...Usable[]];
     const isNew = found === undefined || (await parts.members.presence(found, context)) !== 'found';
     // A stranger who shares a removed person's address or device is not that person. A new customer may be.
-    const deciding = isNew ? [naming, ...others.filter(({ kind }) => kind !== ANONYMOUS)] : [naming];
+    const shared = others.filter((one) => one.kind !== ANONYMOUS && one.removedAtMs > 0);
+    const mayBeRemoved = shared.length > 0 && (isNew || (await this.isBare(found!, naming)));
+    const deciding = mayBeRemoved ? [naming, ...shared] : [naming];
     const removedAtMs = Math.max(found?.removedAtMs ?? 0, ...deciding.map((one) => one.removedAtMs));
     const hasBegunAnew = (found?.removedAtMs ?? 0) === removedAtMs;
     if (!this.isAfter(removedAtMs) || (request.isPassive && !hasBegunAnew))
@@ -90,6 +114,7 @@ export class Identification {
       return this.result(isNew ? 'created' : 'found', found?.customerId ?? '', removedAtMs);
 
     const { subject, isCreated } = await this.establish(naming, found, removedAtMs, isNew);
+    if (subject === undefined) return undefined;
     if (isKnown(subject)) {
       for (const identifier of others) await this.attach(subject, identifier);
       if (visitor !== undefined) await this.join(subject, visitor, visitor.identifiers[0] ?? given[0]!);
@@ -107,7 +132,7 @@ export class Identification {
       const rule = isJunk(identifier) ? undefined : await this.parts.claims.ruleOf(identifier, this.context);
       if (rule === undefined || rule.isBlocked)
         this.refuse(identifier, rule === undefined ? 'junk' : 'blocked');
-      else usable.push({ kind: identifier.kind, value: identifier.value, removedAtMs: rule.removedAtMs });
+      else usable.push({ kind: identifier.kind, value: identifier.value, ...rule });
     }
     if (usable.length > 0) return usable;
     const [first] = this.refusals;
@@ -127,23 +152,36 @@ export class Identification {
       : claims.holder(identifier, this.context);
   }
 
-  /** Makes sure that the customer which `naming` names has an identity. */
+  /** Whether the customer has nothing but its name, as after a call that failed before it could link the customer. */
+  private async isBare(member: Member, naming: Identifier): Promise<boolean> {
+    const { members } = this.parts;
+    return (
+      member.refusals.length + member.apart.length === 0 &&
+      member.identifiers.every((one) => isSameIdentifier(one, naming)) &&
+      (await members.walk(member, this.context)).length === 1 &&
+      (await members.presence({ ...member, isIdentified: false }, this.context)) !== 'found'
+    );
+  }
+
+  /** Makes sure that the customer which `naming` names has an identity. There is no subject if its guard has refused. */
   private async establish(naming: Usable, found: Member | undefined, removedAtMs: number, isNew: boolean) {
     if (found === undefined) return await this.holderOrNew({ ...naming, removedAtMs });
     if (found.isIdentified && found.removedAtMs === removedAtMs) return { subject: found, isCreated: false };
     const { isGuest, isPassive } = this.request;
     // Anybody can send a page view, so that must not turn an imported guest into an account.
     const kind = isGuest ? 'guest' : isPassive && !isNew ? found.kind : 'account';
-    if (found.revision === undefined) this.begunIds.push(found.customerId);
     const subject = await this.parts.members.begin(
       found,
       { kind, removedAtMs, isIdentified: true, sinceMs: isNew ? this.parts.clock.nowMs() : undefined },
+      this.guards,
       this.context,
     );
+    if (subject !== undefined && found.revision === undefined) this.begunIds.push(found.customerId);
     return { subject, isCreated: true };
   }
 
-  private async holderOrNew({ kind, value, removedAtMs }: Usable) {
+  private async holderOrNew(identifier: Usable) {
+    const { kind, value, removedAtMs } = identifier;
     const { claims, clock, random } = this.parts;
     const isDevice = kind === ANONYMOUS;
     const customerId = `${isDevice ? 'anon' : 'cus'}_${asBuffer(random.uuid()).toString('hex')}`;
@@ -154,7 +192,7 @@ export class Identification {
       removedAtMs,
       isIdentified: true,
     } as const;
-    const subject = await claims.take({ kind, value }, { customerId, beginning }, this.context);
+    const subject = await claims.take({ kind, value }, identifier, { customerId, beginning }, this.context);
     if (subject.customerId === customerId) this.begunIds.push(customerId);
     return { subject, isCreated: subject.customerId === customerId };
   }
@@ -173,7 +211,12 @@ export class Identification {
       if (staysFree) return;
       if (subject.identifiers.length >= IDENTITY_LIMITS.identifiersMax)
         return this.refuse(identifier, 'too-many-identifiers');
-      holder = await claims.take({ kind, value }, { customerId: subject.customerId }, this.context);
+      holder = await claims.take(
+        { kind, value },
+        identifier,
+        { customerId: subject.customerId },
+        this.context,
+      );
     }
     if (holder.customerId !== subject.customerId) await this.join(subject, holder, identifier);
   }
@@ -181,9 +224,7 @@ export class Identification {
   private async join(subject: Member, other: Member, evidence: Identifier): Promise<void> {
     if (areLinked(subject, other)) return;
     const grounds = { by: evidence.kind, evidence: '', isImported: this.request.isImported };
-    const outcome = await this.parts.links
-      .join(subject.customerId, other.customerId, grounds, this.context)
-      .catch(asRetryable);
+    const outcome = await this.parts.links.join(subject.customerId, other.customerId, grounds, this.context);
     if (outcome === 'linked') this.linked.push(other.customerId);
     else if (outcome !== 'unchanged') this.refuse(evidence, outcome);
   }
@@ -202,6 +243,7 @@ export class Identification {
     const { members, streams } = this.parts;
     const unlisted = (member: Member) => this.refusals.filter((refusal) => needsListing(refusal, member));
     if (unlisted(subject).length === 0) return;
+    this.refusedId = subject.customerId;
     await untilDecided('the customer', async () => {
       const member = await members.read(subject.customerId, this.context);
       const events = unlisted(member).map((data) => ({ type: 'refused' as const, data }));
@@ -249,12 +291,6 @@ function needsListing(refusal: Refusal, { refusals: listed }: Member): boolean {
   return !listed.some(
     (one) => one.reason === reason && (reason.startsWith('too-many') || isSameIdentifier(one, refusal)),
   );
-}
-
-/** A customer was removed during the call. The next attempt finds its identifiers free. */
-function asRetryable(thrown: unknown): never {
-  if (RingfoldError.from(thrown).code !== 'CUSTOMER_REMOVED') throw thrown;
-  throw new RingfoldError('UNAVAILABLE', 'a customer was removed while it was being identified; try again');
 }
 
 function invalid(message: string): RingfoldError {

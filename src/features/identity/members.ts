@@ -7,6 +7,7 @@ import type { Clock } from '../../ports/clock.js';
 import { ANY, type OwnStreams } from '../own-streams.js';
 import { type Beginning, type IdentityState, identity, type LinkHalf } from './aggregates.js';
 import { IDENTITY_LIMITS } from './limits.js';
+import type { RemovalGuards } from './removal-guards.js';
 
 /** A customer with its `$identity` state. */
 export interface Member extends IdentityState {
@@ -68,18 +69,26 @@ export class Members {
   }
 
   /**
-   * Starts the customer's identity, or adds to how it began. Returns the customer as it is afterwards.
+   * Starts the customer's identity, or adds to how it began. Returns the customer as it is afterwards, or undefined if
+   * the guard has refused the write.
    * @param beginning without `sinceMs`, the customer's first event gives it
    */
   async begin(
     member: Member,
     beginning: Omit<Beginning, 'sinceMs'> & { sinceMs?: number | undefined },
+    guards: RemovalGuards,
     context: CallContext,
-  ): Promise<Member> {
+  ): Promise<Member | undefined> {
     const { customerId } = member;
     const sinceMs = member.sinceMs || beginning.sinceMs || (await this.firstSeenMs(customerId, context));
     const events = [{ type: 'began', data: { ...beginning, sinceMs } }] as const;
-    await this.streams.append(customerId, identity, { events, expected: ANY }, context);
+    const change = { events, expected: ANY, notRemovedAfter: guards.of(customerId) };
+    try {
+      await this.streams.append(customerId, identity, change, context);
+    } catch (thrown) {
+      if (guards.record(customerId, thrown)) return undefined;
+      throw thrown;
+    }
     return await this.read(customerId, context);
   }
 

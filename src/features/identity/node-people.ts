@@ -9,6 +9,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { checkCustomerId } from '../../core/names.js';
 import type {
+  Identifier,
   IdentifierChange,
   IdentifierChangeResult,
   IdentifyRequest,
@@ -25,16 +26,19 @@ import type {
 import { checkOrdinary } from '../../core/reserved.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
-import { InnerContext } from '../own-streams.js';
+import { InnerContext, untilDecided } from '../own-streams.js';
 import { type IdentityState, identity } from './aggregates.js';
-import { CUSTOMER_ID, normalized } from './identifiers.js';
+import { CUSTOMER_ID, nameOf, normalized } from './identifiers.js';
 import { Identification } from './identify.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { type JoinOutcome, wasRemoved } from './links.js';
 import type { Member } from './members.js';
+import { findMentions, redactMentions } from './mentions.js';
 import { type IdentityEnvironment, type IdentityParts, identityParts } from './parts.js';
 import { conflictsOf, inOrder, isKnown, linksOf, pathBetween } from './person-graph.js';
 import { PersonHistories } from './person-histories.js';
+import { RemovalGuards } from './removal-guards.js';
+import { unfinishedRemovalOf } from './removal-record.js';
 import { removePerson } from './remove-person.js';
 import { listRefusals } from './review.js';
 
@@ -55,7 +59,11 @@ export class NodePeople implements People {
   }
 
   async identify(request: IdentifyRequest, caller: CallContext): Promise<IdentifyResult> {
-    return await new Identification(this.parts, request, await this.writing(caller)).run();
+    const context = await this.writing(caller);
+    const guards = this.newGuards();
+    return await untilDecided('the customer', () =>
+      new Identification(this.parts, request, guards, context).run(),
+    );
   }
 
   async link(request: LinkRequest, caller: CallContext): Promise<LinkResult> {
@@ -98,7 +106,20 @@ export class NodePeople implements People {
     return { isChanged, sharedOrders: [], ...(await this.around(request, context)) };
   }
 
-  async person({ who, aggregateType }: PersonRequest, caller: CallContext): Promise<Person> {
+  /** A person whose removal is not finished is found by all its names, so that the same command can finish it. */
+  async person(request: PersonRequest, caller: CallContext): Promise<Person> {
+    const person = await this.lookUp(request, caller);
+    if (person !== NOBODY) return person;
+    const { who, aggregateType } = request;
+    const name = typeof who === 'string' ? { kind: CUSTOMER_ID, value: who } : normalized(who);
+    const personId = await unfinishedRemovalOf(this.parts, name, new InnerContext(caller));
+    if (personId === undefined) return NOBODY;
+    const rest = await this.lookUp({ who: personId, aggregateType }, caller);
+    const last = { customerId: personId, kind: 'account', identifiers: [], state: NO_BYTES } as const;
+    return rest === NOBODY ? { ...NOBODY, personId, customers: [last] } : rest;
+  }
+
+  private async lookUp({ who, aggregateType }: PersonRequest, caller: CallContext): Promise<Person> {
     const context = new InnerContext(caller);
     const aggregate = this.parts.model.aggregate(aggregateType);
     const start = await this.find(who, context);
@@ -153,6 +174,10 @@ export class NodePeople implements People {
     const context = await this.writing(caller);
     await hiddenIds.loadOrCreate(context);
     if (action !== 'release') await claims.setBlocked(identifier, action === 'block', context);
+    // A removal by an earlier release has left the refusals of the person's identifiers.
+    if (action === 'release' && (await claims.ruleOf(identifier, context)).removedAtMs > 0)
+      for (const customerId of await findMentions(this.parts, identifier, context))
+        await redactMentions(this.parts, customerId, new Set([nameOf(identifier)]), context);
     return {
       releasedFrom: (action === 'unblock' ? undefined : await claims.release(identifier, context)) ?? '',
     };
@@ -164,7 +189,23 @@ export class NodePeople implements People {
 
   async removePerson(request: RemovePersonRequest, caller: CallContext): Promise<RemovePersonResult> {
     checkOrdinary(request.customerId);
-    return await removePerson(this.parts, request, await this.writing(caller));
+    const isRecorded = this.catalog.featureLevel >= FEATURE_LEVELS.removalRecords;
+    return await removePerson(this.parts, request, isRecorded, await this.writing(caller));
+  }
+
+  /** Returns the guards for the writes of one call. */
+  newGuards(): RemovalGuards {
+    return new RemovalGuards(this.catalog.featureLevel >= FEATURE_LEVELS.removalGuards);
+  }
+
+  /** Whether the name has belonged to a removed person, or is the id of a removed customer. */
+  async wasRemoved(name: Identifier, caller: CallContext): Promise<boolean> {
+    const { hiddenIds, claims, members } = this.parts;
+    const context = new InnerContext(caller);
+    await hiddenIds.load(context);
+    if ((await claims.ruleOf(name, context)).removedAtMs > 0) return true;
+    if (name.kind !== CUSTOMER_ID) return false;
+    return (await members.presence(await members.read(name.value, context), context)) === 'removed';
   }
 
   /** Clears what still names a customer after its removal. Its identifiers and links have ended with the removal itself. */
@@ -228,16 +269,18 @@ export class NodePeople implements People {
 
   /**
    * Gives a customer an identity, whose revision then protects a link against a removal. A removal that came just before
-   * must not be undone by the new stream, so the customer is checked again.
+   * must not be undone by the new stream. A cluster without guards relies on the check afterwards.
    */
   private async adopt(member: Member, context: CallContext): Promise<Member> {
     if (member.revision !== undefined) return member;
     const { members, streams } = this.parts;
-    const adopted = await members.begin(
-      member,
-      { kind: member.kind, removedAtMs: 0, isIdentified: false },
-      context,
-    );
+    const guards = this.newGuards();
+    const beginning = { kind: member.kind, removedAtMs: 0, isIdentified: false };
+    const adopted = await untilDecided('the customer', async () => {
+      const begun = await members.begin(member, beginning, guards, context);
+      if (begun === undefined) await this.checkPresent(member, context);
+      return begun;
+    });
     if ((await members.presence(adopted, context)) === 'found') return adopted;
     if (adopted.revision !== undefined)
       await streams.remove(member.customerId, identity, adopted.revision, context);

@@ -1,7 +1,7 @@
 import type { Model } from '../../core/model/model.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
-import { type FeatureCalls, OwnStreams } from '../own-streams.js';
+import { type FeatureCalls, OwnStreams, type ReadCopies } from '../own-streams.js';
 import { Claims } from './claims.js';
 import { HiddenIds } from './hidden-ids.js';
 import { Links } from './links.js';
@@ -9,6 +9,8 @@ import { Members } from './members.js';
 
 export interface IdentityEnvironment {
   readonly calls: FeatureCalls;
+  /** Absent: the keys of the digests can be read only from their owner. */
+  readonly readCopies?: ReadCopies;
   readonly model: Model;
   readonly clock: Clock;
   readonly random: Random;
@@ -17,9 +19,9 @@ export interface IdentityEnvironment {
 /** What the calls about people share on one node. */
 export type IdentityParts = ReturnType<typeof identityParts>;
 
-export function identityParts({ calls, model, clock, random }: IdentityEnvironment) {
+export function identityParts({ calls, readCopies, model, clock, random }: IdentityEnvironment) {
   const streams = new OwnStreams(calls, random);
-  const hiddenIds = new HiddenIds(streams, clock, random);
+  const hiddenIds = new HiddenIds(streams, clock, random, readCopies);
   const members = new Members(streams, model, clock);
   const claims = new Claims(streams, hiddenIds, members, random);
   return {

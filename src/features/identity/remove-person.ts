@@ -2,78 +2,127 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Identifier, RemovePersonRequest, RemovePersonResult } from '../../core/people.js';
 import { Semaphore } from '../../lib/semaphore.js';
-import { identity } from './aggregates.js';
-import { CUSTOMER_ID, isJunk, normalized } from './identifiers.js';
+import { CUSTOMER_ID, isJunk, nameOf, normalized } from './identifiers.js';
 import type { Member } from './members.js';
+import { findMentions, redactMentions } from './mentions.js';
 import type { IdentityParts } from './parts.js';
-import { conflictsOf, isKnown, linksOf } from './person-graph.js';
+import { conflictsOf, inOrder, isKnown, linksOf } from './person-graph.js';
+import { RemovalRecord } from './removal-record.js';
 
 const STEPS_AT_ONCE_MAX = 64;
 const PROFILE_EVENTS = ['registered', 'email-changed', 'phone-changed'];
 
 /**
- * Suppresses a person's ids and identifiers, then removes its customers. The named customer goes last, and each other
- * one before the customer that leads to it, so that a repeat finds whatever a failure has left.
+ * Suppresses a person's ids and identifiers, then removes its customers, and then redacts what others say of it. A repeat
+ * finishes what a failure has left: docs/internals/decisions/0053-removal-guards.md.
+ * @param isRecorded whether the cluster can store a `RemovalRecord`
  */
 export async function removePerson(
   parts: IdentityParts,
   request: RemovePersonRequest,
+  isRecorded: boolean,
   context: CallContext,
 ): Promise<RemovePersonResult> {
-  const { claims, streams, hiddenIds, clock } = parts;
+  const { claims, members, hiddenIds, clock } = parts;
+  const list = async (customerId: string) => members.walk(await members.read(customerId, context), context);
   await hiddenIds.loadOrCreate(context);
-  const steps = new Semaphore(STEPS_AT_ONCE_MAX);
-  const forEach = <Item, Result>(items: readonly Item[], step: (item: Item) => Promise<Result>) =>
-    Promise.all(items.map((item) => steps.run(() => step(item))));
+  const listed = await list(request.customerId);
+  const lastId = isRecorded ? inOrder(listed)[0]!.customerId : request.customerId;
+  const record = new RemovalRecord(parts, lastId, isRecorded, context);
+  const isRepeat = await record.load();
+  checkExpected(listed, request, isRepeat);
 
-  const listed = await expectedMembers(parts, request, context);
-  const names = await forEach(listed, (member) => namesOf(parts, member, listed, context));
-  const atMs = clock.nowMs();
-  await forEach(names.flat(), (identifier) => claims.suppress(identifier, atMs, context));
+  const names = (await forEach(listed, (member) => namesOf(parts, member, listed, context))).flat();
+  const suppression = { atMs: clock.nowMs(), recordId: record.id };
+  await forEach(names, (name) => claims.suppress(name, suppression, context));
   // From here on tracking adds nothing to the person, but it may have until a moment ago.
-  const [named, ...others] = await expectedMembers(parts, request, context);
+  const person = await list(lastId);
+  checkExpected(person, request, isRepeat);
+  const claimIds = person.flatMap(({ identifiers }) => identifiers.flatMap((one) => hiddenIds.of(one)));
+  await record.add(names, claimIds);
 
-  const result = {
-    customerIds: [] as string[],
-    otherIds: [] as string[],
-    removedStreams: 0,
-    removedValues: 0,
+  // Without a record, nothing leads to the mentions once the customers are gone.
+  if (!isRecorded) await eraseMentions(parts, record, context);
+  const removed = await removeMembers(parts, person, context);
+  if (isRecorded) await eraseMentions(parts, record, context);
+  await record.remove();
+
+  const customerIds = new Set([request.customerId, ...person.map(({ customerId }) => customerId)]);
+  const earlierIds = [...record.names.values()]
+    .filter(({ kind }) => kind === CUSTOMER_ID)
+    .map(({ value }) => value);
+  return {
+    customerIds: [...customerIds],
+    otherIds: [...earlierIds, ...record.otherIds].filter((id) => !customerIds.has(id)),
+    ...removed,
   };
-  const ids = new Set(request.expectedCustomerIds);
-  const partners = new Set((await forEach([...ids], (id) => everLinkedTo(parts, id, context))).flat());
-  result.otherIds.push(...[...partners].filter((id) => !ids.has(id)));
-  await forEach(result.otherIds, (partnerId) => redactMentions(parts, partnerId, ids, context));
+}
+
+/** Removes each customer before the one that leads to it, so that the first still leads to all that are left. */
+async function removeMembers(
+  { claims, streams }: IdentityParts,
+  [first, ...others]: readonly Member[],
+  context: CallContext,
+) {
+  const counts = { removedStreams: 0, removedValues: 0 };
   const remove = async (member: Member) => {
-    const { customerId } = member;
-    result.otherIds.push(...(await claims.erase(member, context)));
-    const { removedStreams, removedValues } = await streams.calls.remove({ customerId }, context);
-    result.customerIds.unshift(customerId);
-    result.removedStreams += removedStreams;
-    result.removedValues += removedValues;
+    await claims.erase(member, context);
+    const { removedStreams, removedValues } = await streams.calls.remove(
+      { customerId: member.customerId },
+      context,
+    );
+    counts.removedStreams += removedStreams;
+    counts.removedValues += removedValues;
   };
   await forEach(
     others.filter((member) => !isKnown(member)),
     remove,
   );
-  for (const member of [...others.filter(isKnown).reverse(), named!]) await remove(member);
-  return result;
+  for (const member of [...others.filter(isKnown).reverse(), first!]) await remove(member);
+  return counts;
 }
 
-/** @throws REVISION_CONFLICT */
-async function expectedMembers(
-  { members }: IdentityParts,
-  request: RemovePersonRequest,
+async function eraseMentions(
+  parts: IdentityParts,
+  record: RemovalRecord,
   context: CallContext,
-) {
-  const all = await members.walk(await members.read(request.customerId, context), context);
+): Promise<void> {
+  const found = await forEach([...record.names.values()], (name) =>
+    findMentions(parts, name, context).catch((thrown) => {
+      // A leader of an earlier release has no index of refusals.
+      if (record.id === undefined && RingfoldError.from(thrown).code === 'MODEL_OUTDATED') return [];
+      throw thrown;
+    }),
+  );
+  const names = new Set(record.names.keys());
+  const otherIds = [...new Set(found.flat())];
+  await record.add([], otherIds);
+  await forEach(otherIds, (customerId) => redactMentions(parts, customerId, names, context));
+}
+
+function forEach<Item, Result>(
+  items: readonly Item[],
+  step: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const steps = new Semaphore(STEPS_AT_ONCE_MAX);
+  return Promise.all(items.map((item) => steps.run(() => step(item))));
+}
+
+/**
+ * @param isRepeat an earlier attempt may have removed some of the expected customers
+ * @throws REVISION_CONFLICT
+ */
+function checkExpected(all: readonly Member[], request: RemovePersonRequest, isRepeat: boolean): void {
   const person = `the person of customer ${JSON.stringify(request.customerId)}`;
   const [conflict] = conflictsOf(all, linksOf(all));
   if (conflict !== undefined)
     throw new RingfoldError('REVISION_CONFLICT', `${person} was not removed, because ${conflict}`);
   const expected = new Set(request.expectedCustomerIds);
   const identifiers = all.reduce((sum, member) => sum + member.identifiers.length, 0);
-  const isExpected = all.length === expected.size && all.every(({ customerId }) => expected.has(customerId));
-  if (isExpected && identifiers === request.expectedIdentifiers) return all;
+  const hasMore =
+    identifiers > request.expectedIdentifiers || all.some(({ customerId }) => !expected.has(customerId));
+  const hasLess = identifiers < request.expectedIdentifiers || all.length < expected.size;
+  if (!hasMore && (isRepeat || !hasLess)) return;
   const message = `${person} has changed since it was listed: check its customers and identifiers, and remove it again`;
   throw new RingfoldError('REVISION_CONFLICT', message);
 }
@@ -101,7 +150,7 @@ async function profileIdentifiers(parts: IdentityParts, customerId: string, cont
   const found = new Map<string, Identifier>();
   const add = (kind: string, value: unknown) => {
     const identifier = typeof value === 'string' ? normalized({ kind, value }) : undefined;
-    if (identifier !== undefined && !isJunk(identifier)) found.set(`${kind} ${identifier.value}`, identifier);
+    if (identifier !== undefined && !isJunk(identifier)) found.set(nameOf(identifier), identifier);
   };
   add(customerId.startsWith('+') ? 'phone' : 'email', customerId);
   for await (const { type, data } of parts.streams.events(customerId, 'customer', context)) {
@@ -110,32 +159,4 @@ async function profileIdentifiers(parts: IdentityParts, customerId: string, cont
     add('phone', data.phone);
   }
   return [...found.values()];
-}
-
-async function everLinkedTo(
-  parts: IdentityParts,
-  customerId: string,
-  context: CallContext,
-): Promise<string[]> {
-  const ids: string[] = [];
-  for await (const { type, data } of parts.streams.events(customerId, identity.type, context))
-    if (type === 'linked') ids.push(data.customerId);
-  return ids;
-}
-
-/** A customer that was unlinked from the person still has the person's id, and the evidence, in its events. */
-async function redactMentions(
-  parts: IdentityParts,
-  customerId: string,
-  ids: ReadonlySet<string>,
-  context: CallContext,
-) {
-  const mentions = [];
-  for await (const event of parts.streams.events(customerId, identity.type, context))
-    if (ids.has(event.data.customerId)) mentions.push(event);
-  for (const { revision, data } of mentions) {
-    // The id goes last, because a repeat finds the event by it.
-    for (const field of data.evidence ? ['evidence', 'customerId'] : ['customerId'])
-      await parts.streams.redact(customerId, identity, revision, field, context);
-  }
 }

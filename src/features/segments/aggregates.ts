@@ -1,12 +1,9 @@
 /** The reserved stream of definitions, and the reserved indexes. docs/internals/decisions/0047-segments.md explains them. */
 import { z } from 'zod';
-import { customerHash } from '../../core/hash.js';
 import { defineReserved } from '../../core/model/define-aggregate.js';
-import { defineBuiltInIndex } from '../../core/model/define-index.js';
-import type { Index } from '../../core/model/derived.js';
+import { defineBuiltInIndex, reservedIndex } from '../../core/model/define-index.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
-import { identity } from '../identity/aggregates.js';
 
 /** The hidden customer that has the definitions. */
 export const DEFINITIONS_ID = `${HIDDEN_ID_PREFIX}segments`;
@@ -50,7 +47,7 @@ export const memberKey = (segment: string) => `in/${segment}`;
 export const failureKey = (segment: string) => `failed/${segment}`;
 
 /** Its texts list the members of each segment. Its numbers are the times at which persons are evaluated again. */
-export const membersIndex = reserved(
+export const membersIndex = reservedIndex(
   defineBuiltInIndex({
     ...{ name: 'members', version: 1, of: segmentEvents },
     keys: ({ own, failed, dueAtMs }) => [
@@ -60,16 +57,3 @@ export const membersIndex = reserved(
     ],
   }),
 );
-
-/** Finds the customers that were linked to a removed one, of which only the hash is left. */
-export const linksIndex = reserved(
-  defineBuiltInIndex({
-    ...{ name: 'links', version: 1, of: identity },
-    eventKeys: (event) => (event.type === 'linked' ? [customerHash('', event.data.customerId)] : []),
-    events: ['linked'],
-  }),
-);
-
-function reserved(index: Index): Index {
-  return { ...index, name: `$${index.name}` };
-}

@@ -3,9 +3,12 @@ import type { IdentifyRequest } from '../../core/people.js';
 import { hexText } from '../../lib/bytes.js';
 import { groupBy } from '../../lib/group-by.js';
 import { identity } from '../identity/aggregates.js';
+import type { RemovalGuards } from '../identity/removal-guards.js';
+import { untilDecided } from '../own-streams.js';
 import { anonymousAppendIds } from './device-history.js';
 import { type Envelope, readMessage } from './message.js';
-import { asRejection, MessageWriter, type WriterParts } from './message-writer.js';
+import { asRejection, MessageWriter, type Recipient, type WriterParts } from './message-writer.js';
+import { PostponedMessages } from './postponed-messages.js';
 import type { RecentSenders } from './recent-senders.js';
 import { Rejection } from './rejections.js';
 import { LINEARIZABLE } from './streams.js';
@@ -24,20 +27,28 @@ interface Item {
   readonly index: number;
   /** Equal for messages with the same ids and identifiers. */
   readonly sender: string;
-  /** Empty until it is identified. */
-  customerId: string;
-  /** The customer comes from `RecentSenders`. */
+  /** Undefined until it is identified. */
+  recipient: Recipient | undefined;
+  /** The recipient comes from `RecentSenders`. */
   isPresumed: boolean;
 }
 
-/** Messages that are stored together: first all are identified, then all are written. */
+/**
+ * Stores the messages of one request, some at a time: first these are identified, then written. A message that cannot be
+ * stored now does not stop those of other senders.
+ */
 export class MessageGroup {
   readonly #parts: GroupParts;
   readonly #isBrowser: boolean;
   readonly #envelope: Envelope;
   readonly #context: CallContext;
   readonly #writer: MessageWriter;
+  readonly #guards: RemovalGuards;
   readonly #outcomes: Outcome[] = [];
+  /** They wait for the sender's retry. */
+  readonly #failed = new PostponedMessages();
+  /** Their customer was removed, so they wait for the next round. */
+  #overtaken = new PostponedMessages();
   /** The first failure that is no message's fault. */
   #failure: unknown;
 
@@ -47,12 +58,18 @@ export class MessageGroup {
     this.#envelope = envelope;
     this.#context = context;
     this.#writer = new MessageWriter(parts, isBrowser, context);
+    this.#guards = parts.people.newGuards();
   }
 
-  /** Returns an outcome for each message. */
-  async store(messages: readonly unknown[]): Promise<Outcome[]> {
-    const items = this.#read(messages);
-    const isOpen = ({ index }: Item) => this.#outcomes[index] === undefined;
+  /** Returns an outcome for each message. @throws the first failure, after which the request must be sent again */
+  outcomes(): Outcome[] {
+    if (this.#failure !== undefined) throw this.#failure;
+    return this.#outcomes;
+  }
+
+  /** @param firstIndex the place of the first message in the request */
+  async store(messages: readonly unknown[], firstIndex: number): Promise<void> {
+    const items = this.#read(messages, firstIndex);
     if (this.#isBrowser) {
       const ofUsers = items.filter(
         ({ tracked: { message } }) => message.userId && message.anonymousId && message.messageId,
@@ -62,41 +79,46 @@ export class MessageGroup {
         (same) => this.#findRetries(same),
       );
     }
-    await this.#identifyAndWrite(items.filter(isOpen));
-    const misplaced = items.filter(isOpen);
-    for (const item of misplaced) {
-      this.#parts.senders.delete(item.sender);
-      Object.assign(item, { customerId: '', isPresumed: false });
-    }
-    if (misplaced.length > 0) await this.#identifyAndWrite(misplaced);
-    return this.#outcomes;
+    await untilDecided('a customer', async () => {
+      this.#overtaken = new PostponedMessages();
+      await this.#identifyAndWrite(items.filter((item) => this.#isOpen(item)));
+      const left = items.filter((item) => this.#isOpen(item));
+      for (const item of left) {
+        this.#parts.senders.delete(item.sender);
+        Object.assign(item, { recipient: undefined, isPresumed: false });
+      }
+      return left.length === 0 || undefined;
+    });
   }
 
-  #read(messages: readonly unknown[]): Item[] {
+  #isOpen({ tracked, index }: Item): boolean {
+    if (this.#outcomes[index] !== undefined) return false;
+    // Each retry of the request would store a message without an id again.
+    if (this.#failure !== undefined && tracked.message.messageId === undefined) this.#failed.add(tracked);
+    return !this.#failed.holdsBack(tracked);
+  }
+
+  #read(messages: readonly unknown[], firstIndex: number): Item[] {
     const interpret = this.#isBrowser ? fromBrowser : fromServer;
     const items: Item[] = [];
-    for (const [index, sent] of messages.entries()) {
+    for (const [at, sent] of messages.entries()) {
+      const index = firstIndex + at;
       try {
         const tracked = interpret(readMessage(sent, this.#envelope));
         const sender = senderOf(tracked);
-        const presumed = isActivity(tracked)
-          ? this.#parts.senders.customerOf(sender, tracked.earliestAtMs, this.#envelope.receivedAtMs)
+        const recipient = isActivity(tracked)
+          ? this.#parts.senders.recipientOf(sender, tracked.earliestAtMs, this.#envelope.receivedAtMs)
           : undefined;
-        items.push({
-          tracked,
-          index,
-          sender,
-          customerId: presumed ?? '',
-          isPresumed: presumed !== undefined,
-        });
+        items.push({ tracked, index, sender, recipient, isPresumed: recipient !== undefined });
       } catch (thrown) {
-        this.#fail(index, thrown);
+        if (!(thrown instanceof Rejection)) throw thrown;
+        this.#outcomes[index] = thrown;
       }
     }
     return items;
   }
 
-  /** Leaves a message without an outcome if its presumed customer has no activity. */
+  /** Leaves a message without an outcome if its customer was removed, or was presumed and has no activity. */
   async #identifyAndWrite(items: readonly Item[]): Promise<void> {
     // An order may begin a removed person anew, and the passive messages then belong to the new customer.
     for (const isPassive of [false, true]) {
@@ -106,14 +128,14 @@ export class MessageGroup {
         (same) => this.#identify(same),
       );
     }
-    const identified = items.filter(({ customerId }) => customerId !== '');
+    const identified = items.filter(({ recipient }) => recipient !== undefined);
     // A refund or a cancellation needs its order, which may go to another customer of the person.
     for (const isFollowUp of [false, true]) {
       const some = identified.filter(
         ({ tracked: { order } }) => (order !== undefined && order.action !== 'completed') === isFollowUp,
       );
       await this.#forEach(
-        groupBy(some, ({ customerId }) => customerId),
+        groupBy(some, ({ recipient }) => recipient!.customerId),
         (own) => this.#write(own),
       );
     }
@@ -121,7 +143,6 @@ export class MessageGroup {
 
   async #forEach(groups: Map<string, Item[]>, work: (items: Item[]) => Promise<void>): Promise<void> {
     await Promise.all([...groups.values()].map(work));
-    if (this.#failure !== undefined) throw this.#failure;
   }
 
   /** Marks the messages of one device that were stored before its user logged in. */
@@ -138,7 +159,8 @@ export class MessageGroup {
         if (stored.has(hexText(this.#writer.appendIdOf(tracked.message)))) this.#outcomes[index] = 'repeated';
     } catch (thrown) {
       // A junk or blocked anonymous id has no customer.
-      if (!(asRejection(thrown, 'no-identity') instanceof Rejection)) this.#failure ??= thrown;
+      if (!(asRejection(thrown, 'no-identity') instanceof Rejection))
+        for (const item of items) this.#fail(item, thrown);
     }
   }
 
@@ -148,20 +170,22 @@ export class MessageGroup {
         requestOf(items),
         this.#context,
       );
+      // No write runs meanwhile, so the guard's position is older than this check for suppression.
+      const recipient = { customerId, notRemovedAfter: this.#guards.of(customerId) };
       for (const item of items) {
         const wasRemoved =
           status === 'suppressed' || (removedAtMs > 0 && item.tracked.earliestAtMs <= removedAtMs);
         if (wasRemoved) this.#outcomes[item.index] = 'suppressed';
-        else item.customerId = customerId;
+        else item.recipient = recipient;
       }
       if (status !== 'suppressed')
         this.#parts.senders.add(
           items[0]!.sender,
-          customerId,
+          recipient,
           Math.max(this.#envelope.receivedAtMs, removedAtMs + 1),
         );
     } catch (thrown) {
-      for (const { index } of items) this.#fail(index, asRejection(thrown, 'no-identity'));
+      for (const item of items) this.#fail(item, asRejection(thrown, 'no-identity'));
     }
   }
 
@@ -169,32 +193,34 @@ export class MessageGroup {
   async #write(items: readonly Item[]): Promise<void> {
     const writes: Promise<void>[] = [];
     for (const item of items) {
-      if (this.#failure !== undefined) break;
-      const write = this.#writeOne(item);
+      if (!this.#isOpen(item) || this.#overtaken.holdsBack(item.tracked)) continue;
+      const write = this.#writeOne(item, item.recipient!);
       if (isActivity(item.tracked)) writes.push(write);
       else await write;
     }
     await Promise.all(writes);
   }
 
-  async #writeOne(item: Item): Promise<void> {
-    const { customerId, tracked, index, isPresumed } = item;
+  async #writeOne(item: Item, recipient: Recipient): Promise<void> {
+    const { tracked, index, isPresumed } = item;
     try {
-      const written = await this.#writer.write(customerId, tracked, isPresumed);
-      if (typeof written === 'object') this.#outcomes[index] = await this.#confirm(item, written.began);
-      else if (written !== 'no-stream') this.#outcomes[index] = written;
+      const written = await this.#writer.write(recipient, tracked, isPresumed);
+      if (written === 'no-stream') return;
+      if (typeof written === 'string') this.#outcomes[index] = written;
+      else if (recipient.notRemovedAfter !== undefined) this.#outcomes[index] = 'stored';
+      else this.#outcomes[index] = await this.#confirm(item, recipient, written.began);
     } catch (thrown) {
-      this.#fail(index, thrown);
+      if (this.#guards.record(recipient.customerId, thrown)) this.#overtaken.add(tracked);
+      else this.#fail(item, thrown);
     }
   }
 
   /**
-   * A removal may come between `identify` and the write. The write then begins a stream, and the person is suppressed by
-   * then, because a removal suppresses first.
+   * For a cluster without guards. A removal may come between `identify` and the write. The write then begins a stream, and
+   * the person is suppressed by then, because a removal suppresses first.
    */
-  async #confirm(item: Item, began: readonly string[]): Promise<Outcome> {
+  async #confirm(item: Item, { customerId }: Recipient, began: readonly string[]): Promise<Outcome> {
     const { people, store } = this.#parts;
-    const { customerId } = item;
     // `identify` has given the customer an identity, which any removal takes along.
     const { status } = await store.get(
       { customerId, aggregateType: identity.type, ...LINEARIZABLE },
@@ -212,9 +238,12 @@ export class MessageGroup {
     return 'suppressed';
   }
 
-  #fail(index: number, thrown: unknown): void {
+  #fail({ tracked, index }: Item, thrown: unknown): void {
     if (thrown instanceof Rejection) this.#outcomes[index] = thrown;
-    else this.#failure ??= thrown;
+    else {
+      this.#failure ??= thrown;
+      this.#failed.add(tracked);
+    }
   }
 }
 

@@ -2,10 +2,11 @@ import type { CallContext, CustomerStore, ProposedEvent, StreamEvents } from '..
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
 import type { CustomerState } from '../../core/model/customer-state.js';
-import type { People } from '../../core/people.js';
+import { type RemovalGuarded, removalPositionOf } from '../../core/stream/removal-guard.js';
 import { type RejectionReason, TRACKING_SOURCE } from '../../core/write-keys.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import type { Digest } from '../../ports/digest.js';
+import type { NodePeople } from '../identity/node-people.js';
 import { ANY, STREAM_EXISTS } from '../own-streams.js';
 import { TRACKING_LIMITS } from './limits.js';
 import type { Message } from './message.js';
@@ -33,10 +34,15 @@ const LASTING_FAILURES: ReadonlySet<ErrorCode> = new Set([
 /** With `began`, the message was stored as the first event of these aggregates' streams. */
 export type Written = 'stored' | 'repeated' | 'no-stream' | { readonly began: readonly string[] };
 
+/** The customer that a message is stored under. */
+export interface Recipient extends RemovalGuarded {
+  readonly customerId: string;
+}
+
 export interface WriterParts {
   /** Calls without checks of rights, which cannot change reserved aggregates. */
   readonly store: Pick<CustomerStore, 'append' | 'write' | 'get' | 'read' | 'remove'>;
-  readonly people: Pick<People, 'identify' | 'link' | 'person'>;
+  readonly people: Pick<NodePeople, 'identify' | 'link' | 'person' | 'newGuards'>;
   readonly digest: Digest;
 }
 
@@ -56,13 +62,13 @@ export class MessageWriter {
    * @param needsStream only for plain activity
    * @throws Rejection, or a RingfoldError after which the message should be sent again
    */
-  async write(customerId: string, tracked: TrackedMessage, needsStream: boolean): Promise<Written> {
+  async write(recipient: Recipient, tracked: TrackedMessage, needsStream: boolean): Promise<Written> {
+    const { customerId, notRemovedAfter } = recipient;
     const { message, traits, order, previousId } = tracked;
     try {
       if (traits !== undefined)
-        return await untilUnchanged(() => this.#writeTraits(customerId, message, traits));
-      if (order !== undefined)
-        return await untilUnchanged(() => this.#writeOrder(customerId, message, order));
+        return await untilUnchanged(() => this.#writeTraits(recipient, message, traits));
+      if (order !== undefined) return await untilUnchanged(() => this.#writeOrder(recipient, message, order));
       if (previousId !== undefined) await this.#alias(customerId, message, previousId);
       const events = [this.#eventOf(message, { type: message.name, data: message.data })];
       const expected = needsStream ? STREAM_EXISTS : ANY;
@@ -72,6 +78,7 @@ export class MessageWriter {
         aggregateType: ACTIVITY,
         expected,
         events,
+        notRemovedAfter,
       };
       const { repeated, beganStream } = await this.#parts.store.append(request, this.#context);
       return repeated ? 'repeated' : beganStream ? { began: [ACTIVITY] } : 'stored';
@@ -84,19 +91,20 @@ export class MessageWriter {
     }
   }
 
-  async #writeTraits(customerId: string, message: Message, { profile, others }: Traits): Promise<Written> {
-    const { state, expected } = await this.#customer(customerId);
+  async #writeTraits(recipient: Recipient, message: Message, { profile, others }: Traits): Promise<Written> {
+    const { state, expected } = await this.#customer(recipient.customerId);
     const changes = profileEvents(profile, state, message.userId !== undefined);
     // This event records the append id, even if the profile stays as it is.
     const activity = [this.#eventOf(message, { type: message.name, data: others })];
     const events = changes.map((change) => this.#eventOf({ ...message, context: undefined }, change));
-    return await this.#writeStreams(customerId, message, [
+    return await this.#writeStreams(recipient, message, [
       { aggregateType: ACTIVITY, expected: ANY, events: activity },
       ...(events.length === 0 ? [] : [{ aggregateType: CUSTOMER, expected, events }]),
     ]);
   }
 
-  async #writeOrder(customerId: string, message: Message, order: OrderMessage): Promise<Written> {
+  async #writeOrder(recipient: Recipient, message: Message, order: OrderMessage): Promise<Written> {
+    const { customerId } = recipient;
     const { expected } = await this.#customer(customerId);
     const { customers } = await this.#parts.people.person(
       { who: customerId, aggregateType: CUSTOMER },
@@ -111,7 +119,7 @@ export class MessageWriter {
     const properties =
       order.action === 'completed' ? { ...order.properties, products: undefined } : order.properties;
     const events = [this.#eventOf(message, { ...event, metadata: { ...event.metadata, properties } })];
-    return await this.#writeStreams(customerId, message, [{ aggregateType: CUSTOMER, expected, events }]);
+    return await this.#writeStreams(recipient, message, [{ aggregateType: CUSTOMER, expected, events }]);
   }
 
   async #readOrders(customerId: string, history: OrderHistory): Promise<void> {
@@ -162,8 +170,12 @@ export class MessageWriter {
     return currentState<Partial<CustomerState>>(this.#parts.store, stream, this.#context);
   }
 
-  async #writeStreams(customerId: string, message: Message, streams: StreamEvents[]): Promise<Written> {
-    const request = { customerId, appendId: this.appendIdOf(message), streams, values: [] };
+  async #writeStreams(
+    { customerId, notRemovedAfter }: Recipient,
+    message: Message,
+    streams: StreamEvents[],
+  ): Promise<Written> {
+    const request = { customerId, appendId: this.appendIdOf(message), streams, values: [], notRemovedAfter };
     const result = await this.#parts.store.write(request, this.#context);
     const began = streams
       .filter((_, at) => result.streams[at]?.beganStream)
@@ -210,5 +222,7 @@ function metadataBytes(value: unknown): Uint8Array {
 /** Returns any other failure unchanged. */
 export function asRejection(thrown: unknown, reason: RejectionReason): unknown {
   const isLasting = thrown instanceof RingfoldError && LASTING_FAILURES.has(thrown.code);
-  return isLasting ? new Rejection(reason, thrown.message) : thrown;
+  return isLasting && removalPositionOf(thrown) === undefined
+    ? new Rejection(reason, thrown.message)
+    : thrown;
 }

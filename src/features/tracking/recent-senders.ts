@@ -1,29 +1,30 @@
 import { LRUCache } from 'lru-cache';
 import { TRACKING_LIMITS } from './limits.js';
+import type { Recipient } from './message-writer.js';
 
 /** The entry, its place in the cache's lists, and a customer id. */
-const ENTRY_BYTES = 250;
+const ENTRY_BYTES = 300;
 
 /**
  * Remembers whom recent messages belonged to, because `identify` costs several times as much as an append. A removal is
- * not noticed here: an append that relies on an entry must expect its stream to exist.
+ * not noticed here: an append that relies on an entry must use its guard, and expect its stream to exist.
  */
 export class RecentSenders {
-  readonly #byName = new LRUCache<string, { customerId: string; atMs: number }>({
+  readonly #byName = new LRUCache<string, { recipient: Recipient; atMs: number }>({
     maxSize: TRACKING_LIMITS.sendersBytesMax,
     sizeCalculation: (_, name) => ENTRY_BYTES + 2 * name.length,
   });
 
   /** @param atMs a time before the call of `identify` */
-  add(name: string, customerId: string, atMs: number): void {
-    this.#byName.set(name, { customerId, atMs });
+  add(name: string, recipient: Recipient, atMs: number): void {
+    this.#byName.set(name, { recipient, atMs });
   }
 
   /** A message that is older than the entry may be older than a removal, so it gets no answer. */
-  customerOf(name: string, messageAtMs: number, nowMs: number): string | undefined {
+  recipientOf(name: string, messageAtMs: number, nowMs: number): Recipient | undefined {
     const sender = this.#byName.get(name);
     if (sender === undefined || nowMs - sender.atMs >= TRACKING_LIMITS.senderMsMax) return undefined;
-    return messageAtMs >= sender.atMs ? sender.customerId : undefined;
+    return messageAtMs >= sender.atMs ? sender.recipient : undefined;
   }
 
   delete(name: string): void {

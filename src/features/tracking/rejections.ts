@@ -1,9 +1,11 @@
+import type { Identifier } from '../../core/people.js';
 import type { RejectedMessage, RejectionReason } from '../../core/write-keys.js';
 import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { shorten } from '../../lib/shorten.js';
 import { withoutTokens } from '../../lib/token-text.js';
 import type { Clock } from '../../ports/clock.js';
 import { TRACKING_LIMITS } from './limits.js';
+import { mentionedNames } from './mentioned-names.js';
 
 /** Thrown for a message that no retry can store. It is not an Error, because a stack trace costs more than a message. */
 export class Rejection {
@@ -20,7 +22,7 @@ export class Rejection {
 export class RejectedMessages {
   readonly #clock: Clock;
   /** By the key's digest, newest first. */
-  readonly #byKey = new Map<string, RejectedMessage[]>();
+  readonly #byKey = new Map<string, (RejectedMessage & { names: readonly Identifier[] })[]>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -32,13 +34,24 @@ export class RejectedMessages {
       reason,
       detail: kept(detail),
       excerpt: kept(textOf(message)),
+      names: mentionedNames(message),
     };
     const earlier = this.#byKey.get(keyDigest) ?? [];
     this.#byKey.set(keyDigest, [rejected, ...earlier.slice(0, TRACKING_LIMITS.rejectedMessagesMax - 1)]);
   }
 
-  of(keyDigest: string): readonly RejectedMessage[] {
-    return this.#byKey.get(keyDigest) ?? [];
+  /** Drops the messages of removed persons first. That also works on a node that was cut off during the removal. */
+  async of(
+    keyDigest: string,
+    wasRemoved: (name: Identifier) => Promise<boolean>,
+  ): Promise<RejectedMessage[]> {
+    const shown: RejectedMessage[] = [];
+    for (const rejected of this.#byKey.get(keyDigest) ?? []) {
+      const { names, ...message } = rejected;
+      if (!(await Promise.all(names.map(wasRemoved))).includes(true)) shown.push(message);
+      else this.#byKey.set(keyDigest, this.#byKey.get(keyDigest)?.filter((one) => one !== rejected) ?? []);
+    }
+    return shown;
   }
 
   /** Drops the messages that have expired, and those of other keys than the given ones. */

@@ -71,13 +71,12 @@ export class Tracker {
   async #storeAll(key: StoredKey, messages: readonly unknown[], envelope: Envelope): Promise<Outcome[]> {
     const deadlineMs = this.#parts.clock.monotonicMs() + TRACKING_LIMITS.storingMsMax;
     const context = { principal: `write-key:${key.name}`, deadlineMs };
-    const outcomes: Outcome[] = [];
+    const group = new MessageGroup(this.#parts, key.isBrowser, envelope, context);
     for (let from = 0; from < messages.length; from += MESSAGES_AT_ONCE_MAX) {
       if (this.#parts.clock.monotonicMs() >= deadlineMs) throw tooSlow();
-      const some = new MessageGroup(this.#parts, key.isBrowser, envelope, context);
-      outcomes.push(...(await some.store(messages.slice(from, from + MESSAGES_AT_ONCE_MAX))));
+      await group.store(messages.slice(from, from + MESSAGES_AT_ONCE_MAX), from);
     }
-    return outcomes;
+    return group.outcomes();
   }
 }
 

@@ -13,10 +13,12 @@ import { shorten } from '../../lib/shorten.js';
 import { isWriteKey, writeKeyPrefix } from '../../lib/write-key-text.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
+import type { NodePeople } from '../identity/node-people.js';
+import { InnerContext, type ReadCopies, type Revised } from '../own-streams.js';
 import { TRACKING_LIMITS } from './limits.js';
 import { RejectedMessages } from './rejections.js';
 import { currentState, untilUnchanged } from './streams.js';
-import type { StoredKey, WriteKeysState } from './write-keys-aggregate.js';
+import { type StoredKey, type WriteKeysState, writeKeysAggregate } from './write-keys-aggregate.js';
 
 const NAME = /^[a-z0-9][\w.-]{0,63}$/i;
 const READ_MS_MAX = 2000;
@@ -24,6 +26,8 @@ const READ_MS_MAX = 2000;
 export interface WriteKeysOptions {
   /** Calls that may change reserved aggregates. */
   readonly store: () => Pick<CustomerStore, 'get' | 'append'>;
+  readonly readCopies: ReadCopies;
+  readonly people: Pick<NodePeople, 'parts' | 'wasRemoved'>;
   readonly catalog: { readonly featureLevel: number };
   readonly clock: Clock;
   readonly digest: Digest;
@@ -34,6 +38,10 @@ export class WriteKeys implements WriteKeyAdmin {
   readonly rejected: RejectedMessages;
   readonly #options: WriteKeysOptions;
   #byDigest = new Map<string, StoredKey>();
+  /** The revision of `#byDigest`. */
+  #revision = -1;
+  /** False while the keys' partition has no owner, so that a key may be missing. */
+  #isConfirmed = false;
   /** When the read of `#byDigest` began. */
   #readAtMs = Number.NEGATIVE_INFINITY;
   #lastRead: Promise<unknown> = Promise.resolve();
@@ -51,7 +59,9 @@ export class WriteKeys implements WriteKeyAdmin {
     const isFresh = this.#options.clock.monotonicMs() - this.#readAtMs < TRACKING_LIMITS.keyAgeMsMax;
     // An unknown key may have just been created through another node.
     if (!isFresh || !this.#byDigest.has(digest)) await this.#refresh();
-    return this.#byDigest.get(digest);
+    const key = this.#byDigest.get(digest);
+    if (key === undefined && !this.#isConfirmed) throw unreadable();
+    return key;
   }
 
   async createWriteKey(request: NewWriteKey, context: CallContext): Promise<WriteKey> {
@@ -60,6 +70,8 @@ export class WriteKeys implements WriteKeyAdmin {
     const { browserRateDefault, serverRateDefault, keysMax } = TRACKING_LIMITS;
     const rate = request.rate || (isBrowser ? browserRateDefault : serverRateDefault);
     const digest = this.#digestOf(key);
+    // Otherwise the first message would create the key of the digests, and depend on its partition.
+    await this.#options.people.parts.hiddenIds.loadOrCreate(new InnerContext(context));
     return await untilUnchanged(async () => {
       const { keys, expected } = await this.#read(context);
       const other = keys.find((one) => one.name === name || one.digest === digest);
@@ -89,34 +101,46 @@ export class WriteKeys implements WriteKeyAdmin {
     });
   }
 
-  async listRejectedMessages({ name }: { name: string }): Promise<readonly RejectedMessage[]> {
+  async listRejectedMessages(
+    { name }: { name: string },
+    context: CallContext,
+  ): Promise<readonly RejectedMessage[]> {
     await this.#refresh();
     const key = [...this.#byDigest.values()].find((one) => one.name === name);
-    if (key === undefined) throw invalid(`there is no write key '${shorten(name, 64)}'`);
-    return this.rejected.of(key.digest);
+    if (key === undefined)
+      throw this.#isConfirmed ? invalid(`there is no write key '${shorten(name, 64)}'`) : unreadable();
+    return await this.rejected.of(key.digest, (one) => this.#options.people.wasRemoved(one, context));
   }
 
   /** Waits for a read that begins after this call. Callers share reads, so a flood of wrong keys causes one at a time. */
   #refresh(): Promise<void> {
     if (this.#nextRead !== undefined) return this.#nextRead;
-    const { clock } = this.#options;
+    const { clock, readCopies } = this.#options;
     const next = this.#lastRead.then(async () => {
       this.#nextRead = undefined;
       const atMs = clock.monotonicMs();
-      const read = await within(
-        clock,
-        READ_MS_MAX,
-        this.#read({ principal: '', deadlineMs: atMs + READ_MS_MAX }),
-      );
-      if (read === undefined)
-        throw new RingfoldError('UNAVAILABLE', 'the write keys cannot be read now; try again');
-      this.#byDigest = new Map(read.keys.map((key) => [key.digest, key]));
-      this.#readAtMs = atMs;
+      const confirmed = await this.#readFromOwner();
+      // Nobody can revoke a key without that owner, and the other partitions must go on taking messages.
+      const read = confirmed ?? (await readCopies(WRITE_KEYS_STREAM.customerId, writeKeysAggregate));
+      this.#isConfirmed = confirmed !== undefined;
+      if (read !== undefined && (this.#isConfirmed || read.revision > this.#revision)) {
+        this.#byDigest = new Map(read.state.keys.map((key) => [key.digest, key]));
+        this.#revision = read.revision;
+      }
+      this.#readAtMs = this.#isConfirmed ? atMs : clock.monotonicMs();
       this.rejected.prune(this.#byDigest);
     });
     this.#nextRead = next;
     this.#lastRead = next.catch(() => undefined);
     return next;
+  }
+
+  /** Returns undefined if the owner does not answer. */
+  async #readFromOwner(): Promise<Revised<WriteKeysState> | undefined> {
+    const { clock } = this.#options;
+    const reading = this.#read({ principal: '', deadlineMs: clock.monotonicMs() + READ_MS_MAX });
+    const read = await within(clock, READ_MS_MAX, reading).catch(() => undefined);
+    return read && { state: read, revision: read.expected.kind === 'exact' ? read.expected.revision : -1 };
   }
 
   async #read(context: CallContext): Promise<WriteKeysState & { expected: ExpectedRevision }> {
@@ -172,6 +196,10 @@ export class WriteKeys implements WriteKeyAdmin {
 
 function shown({ digest: _, ...key }: StoredKey): WriteKey {
   return key;
+}
+
+function unreadable(): RingfoldError {
+  return new RingfoldError('UNAVAILABLE', 'the write keys cannot be read now; try again');
 }
 
 function invalid(message: string): RingfoldError {

@@ -146,8 +146,10 @@ function removePerson({ calls }: HttpEnvironment): Operation {
           'REVISION_CONFLICT',
           'the person has other customers or identifiers now: get it again',
         );
+      // An interrupted removal may have removed the named customer already.
+      const isLeft = person.customers.some(({ customerId }) => customerId === id);
       const { otherIds, ...removed } = await calls.removePerson(
-        { customerId: id, ...expectationOf(person) },
+        { customerId: isLeft ? id : person.personId, ...expectationOf(person) },
         context,
       );
       if (!receipt) return removed;

@@ -1,0 +1,60 @@
+/** A person's id stays in the events of a customer that was once linked to it, and an identifier in those that were refused it. */
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { customerHash } from '../../core/hash.js';
+import { LIMITS } from '../../core/limits.js';
+import type { Identifier } from '../../core/people.js';
+import { identity, linksIndex, refusalsIndex } from './aggregates.js';
+import { CUSTOMER_ID, nameOf } from './identifiers.js';
+import { areLinked } from './members.js';
+import type { IdentityParts } from './parts.js';
+
+/** Returns the customers whose identities may mention a customer id or an identifier. */
+export async function findMentions(
+  { streams }: IdentityParts,
+  { kind, value }: Identifier,
+  context: CallContext,
+): Promise<string[]> {
+  const request = {
+    index: (kind === CUSTOMER_ID ? linksIndex : refusalsIndex).name,
+    keys: { equals: customerHash('', value) },
+    isDescending: false,
+    limit: LIMITS.pageItemsMax,
+  };
+  const customerIds: string[] = [];
+  let pageToken = '';
+  do {
+    const page = await streams.calls.find({ ...request, pageToken }, context);
+    customerIds.push(...page.customers.map(({ customerId }) => customerId));
+    pageToken = page.nextPageToken;
+  } while (pageToken !== '');
+  return customerIds;
+}
+
+/** @param names as `nameOf` writes them */
+export async function redactMentions(
+  { streams, members }: IdentityParts,
+  customerId: string,
+  names: ReadonlySet<string>,
+  context: CallContext,
+): Promise<void> {
+  // The person may have begun anew, and have been linked again.
+  const isLinkedTo = async (otherId: string) =>
+    areLinked(await members.read(customerId, context), await members.read(otherId, context));
+  const mentions: { revision: number; field: string }[] = [];
+  try {
+    for await (const { type, revision, data } of streams.events(customerId, identity.type, context)) {
+      if (type === 'refused' && names.has(nameOf(data))) mentions.push({ revision, field: 'value' });
+      if (data.customerId === undefined || !names.has(nameOf({ kind: CUSTOMER_ID, value: data.customerId })))
+        continue;
+      if (await isLinkedTo(data.customerId)) continue;
+      mentions.push({ revision, field: 'customerId' });
+      if (data.evidence) mentions.push({ revision, field: 'evidence' });
+    }
+    // The first mention goes last, because a repeat finds the customer by it.
+    for (const { revision, field } of mentions.reverse())
+      await streams.redact(customerId, identity, revision, field, context);
+  } catch (thrown) {
+    if (RingfoldError.from(thrown).code !== 'CUSTOMER_REMOVED') throw thrown;
+  }
+}

@@ -1,0 +1,82 @@
+import type { CallContext } from '../../core/customer-store.js';
+import type { Identifier } from '../../core/people.js';
+import { ANY } from '../own-streams.js';
+import { removal } from './aggregates.js';
+import { CUSTOMER_ID, nameOf } from './identifiers.js';
+import type { IdentityParts } from './parts.js';
+
+/** This many of the longest names fit into an event. */
+const ITEMS_PER_EVENT = 25;
+
+/** Returns the id of the person that had this name, if its removal is not finished. */
+export async function unfinishedRemovalOf(
+  { hiddenIds, claims, streams }: IdentityParts,
+  name: Identifier,
+  context: CallContext,
+): Promise<string | undefined> {
+  if (!(await hiddenIds.load(context))) return undefined;
+  for (const recordId of (await claims.ruleOf(name, context)).recordIds) {
+    const record = await streams.get(recordId, removal, context);
+    if (record !== undefined) return record.state.customerId;
+  }
+  return undefined;
+}
+
+/** Remembers what the removal of a person deletes, so that a repeat can finish it and give a whole receipt. */
+export class RemovalRecord {
+  /** The hidden customer that has the record. Undefined if the cluster cannot store records yet. */
+  readonly id: string | undefined;
+  /** The person's customer ids and identifiers, by `nameOf`. */
+  readonly names = new Map<string, Identifier>();
+  /** Other customers whose files must be cleared too. */
+  readonly otherIds = new Set<string>();
+  readonly #parts: IdentityParts;
+  readonly #personId: string;
+  readonly #context: CallContext;
+
+  constructor(parts: IdentityParts, personId: string, isStored: boolean, context: CallContext) {
+    this.id = isStored ? parts.hiddenIds.of({ kind: CUSTOMER_ID, value: personId })[0] : undefined;
+    this.#parts = parts;
+    this.#personId = personId;
+    this.#context = context;
+  }
+
+  /** Reads what earlier attempts have recorded. Returns whether there was one. */
+  async load(): Promise<boolean> {
+    if (this.id === undefined) return false;
+    for await (const { data } of this.#parts.streams.events(this.id, removal.type, this.#context))
+      this.#remember(data.names, data.otherIds);
+    return this.names.size > 0;
+  }
+
+  async add(allNames: readonly Identifier[], allOtherIds: readonly string[]): Promise<void> {
+    const names = allNames
+      .filter((name) => !this.names.has(nameOf(name)))
+      .map(({ kind, value }) => ({ kind, value }));
+    const otherIds = allOtherIds.filter((id) => !this.otherIds.has(id));
+    this.#remember(names, otherIds);
+    while (this.id !== undefined && names.length + otherIds.length > 0) {
+      const data = {
+        customerId: this.#personId,
+        names: names.splice(0, ITEMS_PER_EVENT),
+        otherIds: otherIds.splice(0, ITEMS_PER_EVENT),
+      };
+      const change = { events: [{ type: 'listed', data }], expected: ANY } as const;
+      await this.#parts.streams.append(this.id, removal, change, this.#context);
+    }
+  }
+
+  async remove(): Promise<void> {
+    if (this.id === undefined) return;
+    await this.#parts.streams.calls.remove(
+      { customerId: this.id, aggregateType: removal.type },
+      this.#context,
+    );
+    this.otherIds.add(this.id);
+  }
+
+  #remember(names: readonly Identifier[], otherIds: readonly string[]): void {
+    for (const name of names) this.names.set(nameOf(name), name);
+    for (const id of otherIds) this.otherIds.add(id);
+  }
+}

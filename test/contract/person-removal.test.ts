@@ -1,0 +1,244 @@
+/** Removals of persons that meet writes and crashes, at each of their steps. */
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { systemClock } from '../../src/adapters/system-clock.js';
+import { systemRandom } from '../../src/adapters/system-random.js';
+import type { Calls } from '../../src/api/calls.js';
+import { RingfoldError } from '../../src/core/errors.js';
+import { customerModel } from '../../src/core/model/index.js';
+import { removalPositionOf } from '../../src/core/stream/removal-guard.js';
+import { NodePeople } from '../../src/features/identity/node-people.js';
+import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
+import { NO_BYTES, utf8Text } from '../../src/lib/bytes.js';
+import type { RingfoldNode } from '../../src/service/node.js';
+import { collect } from '../support/collect.js';
+import { anyCall } from '../support/open-node.js';
+import { stayAtFeatureLevel } from '../support/opened-nodes.js';
+import { orderOnDay, peopleOf, type Who } from '../support/people.js';
+import { anAppend, aWrite } from '../support/store-requests.js';
+import { trackerOn } from '../support/tracker.js';
+import { openNode } from './engine.js';
+
+let node: RingfoldNode;
+const { person, identify, link, unlink, append, change, removePerson } = peopleOf(() => node.store);
+
+beforeEach(async () => {
+  node = await openNode();
+});
+afterEach(() => node.close());
+
+const DIED = new RingfoldError('UNAVAILABLE', 'the node has died');
+
+/** Returns the node's calls and people. `before` runs ahead of each write, and gets its number from 0. */
+function intercepted(before: (number: number) => Promise<void>) {
+  let count = 0;
+  const writes: Promise<unknown>[] = [];
+  const wrap =
+    <Args extends unknown[], Result>(call: (...args: Args) => Promise<Result>) =>
+    (...args: Args) => {
+      const write = before(count++).then(() => call(...args));
+      writes.push(write);
+      return write;
+    };
+  const own = node.ownCalls;
+  const calls: Calls = {
+    ...own,
+    append: wrap(own.append),
+    write: wrap(own.write),
+    remove: wrap(own.remove),
+    redact: wrap(own.redact),
+  };
+  const environment = {
+    calls,
+    model: withReservedAggregates(customerModel),
+    clock: systemClock,
+    random: systemRandom,
+  };
+  return {
+    calls,
+    people: new NodePeople(environment, node.engine.catalog),
+    settled: () => Promise.allSettled(writes),
+  };
+}
+
+/** Returns the stored events that have the text in their data or their customer's id. */
+async function eventsWith(text: string): Promise<string[]> {
+  const exports = node.map.inOrder.map((partition) =>
+    collect(node.store.export({ partition, after: NO_BYTES }, anyCall)),
+  );
+  return (await Promise.all(exports))
+    .flat()
+    .flatMap(({ customers }) => customers.flatMap(({ events }) => events))
+    .map(
+      ({ aggregateType, customerId, type, data }) =>
+        `${aggregateType} ${customerId} ${type} ${utf8Text(data)}`,
+    )
+    .filter((line) => line.includes(text));
+}
+
+describe('a guarded write', () => {
+  const order = (notRemovedAfter: number) => anAppend('ana', [orderOnDay(1, 'A', 100)], { notRemovedAfter });
+  const writers: Record<string, (position: number) => Promise<unknown>> = {
+    append: (position) => node.store.append(order(position), anyCall),
+    write: (notRemovedAfter) =>
+      node.store.write(aWrite('ana', [{ name: 'points', value: 1 }], { notRemovedAfter }), anyCall),
+  };
+
+  it.each(Object.keys(writers))('by %s fails after each removal that it does not know', async (name) => {
+    let position = 0;
+    for (let removals = 0; removals < 2; removals++) {
+      await writers[name]!(position);
+      // Both are proposed before either is applied, so only the entry's own guard can refuse the write.
+      const removal = node.store.remove({ customerId: 'ana' }, anyCall);
+      const error = await writers[name]!(position).catch((thrown) => thrown);
+      await removal;
+      expect(error).toMatchObject({ code: 'CUSTOMER_REMOVED' });
+      expect(removalPositionOf(error)).toBeGreaterThan(position);
+      position = removalPositionOf(error)!;
+    }
+    expect(await eventsWith('ana')).toEqual([]);
+  });
+
+  it('is refused while some replicas would ignore the guard', async () => {
+    stayAtFeatureLevel(7, node);
+    await expect(writers.append!(0)).rejects.toThrow('ringfold upgrade');
+  });
+});
+
+describe('a removal that overtakes a tracked batch, whose node then dies', () => {
+  const KEY = { name: 'shop', digest: '', key: '', isBrowser: false, rate: 100_000, createdAtMs: 0 };
+  const timestamp = '2024-01-01T00:00:00Z';
+  const cases = {
+    'an identified user': (id: string, email: string) => identify({ customerId: id, email, anonymous: id }),
+    'a customer that was never identified': (id: string) => append(id, orderOnDay(1, 'old', 100)),
+    'a guest who is registering': (_: string, email: string) => identify({ email }),
+  };
+
+  it.each(Object.entries(cases))('leaves no event of %s', async (_, prepare) => {
+    let at = 0;
+    for (; ; at++) {
+      const userId = `ana.${at}.`;
+      const email = `${userId}@example.com`;
+      await prepare(userId, email);
+      const { personId } = await person({ email });
+      const batch = [
+        { type: 'identify', traits: { email } },
+        { type: 'track', event: 'Order Completed', properties: { order_id: '1', total: 5 } },
+        { type: 'page' },
+      ].map((message) => ({ ...message, userId, timestamp, messageId: message.type }));
+      // A guest's order under a new id has nothing that names the guest.
+      if (personId.startsWith('cus_')) batch.length = 1;
+      let removal: Promise<unknown> | undefined;
+      const { calls, people } = intercepted(async (number) => {
+        if (number > at) throw DIED;
+        if (number === at) removal = removePerson(personId || userId);
+        await removal;
+      });
+      await trackerOn(node, { store: calls, people })
+        .track(KEY, undefined, { batch })
+        .catch((thrown) => expect(thrown).toBe(DIED));
+      if (removal === undefined) break;
+      await removal;
+      await trackerOn(node).track(KEY, undefined, { batch });
+      expect(
+        (await eventsWith(userId)).filter((line) => !line.startsWith('$')),
+        `write ${at}`,
+      ).toEqual([]);
+      expect(await eventsWith(email), `write ${at}`).toEqual([]);
+      expect((await person(personId || userId)).ids, `write ${at}`).toEqual([]);
+    }
+    expect(at).toBeGreaterThan(2);
+  });
+
+  it("does not give the person's address to a new customer", async () => {
+    const email = 'ana@example.com';
+    await append(email, orderOnDay(1, 'old', 100));
+    await identify({ customerId: 'ben' });
+    const { people } = intercepted(async (number) => {
+      if (number === 0) await removePerson(email);
+      if (number > 1) throw DIED;
+    });
+    const request = { identifiers: [{ kind: 'email', value: email }], occurredAtMs: 5000 };
+    expect((await people.identify(request, anyCall)).status).toBe('suppressed');
+    expect(await eventsWith(email)).toEqual([]);
+  });
+});
+
+/** Makes a person with three customers. Another customer was linked to it, and was refused its address and its device. */
+async function entangledPerson(id: string, otherId: string) {
+  const ids = { email: `${id}@example.com`, anonymous: `${id}device` };
+  await append((await identify({ email: ids.email })).customerId, orderOnDay(1, id, 100));
+  await identify({ customerId: id, ...ids });
+  expect((await identify({ customerId: otherId, ...ids })).refusals).toHaveLength(2);
+  await link(id, otherId, id);
+  await unlink(id, otherId, id);
+  const { personId, ids: customerIds } = await person(id);
+  const names: Who[] = [...customerIds, { email: ids.email }, { anonymous: ids.anonymous }];
+  return {
+    names,
+    request: { customerId: personId, expectedCustomerIds: customerIds, expectedIdentifiers: 2 },
+  };
+}
+
+describe('an interrupted removal', () => {
+  it('is found by every name of the person, and a repeat finishes it', async () => {
+    let at = 0;
+    for (; ; at++) {
+      const [id, otherId] = [`ana.${at}.`, `ben.${at}.`];
+      const { names, request } = await entangledPerson(id, otherId);
+      const { people, settled } = intercepted(async (number) => {
+        if (number >= at) throw DIED;
+      });
+      const result = await people.removePerson(request, anyCall).catch((thrown) => thrown);
+      await settled();
+      if (!(result instanceof Error)) break;
+      expect(result).toBe(DIED);
+      for (const name of names) expect((await person(name)).personId, `write ${at}`).toBe(request.customerId);
+      const { customerIds, otherIds } = await (at % 2 === 0
+        ? removePerson(request.customerId)
+        : node.store.removePerson(request, anyCall));
+      expect([...customerIds, ...otherIds]).toEqual(
+        expect.arrayContaining([...request.expectedCustomerIds, otherId]),
+      );
+      for (const name of names) expect((await person(name)).ids).toEqual([]);
+      for (const text of request.expectedCustomerIds)
+        expect(await eventsWith(text), `write ${at}`).toEqual([]);
+    }
+    expect(at).toBeGreaterThan(15);
+  });
+});
+
+describe("other customers' identities", () => {
+  it.each([7, 8])('lose the ids and identifiers of a removed person, at feature level %i', async (level) => {
+    stayAtFeatureLevel(level, node);
+    await entangledPerson('ana.', 'ben');
+    await identify({ customerId: 'cai', phone: '+49305550142' });
+    await identify({ customerId: 'ben', phone: '+49305550142' });
+    expect((await removePerson('ana.')).otherIds).toContain('ben');
+    expect(await eventsWith('ana.')).toEqual([]);
+    expect(await eventsWith('+49305550142')).toHaveLength(2);
+  });
+
+  it('lose a refusal that is listed just after the removal', async () => {
+    const email = 'ana@example.com';
+    await identify({ customerId: 'ana', email });
+    await identify({ customerId: 'ben' });
+    const { people } = intercepted(async (number) => {
+      if (number === 0) await removePerson('ana');
+    });
+    await people.identify(
+      { customerId: 'ben', identifiers: [{ kind: 'email', value: email }], occurredAtMs: 5000 },
+      anyCall,
+    );
+    expect(await eventsWith(email)).toEqual([]);
+  });
+
+  it('lose a refusal that an earlier release has left, when the identifier is released', async () => {
+    const email = 'ana@example.com';
+    for (const customerId of ['ana', 'ben']) await identify({ customerId, email });
+    await node.people.parts.claims.suppress({ kind: 'email', value: email }, { atMs: 1 }, anyCall);
+    await node.store.remove({ customerId: 'ana' }, anyCall);
+    expect(await eventsWith(email)).toHaveLength(1);
+    await change('release', { email });
+    expect(await eventsWith(email)).toEqual([]);
+  });
+});
