@@ -26,6 +26,7 @@ export default defineConfig({
     // With RINGFOLD_THOROUGH=1 tests with chance in them try many more times.
     // Only what hangs should meet it: how fast tests run is the benchmarks' business.
     testTimeout: process.env.RINGFOLD_THOROUGH === '1' ? LONG_TIMEOUT_MS : 240_000,
+    setupFiles: ['test/support/fail-on-warnings.ts'],
     hookTimeout: 240_000,
     // Forked processes: the native store and gRPC keep state that worker threads would share.
     pool: 'forks',

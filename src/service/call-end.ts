@@ -1,4 +1,5 @@
 import type { CallContext } from '../core/customer-store.js';
+import { onAbort } from '../lib/on-abort.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 
 /** Wakes a streaming call that sleeps between its answers when the caller cancels, its deadline passes or the node stops. */
@@ -13,7 +14,7 @@ export class CallEnd {
   constructor({ signal, deadlineMs }: CallContext, clock: Clock, onEnd: () => void, stopping?: AbortSignal) {
     this.signals = [signal, stopping];
     this.onEnd = onEnd;
-    for (const one of this.signals) one?.addEventListener('abort', onEnd);
+    for (const one of this.signals) onAbort(one, onEnd);
     if (this.signals.some((one) => one?.aborted)) onEnd();
     if (!Number.isFinite(deadlineMs)) return;
     this.cancelTimer = clock.schedule(Math.max(0, deadlineMs - clock.monotonicMs()), () => {

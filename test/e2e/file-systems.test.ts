@@ -7,7 +7,11 @@ import { temporaryDirectory } from '../support/temporary-directory.js';
 const PRELOAD = new URL('../support/failing-directory-sync.mjs', import.meta.url).href;
 
 function failingWith(code: string): string[] {
-  return ['env', `NODE_OPTIONS=--import=${PRELOAD}`, `DIRECTORY_SYNC_ERROR=${code}`];
+  return [
+    'env',
+    `NODE_OPTIONS=${process.env.NODE_OPTIONS} --import=${PRELOAD}`,
+    `DIRECTORY_SYNC_ERROR=${code}`,
+  ];
 }
 
 describe('a new volume', () => {

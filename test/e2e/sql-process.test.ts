@@ -93,7 +93,10 @@ it('without DuckDB, a node starts and the command says how to install it', async
   );
   const register = `import { register } from 'node:module'; register('${pathToFileURL(hooks)}');`;
   await writeFile(join(directory, 'register.mjs'), register);
-  const without = ['env', `NODE_OPTIONS=--import=${join(directory, 'register.mjs')}`];
+  const without = [
+    'env',
+    `NODE_OPTIONS=${process.env.NODE_OPTIONS} --import=${join(directory, 'register.mjs')}`,
+  ];
   const node = spawnRingfold(['start', '--ephemeral', '--json', '--listen', '127.0.0.1:0'], without);
   const { address } = JSON.parse(String((await once(node.stdout!, 'data'))[0]));
   const { exitCode, stderr } = await finished(

@@ -36,7 +36,10 @@ export class OrderedHosts implements NodeHosts {
 
   async place(number: number, directory: string): Promise<NodePlace> {
     const { args, wrapper } = await this.hosts.place(number, directory);
-    const variables = [`NODE_OPTIONS=--import=${PRELOAD}`, `RINGFOLD_TEST_ORDERS=${this.fileOf(number)}`];
+    const variables = [
+      `NODE_OPTIONS=${process.env.NODE_OPTIONS} --import=${PRELOAD}`,
+      `RINGFOLD_TEST_ORDERS=${this.fileOf(number)}`,
+    ];
     return { args, wrapper: [...wrapper, 'env', ...variables, process.execPath, START_BUILD, this.main] };
   }
 

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { symlink } from 'node:fs/promises';
+import { mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expect } from 'vitest';
@@ -31,7 +31,9 @@ export class Release {
       reportNotTested(`the ${name} release`, 'the history of this clone does not have it');
       return undefined;
     }
-    const root = await temporaryDirectory();
+    // record-warnings.cjs ignores the warnings of code in a directory of this name.
+    const root = join(await temporaryDirectory(), 'earlier-release');
+    await mkdir(root);
     execFileSync('tar', ['-x', '-C', root], { input: git('archive', COMMITS[name]) });
     await symlink(join(REPOSITORY, 'node_modules'), join(root, 'node_modules'));
     execFileSync(process.execPath, ['scripts/build.mjs'], { cwd: root, stdio: 'pipe' });

@@ -9,6 +9,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
 import { checkAggregateType, checkConsumerName, checkEventType } from '../../core/names.js';
+import { onAbort } from '../../lib/on-abort.js';
 import { printable } from '../../lib/printable.js';
 import { answer } from '../calls/answer.js';
 import { askFeatureLevel } from '../calls/cluster-facts.js';
@@ -92,7 +93,7 @@ export class EventConsumer implements Consumer {
     });
     const { signal } = options;
     if (signal?.aborted) this.closing.abort();
-    signal?.addEventListener('abort', () => this.closing.abort(), { once: true });
+    onAbort(signal, () => this.closing.abort());
     this.closed = this.run();
   }
 

@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../core/errors.js';
+import { onAbort } from '../../lib/on-abort.js';
 import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
-import { onAbort } from './on-abort.js';
 
 /** Bounds the pause, however long a node asks the client to wait. */
 const PAUSE_MS_MAX = 60_000;

@@ -9,11 +9,11 @@ import {
 } from '../../api/exchange.js';
 import { RingfoldError } from '../../core/errors.js';
 import { NO_BYTES } from '../../lib/bytes.js';
+import { onAbort } from '../../lib/on-abort.js';
 import type { Reply } from '../../lib/reply.js';
 import { SlotTable } from '../../lib/slot-table.js';
 import { TimeSlices } from '../../lib/time-slices.js';
 import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
-import { onAbort } from './on-abort.js';
 
 /**
  * Equals the number that a node accepts on one stream.

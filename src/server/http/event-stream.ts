@@ -3,6 +3,7 @@ import type { OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import type { FastifyReply } from 'fastify';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { onAbort } from '../../lib/on-abort.js';
 import type { Cancel } from '../../ports/clock.js';
 import type { HttpEnvironment } from './environment.js';
 import { jsonText } from './json-text.js';
@@ -34,7 +35,7 @@ export async function sendEventStream(
   const end = (reason: RingfoldError) => ending.abort(reason);
   const leave = () => end(new RingfoldError('CANCELLED', 'the caller has left'));
   const stops = [gate.watch(credentials, end), openCalls.add(end), keepAlive(environment, reply)];
-  context.signal?.addEventListener('abort', leave);
+  onAbort(context.signal, leave);
   if (context.signal?.aborted) leave();
   try {
     for await (const message of open({ ...context, signal })) {

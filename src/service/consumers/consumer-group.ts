@@ -13,6 +13,7 @@ import { NO_EFFECTS } from '../../core/consumers.js';
 import type { CallContext, CustomerStore, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
+import { onAbort } from '../../lib/on-abort.js';
 import type { Consumer } from '../../partition/consumers/consumer-context.js';
 import type { Consumption } from '../../partition/consumers/consumption.js';
 import type { Demand } from '../../partition/consumers/demand.js';
@@ -338,7 +339,7 @@ export class ConsumerGroup implements Consumer {
         resolve();
       };
       session.wake = wake;
-      signal?.addEventListener('abort', wake);
+      onAbort(signal, wake);
     });
     signal?.removeEventListener('abort', wake);
     if (session.wake !== wake) return false;

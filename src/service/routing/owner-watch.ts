@@ -1,6 +1,7 @@
 import type { CustomerKey } from '../../api/call.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { onAbort } from '../../lib/on-abort.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
 import { Routes } from './routes.js';
@@ -88,9 +89,9 @@ export class OwnerWatch {
   ): { waiting: Waiting; release: () => void } {
     const abort = new AbortController();
     const { signal } = context;
-    const onAbort = () => abort.abort();
-    if (signal?.aborted) onAbort();
-    signal?.addEventListener('abort', onAbort);
+    const onCancel = () => abort.abort();
+    if (signal?.aborted) onCancel();
+    onAbort(signal, onCancel);
     const waiting: Waiting = {
       nodeId,
       partition: this.routes.partitionOf(customer),
@@ -99,7 +100,7 @@ export class OwnerWatch {
       cancelGrace: undefined,
       abandonedBy: undefined,
     };
-    return { waiting, release: () => signal?.removeEventListener('abort', onAbort) };
+    return { waiting, release: () => signal?.removeEventListener('abort', onCancel) };
   }
 
   private async wait<Result>(waiting: Waiting, answer: Promise<Result>): Promise<Result> {

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { onAbort } from '../../lib/on-abort.js';
 
 /** Windows has no process groups, and opens a console window for each detached process. */
 const HAS_PROCESS_GROUPS = process.platform !== 'win32';
@@ -28,7 +29,7 @@ export function runCommand(
   const kill = () => endGroup(child, 'SIGKILL');
   // Many commands may run at once, each with a listener. That is not a leak.
   process.setMaxListeners(process.getMaxListeners() + 1).once('exit', end);
-  signal?.addEventListener('abort', kill);
+  onAbort(signal, kill);
   // The command need not read its input. There is no pipe when too many files are open.
   child.stdin?.on('error', () => undefined);
   child.stdin?.end(lines.map((line) => `${line}\n`).join(''));

@@ -1,4 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
+import { onAbort } from '../../../lib/on-abort.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { PeerCallOptions } from '../../../ports/peer-transport.js';
 
@@ -33,7 +34,7 @@ export class CallEnds {
 
   watch(): void {
     const { signal, deadlineMs } = this.options;
-    signal?.addEventListener('abort', this.onAbort);
+    onAbort(signal, this.onAbort);
     if (deadlineMs === Number.POSITIVE_INFINITY) return;
     const delayMs = deadlineMs - this.clock.monotonicMs();
     this.cancelTimer = this.clock.schedule(Math.max(0, delayMs), () => this.finish(tooLate(this.other)));
