@@ -201,7 +201,7 @@ describe.skipIf(MINIO_PATH === undefined)('S3', () => {
       for (const words of [scrub, ['backup', 'verify', own]])
         expect((await run(words)).exitCode).toBe(EXIT.invalid);
       expect((await run(['backup', 'list', `s3://${Bucket}/other`])).exitCode).toBe(EXIT.denied);
-      const round = ['backup', own, '--once', '--keep', '1d'];
+      const round = ['backup', own, '--once', '--keep', '1d', '--json'];
       for (const words of [round, round, scrub, ['backup', 'list', own]])
         expect(await runOn(shop, words)).toMatchObject({ exitCode: 0, stderr: '' });
     });

@@ -42,7 +42,7 @@ const declaration = () => join(repository, `.successor-of-${origin.id}.json`);
 
 async function restored(directory: string, ...words: string[]) {
   await using target = await start();
-  const { stderr } = await target.must('restore', directory, ...words);
+  const { stderr } = await target.must('restore', directory, '--json', ...words);
   return { stderr, ana: (await target.client.get('ana')).status };
 }
 
