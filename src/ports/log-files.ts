@@ -1,6 +1,9 @@
 /** The write-ahead log alternates between two files. */
 export type Segment = 0 | 1;
 
+/** A disk writes a sector as a whole or not at all. */
+export const SECTOR_BYTES = 512;
+
 /** A file is always this much longer than what was written to it. A shorter one was truncated, which no crash does. */
 export const SPARE_BYTES = 32;
 

@@ -1,10 +1,7 @@
 import { assert } from '../../src/lib/assert.js';
 import type { Prng } from '../../src/lib/prng.js';
 import { StoreError } from '../../src/ports/key-value-store.js';
-import { type LogFiles, type Segment, SPARE_BYTES } from '../../src/ports/log-files.js';
-
-/** A disk writes a sector as a whole or not at all. */
-export const SECTOR_BYTES = 512;
+import { type LogFiles, SECTOR_BYTES, type Segment, SPARE_BYTES } from '../../src/ports/log-files.js';
 
 export const SEGMENTS: readonly Segment[] = [0, 1];
 

@@ -1,7 +1,12 @@
 import { intactValue, sealValue } from '../../src/adapters/checked-storage/row-checksum.js';
 import { FLUSH_MARK_KEY, type FlushMark, readFlushMark } from '../../src/adapters/logged-storage/flush.js';
-import { recordAt } from '../../src/adapters/logged-storage/log-record.js';
-import { findLog, type ReplayedLog, segmentOf } from '../../src/adapters/logged-storage/replay.js';
+import { type LogRecord, recordAt } from '../../src/adapters/logged-storage/log-record.js';
+import {
+  findLog,
+  isAbandoned,
+  type ReplayedLog,
+  segmentOf,
+} from '../../src/adapters/logged-storage/replay.js';
 import { assert } from '../../src/lib/assert.js';
 import { asBuffer } from '../../src/lib/bytes.js';
 import type { Segment } from '../../src/ports/log-files.js';
@@ -50,11 +55,13 @@ export function provenRecords(image: DiskImage): RecordPlace[] {
   const mark = flushMarkOf(image);
   if (mark === undefined) return [];
   const places: RecordPlace[] = [];
+  let previous: LogRecord | undefined;
   for (const generation of [mark.generation + 1, mark.generation + 2]) {
     const segment = segmentOf(generation);
     for (let position = 0; ; ) {
       const record = recordAt(image.log[segment], position);
-      if (record?.generation !== generation) break;
+      if (record?.generation !== generation || (previous && isAbandoned(record, previous))) break;
+      previous = record;
       places.push({ segment, position, sizeBytes: record.sizeBytes });
       position += record.sizeBytes;
     }

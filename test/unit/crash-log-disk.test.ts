@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../src/lib/prng.js';
-import { CrashLogDisk, SECTOR_BYTES } from '../support/crash-log-disk.js';
+import { SECTOR_BYTES } from '../../src/ports/log-files.js';
+import { CrashLogDisk } from '../support/crash-log-disk.js';
 
 /** Returns what 200 seeds leave of three sectors `old` that were being overwritten with `NEW`. */
 async function outcomesOf(fault: (disk: CrashLogDisk) => unknown): Promise<string[]> {

@@ -14,6 +14,7 @@
 import { crc32 } from 'node:zlib';
 import { assert } from '../../lib/assert.js';
 import type { LoggedEntry } from '../../ports/entry-log.js';
+import { SECTOR_BYTES } from '../../ports/log-files.js';
 
 export const HEADER_BYTES = 28;
 export const LOG_ID_OFFSET = 4;
@@ -77,14 +78,20 @@ export function recordAt(segment: Buffer, position: number): LogRecord | undefin
   };
 }
 
-/** Returns the size of the record that this header describes, intact or not, or 0 if another header is there. */
+/**
+ * Returns a lower bound for the size of the record that this header describes, intact or not, or 0 if another header is
+ * there. If a sector ends within the size, its low bytes may belong to another write, so they do not count.
+ */
 export function declaredSizeAt(segment: Buffer, position: number, header: RecordHeader): number {
   const isThere =
     position + HEADER_BYTES <= segment.length &&
     segment.readUInt32LE(position + LOG_ID_OFFSET) === header.logId &&
     segment.readUInt32LE(position + 12) === header.generation &&
     segment.readDoubleLE(position + 16) === header.sequence;
-  return isThere ? segment.readUInt32LE(position + 8) : 0;
+  if (!isThere) return 0;
+  const sizeBytes = segment.readUInt32LE(position + 8);
+  const lowByteCount = SECTOR_BYTES - ((position + 8) % SECTOR_BYTES);
+  return lowByteCount < 4 ? sizeBytes - (sizeBytes % 256 ** lowByteCount) : sizeBytes;
 }
 
 export function changeSizeBytes(change: EntryChange): number {

@@ -47,7 +47,7 @@ function replay(segments: Segments, { logId, generation: flushed }: FlushMark): 
   // A generation begins before the one before it is flushed, and after the flush of all earlier ones.
   const [next, afterNext] = [recordsOf(flushed + 1), recordsOf(flushed + 2)];
   if (next.length === 0) return `generation ${flushed + 1} of the write-ahead log is missing`;
-  const isUnflushed = afterNext.length > 0;
+  const isUnflushed = afterNext.length > 0 && !isAbandoned(afterNext.at(-1)!, next.at(-1)!);
   const [before, latest] = isUnflushed ? [next, afterNext] : [recordsOf(flushed), next];
   const isBeforeWhole = before.at(-1)?.sequence === latest[0]!.sequence - 1;
   if (isUnflushed && !isBeforeWhole) return missingAfter(before.at(-1)!);
@@ -76,6 +76,15 @@ function replay(segments: Segments, { logId, generation: flushed }: FlushMark): 
     entries,
     usedSizeBytes: [segments[0].length, segments[1].length],
   };
+}
+
+/**
+ * Whether a record began a generation in vain: a crash tore it, and the older generation went on with its sequence
+ * number. It can be intact all the same, because the next attempt writes the same entries to the same place. If a crash
+ * tears that attempt too, its sectors may complete the first one. So may zeroing.
+ */
+export function isAbandoned(record: LogRecord, older: LogRecord): boolean {
+  return record.generation > older.generation && record.sequence <= older.sequence;
 }
 
 /** Finds a file that is too short for the record after `last`, which follows at `position` or begins the other segment. */

@@ -5,7 +5,7 @@ import type { Storage } from '../../ports/storage.js';
 import { decodeFlushMark, FLUSH_MARK_KEY, type FlushMark, flush } from './flush.js';
 import { KeptEntries } from './kept-entries.js';
 import { type LogRecord, readChanges, recordAt } from './log-record.js';
-import { findLog, recordsIn, type Segments, tableOf } from './replay.js';
+import { findLog, isAbandoned, recordsIn, type Segments, tableOf } from './replay.js';
 
 /** Writes what is left of a log into a copy of its store. The copy then has no log. */
 export async function salvageLog(segments: Segments, store: Storage): Promise<SalvagedLog> {
@@ -46,7 +46,8 @@ function unflushedRecords(segments: Segments, mark: FlushMark | undefined): LogR
     mark?.logId ?? segments.map((segment) => recordAt(segment, 0)?.logId).find((id) => id !== undefined);
   if (logId === undefined) return [];
   const records = segments.flatMap((segment) => recordsIn(segment, logId));
-  records.sort((one, other) => one.sequence - other.sequence);
+  records.sort((one, other) => one.generation - other.generation || one.sequence - other.sequence);
+  if (records.length > 1 && isAbandoned(records.at(-1)!, records.at(-2)!)) records.pop();
   const latest = records.at(-1)?.generation ?? 0;
   const flushed = mark?.generation ?? (isWholeFrom(records, latest - 1) ? latest - 2 : latest - 1);
   return records.filter(({ generation }) => generation > Math.max(flushed, latest - 2));
