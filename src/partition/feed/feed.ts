@@ -11,7 +11,7 @@ import { type CustomerAddress, customerAddress, parseStreamKey, type StreamKeyPa
 import { expectCustomers, withRows } from '../rows/with-rows.js';
 import type { ByteRange, PartitionScope, Row } from '../scope.js';
 import { type FeedFilter, FeedStep, type FeedStepSource, hasAggregate } from './feed-step.js';
-import { isRemoval, type TailCommit, type TailRemoval } from './packed-entries.js';
+import { isRemoval, type TailCommit, type TailEntry, type TailRemoval } from './packed-entries.js';
 import { PassedBeforeRestore } from './passed-events.js';
 import {
   hasPassedAll,
@@ -188,7 +188,8 @@ export class Feed {
     for (let at = 0, end = 1; at < entries.length; at = end++) {
       const entry = entries[at]!;
       let isWhole = true;
-      if (isRemoval(entry)) isWhole = this.passRemoval(entry, step);
+      if (!this.isInRange(entry)) this.position = after(entry.index);
+      else if (isRemoval(entry)) isWhole = this.passRemoval(entry, step);
       else {
         while (entries[end]?.index === entry.index && !isRemoval(entries[end]!)) end++;
         if (end - at > 1) this.passWrite(entries.slice(at, end) as TailCommit[], step);
@@ -201,6 +202,15 @@ export class Feed {
     // Indexes of which nothing is left are passed too.
     if (reachesEnd) this.passUpTo(this.scope.appliedIndex);
     return step;
+  }
+
+  /**
+   * A split narrows the range when it is applied, but restarts the tail only when it is durable. In between, the tail has
+   * customers whose events the new partition sends. The entries of one index all belong to one customer.
+   */
+  private isInRange(entry: TailEntry): boolean {
+    const hash = isRemoval(entry) ? entry.removals[0]!.customerHash : customerHash('', entry.customerId);
+    return this.scope.keys.has(hash);
   }
 
   /**

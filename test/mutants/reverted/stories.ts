@@ -153,4 +153,20 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
       },
     ],
   },
+  {
+    name: 'a start takes an abandoned record for the beginning of a generation',
+    scenario: 'test/scenarios/segment-start-torn-twice.test.ts',
+    patches: [
+      {
+        file: 'src/adapters/logged-storage/replay.ts',
+        find: '&& !isAbandoned(afterNext.at(-1)!, next.at(-1)!)',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'a feed sends customers of its tail who have left with a split',
+    scenario: 'test/scenarios/subscription-amid-split.test.ts',
+    patches: [{ file: 'src/partition/feed/feed.ts', find: '!this.isInRange(entry)', replace: 'false' }],
+  },
 ];
