@@ -14,6 +14,9 @@ const SAFE_FREE_BYTES_MIN = 256 * 1024 * 1024;
  * LevelDB 1.20 crashes the process if it fails to flush memory into a table during one: `TEST_CompactRange` returns on the
  * error, and `BackgroundCompaction` then follows a null pointer (db/db_impl.cc). Another compaction causes such a flush,
  * and so can a write. So compactions run one at a time, and writes wait for them while the disk is nearly full.
+ *
+ * Other failures, such as EMFILE and EIO, cannot be foreseen, and waiting always would stall writes behind each erasure.
+ * Such a crash loses nothing, and the next start finishes the erasure (test/e2e/failed-flush.test.ts).
  */
 export class Compactions {
   readonly #database: ClassicLevel<Uint8Array, Uint8Array>;
