@@ -55,6 +55,8 @@ export const FEATURE_LEVELS = {
   sharedRepositories: 8,
   /** The removal of a person is recorded until it is finished, so that each of the person's names leads to the rest. */
   removalRecords: 8,
+  /** Placement spreads votes over zones even if that loads nodes unevenly. */
+  zonesBeforeBalance: 8,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

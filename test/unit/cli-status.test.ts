@@ -452,3 +452,59 @@ function expectDeadline({ clients: [first, ...others] }: FakeMembers, deadlineMs
   expect(Math.min(...left)).toBeGreaterThan(0);
   expect(Math.max(...left)).toBeLessThanOrEqual(deadlineMs);
 }
+
+describe('a zone whose loss would stop a partition', () => {
+  const inZones = (zones: readonly string[], featureLevel = 8, replicationFactor = 3) =>
+    new FakeMembers({ memberCount: zones.length, partitionCount: 4, replicationFactor }).change(
+      ({ members }) => ({
+        featureLevel,
+        members: members.map((member, at) => ({ ...member, zone: zones[at]! })),
+      }),
+    );
+  const warningsOf = async ({ at }: FakeMembers) => {
+    const { exitCode, stdout } = await run(['status'], { adminAt: at });
+    expect(exitCode).toBe(0);
+    return findings(stdout).filter((line) => line.includes('zone'));
+  };
+
+  it.each([
+    ['aaa', 8, 3, '4 partitions (0-3). Run nodes in at least three zones'],
+    ['aab', 7, 3, '4 partitions (0-3). Run nodes in at least three zones'],
+    ['aaabc', 8, 5, '4 partitions (0-3). Add nodes to the other zones'],
+    ['aabc', 7, 3, '2 partitions (0, 3). Run `ringfold upgrade` to spread the replicas'],
+    ['aabc', 8, 3, '2 partitions (0, 3). Replicas were moved there by hand: move them to other zones'],
+  ])(
+    'is named with a remedy: zones %s at level %i with %i replicas',
+    async (zones, level, replicas, rest) => {
+      expect(await warningsOf(inZones([...zones], level, replicas))).toEqual([
+        `warning: losing zone 'a' would stop ${rest}`,
+      ]);
+    },
+  );
+
+  it('is named until the replicas have moved', async () => {
+    const members = inZones([...'aabc']);
+    for (const partition of [0, 3])
+      members.change(changePartition(partition, () => ({ placement: [1, 3, 4].map(nodeIdOf) })));
+    expect(await warningsOf(members)).toEqual([
+      expect.stringContaining('Wait until the replicas have moved'),
+    ]);
+  });
+
+  it('is named on PostgreSQL only if it has all nodes', async () => {
+    const onDatabase = (zones: string) => {
+      const members = inZones([...zones], 8, 1);
+      members.says.set(nodeIdOf(1), (node) => ({
+        ...node,
+        database: { location: 'shop', problem: '', warnings: [] },
+      }));
+      return warningsOf(members);
+    };
+    expect(await onDatabase('aa')).toEqual([expect.stringContaining("zone 'a' would stop all partitions")]);
+    expect(await onDatabase('aab')).toEqual([]);
+  });
+
+  it('does not exist for a single node, or for nodes without zones', async () => {
+    for (const zones of [['a'], ['', '', '']]) expect(await warningsOf(inZones(zones))).toEqual([]);
+  });
+});

@@ -6,6 +6,7 @@ import { counted, printable } from '../../lib/printable.js';
 import type { ClusterStatus, MemberStatusView } from './cluster-status.js';
 import { numberRanges } from './number-ranges.js';
 import { otherBackups } from './other-backups.js';
+import { criticalZoneWarnings } from './zone-findings.js';
 
 /** A problem makes the cluster degraded; a warning is worth knowing. */
 export interface Finding {
@@ -19,6 +20,7 @@ export interface Finding {
 export type FindingKind =
   | 'no_tolerance'
   | 'too_few_nodes'
+  | 'critical_zone'
   | 'no_leader'
   | 'no_majority'
   | 'too_few_voters'
@@ -62,6 +64,7 @@ export function findingsOf(status: ClusterStatus, idOf: (nodeId: string) => stri
     ...consumerFindings(status),
     ...(isOnDatabase ? database(status, idOf) : voters(status)),
     ...(outages.length === 0 && !isOnDatabase ? tolerance(status) : []),
+    ...zones(status, isOnDatabase),
     ...ports(status, idOf),
     ...upgrades(status),
     ...otherBackups(status),
@@ -206,6 +209,14 @@ function tolerance({ members, replicationFactor }: ClusterStatus): Finding[] {
   if (possible >= replicationFactor) return [];
   const message = `${possible} voters instead of ${replicationFactor} in each partition: add more nodes`;
   return [{ severity: 'warning', kind: 'too_few_nodes', message }];
+}
+
+function zones(status: ClusterStatus, isOnDatabase: boolean): Finding[] {
+  return criticalZoneWarnings(status, isOnDatabase).map((message) => ({
+    severity: 'warning',
+    kind: 'critical_zone',
+    message,
+  }));
 }
 
 /** Where the nodes keep their data, if that is PostgreSQL. */

@@ -1,3 +1,4 @@
+import { FEATURE_LEVELS } from '../feature-levels.js';
 import type { WantedReplicas } from './placement.js';
 import type { ClusterRecord, Member } from './record.js';
 
@@ -12,7 +13,7 @@ import type { ClusterRecord, Member } from './record.js';
 export function clusterGroupPlacement(record: ClusterRecord): WantedReplicas {
   const active = record.members.filter((member) => member.status === 'active');
   const dead = record.members.filter((member) => member.status === 'dead');
-  const count = active.length === 0 ? 0 : voterCount(active.length + dead.length);
+  const count = active.length === 0 ? 0 : voterCount(record, [...active, ...dead]);
   const living = spreadOverZones(active.sort(bySeniority), Math.min(count, active.length));
   const voters = [...living, ...dead.sort(bySeniority).slice(0, count - living.length)];
   const learners = record.members.filter(
@@ -21,18 +22,38 @@ export function clusterGroupPlacement(record: ClusterRecord): WantedReplicas {
   return { voters: voters.map(nodeIdOf), learners: learners.map(nodeIdOf) };
 }
 
-function voterCount(activeCount: number): number {
-  if (activeCount >= 5) return 5;
-  if (activeCount >= 3) return 3;
-  return Math.min(1, activeCount);
+function voterCount(record: ClusterRecord, members: readonly Member[]): number {
+  if (members.length < 3) return 1;
+  return members.length < 5 || areThreeSafer(record, members) ? 3 : 5;
+}
+
+/**
+ * With zones of 3, 1 and 1 nodes, five voters have their majority in one zone. Partitions of three replicas survive the
+ * loss of that zone, so the record must too.
+ */
+function areThreeSafer(
+  { featureLevel, replicationFactor }: ClusterRecord,
+  members: readonly Member[],
+): boolean {
+  if (featureLevel < FEATURE_LEVELS.zonesBeforeBalance || replicationFactor !== 3) return false;
+  return (
+    hasMajorityInOneZone(spreadOverZones(members, 5)) && !hasMajorityInOneZone(spreadOverZones(members, 3))
+  );
+}
+
+function hasMajorityInOneZone(voters: readonly Member[]): boolean {
+  return voters.some((voter) => 2 * countInZoneOf(voter, voters) > voters.length);
+}
+
+function countInZoneOf({ zone }: Member, members: readonly Member[]): number {
+  return zone === '' ? 0 : members.filter((member) => member.zone === zone).length;
 }
 
 /** Repeatedly picks the first member from the zones that have the fewest chosen members. */
 function spreadOverZones(members: readonly Member[], count: number): Member[] {
   const chosen: Member[] = [];
   while (chosen.length < count) {
-    const inZoneOf = ({ zone }: Member) =>
-      zone === '' ? 0 : chosen.filter((one) => one.zone === zone).length;
+    const inZoneOf = (member: Member) => countInZoneOf(member, chosen);
     const left = members.filter((member) => !chosen.includes(member));
     const fewest = Math.min(...left.map(inZoneOf));
     chosen.push(left.find((member) => inZoneOf(member) === fewest)!);

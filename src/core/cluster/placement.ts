@@ -4,6 +4,7 @@ import { assignOwners } from './assign-owners.js';
 import { assignReplicas, type Preferences } from './assign-replicas.js';
 import type { ClusterRecord, Member } from './record.js';
 import type { MakeRing } from './ring.js';
+import { spreadReplicas } from './spread-replicas.js';
 
 /** The nodes that should hold a partition, in order of preference: the first one should lead. */
 export type PartitionPlacement = readonly string[];
@@ -18,12 +19,13 @@ export interface WantedReplicas {
   readonly learners: readonly string[];
 }
 
-/** No node holds or leads more than this multiple of the average, rounded up. */
+/** No node holds or leads more than this multiple of the average, rounded up, unless the zones require it. */
 const LOAD_MAX = 1.25;
 
 /**
  * Decides which nodes should hold each partition. It depends only on the record, so all leaders agree. Ring preference
- * decides within the load bounds, and a partition's replicas are spread over zones as evenly as those bounds allow.
+ * decides within the load bounds. A partition's replicas are spread evenly over zones: from feature level 8 even if that
+ * exceeds the bounds, and below it only as far as they allow.
  *
  * Only active members get replicas, up to the replication factor. If they are too few, dead members keep their places,
  * last in order. Only draining and removal reduce the number of votes, never a failure.
@@ -35,18 +37,27 @@ export function placementOf(record: ClusterRecord, makeRing: MakeRing): Placemen
   if (nodes.length === 0) return record.partitions.map(() => []);
   const replicaCount = Math.min(record.replicationFactor, nodes.length);
   const partitionCount = record.partitions.length;
+  const preferences = preferencesOf(record, nodes, makeRing);
+  const zones = zoneNumbers(nodes);
   const replicas = assignReplicas({
     partitionCount,
-    preferences: preferencesOf(record, nodes, makeRing),
-    zones: zoneNumbers(nodes),
+    preferences,
+    zones,
     replicaCount,
     loadMax: loadMax(partitionCount * replicaCount, nodes.length),
   });
   const owners = assignOwners(replicas, nodes.length, ownedMax(record, replicas, nodes.length));
+  const balanced = owners.map((owner, partition) => [
+    owner,
+    ...replicas[partition]!.filter((node) => node !== owner),
+  ]);
+  const spread =
+    record.featureLevel < FEATURE_LEVELS.zonesBeforeBalance
+      ? balanced
+      : spreadReplicas({ replicas: balanced, preferences, zones, loadMax });
   const kept = keptPlaces(record, nodes.length);
-  return replicas.map((held, partition) => {
-    const owner = owners[partition]!;
-    const living = [owner, ...held.filter((node) => node !== owner)].map((node) => nodes[node]!.nodeId);
+  return spread.map((held, partition) => {
+    const living = held.map((node) => nodes[node]!.nodeId);
     return [...moved(living, partition, record), ...kept];
   });
 }
