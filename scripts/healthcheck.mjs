@@ -1,4 +1,4 @@
-// Ends with 0 when the node of this container is ready, else with 1 and the reasons: what the image's HEALTHCHECK runs.
+// Ends with 0 when the node of this container should get callers, else with 1 and the reasons. The image's HEALTHCHECK runs it.
 // It finds the node by the environment that both have.
 import { get } from 'node:http';
 
@@ -13,7 +13,7 @@ const target = {
   host: hostname.replace(/[[\]]/g, ''),
   port: Number(port) + (metrics ? 0 : PORTS_AFTER_CLIENTS),
 };
-const request = get({ ...target, path: '/readyz', timeout: TIMEOUT_MS }, (response) => {
+const request = get({ ...target, path: '/readyz?partial', timeout: TIMEOUT_MS }, (response) => {
   response.pipe(process.stdout);
   response.on('end', () => process.exit(response.statusCode === 200 ? 0 : 1));
 });

@@ -34,6 +34,8 @@ export interface Engine<Partitions = never> {
   readonly admin: EngineAdmin;
   /** Why the engine cannot do its share of the cluster's work. Empty when it can. */
   readonly unreadyReasons: readonly string[];
+  /** Whether the node should get callers although some partitions do not work. Orchestrators count it as available. */
+  readonly isPartlyReady: boolean;
   /**
    * Opens the partitions that are stored for this node. From now on the engine creates and replaces the entries of
    * `partitions`, and attaches a log to each. After a failure the engine has stopped.

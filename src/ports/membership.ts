@@ -9,6 +9,8 @@ export interface Membership {
   readonly address: string;
   /** Datagrams since the start, for monitoring. Absent if they are not counted. */
   readonly traffic?: { readonly received: number; readonly dropped: number };
+  /** No live member started before this node, by their wall clocks. Absent if that is not known. */
+  readonly isLongestRunning?: boolean;
   /** Publishes a new profile of this node. */
   announce(self: GossipProfile): void;
   /** All known nodes except this one. */

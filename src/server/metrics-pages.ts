@@ -14,6 +14,8 @@ export interface MetricsPages {
 
 export interface Readiness {
   readonly isReady: boolean;
+  /** It should get callers even if it is not ready, because only some partitions are down. */
+  readonly isPartlyReady?: boolean;
   /** Sentences for people; empty when it is ready. */
   readonly reasons: readonly string[];
 }
@@ -49,16 +51,20 @@ async function pageOf(path: string, request: IncomingMessage, pages: MetricsPage
   }
   // /healthz reports only that the process answers.
   if (path === '/healthz') return json(200, { status: 'alive' });
-  if (path === '/readyz') {
-    const { isReady, reasons } = pages.readiness();
-    return isReady ? json(200, { status: 'ready' }) : json(503, { status: 'not ready', reasons });
-  }
+  if (path === '/readyz')
+    return readinessPage(pages.readiness(), new URLSearchParams(request.url?.slice(path.length)));
   try {
     pages.gate?.admit({ authorization: request.headers.authorization });
   } catch (thrown) {
     return json(401, { error: RingfoldError.from(thrown).message });
   }
   return { status: 200, contentType: pages.metrics.contentType, text: await pages.metrics.text() };
+}
+
+function readinessPage({ isReady, isPartlyReady, reasons }: Readiness, query: URLSearchParams): Page {
+  if (isReady) return json(200, { status: 'ready' });
+  if (isPartlyReady && query.has('partial')) return json(200, { status: 'partly ready', reasons });
+  return json(503, { status: 'not ready', reasons });
 }
 
 function answer(request: IncomingMessage, response: ServerResponse, page: Page): void {

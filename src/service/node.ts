@@ -334,12 +334,13 @@ export class RingfoldNode {
   }
 
   /** Load balancers check this before they send callers, and orchestrators before they stop the next node. */
-  get readiness(): { isReady: boolean; reasons: string[] } {
+  get readiness(): { isReady: boolean; isPartlyReady: boolean; reasons: string[] } {
     const reasons = this.quarantined.map(({ partition, reason }) => `partition ${partition}: ${reason}`);
     if (this.isHandingOver) reasons.push('the node is stopping');
     if (this.record === undefined) reasons.push('the node does not belong to a cluster yet; it is joining');
     reasons.push(...this.engine.unreadyReasons);
-    return { isReady: reasons.length === 0, reasons };
+    const isPartlyReady = !this.isHandingOver && this.record !== undefined && this.engine.isPartlyReady;
+    return { isReady: reasons.length === 0, isPartlyReady, reasons };
   }
 
   /** Counts from now on, and reports the node's state at each scrape. */

@@ -108,6 +108,11 @@ export class RunningGossip {
     return this.table.members();
   }
 
+  /** An incarnation begins at the wall clock in milliseconds, and hardly grows. */
+  get isLongestRunning(): boolean {
+    return this.table.liveHosts().every((host) => this.table.get(host)!.incarnation >= this.swim.incarnation);
+  }
+
   /** Announces that this node leaves, and then stops. */
   async stop(): Promise<void> {
     const { clock, options } = this.wiring;

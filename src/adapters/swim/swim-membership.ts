@@ -91,6 +91,10 @@ class GossipingMembership implements SwimMembership {
     return this.gossip?.members() ?? [];
   }
 
+  get isLongestRunning(): boolean {
+    return this.gossip?.isLongestRunning ?? false;
+  }
+
   follow(listener: () => void): () => void {
     // Each call gets its own wrapper, so that a listener can be registered twice.
     const own = () => listener();

@@ -173,6 +173,13 @@ export class PostgresEngine implements Engine<LocalPartitions> {
     return awaited?.length ? [`partitions that this node is still taking over: ${awaited.length}`] : [];
   }
 
+  get isPartlyReady(): boolean {
+    return (
+      this.coordinator?.failure === undefined &&
+      this.admin.localCopies().some(({ role }) => role === 'leader')
+    );
+  }
+
   meter(metrics: Metrics): void {
     this.writes.meter = commitMeter(metrics);
     metrics.onScrape((report) =>

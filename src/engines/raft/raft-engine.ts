@@ -24,13 +24,14 @@ import { RaftAdmin, statusOf } from './cluster/raft-admin.js';
 import { RaftCatalog } from './cluster/raft-catalog.js';
 import { RaftOwnership } from './cluster/raft-ownership.js';
 import { RaftPeers } from './cluster/raft-peers.js';
+import { RaftReadiness } from './cluster/raft-readiness.js';
 import { Reconciler } from './cluster/reconciler.js';
 import { SOFTWARE_QUESTION, softwareAnswer } from './cluster/software-levels.js';
 import { BackgroundWriter } from './commit/background-writer.js';
 import { GroupCommit } from './commit/group-commit.js';
 import { OutgoingFrames } from './commit/outgoing-frames.js';
 import { StorageSupervisor } from './commit/storage-supervisor.js';
-import { CLUSTER_GROUP, groupOf, partitionOf } from './groups.js';
+import { CLUSTER_GROUP, partitionOf } from './groups.js';
 import { PeerService } from './peer-service.js';
 import type { NodeSelf, RaftParts, RaftSettings } from './raft-parts.js';
 import { EraseSchedule } from './replica/erase-schedule.js';
@@ -75,8 +76,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
   private readonly watch: ClusterWatch;
   private readonly tickers: readonly Ticker[];
   private readonly stopping = new AbortController();
-  /** Whether the node started with an empty data directory. */
-  private readonly isNew: boolean;
+  private readonly readiness: RaftReadiness;
   private localPartitions: LocalPartitions | undefined;
 
   /** @throws NODE_REMOVED, STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED */
@@ -92,7 +92,6 @@ export class RaftEngine implements Engine<LocalPartitions> {
     const peers = parts.peers(self);
     const membership = parts.membership(self);
     this.nodeId = nodeId;
-    this.isNew = identity.clusterId === '';
     this.parts = parts;
     this.settings = settings;
     this.cluster = cluster;
@@ -148,6 +147,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     this.member = member;
     this.reconciler = reconciler;
     this.watch = new ClusterWatch({ ...common, groups, ownership, proposals, replaceAfterMs });
+    this.readiness = new RaftReadiness({ ...common, groups, ownership, isNew: identity.clusterId === '' });
     this.admin = new RaftAdmin({
       ...{ nodeId, clock, commands, catalog, ownership, groups, placement, reconciler, slots },
       ...{ gossip: membership, transport: peers, stopping: this.stopping.signal },
@@ -176,6 +176,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
       new Ticker(clock, this.groups.timing.tickMs, () => {
         this.groups.tick();
         this.reconciler.tick();
+        this.readiness.poll();
       }),
       new Ticker(clock, WATCH_INTERVAL_MS, () => this.checkCluster()),
       new Ticker(clock, ASK_MEMBERS_INTERVAL_MS, () => this.member.askMembers()),
@@ -205,51 +206,20 @@ export class RaftEngine implements Engine<LocalPartitions> {
     return this.membership.address;
   }
 
-  /** A node that cannot count towards a majority yet is not ready: an orchestrator must not stop the next one. */
   get unreadyReasons(): string[] {
-    const reasons: string[] = [];
-    const { stoppedBy } = this.groupCommit;
-    if (stoppedBy !== undefined) reasons.push(stoppedBy.message);
-    const leaderless = this.leaderlessPartitions;
-    if (leaderless > 0) reasons.push(`partitions without a known leader: ${leaderless}`);
-    const behind = [...this.groups.replicas.all()].filter(
-      ({ activeLog }) => activeLog?.raft.isVoter && activeLog.raft.needsSnapshot,
-    );
-    if (behind.length > 0) reasons.push(`replicas that are still catching up: ${behind.length}`);
-    for (const nodeId of this.votingPredecessors())
-      reasons.push(
-        `node ${nodeId} had this address before, and its replicas are not rebuilt yet. ` +
-          `If its data is lost, run \`ringfold drain ${nodeId}\``,
-      );
-    return reasons;
+    return this.readiness.unreadyReasons;
   }
 
-  /** A node that has lost its disk joins under a new id, while its old id still counts as a voter. */
-  private votingPredecessors(): string[] {
-    const members = this.cluster.record?.members ?? [];
-    const own = members.find(({ nodeId }) => nodeId === this.nodeId);
-    if (!this.isNew || own === undefined) return [];
-    const groups = [CLUSTER_GROUP, ...this.ownership.map.inOrder.map(groupOf)];
-    const isVoter = (nodeId: string) =>
-      groups.some((group) =>
-        this.groups.table
-          .get(group)
-          ?.configuration.replicas.some((replica) => replica.nodeId === nodeId && replica.role === 'voter'),
-      );
-    return members
-      .filter((member) => member !== own && member.addresses.peer === own.addresses.peer)
-      .map(({ nodeId }) => nodeId)
-      .filter(isVoter);
+  get isPartlyReady(): boolean {
+    return (
+      this.readiness.isPartlyReady &&
+      this.partitions.all().every(({ quarantine }) => quarantine === undefined)
+    );
   }
 
   private get partitions(): LocalPartitions {
     assert(this.localPartitions !== undefined, 'the engine is opened before it is used');
     return this.localPartitions;
-  }
-
-  private get leaderlessPartitions(): number {
-    return this.ownership.map.inOrder.filter((partition) => !this.groups.hasLeader(groupOf(partition)))
-      .length;
   }
 
   meter(metrics: Metrics): void {
@@ -261,7 +231,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     const { groups } = this;
     const clusterReplica = groups.replicas.get(CLUSTER_GROUP);
     return {
-      leaderlessPartitions: this.cluster.record && this.leaderlessPartitions,
+      leaderlessPartitions: this.cluster.record && this.readiness.leaderlessPartitions,
       isStoreStopped: this.groupCommit.stoppedBy !== undefined,
       storeFreeBytes: this.parts.freeBytes?.(),
       mailboxes: [...groups.replicas.all()].map(({ log }) => log?.waitingCount ?? 0),

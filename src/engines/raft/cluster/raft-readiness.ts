@@ -1,0 +1,96 @@
+import type { Ownership } from '../../../ports/engine.js';
+import type { Membership } from '../../../ports/membership.js';
+import type { GroupCommit } from '../commit/group-commit.js';
+import { CLUSTER_GROUP, groupOf } from '../groups.js';
+import type { GroupRuntime } from '../replica/group-runtime.js';
+import type { KnownCluster } from './known-cluster.js';
+
+export interface RaftReadinessOptions {
+  cluster: KnownCluster;
+  ownership: Pick<Ownership, 'map'>;
+  groups: GroupRuntime;
+  groupCommit: Pick<GroupCommit, 'stoppedBy'>;
+  membership: Pick<Membership, 'members' | 'isLongestRunning'>;
+  /** The node started with an empty store. */
+  isNew: boolean;
+}
+
+/** Decides whether a node gets callers, and whether an orchestrator may stop the next node. */
+export class RaftReadiness {
+  readonly #options: RaftReadinessOptions;
+  #hasKnownAllLeaders = false;
+
+  constructor(options: RaftReadinessOptions) {
+    this.#options = options;
+  }
+
+  /** Called periodically, so that the answers do not depend on when somebody asked before. */
+  poll(): void {
+    const { ownership, groups } = this.#options;
+    this.#hasKnownAllLeaders ||=
+      !ownership.map.isEmpty &&
+      ownership.map.inOrder.every((partition) => groups.hasLeader(groupOf(partition)));
+  }
+
+  get leaderlessPartitions(): number {
+    const { ownership, groups } = this.#options;
+    return ownership.map.inOrder.filter((partition) => !groups.hasLeader(groupOf(partition))).length;
+  }
+
+  get unreadyReasons(): string[] {
+    const reasons = this.#ownReasons();
+    const leaderless = this.leaderlessPartitions;
+    if (leaderless > 0) reasons.push(`partitions without a known leader: ${leaderless}`);
+    return reasons;
+  }
+
+  /** docs/internals/decisions/0052-readiness-in-a-partial-outage.md gives the reason for each condition. */
+  get isPartlyReady(): boolean {
+    const { cluster, ownership, membership } = this.#options;
+    if (this.#ownReasons().length > 0 || this.leaderlessPartitions === ownership.map.inOrder.length)
+      return false;
+    const heard = membership.members().filter(({ health }) => health === 'alive' || health === 'suspect');
+    const upIds = new Set([cluster.nodeId, ...heard.map(({ nodeId }) => nodeId)]);
+    const members = cluster.record?.members.filter(({ status }) => status !== 'removed') ?? [];
+    const upCount = members.filter(({ nodeId }) => upIds.has(nodeId)).length;
+    const isLastResort = membership.isLongestRunning === true && upCount < members.length;
+    if (this.#hasKnownAllLeaders) return 2 * upCount > members.length || isLastResort;
+    // Until gossip reports another node, even a node that has just started looks like the longest running one.
+    return isLastResort && upCount > 1;
+  }
+
+  /** Why this node cannot count towards a majority. */
+  #ownReasons(): string[] {
+    const { groupCommit, groups } = this.#options;
+    const reasons: string[] = [];
+    if (groupCommit.stoppedBy !== undefined) reasons.push(groupCommit.stoppedBy.message);
+    const behind = [...groups.replicas.all()].filter(
+      ({ activeLog }) => activeLog?.raft.isVoter && activeLog.raft.needsSnapshot,
+    );
+    if (behind.length > 0) reasons.push(`replicas that are still catching up: ${behind.length}`);
+    for (const nodeId of this.#votingPredecessors())
+      reasons.push(
+        `node ${nodeId} had this address before, and its replicas are not rebuilt yet. ` +
+          `If its data is lost, run \`ringfold drain ${nodeId}\``,
+      );
+    return reasons;
+  }
+
+  /** A node that has lost its disk joins under a new id, while its old id still counts as a voter. */
+  #votingPredecessors(): string[] {
+    const { cluster, ownership, groups, isNew } = this.#options;
+    const members = cluster.record?.members ?? [];
+    const own = members.find(({ nodeId }) => nodeId === cluster.nodeId);
+    if (!isNew || own === undefined) return [];
+    const isVoter = (nodeId: string) =>
+      [CLUSTER_GROUP, ...ownership.map.inOrder.map(groupOf)].some((group) =>
+        groups.table
+          .get(group)
+          ?.configuration.replicas.some((replica) => replica.nodeId === nodeId && replica.role === 'voter'),
+      );
+    return members
+      .filter((member) => member !== own && member.addresses.peer === own.addresses.peer)
+      .map(({ nodeId }) => nodeId)
+      .filter(isVoter);
+  }
+}
