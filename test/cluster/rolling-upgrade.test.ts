@@ -1,7 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { type Client, connect } from '../../src/client/index.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
+import { AppendLoad } from '../support/append-load.js';
 import { finalStreams, judge, judgeThrough } from '../support/judge-history.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { MixedLoad } from '../support/mixed-load.js';
@@ -94,6 +95,47 @@ it('upgrades a cluster of the first release under load, and back until the level
   await first!.kill('SIGTERM');
   await expect(first!.restart()).rejects.toThrow(`says format ${FEATURE_LEVEL}`);
   await Promise.all(clients.map((one) => one.close()));
+});
+
+it('upgrades a cluster of the third release under load, and only then spreads its replicas over the zones', {
+  timeout: TIMEOUT_MS,
+}, async (test) => {
+  const release = await Release.build('third');
+  if (release === undefined) return test.skip();
+  // That release gives a node at most 15 of the 16 partitions, so some have two replicas in zone a.
+  const hosts = new ReleasedHosts(release, ['a', 'a', 'b', 'c']);
+  const cluster = await LocalCluster.start(4, { hosts, partitionCount: 16 });
+  const addresses = cluster.nodes.map(({ process }) => process.address);
+  await using released = (await release.client()).connect({ addresses });
+  await using current = connect({ addresses });
+  const load = AppendLoad.onAll(
+    { clients: () => [released, current], partitionCount: 16 },
+    { pauseMs: 200 },
+  ).start();
+  onTestFinished(() => load.stop());
+  const placement = async () => (await cluster.status()).partitions.map((row) => row.placement);
+  const operate = (command: string) =>
+    runRingfold(command, '--control', cluster.nodes[0]!.process.controlAddress);
+
+  const before = await placement();
+  await hosts.replace(cluster, cluster.nodes[0]!, 'new');
+  expect(await operate('upgrade')).toMatchObject({ exitCode: 7 });
+  await hosts.replace(cluster, cluster.nodes[0]!, 'released');
+  for (const node of cluster.nodes) await hosts.replace(cluster, node, 'new');
+  expect(await placement()).toEqual(before);
+  expect((await operate('status')).stdout).toMatch(/losing zone 'a' would stop .* Run `ringfold upgrade`/);
+
+  expect(await operate('upgrade')).toMatchObject({ exitCode: 0, stderr: '' });
+  await cluster.settled();
+  expect(await cluster.status()).toMatchObject({ featureLevel: FEATURE_LEVEL });
+  expect((await operate('status')).stdout).not.toContain('losing zone');
+  await load.stop();
+  expect(load.failures).toEqual([]);
+  for (const node of cluster.nodes.slice(0, 2)) await node.kill();
+  expect(await load.history.violations(current)).toEqual([]);
+
+  hosts.choose(0, 'released');
+  await expect(cluster.nodes[0]!.restart()).rejects.toThrow(`says format ${FEATURE_LEVEL}`);
 });
 
 /** Reads whole streams, one after the other, and notes what fails. */

@@ -62,8 +62,11 @@ export class Release {
 export class ReleasedHosts implements NodeHosts {
   private readonly release: Release;
   private readonly newOnes = new Set<number>();
+  private readonly zones: readonly string[];
 
-  constructor(release: Release) {
+  /** @param zones by node number */
+  constructor(release: Release, zones: readonly string[] = []) {
+    this.zones = zones;
     this.release = release;
   }
 
@@ -83,7 +86,9 @@ export class ReleasedHosts implements NodeHosts {
   }
 
   async place(number: number) {
-    return { args: [], wrapper: this.newOnes.has(number) ? [] : this.release.wrapper };
+    const zone = this.zones[number];
+    const args = zone === undefined ? [] : ['--zone', zone];
+    return { args, wrapper: this.newOnes.has(number) ? [] : this.release.wrapper };
   }
 
   reach(address: string): string {
