@@ -8,7 +8,9 @@ COPY proto proto
 COPY scripts scripts
 COPY src src
 COPY console console
-RUN npm run build && npm prune --omit=dev --ignore-scripts
+RUN npm run build
+# `ringfold sql` needs DuckDB, an optional peer. As a required one, it survives the pruning.
+RUN npm pkg delete devDependencies.@duckdb/node-api peerDependenciesMeta && npm prune --omit=dev --ignore-scripts
 
 FROM node:24-bookworm-slim
 WORKDIR /ringfold
@@ -26,10 +28,11 @@ ENV NODE_ENV=production \
     RINGFOLD_DATA_DIR=/data \
     RINGFOLD_LISTEN=0.0.0.0:7400
 VOLUME /data
-# Clients, operators, other nodes, gossip, monitoring, HTTP for clients, HTTP for operators.
-EXPOSE 7400 7401 7402 7403/udp 7403/tcp 7404 7405 7406
-# Asks /readyz: whether the node is a member, and each partition has a leader that it knows. A new cluster waits for all
-# of its nodes.
+# Clients, operators, other nodes, gossip, monitoring, HTTP for clients, HTTP for operators, and tracking if
+# RINGFOLD_TRACKING_LISTEN is 0.0.0.0:7407.
+EXPOSE 7400 7401 7402 7403/udp 7403/tcp 7404 7405 7406 7407
+# Asks /readyz?partial, because proxies and Swarm drop unhealthy containers: a node stays healthy while only some
+# partitions are down. A new cluster waits for all of its nodes.
 HEALTHCHECK --interval=5s --timeout=4s --start-period=60s --retries=3 \
   CMD ["node", "/ringfold/scripts/healthcheck.mjs"]
 ENTRYPOINT ["ringfold"]

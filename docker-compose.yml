@@ -21,6 +21,8 @@ x-environment: &environment
   RINGFOLD_GOSSIP_KEY: "${RINGFOLD_GOSSIP_KEY:?make a key with `openssl rand -base64 32` and export it}"
   # The ports of operators, nodes, gossip, monitoring and HTTP follow that of clients: 7401 to 7406.
   RINGFOLD_LISTEN: 0.0.0.0:7400
+  # The tracking API accepts nothing until you run `ringfold write-key create`.
+  RINGFOLD_TRACKING_LISTEN: 0.0.0.0:7407
 
 services:
   ringfold-1:
@@ -36,6 +38,7 @@ services:
       - 127.0.0.1:7404:7404
       - 127.0.0.1:7405:7405
       - 127.0.0.1:7406:7406
+      - 127.0.0.1:7407:7407
 
   ringfold-2:
     <<: *node
@@ -49,6 +52,7 @@ services:
       - 127.0.0.1:7414:7404
       - 127.0.0.1:7415:7405
       - 127.0.0.1:7416:7406
+      - 127.0.0.1:7417:7407
 
   ringfold-3:
     <<: *node
@@ -62,6 +66,7 @@ services:
       - 127.0.0.1:7424:7404
       - 127.0.0.1:7425:7405
       - 127.0.0.1:7426:7406
+      - 127.0.0.1:7427:7407
 
 volumes:
   ringfold-1:

@@ -20,6 +20,8 @@ x-node: &node
 x-environment: &environment
   RINGFOLD_POSTGRES: postgres://ringfold@postgres/ringfold
   PGPASSWORD: "${POSTGRES_PASSWORD}"
+  # The tracking API accepts nothing until you run `ringfold write-key create`.
+  RINGFOLD_TRACKING_LISTEN: 0.0.0.0:7407
 
 services:
   postgres:
@@ -47,6 +49,7 @@ services:
       - 127.0.0.1:7404:7404
       - 127.0.0.1:7405:7405
       - 127.0.0.1:7406:7406
+      - 127.0.0.1:7407:7407
 
   ringfold-2:
     <<: *node
@@ -59,6 +62,7 @@ services:
       - 127.0.0.1:7414:7404
       - 127.0.0.1:7415:7405
       - 127.0.0.1:7416:7406
+      - 127.0.0.1:7417:7407
 
 volumes:
   postgres:

@@ -32,7 +32,7 @@ describe.runIf(hasHelm)('the Helm chart', () => {
   it.each([
     REQUIRED,
     `${REQUIRED},tls.existingSecret=tls,model.source=text,backup.existingClaim=backups,backup.scrubAfter=7d`,
-    `${REQUIRED},${ON_POSTGRES},replicas=1,model.source=text,backup.s3=s3://backups`,
+    `${REQUIRED},${ON_POSTGRES},replicas=1,tls.existingSecret=tls,model.source=text,backup.s3=s3://backups`,
   ])('passes helm lint with %s', (values) => {
     const { status, stdout } = helm('lint', '--strict', '--kube-version=1.30.0', CHART, '--set', values);
     expect(status, stdout).toBe(0);
@@ -49,7 +49,6 @@ describe.runIf(hasHelm)('the Helm chart', () => {
     ['gossipKey.value=secret', 'gossipKey'],
     ['replicas=2', 'replicas'],
     ['postgres.existingSecret=database', 'gossipKey does not go with postgres.existingSecret'],
-    [`${ON_POSTGRES},tls.existingSecret=tls`, 'tls.existingSecret does not go with postgres.existingSecret'],
     [`${ON_POSTGRES},replicas=0`, 'replicas'],
     ['replicaCount=5', 'replicaCount'],
     ['backup.s3=backups/shop', 's3'],
@@ -99,6 +98,11 @@ describe.runIf(hasHelm)('the Helm chart', () => {
       await cluster.run(
         `curl --fail-with-body --resolve ringfold:7405:${address} http://ringfold:7405/v1/customers`,
       );
+      await cluster.run(`key=$(kubectl exec ringfold-0 -- ringfold write-key create shop)
+        port=$(kubectl get service ringfold --output=jsonpath='{.spec.ports[?(@.name=="tracking")].targetPort}')
+        curl --fail-with-body --user $key: http://${address}:$port/v1/track --data '{"userId":"ana","event":"Seen"}'`);
+      const query = "select distinct customer_id from events where aggregate = 'activity'";
+      expect(await cluster.run(`kubectl exec ringfold-0 -- ringfold sql --csv "${query}"`)).toContain('ana');
 
       const load = AppendLoad.onAll(
         { clients: () => cluster.clients(), partitionCount: 8 },
@@ -140,7 +144,8 @@ describe.runIf(hasHelm)('the Helm chart', () => {
       );
       await cluster.run(`env $(cat backup.env) node dist/main.js backup verify s3://backups/shop/${backup}`);
 
-      await cluster.run(TLS_AND_CLAIM);
+      await cluster.run(tlsSecret('*.ringfold-nodes.default.svc.cluster.local'));
+      await cluster.run(CLAIM);
       await cluster.run(
         `${UPGRADE} --set tls.existingSecret=tls,backup.s3=,backup.existingClaim=backups,backup.scrubAfter=7d`,
       );
@@ -151,13 +156,7 @@ describe.runIf(hasHelm)('the Helm chart', () => {
       await cluster.run('kubectl wait job/second-backup --for=condition=complete --timeout=1h');
       await cluster.run(`node dist/main.js backup verify ${await kubelet.claimDirectory('backups')}/2*`);
 
-      const [certificate, privateKey] = ['tls.crt', 'tls.key'].map((name) =>
-        readFileSync(join(cluster.directory, name)),
-      );
-      const [client] = cluster.clients({
-        token,
-        tls: { certificateAuthorities: certificate!, certificate: certificate!, privateKey: privateKey! },
-      });
+      const [client] = cluster.clients({ token, tls: clientTls(cluster) });
       expect(await load.history.violations(client!)).toEqual([]);
       // No process has crashed or was killed. The drained node ends with 8.
       const ends = kubelet.started.flatMap(({ name, ended }) =>
@@ -168,7 +167,7 @@ describe.runIf(hasHelm)('the Helm chart', () => {
   );
 
   it.runIf(hasNamespaces() && hasKubernetes() && installedPostgres())(
-    'runs nodes on PostgreSQL through an update and a change of their number, and loses nothing',
+    'runs nodes on PostgreSQL through an update, a change of their number and a change to TLS, and loses nothing',
     { timeout: 900_000 },
     async () => {
       const install = codeBlocks('docs/guides/postgres.md').find(({ text }) => text.includes(CHART))!.text;
@@ -216,12 +215,28 @@ describe.runIf(hasHelm)('the Helm chart', () => {
       expect(kubelet.started.flatMap(({ ended }) => ended.map(({ exitCode }) => exitCode))).toEqual([
         0, 0, 0,
       ]);
+
+      await cluster.run(tlsSecret('*.default.pod.cluster.local'));
+      await cluster.run(`${UPGRADE} --wait --set replicas=2,tls.existingSecret=tls`);
+      await hasNodes(2);
+      // Each of these clients asks one node, which forwards to the other.
+      for (const client of cluster.clients({ tls: clientTls(cluster) }))
+        expect(await load.history.violations(client)).toEqual([]);
     },
   );
 });
 
 function blocksOf(page: string): string[] {
   return codeBlocks(page).map(({ text }) => text.trim());
+}
+
+function clientTls({ directory }: Cluster) {
+  const certificate = readFileSync(join(directory, 'tls.crt'));
+  return {
+    certificateAuthorities: certificate,
+    certificate,
+    privateKey: readFileSync(join(directory, 'tls.key')),
+  };
 }
 
 const MODEL = `import { defineAggregate } from 'ringfold/model';
@@ -236,10 +251,12 @@ export const card = defineAggregate({
 `;
 
 /** The certificate has the names that values.yaml asks for, and the address at which this process reaches the pods. */
-const TLS_AND_CLAIM = `
+const tlsSecret = (podNames: string) => `
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=ringfold -keyout tls.key -out tls.crt \\
-  -addext 'subjectAltName=DNS:ringfold.default.svc.cluster.local,DNS:*.ringfold-nodes.default.svc.cluster.local,IP:127.0.0.1'
-kubectl create secret generic tls --from-file=tls.crt --from-file=tls.key --from-file=ca.crt=tls.crt
+  -addext 'subjectAltName=DNS:ringfold.default.svc.cluster.local,DNS:${podNames},IP:127.0.0.1'
+kubectl create secret generic tls --from-file=tls.crt --from-file=tls.key --from-file=ca.crt=tls.crt`;
+
+const CLAIM = `
 kubectl create --filename - <<END
 apiVersion: v1
 kind: PersistentVolumeClaim

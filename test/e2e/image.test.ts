@@ -1,11 +1,13 @@
-import { spawn } from 'node:child_process';
+import { execSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, statSync } from 'node:fs';
+import { copyFileSync, readFileSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Readiness } from '../../src/server/metrics-pages.js';
 import { type MetricsServer, startMetricsServer } from '../../src/server/metrics-server.js';
 import { silentLogger } from '../support/open-node.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const HEALTHCHECK = 'scripts/healthcheck.mjs';
 
@@ -41,6 +43,14 @@ describe('the health check of the image', () => {
     const server = await openPages({ isReady: true, reasons: [] });
     // As a container would listen: on all addresses.
     expect(await checkHealth(`0.0.0.0:${server.port}`)).toEqual({ code: 0, text: '{"status":"ready"}\n' });
+  });
+
+  it('is well while only some partitions are down', async () => {
+    const server = await openPages({ isReady: false, isPartlyReady: true, reasons: ['no leader'] });
+    expect(await checkHealth(server.address)).toEqual({
+      code: 0,
+      text: '{"status":"partly ready","reasons":["no leader"]}\n',
+    });
   });
 
   it('follows the port of clients, as the node does', async () => {
@@ -102,9 +112,21 @@ describe('the Dockerfile', () => {
     expect(instructions.join('\n')).toContain('npm prune --omit=dev');
   });
 
+  it('keeps DuckDB for `ringfold sql` when it prunes', async () => {
+    const cwd = await temporaryDirectory();
+    for (const file of ['package.json', 'package-lock.json']) copyFileSync(file, join(cwd, file));
+    const prune = argumentsOf('RUN', instructions).find((words) => words.includes('prune'))!;
+    // The lock file marks the packages that npm would remove.
+    execSync(`${prune.join(' ')} --package-lock-only --offline --no-audit`, { cwd });
+    const { packages } = JSON.parse(readFileSync(join(cwd, 'package-lock.json'), 'utf8'));
+    expect(packages['node_modules/vitest']).toHaveProperty('dev');
+    for (const name of ['node-api', 'node-bindings', 'node-bindings-linux-x64', 'node-bindings-linux-arm64'])
+      expect(packages[`node_modules/@duckdb/${name}`]).not.toHaveProperty('dev');
+  });
+
   it('tells the ports that a node listens on by default', () => {
     expect(argumentsOf('EXPOSE')).toEqual([
-      ['7400', '7401', '7402', '7403/udp', '7403/tcp', '7404', '7405', '7406'],
+      ['7400', '7401', '7402', '7403/udp', '7403/tcp', '7404', '7405', '7406', '7407'],
     ]);
   });
 

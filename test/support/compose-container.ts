@@ -62,6 +62,17 @@ export class ComposeContainer {
     return await finished(this.spawn(command));
   }
 
+  /** Creates a write key, and sends a message to the container's port behind a published one. Returns the answer. */
+  async track(hostPort: number): Promise<string> {
+    const { name, ports } = this.service;
+    const published = ports.find((one) => one.hostPort === hostPort);
+    if (published === undefined) throw new Error(`${name} does not publish port ${hostPort}`);
+    const key = (await this.exec('ringfold', 'write-key', 'create', 'shop')).stdout.trim();
+    const url = `http://${this.network.addressOf(name)}:${published.port}/v1/track`;
+    const curl = ['curl', '--user', `${key}:`, '--data', '{"userId":"ana","event":"Seen"}', url];
+    return (await finished(this.network.spawn(undefined, curl))).stdout;
+  }
+
   private stop(): void {
     this.isStopped = true;
     this.kill('SIGKILL');

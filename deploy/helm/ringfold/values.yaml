@@ -10,7 +10,7 @@ image:
 replicas: 3
 
 postgres:
-  # Keeps the data in PostgreSQL. The nodes then form a Deployment, without `gossipKey`, `storage` and `tls`.
+  # Keeps the data in PostgreSQL. The nodes then form a Deployment, without `gossipKey` and `storage`.
   # A Secret that has the URL in RINGFOLD_POSTGRES. Its other keys are files that the URL can name, such as
   # sslrootcert=/etc/ringfold/postgres/ca.crt. Nodes read it when they start, so restart them after a change.
   existingSecret: ""
@@ -24,6 +24,7 @@ gossipKey:
 tls:
   # Turns on TLS. A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. The certificate must be valid for
   # servers and clients, and name ringfold.NAMESPACE.svc.cluster.local and *.ringfold-nodes.NAMESPACE.svc.cluster.local.
+  # On PostgreSQL, the second name is *.NAMESPACE.pod.cluster.local, and the cluster's DNS must have such records.
   # Nodes read it when they start, so restart them after a renewal.
   existingSecret: ""
   # Clients and nodes must show a certificate from ca.crt. Without this, traffic between nodes is not encrypted.

@@ -16,12 +16,14 @@ export interface Pod {
     terminationGracePeriodSeconds: number;
     securityContext: { runAsUser: number; runAsGroup: number; fsGroup?: number };
     subdomain?: string;
+    hostAliases?: { ip: string; hostnames: string[] }[];
   };
 }
 
 export interface Container {
   name: string;
   image: string;
+  command?: string[];
   args: string[];
   env: Variable[];
   envFrom?: { secretRef: { name: string } }[];

@@ -58,11 +58,21 @@ export class RunningPod {
     return this.child !== undefined;
   }
 
-  /** As in Kubernetes, a pod knows its own name from the start. */
+  /** As in Kubernetes, a pod knows its own name and its aliases from the start, and the name of any address resolves. */
   setDns(lines: string): void {
     const own = `${this.address} ${this.name}.${this.setup.pod.spec.subdomain}.default.svc.cluster.local`;
-    const others = lines.split('\n').filter((line) => !line.includes(` ${this.name}.`));
-    writeFileSync(join(this.setup.root, 'etc/hosts'), ['127.0.0.1 localhost', own, ...others, ''].join('\n'));
+    const { network, pod } = this.setup;
+    const { hostAliases = [] } = pod.spec;
+    const aliases = hostAliases.map(({ ip, hostnames }) => `${ip} ${hostnames.join(' ')}`);
+    const byAddress = network.hosts
+      .map((host) => network.addressOf(host))
+      .map((address) => `${address} ${address.replaceAll('.', '-')}.default.pod.cluster.local`);
+    const known = [`${this.name}.`, ...hostAliases.flatMap(({ hostnames }) => hostnames)];
+    const others = lines.split('\n').filter((line) => !known.some((name) => line.includes(` ${name}`)));
+    writeFileSync(
+      join(this.setup.root, 'etc/hosts'),
+      ['127.0.0.1 localhost', own, ...aliases, ...byAddress, ...others, ''].join('\n'),
+    );
   }
 
   /** Resolves when the container has ended for good. */
@@ -118,7 +128,7 @@ export class RunningPod {
     return network.spawn(host, [
       ...['unshare', '--mount', '--pid', '--kill-child', 'sh', join(import.meta.dirname, 'container.sh')],
       ...[root, `${runAsUser}:${runAsGroup}`, ...mounts.flat(), '--'],
-      ...[...this.envWords, ...IMAGE.entrypoint, ...this.container.args],
+      ...[...this.envWords, ...(this.container.command ?? IMAGE.entrypoint), ...this.container.args],
     ]);
   }
 

@@ -79,7 +79,10 @@ RINGFOLD_KEY: /etc/ringfold/tls/tls.key
 {{- $name := include "ringfold.name" . }}
 {{- $domain := include "ringfold.podDomain" . }}
 {{- $service := printf "%s.%s" $name .Release.Namespace }}
-{{- if .Values.postgres.existingSecret }}
+{{- if and .Values.postgres.existingSecret .Values.tls.existingSecret }}
+RINGFOLD_ADDRESS: {{ include "ringfold.serviceHost" . }}:7400
+RINGFOLD_CONTROL: {{ include "ringfold.serviceHost" . }}:7401
+{{- else if .Values.postgres.existingSecret }}
 RINGFOLD_ADVERTISE: $(POD_IP)
 {{- else }}
 # Kubernetes writes this name into the pod's /etc/hosts, so it is right before DNS is.
@@ -91,6 +94,7 @@ RINGFOLD_JOIN: {{ $name }}-0.{{ $domain }}:7403,{{ $name }}-1.{{ $domain }}:7403
 RINGFOLD_ADDRESS: $(POD_NAME).{{ $domain }}:7400
 RINGFOLD_CONTROL: $(POD_NAME).{{ $domain }}:7401
 {{- end }}
+RINGFOLD_TRACKING_LISTEN: 0.0.0.0:7407
 RINGFOLD_ZONE: $(POD_ZONE)
 RINGFOLD_HTTP_HOST: {{ $name }},{{ $service }},{{ $service }}.svc,{{ include "ringfold.serviceHost" . }}
 {{- with concat .Values.model.files (ternary (list) (list "/etc/ringfold/model/model.ts") (empty .Values.model.source)) }}

@@ -2,9 +2,7 @@
 {{- include "ringfold.refuseUndrainedScaleDown" . }}
 {{- $name := include "ringfold.name" . }}
 {{- $postgres := .Values.postgres.existingSecret }}
-{{- if and $postgres .Values.tls.existingSecret }}
-{{- fail "tls.existingSecret does not go with postgres.existingSecret: these pods advertise their IP addresses, which one certificate cannot name. End TLS at a proxy or in a service mesh" }}
-{{- end }}
+{{- $isNamedByAddress := and $postgres .Values.tls.existingSecret }}
 {{- if and (not $postgres) (lt (int .Values.replicas) 3) }}
 {{- fail "replicas must be at least 3, unless postgres.existingSecret is set" }}
 {{- end -}}
@@ -38,6 +36,11 @@ spec:
     spec:
       {{- include "ringfold.pod" . | nindent 6 }}
       terminationGracePeriodSeconds: 60
+      {{- if $isNamedByAddress }}
+      # Commands in `kubectl exec` reach their own node by a name that the certificate has.
+      hostAliases:
+        - { ip: 127.0.0.1, hostnames: [{{ include "ringfold.serviceHost" . }}] }
+      {{- end }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
       topologySpreadConstraints:
@@ -57,6 +60,15 @@ spec:
       containers:
         - name: ringfold
           {{- include "ringfold.container" . | nindent 10 }}
+          {{- if $isNamedByAddress }}
+          # A certificate cannot name the pods' addresses, so each pod advertises the DNS name of its address. That name
+          # resolves at once. The name of a StatefulSet's pod would lag while the node already owns partitions.
+          command:
+            - bash
+            - -c
+            - RINGFOLD_ADVERTISE=${RINGFOLD_ADVERTISE:-${POD_IP//[.:]/-}.{{ .Release.Namespace }}.pod.{{ .Values.clusterDomain }}} exec ringfold "$@"
+            - ringfold
+          {{- end }}
           args: [start]
           env:
             # Kubernetes 1.35 and later copy this label from the host. Without it, each node is a zone of its own.
@@ -97,6 +109,7 @@ spec:
             - { name: metrics, containerPort: 7404 }
             - { name: http, containerPort: 7405 }
             - { name: control-http, containerPort: 7406 }
+            - { name: tracking, containerPort: 7407 }
           # A node with a store checks every file of it before it listens. This allows an hour.
           startupProbe:
             httpGet: { path: /healthz, port: metrics }
@@ -109,8 +122,9 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           # Updates and evictions wait for this. By the second success, the node has learned whether it must catch up.
+          # `partial` keeps running pods in the Service while some partitions are down. A restarted pod waits for all.
           readinessProbe:
-            httpGet: { path: /readyz, port: metrics }
+            httpGet: { path: "/readyz?partial", port: metrics }
             periodSeconds: 5
             timeoutSeconds: 4
             successThreshold: 2

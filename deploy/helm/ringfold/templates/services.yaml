@@ -11,6 +11,7 @@ spec:
     - { name: control, port: 7401 }
     - { name: http, port: 7405 }
     - { name: control-http, port: 7406 }
+    - { name: tracking, port: 7407 }
 ---
 # Lists all pods for monitoring, and gives those of a StatefulSet names. These nodes must find each other to become ready.
 apiVersion: v1
