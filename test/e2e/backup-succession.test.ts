@@ -21,7 +21,7 @@ const visits = defineAggregate({
   stateVersion: 1,
   initial: { page: '' },
   events: { came: { schema: z.strictObject({ page: z.string() }), fold: (_, { data }) => data } },
-  retain: { maxCount: 4 },
+  retain: { maxCount: 16 },
 });
 const start = () => BackedUpNode.start({ aggregates: [visits] });
 
@@ -136,10 +136,11 @@ describe('a declared successor keeps the chain of its origin whole', () => {
     await copy.client.remove('cid');
     for (const length of [15, 3]) await visit(origin, length);
     await origin.backUp(repository);
-    await visit(origin, 2);
+    // Retention checks a stream at every 16th event. It keeps the second append, which only the base has.
+    await visit(origin, 14);
     const oldest = async () =>
       (await collect(origin.client.read('cid', { aggregate: 'visits' })))[0]!.revision;
-    await waitUntil(async () => (await oldest()) > 0n, 'the truncation');
+    await waitUntil(async () => (await oldest()) > 0n, 'the truncation', 60_000);
     const { directory } = await origin.backUp(repository);
     await origin.must('backup', join(repository, 'full'));
     await takeOver();
