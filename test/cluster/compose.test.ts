@@ -78,7 +78,7 @@ describe(FILE, () => {
       const [name, program, ...args] = EXEC.replace('docker compose exec ', '').split(' ');
       const container = containers.find(({ service }) => service.name === name)!;
       expect((await container.exec(program!, ...args)).stdout).toContain('3 nodes');
-      expect(await second.track(7417)).toBe('{"success":true}');
+      expect(await second.track(7417)).toBe('{"success":true}\n');
     },
   );
 });

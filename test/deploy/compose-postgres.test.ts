@@ -72,7 +72,7 @@ describe(FILE, () => {
         { revision: 0, tag: 'before', count: IDS.length },
         { revision: 1, tag: 'meanwhile', count: IDS.length },
       ]);
-      expect(await second.track(7417)).toBe('{"success":true}');
+      expect(await second.track(7417)).toBe('{"success":true}\n');
     },
   );
 });
