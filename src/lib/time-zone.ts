@@ -39,6 +39,12 @@ export function timeZone(name: string): TimeZone | undefined {
   return format && { name, instantsAt: (clockMs) => instantsIn(format, clockMs) };
 }
 
+/** Returns a zone's offset at each instant, in milliseconds east of UTC. It accepts every name that ICU knows. */
+export function zoneOffsets(name: string): ((instantMs: number) => number) | undefined {
+  const format = offsetFormat(name);
+  return format && ((instantMs) => offsetAt(format, instantMs));
+}
+
 function offsetFormat(timeZone: string): Intl.DateTimeFormat | undefined {
   try {
     return new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });

@@ -1,11 +1,11 @@
 /** `ringfold sql` as a process: signals, crashes, locks, and the optional package. */
-import type { ChildProcess } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { finished, spawnRingfold } from '../support/ringfold-process.js';
 import { filesWith, startSqlNode } from '../support/sql.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -52,8 +52,54 @@ it.runIf(process.platform === 'linux')(
   },
 );
 
-it('names the process that holds a mirror, and survives kills during a load and a rewrite', async () => {
-  const { node, client, command, rows } = await startSqlNode();
+/** Runs statements in another process, which keeps its files open as a BI tool does. */
+async function startTool(statements: string): Promise<ChildProcess> {
+  const program = `const { DuckDBConnection } = await import('@duckdb/node-api');
+    globalThis.connection = await DuckDBConnection.create();
+    await connection.run(process.argv[1]);
+    console.log('open');
+    process.stdin.resume();`;
+  const tool = spawn(process.execPath, ['--input-type=module', '-e', program, statements]);
+  onTestFinished(() => void tool.kill('SIGKILL'));
+  await once(tool.stdout, 'data');
+  return tool;
+}
+
+it.each(['read_only', 'read_write'])('updates a mirror that a tool has open as %s', async (mode) => {
+  const { client, command, rows } = await startSqlNode();
+  const directory = await temporaryDirectory();
+  const file = join(directory, 'm.duckdb');
+  await client.append('Qzremoved', NOTE);
+  await rows('select 1', '--mirror', file);
+  for (const [count, change] of [
+    [2, () => client.append('ana', NOTE)],
+    [1, () => client.remove('Qzremoved')],
+  ] as const) {
+    const tool = await startTool(`attach '${file}' (${mode})`);
+    await change();
+    const updated = await command(['select count(*) as n from events', '--csv', '--mirror', file]);
+    expect(updated).toMatchObject({ exitCode: 0, stdout: `n\n${count}\n` });
+    expect(updated.stderr.replace(/\s+/g, ' ')).toContain(`(PID ${tool.pid}), which keeps the old copy`);
+    expect(await readdir(directory)).toEqual(['m.duckdb']);
+  }
+  expect(await filesWith(directory, 'Qzremoved')).toEqual([]);
+});
+
+it.each(["attach 'FILE'; create view m.own as select 1", "attach 'FILE.update-lock' (type duckdb)"])(
+  'names the process that is changing a mirror: %s',
+  async (statements) => {
+    const { command, rows } = await startSqlNode();
+    const file = join(await temporaryDirectory(), 'm.duckdb');
+    await rows('select 1', '--mirror', file);
+    const tool = await startTool(statements.replace('FILE', file));
+    const refused = await command(['from events', '--mirror', file]);
+    expect(refused).toMatchObject({ exitCode: 5, stdout: '' });
+    expect(refused.stderr).toMatch(new RegExp(`is open in .*\\(PID ${tool.pid}\\)`));
+  },
+);
+
+it('a mirror survives kills during a load and a rewrite', async () => {
+  const { node, client, rows } = await startSqlNode();
   const directory = await temporaryDirectory();
   const file = join(directory, 'm.duckdb');
   await client.append('Qzremoved', NOTE);
@@ -68,13 +114,6 @@ it('names the process that holds a mirror, and survives kills during a load and 
   const counts = 'select count(*), count(distinct (customer_id, revision)) from events';
   await killWhen(() => existsSync(`${file}.wal`));
   expect(await rows(counts, '--mirror', file)).toEqual([[20_001, 20_001]]);
-
-  const { child, ended } = await startQuery(node.address, ENDLESS, '--mirror', file);
-  const refused = await command(['from events', '--mirror', file]);
-  expect(refused).toMatchObject({ exitCode: 5, stdout: '' });
-  expect(refused.stderr).toMatch(new RegExp(`is open in .*\\(PID ${child.pid}\\)`));
-  child.kill('SIGKILL');
-  await ended;
 
   await client.remove('Qzremoved');
   await killWhen(({ pid }) => existsSync(`${file}.${pid}.draft`));

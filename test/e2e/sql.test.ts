@@ -157,6 +157,34 @@ describe('with accounts', () => {
     expect(table.stdout).toBe('amount  text\n  1.50  \\u001bx\n 20.00  NULL\n');
   });
 
+  it.each([
+    ["select (1, 2), [(1.50, ('a', null))]", [[[1, 2], [[1.5, ['a', null]]]]]],
+    ["/* a /* b; */ it's; */ select 1; -- c\rselect $é$;$é$ /* /* */ ; */", [[1], [';']]],
+    [
+      "set TimeZone = 'Europe/Berlin'; select timestamptz '2026-01-01 00:00Z', [timestamptz '2026-07-01 00:00Z']",
+      [['2026-01-01T01:00:00.000+01:00', ['2026-07-01T02:00:00.000+02:00']]],
+    ],
+    [
+      "set TimeZone = 'America/St_Johns'; select t::timestamptz_ns, t::variant, union_value(a := t) from (select timestamptz '2026-01-01 12:00Z' as t)",
+      [Array(3).fill('2026-01-01T08:30:00.000-03:30')],
+    ],
+  ])('answers %s', async (query, rows) => {
+    expect(await sql.rows(query)).toEqual(rows);
+  });
+
+  it('prints values of all types', async () => {
+    expect(await sql.rows('from test_all_types()')).toHaveLength(3);
+    expect(await sql.rows(`select '[1, "a", {"b": [null, [2], {}]}]'::json::variant`)).toEqual([
+      [[1, 'a', { b: [null, [2], {}] }]],
+    ]);
+  });
+
+  it.each(['explain', 'explain analyze'])('prints the plan of %s in lines', async (words) => {
+    const { stdout } = await sql.command([`${words} select 1`]);
+    expect(stdout).toMatch(/│\n/);
+    expect(stdout).not.toContain('\\u000a');
+  });
+
   it('writes Parquet with exact sums, and keeps the old file if the query fails', async () => {
     const directory = await temporaryDirectory();
     const file = join(directory, "it's.parquet");

@@ -1,5 +1,5 @@
 import { csvLine } from '../../lib/csv-line.js';
-import { counted, printable } from '../../lib/printable.js';
+import { counted, printable, printableLines } from '../../lib/printable.js';
 import { NUMBER, objectJson, type ResultColumn } from '../../tools/sql/result-values.js';
 import type { ResultPrinter } from '../../tools/sql/sql-runner.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -14,7 +14,7 @@ type Cell = string | null;
 /** Prints results as a table, as CSV, or as lines of JSON. */
 export function resultPrinter(session: Session, isCsv: boolean): ResultPrinter {
   const { out, settings } = session;
-  return {
+  const printer: ResultPrinter = {
     async rows(columns, pages) {
       if (settings.json) {
         for await (const page of pages)
@@ -29,9 +29,15 @@ export function resultPrinter(session: Session, isCsv: boolean): ResultPrinter {
         }
       } else await printTable(session, columns, pages);
     },
+    async plan(columns, pages) {
+      if (settings.json || isCsv) return await printer.rows(columns, pages);
+      for await (const page of pages)
+        for (const row of page) await out.line(printableLines(String(row.at(-1)).trimEnd()));
+    },
     written: (file, rows) =>
       out.line(settings.json ? JSON.stringify({ file, rows }) : `${counted(rows, 'row')} written to ${file}`),
   };
+  return printer;
 }
 
 /** A negative number is no formula, and may have more digits than a JavaScript number. */

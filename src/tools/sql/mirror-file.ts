@@ -1,5 +1,16 @@
 import { existsSync, rmSync } from 'node:fs';
-import { chmod, readdir, realpath, rename, rm, stat, statfs } from 'node:fs/promises';
+import {
+  chmod,
+  constants,
+  copyFile,
+  open,
+  readdir,
+  realpath,
+  rename,
+  rm,
+  stat,
+  statfs,
+} from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { RingfoldError } from '../../core/errors.js';
@@ -11,23 +22,32 @@ import { quoted } from './statements.js';
 export const MIRROR = 'mirror';
 /** BI tools bring their own DuckDB, which may be older than ours. */
 const FORMAT = "type duckdb, storage_version 'v1.2.0'";
+const WRITABLE = 'type duckdb, read_write';
 /** @limit command Percentage of the free disk space beside a mirror that a query may use. `REQUEST_TOO_LARGE`. */
 const SPILL_PERCENT_MAX = 50;
 
-/** The file of `--mirror`. DuckDB locks it while it is attached. */
+/**
+ * The file of `--mirror`. DuckDB cannot write a file that another process has open, so an update then works on a copy,
+ * which replaces the file.
+ */
 export class MirrorFile {
   /** As the user wrote it. */
   readonly name: string;
   private readonly path: string;
   private readonly draftPath: string;
   private readonly spillPath: string;
+  private readonly copyPath: string;
+  private readonly lockPath: string;
   private readonly connection: DuckDBConnection;
+  private isCopyAttached = false;
 
   private constructor(name: string, path: string, connection: DuckDBConnection) {
     this.name = name;
     this.path = path;
     this.draftPath = `${path}.${process.pid}.draft`;
     this.spillPath = `${path}.${process.pid}.spill`;
+    this.copyPath = `${path}.${process.pid}.copy`;
+    this.lockPath = `${path}.update-lock`;
     this.connection = connection;
   }
 
@@ -44,15 +64,36 @@ export class MirrorFile {
     return file;
   }
 
-  /** Creates the file if it is missing. @throws UNAVAILABLE if another process has it open; INVALID_ARGUMENT */
-  async attach(mode: 'read_write' | 'read_only'): Promise<void> {
-    const options = mode === 'read_write' && !existsSync(this.path) ? FORMAT : `type duckdb, ${mode}`;
+  /**
+   * Attaches the mirror for writing while `change` runs. Creates the file if it is missing.
+   * @throws UNAVAILABLE if another process is changing it; INVALID_ARGUMENT
+   */
+  async update(change: () => Promise<void>, warn: (text: string) => void): Promise<void> {
+    await this.lock();
     try {
-      await this.connection.run(`attach ${quoted(this.path)} as ${MIRROR} (${options}); use ${MIRROR}`);
-    } catch (thrown) {
-      throw this.attachError(thrown as Error);
+      await this.deleteLeftovers();
+      const holder = await this.attachWritable();
+      await change();
+      if (this.isCopyAttached) {
+        await this.connection.run(`checkpoint ${MIRROR}`);
+        await this.detach();
+        await this.replaceWith(this.copyPath);
+      }
+      if (holder !== undefined)
+        warn(
+          `${this.name} is open in ${holder}, which keeps the old copy, with any data erased since, until it opens the file again.`,
+        );
+    } finally {
+      await this.detach().finally(() => {
+        deleteDatabase(this.copyPath);
+        deleteDatabase(this.lockPath);
+      });
+      await this.connection.run('detach update_lock');
     }
-    if (mode === 'read_write') await this.deleteLeftovers();
+  }
+
+  attachReadOnly(): Promise<void> {
+    return this.attach(this.path, 'type duckdb, read_only');
   }
 
   async detach(): Promise<void> {
@@ -73,21 +114,20 @@ export class MirrorFile {
         copy from database ${MIRROR} to draft;
         use draft; ${finish}; use ${MIRROR};
         checkpoint draft; detach draft`);
-      await chmod(this.draftPath, (await stat(this.path)).mode);
-      // The old file is still locked, so no other process is writing to it.
-      await rename(this.draftPath, this.path);
-      await syncDirectory(dirname(this.path));
+      await this.replaceWith(this.draftPath);
     } catch (thrown) {
       await this.connection.run(`use ${MIRROR}; detach database if exists draft`).catch(() => undefined);
-      this.deleteDraft();
+      deleteDatabase(this.draftPath);
       throw fileError(this.name, thrown);
     }
     await this.detach();
-    await this.attach('read_write');
+    deleteDatabase(this.copyPath);
+    await this.attachWritable();
   }
 
   deleteTemporaryFiles(): void {
-    this.deleteDraft();
+    deleteDatabase(this.draftPath);
+    deleteDatabase(this.copyPath);
     rmSync(this.spillPath, { force: true, recursive: true });
   }
 
@@ -96,24 +136,86 @@ export class MirrorFile {
     return new RingfoldError('INVALID_ARGUMENT', message, { cause });
   }
 
-  private deleteDraft(): void {
-    for (const path of [this.draftPath, `${this.draftPath}.wal`]) rmSync(path, { force: true });
+  /**
+   * Keeps other commands from updating, or an older copy could replace a newer one. The lock is that of an empty database,
+   * so it ends with the process.
+   */
+  private async lock(): Promise<void> {
+    const take = () => this.connection.run(`attach ${quoted(this.lockPath)} as update_lock (type duckdb)`);
+    try {
+      await take().catch((thrown: unknown) => {
+        if (holderIn(thrown) !== undefined || !existsSync(this.lockPath)) throw thrown;
+        // A command was killed while it created the file.
+        deleteDatabase(this.lockPath);
+        return take();
+      });
+    } catch (thrown) {
+      throw this.attachError(thrown as Error);
+    }
   }
 
-  /** A killed command leaves files that may hold erased data. No other command is working while the lock is ours. */
+  private async attach(path: string, options: string): Promise<void> {
+    try {
+      await this.connection.run(`attach ${quoted(path)} as ${MIRROR} (${options}); use ${MIRROR}`);
+    } catch (thrown) {
+      throw this.attachError(thrown as Error);
+    }
+    this.isCopyAttached = path === this.copyPath;
+  }
+
+  /** If another process has the file open, attaches a copy and returns that process's name. */
+  private async attachWritable(): Promise<string | undefined> {
+    try {
+      await this.attach(this.path, existsSync(this.path) ? WRITABLE : FORMAT);
+      return undefined;
+    } catch (thrown) {
+      const holder = holderIn((thrown as Error).cause);
+      if (holder === undefined || !(await this.copyIfIdle())) throw thrown;
+      await this.attach(this.copyPath, WRITABLE);
+      return holder;
+    }
+  }
+
+  /** Returns false if the file changed meanwhile. @throws UNAVAILABLE if a writer has changes in the log */
+  private async copyIfIdle(): Promise<boolean> {
+    const hasLog = existsSync(`${this.path}.wal`);
+    // Only a writer keeps readers out. Without one, the log is that of a killed command.
+    if (hasLog) await this.attachReadOnly().then(() => this.detach());
+    try {
+      const { mtimeMs } = await stat(this.path);
+      for (const ending of hasLog ? ['', '.wal'] : [''])
+        await copyFile(this.path + ending, this.copyPath + ending, constants.COPYFILE_FICLONE);
+      return (await stat(this.path)).mtimeMs === mtimeMs;
+    } catch (thrown) {
+      throw fileError(this.name, thrown);
+    }
+  }
+
+  private async replaceWith(path: string): Promise<void> {
+    const handle = await open(path, 'r+');
+    await handle.sync().finally(() => handle.close());
+    await chmod(path, (await stat(this.path)).mode);
+    // The old file's log would be replayed on the new one.
+    await rm(`${this.path}.wal`, { force: true });
+    await rename(path, this.path);
+    await syncDirectory(dirname(this.path));
+  }
+
+  /** A killed command leaves files that may hold erased data. While the lock is ours, other commands can only run queries. */
   private async deleteLeftovers(): Promise<void> {
     const [directory, own] = [dirname(this.path), basename(this.path)];
     for (const name of await readdir(directory)) {
-      const path = join(directory, name);
-      const isLeft = name.startsWith(own) && /^\.\d+\.(draft|draft\.wal|spill)$/.test(name.slice(own.length));
-      if (isLeft && path !== this.spillPath) await rm(path, { force: true, recursive: true });
+      const [, pid, kind] = /^\.(\d+)\.(draft|copy|spill)(\.wal)?$/.exec(name.slice(own.length)) ?? [];
+      if (!name.startsWith(own) || kind === undefined || (kind === 'spill' && isRunning(Number(pid))))
+        continue;
+      await rm(join(directory, name), { force: true, recursive: true });
     }
   }
 
   private attachError(cause: Error): RingfoldError {
-    if (/Could not set lock/.test(cause.message)) {
-      const holder = /held in (.+? \(PID \d+\))/.exec(cause.message)?.[1] ?? 'another process';
-      const message = `the mirror ${this.name} is open in ${holder}\nWait for that command, or close the file in that tool`;
+    const holder = holderIn(cause);
+    if (holder !== undefined) {
+      const message = `the mirror ${this.name} is open in ${holder}, which is changing it\nWait for that command, or close the file in that tool`;
       return new RingfoldError('UNAVAILABLE', message, { cause });
     }
     if (/not a valid DuckDB database|Corrupt database|Serialization Error/i.test(cause.message))
@@ -125,5 +227,23 @@ export class MirrorFile {
         cause,
       },
     );
+  }
+}
+
+/** Returns the process that DuckDB's error names as the holder of a lock, or undefined for another error. */
+function holderIn(thrown: unknown): string | undefined {
+  if (!/Could not set lock/.test(String(thrown))) return undefined;
+  return /held in (.+? \(PID \d+\))/.exec(String(thrown))?.[1] ?? 'another process';
+}
+
+function deleteDatabase(path: string): void {
+  for (const file of [path, `${path}.wal`]) rmSync(file, { force: true });
+}
+
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch (thrown) {
+    return (thrown as NodeJS.ErrnoException).code === 'EPERM';
   }
 }

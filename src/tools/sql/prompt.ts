@@ -47,7 +47,7 @@ export async function runPrompt(
       });
       running = undefined;
     }
-    if (isTerminated && (statements.length > 0 || !text.includes('/*'))) text = '';
+    if (isTerminated) text = '';
     ask();
   }
   reader.close();

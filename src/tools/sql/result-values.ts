@@ -7,28 +7,43 @@ export interface ResultColumn {
   /** Its texts are numbers, unless they are `NaN` or infinite. */
   readonly isNumeric: boolean;
   readonly isDecimal: boolean;
-  /** Null for NULL. Lists and structs are JSON. */
+  /** Null for NULL. Lists, tuples and structs are JSON. */
   text(value: DuckDBValue): string | null;
   json(value: DuckDBValue): string;
 }
 
+export interface ValueFormat {
+  readonly duckdb: DuckDBModule;
+  /** The offset of the session's time zone. Undefined for UTC. */
+  readonly offsetMsAt: ((instantMs: number) => number) | undefined;
+}
+
 export const NUMBER = /^-?\d+(\.\d+)?(e[+-]?\d+)?$/;
 const NUMERIC_TYPES = /^(U?(TINY|SMALL|BIG|HUGE)INT|U?INTEGER|BIGNUM|FLOAT|DOUBLE|DECIMAL)$/;
-/** The range of a JavaScript date. */
-const MICROS_MAX = 8_640_000_000_000_000_000n;
+/** The range of a JavaScript date, less a day for the offset. */
+const TIME_MS_MAX = 8.64e15 - 8.64e7;
+const NANOS_PER_MS = 1_000_000n;
 
-export function resultColumn(duckdb: DuckDBModule, name: string, type: DuckDBType): ResultColumn {
+export function resultColumn(format: ValueFormat, name: string, type: DuckDBType): ResultColumn {
+  const { duckdb } = format;
   const { DuckDBTypeId: Id } = duckdb;
   const isNumeric = NUMERIC_TYPES.test(Id[type.typeId]!);
   const isDecimal = type.typeId === Id.DECIMAL;
-  const nested = nestedJson(duckdb, type);
+  const nested = nestedJson(format, type);
   const text = (value: DuckDBValue): string | null => {
     if (value === null) return null;
+    const held = heldColumn(format, type, value);
+    if (held !== undefined) return held.text(Object(value).value);
     if (nested !== undefined) return nested(value);
-    if (value instanceof duckdb.DuckDBTimestampTZValue) return utcText(value.micros) ?? String(value);
+    if (value instanceof duckdb.DuckDBTimestampTZValue)
+      return timeText(value.micros * 1000n, format) ?? String(value);
+    if (value instanceof duckdb.DuckDBTimestampTZNanosecondsValue && value.isFinite)
+      return timeText(value.nanos, format)!;
     return isDecimal ? String(value).replace(/\.0*$|(\.\d*[1-9])0+$/, '$1') : String(value);
   };
   const json = (value: DuckDBValue): string => {
+    const held = value === null ? undefined : heldColumn(format, type, value);
+    if (held !== undefined) return held.json(Object(value).value);
     const shown = text(value);
     if (shown === null) return 'null';
     if (type.alias === 'JSON') return oneLineJson(shown);
@@ -38,22 +53,33 @@ export function resultColumn(duckdb: DuckDBModule, name: string, type: DuckDBTyp
   return { name, isNumeric, isDecimal, text, json };
 }
 
-function nestedJson(duckdb: DuckDBModule, type: DuckDBType): ((value: DuckDBValue) => string) | undefined {
+/** A union or a variant holds a value of another type. */
+function heldColumn(format: ValueFormat, type: DuckDBType, value: DuckDBValue): ResultColumn | undefined {
+  const { duckdb } = format;
+  if (value instanceof duckdb.DuckDBVariantValue) return value.type && resultColumn(format, '', value.type);
+  if (type.typeId !== duckdb.DuckDBTypeId.UNION) return undefined;
+  return resultColumn(format, '', type.memberTypeForTag(Object(value).tag));
+}
+
+function nestedJson(format: ValueFormat, type: DuckDBType): ((value: DuckDBValue) => string) | undefined {
+  const { duckdb } = format;
   const { DuckDBTypeId: Id } = duckdb;
   if (type.typeId === Id.LIST || type.typeId === Id.ARRAY) {
-    const { json } = resultColumn(duckdb, '', type.valueType);
+    const { json } = resultColumn(format, '', type.valueType);
     return (value) => `[${Object(value).items.map(json).join(',')}]`;
   }
   if (type.typeId === Id.STRUCT) {
-    const fields = type.entryNames.map((name, at) => resultColumn(duckdb, name, type.entryTypes[at]!));
+    const fields = type.entryNames.map((name, at) => resultColumn(format, name, type.entryTypes[at]!));
     return (value) =>
-      objectJson(
-        fields,
-        fields.map(({ name }) => Object(value).entries[name]),
-      );
+      value instanceof duckdb.DuckDBTupleValue
+        ? `[${fields.map(({ json }, at) => json(value.items[at]!)).join(',')}]`
+        : objectJson(
+            fields,
+            fields.map(({ name }) => Object(value).entries[name]),
+          );
   }
   if (type.typeId !== Id.MAP) return undefined;
-  const [keys, values] = [resultColumn(duckdb, '', type.keyType), resultColumn(duckdb, '', type.valueType)];
+  const [keys, values] = [resultColumn(format, '', type.keyType), resultColumn(format, '', type.valueType)];
   const entryJson = ({ key, value }: { key: DuckDBValue; value: DuckDBValue }) =>
     `${JSON.stringify(keys.text(key))}:${values.json(value)}`;
   return (value) => `{${Object(value).entries.map(entryJson).join(',')}}`;
@@ -73,10 +99,18 @@ function oneLineJson(text: string): string {
   }
 }
 
-/** Like `2026-12-24T10:15:00.000Z`. Undefined for an infinite time. */
-function utcText(micros: bigint): string | undefined {
-  if (micros > MICROS_MAX || micros < -MICROS_MAX) return undefined;
-  const rest = ((micros % 1000n) + 1000n) % 1000n;
-  const text = new Date(Number((micros - rest) / 1000n)).toISOString();
-  return rest === 0n ? text : `${text.slice(0, -1)}${String(rest).padStart(3, '0')}Z`;
+/** Like `2026-12-24T10:15:00.000Z` or `2026-12-24T11:15:00.000+01:00`. Undefined for an infinite time. */
+function timeText(nanos: bigint, { offsetMsAt }: ValueFormat): string | undefined {
+  const rest = ((nanos % NANOS_PER_MS) + NANOS_PER_MS) % NANOS_PER_MS;
+  const timeMs = Number((nanos - rest) / NANOS_PER_MS);
+  if (Math.abs(timeMs) > TIME_MS_MAX) return undefined;
+  // Old offsets have seconds, which ISO 8601 cannot express.
+  const offsetMs = Math.trunc((offsetMsAt?.(timeMs) ?? 0) / 60_000) * 60_000;
+  const clock = new Date(timeMs + offsetMs).toISOString().slice(0, -1);
+  const digits = String(rest)
+    .padStart(6, '0')
+    .replace(/(000)+$/, '');
+  if (offsetMsAt === undefined) return `${clock}${digits}Z`;
+  const offset = new Date(Math.abs(offsetMs)).toISOString().slice(11, 16);
+  return `${clock}${digits}${offsetMs < 0 ? '-' : '+'}${offset}`;
 }

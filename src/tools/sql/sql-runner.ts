@@ -7,6 +7,7 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
 import { syncDirectory } from '../../lib/directories.js';
 import { printable } from '../../lib/printable.js';
+import { zoneOffsets } from '../../lib/time-zone.js';
 import { fileError } from '../input/text-file.js';
 import { startProgress } from '../terminal/progress.js';
 import type { Session } from '../terminal/session.js';
@@ -29,6 +30,8 @@ export interface SqlOptions {
 
 export interface ResultPrinter {
   rows(columns: readonly ResultColumn[], pages: AsyncIterable<DuckDBValue[][]>): Promise<void>;
+  /** The result of EXPLAIN, whose last column is a drawing of several lines. */
+  plan: ResultPrinter['rows'];
   written(file: string, rows: number): Promise<void>;
 }
 
@@ -126,8 +129,8 @@ export class SqlRunner {
     try {
       // A mirror is updated even for a refused query, so that it loses what the account may no longer read.
       if (file === undefined) checkRights(model, tablesNamedIn(text));
-      await file?.attach('read_write');
-      await new LocalCopy(work, file).update(model, tables);
+      const load = () => new LocalCopy(work, file).update(model, tables);
+      await (file === undefined ? load() : file.update(load, warn));
       checkRights(model, tablesNamedIn(text));
     } finally {
       progress.stop();
@@ -135,8 +138,7 @@ export class SqlRunner {
     for (const warning of warnings) await session.notes.prose(warning);
     if (file === undefined) return;
     // A statement that changed the mirror would make later answers wrong, or keep data that is erased later.
-    await file.detach();
-    await file.attach('read_only');
+    await file.attachReadOnly();
     await this.queries.run(`use ${MIRROR}`);
   }
 
@@ -152,6 +154,7 @@ export class SqlRunner {
 
   private async print(statement: string, printer: ResultPrinter, signal: AbortSignal): Promise<void> {
     const { duckdb } = this.database;
+    const format = { duckdb, offsetMsAt: await this.sessionOffsets() };
     // DuckDB turns some statements, such as PIVOT, into several.
     const extracted = await this.queries.extractStatements(statement);
     for (let at = 0; at < extracted.count; at++) {
@@ -164,9 +167,11 @@ export class SqlRunner {
         const result = await prepared.stream();
         try {
           const names = result.deduplicatedColumnNames();
-          const columns = names.map((name, place) => resultColumn(duckdb, name, result.columnType(place)));
+          const columns = names.map((name, place) => resultColumn(format, name, result.columnType(place)));
           const pages = untilAborted(result.yieldRows(), signal);
-          if (result.returnType === duckdb.ResultReturnType.QUERY_RESULT) await printer.rows(columns, pages);
+          if (prepared.statementType === duckdb.StatementType.EXPLAIN) await printer.plan(columns, pages);
+          else if (result.returnType === duckdb.ResultReturnType.QUERY_RESULT)
+            await printer.rows(columns, pages);
           else for await (const _ of pages);
         } finally {
           result.closeSync();
@@ -175,6 +180,16 @@ export class SqlRunner {
         prepared.destroySync();
       }
     }
+  }
+
+  /** Undefined for UTC. */
+  private async sessionOffsets() {
+    // This fails in an aborted transaction, which the user's statement may be about to roll back.
+    const setting = await this.queries
+      .runAndReadAll("select current_setting('TimeZone')")
+      .catch(() => undefined);
+    const zone = String(setting?.value(0, 0) ?? 'UTC');
+    return zone === 'UTC' ? undefined : zoneOffsets(zone);
   }
 
   /** The file appears only when it is complete. Returns the number of rows. */

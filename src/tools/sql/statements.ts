@@ -1,22 +1,29 @@
 import { TABLE_NAMES, type TableName } from './tables.js';
 
-/** Comments, quoted texts and names, words, and single characters. An unfinished one extends to the end. */
+/** Line comments, starts of block comments, quoted texts and names, words, and single characters. An unfinished one extends to the end. */
 const TOKEN =
-  /--[^\n]*|\/\*[\s\S]*?(?:\*\/|$)|[eE]'(?:[^'\\]|\\[\s\S]|'')*'?|'[^']*'?|"[^"]*"?|\$([a-zA-Z_]\w*|)\$[\s\S]*?(?:\$\1\$|$)|\w[\w$]*|\S/g;
+  /--[^\n\r]*|\/\*|[eE]'(?:[^'\\]|\\[\s\S]|'')*'?|'[^']*'?|"[^"]*"?|\$([a-zA-Z_\x80-\uffff][\w\x80-\uffff]*|)\$[\s\S]*?(?:\$\1\$|$)|\w[\w$]*|\S/g;
 
 export interface Script {
   /** Without their semicolons. */
   readonly statements: readonly string[];
-  /** The last statement has its semicolon. */
+  /** The last statement has its semicolon, and no comment is open. */
   readonly isTerminated: boolean;
 }
 
 export function splitStatements(text: string): Script {
   const statements: string[] = [];
   let start: number | undefined;
-  for (const { 0: token, index } of text.matchAll(TOKEN)) {
-    if (token.startsWith('--') || token.startsWith('/*')) continue;
-    if (token !== ';') start ??= index;
+  const tokens = new RegExp(TOKEN);
+  for (let match = tokens.exec(text); match !== null; match = tokens.exec(text)) {
+    const { 0: token, index } = match;
+    if (token.startsWith('--')) continue;
+    if (token === '/*') {
+      const end = endOfComment(text, index);
+      // DuckDB reports an unfinished comment, which may have swallowed statements.
+      if (end === undefined) start ??= index;
+      tokens.lastIndex = end ?? text.length;
+    } else if (token !== ';') start ??= index;
     else if (start !== undefined) {
       statements.push(text.slice(start, index));
       start = undefined;
@@ -24,6 +31,16 @@ export function splitStatements(text: string): Script {
   }
   if (start !== undefined) statements.push(text.slice(start));
   return { statements, isTerminated: start === undefined };
+}
+
+/** Block comments nest. Returns undefined for an unfinished one. */
+function endOfComment(text: string, start: number): number | undefined {
+  let depth = 0;
+  for (const { 0: mark, index } of text.slice(start).matchAll(/\/\*|\*\//g)) {
+    depth += mark === '/*' ? 1 : -1;
+    if (depth === 0) return start + index + mark.length;
+  }
+  return undefined;
 }
 
 /** These functions take the name of a table from an expression. */
