@@ -45,6 +45,31 @@ async function consumed(options?: ReactorOptions): Promise<number[]> {
 }
 
 describe('a consumer for Emmett', () => {
+  it('refuses by name each option that would have no effect', () => {
+    const handle = () => {};
+    const projection = { name: 'carts', canHandle: ['Confirmed'], handle };
+    const attempts = {
+      onBeforeCommit: () =>
+        getRingfoldEventStore(store.client, { hooks: { onBeforeCommit: handle } as object }),
+      schema: () => getRingfoldEventStore(store.client, { schema: {} } as object),
+      stopWhen: () => store.consumer({ stopWhen: { noMessagesLeft: true } } as object),
+      lock: () => counting({ lock: {} } as object),
+      eachBatch: () => counting({ eachBatch: handle } as object),
+      canHandle: () => store.consumer().projector({ projection, canHandle: [] }),
+      truncateOnStart: () => store.consumer().projector({ projection, truncateOnStart: true }),
+    };
+    for (const [name, attempt] of Object.entries(attempts)) expect(attempt).toThrow(name);
+  });
+
+  it('initializes each of many projections, without a process warning', async () => {
+    const consumer = store.consumer();
+    const init = vi.fn();
+    for (let number = 0; number < 12; number++)
+      consumer.projector({ projection: { name: `p${number}`, canHandle: [], handle: () => {}, init } });
+    await catchUp(consumer);
+    expect(init).toHaveBeenCalledTimes(12);
+  });
+
   it('resumes at its checkpoint, also in the middle of an append', async () => {
     expect(await consumed({ stopAfter: ({ data }) => data.count === 2 })).toEqual([1, 2]);
     expect(await consumed()).toEqual([3]);

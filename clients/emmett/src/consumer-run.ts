@@ -53,6 +53,9 @@ export class ConsumerRun {
   };
 
   private async runAll(registrations: readonly Registration[]): Promise<void> {
+    // Each processor listens for SIGTERM, and so does this run. That is not a leak.
+    const listenerCount = process.getMaxListeners() === 0 ? 0 : registrations.length + 1;
+    process.setMaxListeners(process.getMaxListeners() + listenerCount);
     // Emmett's processors catch SIGTERM and close themselves; open subscriptions would keep the process alive.
     const stopListening = onShutdown(() => {
       this.isShuttingDown = true;
@@ -71,6 +74,7 @@ export class ConsumerRun {
       }),
     );
     stopListening();
+    process.setMaxListeners(Math.max(0, process.getMaxListeners() - listenerCount));
     if (this.failures.length > 0) throw this.failures[0];
   }
 

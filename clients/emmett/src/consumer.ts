@@ -16,6 +16,7 @@ import {
 import type { RingfoldCheckpoint } from './checkpoints.js';
 import { type AnyProcessor, ConsumerRun, type Registration } from './consumer-run.js';
 import type { RingfoldReadEventMetadata } from './messages.js';
+import { checkOptions } from './options.js';
 import type { Streams } from './streams.js';
 
 export type RingfoldMessageMetadata = RingfoldReadEventMetadata & { readonly checkpoint: RingfoldCheckpoint };
@@ -53,6 +54,7 @@ export class RingfoldConsumer implements MessageConsumer {
 
   /** @param running this consumer is a member while it runs */
   constructor(streams: Streams, running: Set<RingfoldConsumer>, options: RingfoldConsumerOptions) {
+    checkOptions('consumer', options);
     this.continuesAfterRestore = options.continueAfterRestore ?? false;
     this.streams = streams;
     this.running = running;
@@ -72,6 +74,9 @@ export class RingfoldConsumer implements MessageConsumer {
   reactor<EventType extends AnyEvent = AnyEvent>(
     options: ReactorOptions<EventType, RingfoldMessageMetadata, DefaultRecord, RingfoldCheckpoint>,
   ): Processor<EventType> {
+    checkOptions('reactor', options);
+    if (options.eachMessage !== undefined && options.eachBatch !== undefined)
+      throw new EmmettError('a reactor takes eachMessage or eachBatch: remove one of them');
     const processor: Processor<EventType> = reactor({
       ...options,
       // Emmett's reactor accepts `eachBatch`, but never calls it.
@@ -86,16 +91,25 @@ export class RingfoldConsumer implements MessageConsumer {
   projector<EventType extends AnyEvent = AnyEvent>(
     options: ProjectorOptions<EventType, RingfoldMessageMetadata, DefaultRecord, RingfoldCheckpoint>,
   ): Processor<EventType> {
-    const { processorId, projection, truncateOnStart } = options;
+    checkOptions('projector', options);
+    const { processorId, projection, truncateOnStart, hooks } = options;
     if (processorId === undefined && projection.name === undefined)
       throw new EmmettError(
         'a projector needs a processorId or a projection with a name, to find its checkpoint',
       );
     // A read model that is emptied needs all events again.
-    const truncates = truncateOnStart === true && projection.truncate !== undefined;
+    const truncates = truncateOnStart === true;
+    if (truncates && projection.truncate === undefined)
+      throw new EmmettError('truncateOnStart needs a projection with a truncate function');
     const startFrom = truncates ? ('BEGINNING' as const) : undefined;
     const completed = { startFrom, version: projection.version, ...options };
-    const processor = projector(completed);
+    // Emmett's projector leaves it to the store to call `projection.init`.
+    const onInit = async (context: DefaultRecord) => {
+      const version = completed.version ?? defaultProcessorVersion;
+      await projection.init?.({ version, status: 'active', registrationType: 'async', context });
+      await hooks?.onInit?.(context);
+    };
+    const processor = projector({ ...completed, hooks: projection.init ? { ...hooks, onInit } : hooks });
     this.register(processor, completed, truncates);
     return processor;
   }

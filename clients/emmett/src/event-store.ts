@@ -1,6 +1,5 @@
 import {
   type DefaultEventStoreOptions,
-  EmmettError,
   type EventStore,
   type EventStoreSessionFactory,
   tryPublishMessagesAfterCommit,
@@ -8,6 +7,7 @@ import {
 import { type Client, type ConnectOptions, connect } from '../../../src/client/index.js';
 import { RingfoldConsumer, type RingfoldConsumerOptions } from './consumer.js';
 import type { RingfoldReadEventMetadata } from './messages.js';
+import { checkOptions } from './options.js';
 import { SessionTurns, StreamTurns } from './stream-turns.js';
 import { Streams } from './streams.js';
 
@@ -38,10 +38,7 @@ export function getRingfoldEventStore(
   target: string | ConnectOptions | Client,
   options: RingfoldEventStoreOptions = {},
 ): RingfoldEventStore {
-  if ('projections' in options)
-    throw new EmmettError(
-      'Ringfold runs no inline projections; use consumer().projector or aggregateFromDecider',
-    );
+  checkOptions('store', options);
   const { aggregates = [], hooks } = options;
   const client = typeof target === 'object' && 'append' in target ? target : connect(target);
   const streams = new Streams(
