@@ -32,9 +32,25 @@ export interface Copies {
   readonly orders: readonly (readonly FoldedEvent[])[];
 }
 
+export function isSale(type: string): boolean {
+  return FACTS.has(type);
+}
+
+const TRACKED = { source: TRACKING_SOURCE };
+const UNTRACKED = {};
+
+/** Keeps only what `findCopies` reads, so that the sales of a long history fit in memory. */
+export function saleOutline(event: FoldedEvent): FoldedEvent {
+  const { type, version, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs } = event;
+  const { orderId, total, amount } = saleOf(event);
+  const data = { orderId, total, amount } satisfies Record<keyof Sale, unknown>;
+  const metadata = event.metadata.source === TRACKING_SOURCE ? TRACKED : UNTRACKED;
+  return { type, version, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs, data, metadata };
+}
+
 /** Only events of different customers are copies. Each customer's own events count as they do in its own state. */
 export function findCopies(events: readonly FoldedEvent[]): Copies {
-  const sales = events.filter(({ type }) => FACTS.has(type));
+  const sales = events.filter(({ type }) => isSale(type));
   const surplus = new Set<FoldedEvent>();
   const orders: FoldedEvent[][] = [];
   for (const [orderId, ofId] of groupBy(sales, orderIdOf)) {

@@ -9,7 +9,13 @@ const NO_METADATA = Object.freeze({});
 export function foldedEvent(event: RecordedEvent): FoldedEvent {
   const { type, version, metadata, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs } = event;
   return {
-    ...{ type, version, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs },
+    type,
+    version,
+    customerId,
+    revision,
+    occurredAtMs,
+    isTimeGiven,
+    recordedAtMs,
     data: deepFreeze(JSON.parse(utf8Text(event.data))),
     metadata: metadata.length === 0 ? NO_METADATA : deepFreeze(JSON.parse(utf8Text(metadata))),
   };

@@ -1,58 +1,55 @@
 /** How the streams of a person's customers become one history. docs/reference/people.md states the rules. */
+import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
-import { findCopies } from '../../core/order-copies.js';
+import { foldedEvent } from '../../core/model/folded-event.js';
+import { findCopies, isSale, saleOutline } from '../../core/order-copies.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
-
-interface Occurrence {
-  readonly customerId: string;
-  readonly occurredAtMs: number;
-}
 
 /** A stream that retains only its latest events has no history to merge. */
 export function isMerged({ type, merge, retain }: Aggregate): boolean {
   return retain === undefined && (merge === true || type === 'customer' || type === 'activity');
 }
 
-/** Merges streams by time, with ties by customer id. Each stream keeps its own order. */
-export function mergeStreams<Event extends Occurrence>(
-  streams: readonly (readonly Event[])[],
-): readonly Event[] {
-  if (streams.length <= 1) return streams[0] ?? [];
-  const middle = streams.length >>> 1;
-  const [left, right] = [mergeStreams(streams.slice(0, middle)), mergeStreams(streams.slice(middle))];
-  const merged: Event[] = [];
-  let [atLeft, atRight] = [0, 0];
-  while (atLeft < left.length && atRight < right.length)
-    merged.push(isBefore(right[atRight]!, left[atLeft]!) ? right[atRight++]! : left[atLeft++]!);
-  return merged.concat(left.slice(atLeft), right.slice(atRight));
-}
-
-function isBefore(one: Occurrence, other: Occurrence): boolean {
-  return one.occurredAtMs === other.occurredAtMs
-    ? one.customerId < other.customerId
-    : one.occurredAtMs < other.occurredAtMs;
+/**
+ * Merges streams by time, with ties by their position. Each stream keeps its own order. Returns the index of the stream for
+ * each event of the result.
+ */
+export function mergedOrder(timesMs: readonly (readonly number[])[]): Uint16Array {
+  const streams: number[] = [];
+  const keysMs: number[] = [];
+  for (const [stream, ofStream] of timesMs.entries()) {
+    // An event cannot pass the earlier ones of its stream, so it sorts by the latest time so far.
+    let latestMs = Number.NEGATIVE_INFINITY;
+    for (const timeMs of ofStream) {
+      latestMs = Math.max(latestMs, timeMs);
+      streams.push(stream);
+      keysMs.push(latestMs);
+    }
+  }
+  const places = keysMs.map((_, place) => place).sort((one, other) => keysMs[one]! - keysMs[other]!);
+  return new Uint16Array(places.map((place) => streams[place]!));
 }
 
 /** An event, with the mark that folds do not see. */
-export interface MergedEvent extends FoldedEvent {
+interface MergedEvent extends FoldedEvent {
   readonly isImported?: boolean | undefined;
 }
 
 /**
  * A fold takes an event without a given time for the newest fact. That holds within its stream only: behind a later event
- * of another customer, its time must count.
+ * of another customer, its time must count. The returned function takes the events of one history in order.
  */
-export function withComparableTimes<Event extends MergedEvent>(events: readonly Event[]): Event[] {
-  let latest: Event | undefined;
+export function comparableTimes(): (event: FoldedEvent) => FoldedEvent {
+  let latest: FoldedEvent | undefined;
   let latestOfOthersMs = Number.NEGATIVE_INFINITY;
-  return events.map((event) => {
+  return (event) => {
     const { customerId, occurredAtMs } = event;
     const isSameCustomer = latest === undefined || latest.customerId === customerId;
     const othersMs = isSameCustomer ? latestOfOthersMs : latest!.occurredAtMs;
     if (!isSameCustomer) latestOfOthersMs = Math.max(latestOfOthersMs, Math.min(occurredAtMs, othersMs));
     if (latest === undefined || occurredAtMs > latest.occurredAtMs) latest = event;
     return occurredAtMs < othersMs && !event.isTimeGiven ? { ...event, isTimeGiven: true } : event;
-  });
+  };
 }
 
 export interface CustomerRules {
@@ -61,11 +58,29 @@ export interface CustomerRules {
   readonly isClosed: boolean;
 }
 
-/** Returns the events of the aggregate `customer` that count for the person. */
-export function countedEvents<Event extends MergedEvent>(
-  events: readonly Event[],
+/** Returns what `countingTest` needs of an event, or undefined for a type that always counts and affects no other. */
+export function outlineOf(recorded: RecordedEvent): MergedEvent | undefined {
+  const { type, isImported } = recorded;
+  if (isSale(type)) return saleOutline(foldedEvent(recorded));
+  if (!['closed', 'merged-into', 'consent-given', 'consent-withdrawn'].includes(type)) return undefined;
+  const event = foldedEvent(recorded);
+  const { purpose, customerId } = Object(event.data);
+  const metadata = event.metadata.list === undefined ? {} : { list: true };
+  return Object.assign(event, { isImported, data: { purpose, customerId }, metadata });
+}
+
+/** Returns a test of whether an event of the aggregate `customer` counts for the person. @param events from `outlineOf` */
+export function countingTest(
+  events: readonly MergedEvent[],
   rules: CustomerRules,
-): Event[] {
+): (event: RecordedEvent) => boolean {
+  const skipped = new Map<string, Set<number>>();
+  for (const { customerId, revision } of uncountedEvents(events, rules))
+    skipped.set(customerId, (skipped.get(customerId) ?? new Set<number>()).add(revision));
+  return ({ customerId, revision }) => !skipped.get(customerId)?.has(revision);
+}
+
+function uncountedEvents(events: readonly MergedEvent[], rules: CustomerRules): MergedEvent[] {
   const { surplus } = findCopies(events);
   const withdrawers = new Map<unknown, Set<string>>();
   for (const { type, data, customerId } of events) {
@@ -73,14 +88,14 @@ export function countedEvents<Event extends MergedEvent>(
     const { purpose } = Object(data);
     withdrawers.set(purpose, (withdrawers.get(purpose) ?? new Set<string>()).add(customerId));
   }
-  const counts = (event: Event) => {
+  const counts = (event: MergedEvent) => {
     const { type, data, customerId } = event;
     if (type === 'closed') return rules.isClosed;
     if (type === 'merged-into') return !rules.customerIds.has(Object(data).customerId);
     if (type !== 'consent-given' || !isUndatedImport(event)) return !surplus.has(event);
     return [...(withdrawers.get(Object(data).purpose) ?? [])].every((id) => id === customerId);
   };
-  return events.filter(counts);
+  return events.filter((event) => !counts(event));
 }
 
 /** An import gives a changed row of a list its own time, which says nothing about when the consent was given. */

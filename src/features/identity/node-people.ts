@@ -145,16 +145,21 @@ export class NodePeople implements People {
     const { customerId, aggregateType, asStored, direction, limit } = request;
     if (request.fromRevision !== undefined || request.toRevision !== undefined) throw noRevisions();
     const context = new InnerContext(caller);
-    const all = await this.histories.events(
+    const history = await this.histories.events(
       await this.membersOf(customerId, context),
       { aggregateType, asStored },
       context,
     );
-    const events = (direction === 'forwards' ? all : all.toReversed()).slice(0, limit);
-    for (let [start, end] = [0, 0]; start < events.length; start = end) {
-      for (let sizeBytes = 0; end < events.length && sizeBytes < BATCH_BYTES_MAX; end++)
-        sizeBytes += events[end]!.data.length + events[end]!.metadata.length + EVENT_BYTES;
-      yield { events: events.slice(start, end), lastRevision: undefined };
+    let left = limit;
+    for await (const page of history.pages(direction)) {
+      const events = page.slice(0, left);
+      for (let [start, end] = [0, 0]; start < events.length; start = end) {
+        for (let sizeBytes = 0; end < events.length && sizeBytes < BATCH_BYTES_MAX; end++)
+          sizeBytes += events[end]!.data.length + events[end]!.metadata.length + EVENT_BYTES;
+        yield { events: events.slice(start, end), lastRevision: undefined };
+      }
+      left -= events.length;
+      if (left === 0) return;
     }
   }
 

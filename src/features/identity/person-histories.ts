@@ -9,23 +9,18 @@ import type {
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import type { Aggregate } from '../../core/model/aggregate.js';
+import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { eventsBehind } from '../../core/model/events-behind.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { PartialFold } from '../../core/model/partial-fold.js';
-import { findCopies } from '../../core/order-copies.js';
+import { findCopies, saleOutline } from '../../core/order-copies.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { HEAP_SHARE_BYTES } from '../../lib/heap-share.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
-import { IDENTITY_LIMITS } from './limits.js';
 import type { Member } from './members.js';
-import {
-  countedEvents,
-  isMerged,
-  type MergedEvent,
-  mergeStreams,
-  withComparableTimes,
-} from './merge-events.js';
+import { comparableTimes, countingTest, isMerged, outlineOf } from './merge-events.js';
+import { type HistoryRequest, MergedHistory, sizeOf } from './merged-history.js';
 import type { IdentityParts } from './parts.js';
 import { isKnown } from './person-graph.js';
 
@@ -33,10 +28,10 @@ import { isKnown } from './person-graph.js';
 const CACHE_BYTES_MAX = 32 * 1024 * 1024;
 /** Roughly the memory of one customer's entry in a cached state. */
 const VERSION_BYTES = 250;
-/** @limit people Histories of persons in memory at once, per node. Further calls wait. */
+/** @limit people Shorter histories of persons that are merged at once, per node. Further calls wait. */
 const HISTORIES_AT_ONCE_MAX = 4;
-/** Roughly the size of an event besides its data. */
-const EVENT_BYTES = 100;
+/** Roughly the memory that an explanation takes for each event, for each stored byte, and for each object or list. */
+const EXPLAINED_BYTES = { event: 400, byte: 2, container: 64 };
 
 type Found = Extract<GetResult, { status: 'found' }>;
 type Version = NonNullable<GetRequest['notModifiedSince']>;
@@ -54,14 +49,18 @@ interface CachedState extends PersonState {
   readonly versions: ReadonlyMap<string, Version | undefined>;
 }
 
-interface PersonEvent extends MergedEvent {
-  readonly recorded: RecordedEvent;
+export interface CountedHistory {
+  readonly history: MergedHistory;
+  /** Whether the person's state includes the event. */
+  counts(event: RecordedEvent): boolean;
 }
 
 /** Reads and folds the events of a person's customers together. The customers are given as `inOrder` sorts them. */
 export class PersonHistories {
   private readonly parts: IdentityParts;
   private readonly permits = new Semaphore(HISTORIES_AT_ONCE_MAX);
+  /** Long histories have their own queue, so that they do not delay other persons. */
+  private readonly longPermit = new Semaphore(1);
   private readonly cache = new LRUCache<string, CachedState>({
     maxSize: CACHE_BYTES_MAX,
     sizeCalculation: ({ state, versions }) => state.length + versions.size * VERSION_BYTES,
@@ -78,20 +77,29 @@ export class PersonHistories {
     asOf?: GetRequest['asOf'],
   ): Promise<PersonState> {
     const key = `${aggregate.type}\0${members[0]!.customerId}`;
-    const cached = members.length > 1 && asOf === undefined ? this.cache.get(key) : undefined;
-    if (cached !== undefined && (await this.isCurrent(cached, members, aggregate, context))) return cached;
+    const fromCache = async () => {
+      const state = asOf === undefined ? this.cache.get(key) : undefined;
+      return state && (await this.isCurrent(state, members, aggregate, context)) ? state : undefined;
+    };
+    const cached = members.length > 1 ? await fromCache() : undefined;
+    if (cached !== undefined) return cached;
     const found = await this.lookUp(members, aggregate, context, asOf);
     const [first] = found.values();
     if (first === undefined) return { state: NO_BYTES, stateVersion: aggregate.stateVersion };
     if (members.length === 1 || (isMerged(aggregate) && isOneHistory(members, found))) return first;
-    const state = isMerged(aggregate)
-      ? await this.permits.run(() => this.fold(members, found, aggregate, context))
-      : undefined;
-    if (state === undefined) return unmerged(found);
-    const versions = new Map(members.map(({ customerId }) => [customerId, versionOf(found.get(customerId))]));
-    const folded = { state, stateVersion: aggregate.stateVersion, versions };
-    if (asOf === undefined) this.cache.set(key, folded);
-    return folded;
+    if (!isMerged(aggregate)) return unmerged(found);
+    const fold = async (history: MergedHistory) => {
+      const counted = await this.count(history, members, found, aggregate, context);
+      if (counted === undefined) return unmerged(found);
+      const state = await this.fold(counted, aggregate);
+      const versions = new Map(
+        members.map(({ customerId }) => [customerId, versionOf(found.get(customerId))]),
+      );
+      const folded = { state, stateVersion: aggregate.stateVersion, versions };
+      if (asOf === undefined) this.cache.set(key, folded);
+      return folded;
+    };
+    return await this.withHistory(upTo(found, aggregate), context, fold, fromCache);
   }
 
   /** The events that the person's state is folded from. Undefined if the streams are not merged, or only one has events. */
@@ -103,9 +111,9 @@ export class PersonHistories {
   ) {
     const found = await this.lookUp(members, aggregate, context, asOf);
     if (found.size < 2 || !isMerged(aggregate)) return undefined;
-    const slices = new TimeSlice(this.parts.clock, context);
-    const history = await this.permits.run(() => this.history(members, found, aggregate, slices, context));
-    return history?.map(({ recorded }) => recorded);
+    return await this.withHistory(upTo(found, aggregate), context, (history) =>
+      this.count(history, members, found, aggregate, context),
+    );
   }
 
   /** All events in order of occurrence, copies included. */
@@ -114,7 +122,7 @@ export class PersonHistories {
     stream: { aggregateType: string; asStored?: boolean },
     context: CallContext,
   ) {
-    return this.permits.run(async () => mergeStreams(await this.load(members, stream, context)));
+    return this.withHistory({ ...stream, customers: members }, context, async (history) => history);
   }
 
   /** @throws as the call `explain`; INVALID_ARGUMENT if the streams are not merged */
@@ -130,21 +138,23 @@ export class PersonHistories {
       const [customerId = request.customerId] = found.keys();
       return await streams.calls.explain({ ...request, customerId }, context);
     }
-    return await this.permits.run(async () => {
-      const slices = new TimeSlice(clock, context);
-      const history = isMerged(aggregate)
-        ? await this.history(members, found, aggregate, slices, context)
-        : undefined;
-      if (history === undefined) {
-        const message = `the aggregate '${aggregate.type}' has a state for each customer and none for the person: ask about one customer`;
-        throw new RingfoldError('INVALID_ARGUMENT', message);
-      }
-      const { value, places } = await slices.run(
-        eventsBehind(new PartialFold(aggregate, history, request.path)),
+    if (!isMerged(aggregate)) throw noPersonState(aggregate);
+    return await this.withHistory(upTo(found, aggregate), context, async (history) => {
+      const counted = await this.count(history, members, found, aggregate, context);
+      if (counted === undefined) throw noPersonState(aggregate);
+      const { value, places } = await new TimeSlice(clock, context).run(
+        eventsBehind(new PartialFold(aggregate, await parseAll(counted, aggregate), request.path)),
       );
-      const events = places.map((place) => history[place]!.recorded);
-      if (sizeOf(events) > LIMITS.explainedBytesMax) {
-        const message = `the ${events.length} events behind the value do not fit one answer: ask for a smaller part of the state`;
+      const behind = new Set(places);
+      const events: RecordedEvent[] = [];
+      let [place, sizeBytes] = [0, 0];
+      await history.visit((event) => {
+        if (!counted.counts(event) || !behind.has(place++)) return;
+        sizeBytes += sizeOf(event);
+        if (sizeBytes <= LIMITS.explainedBytesMax) events.push(event);
+      });
+      if (sizeBytes > LIMITS.explainedBytesMax) {
+        const message = `the ${places.length} events behind the value do not fit one answer: ask for a smaller part of the state`;
         throw new RingfoldError('REQUEST_TOO_LARGE', message);
       }
       return {
@@ -157,11 +167,15 @@ export class PersonHistories {
 
   /** The ids of the orders that both groups of customers have. */
   sharedOrders(one: readonly Member[], other: readonly Member[], context: CallContext): Promise<string[]> {
-    const isOfOne = ({ customerId }: MergedEvent) => one.some((member) => member.customerId === customerId);
-    return this.permits.run(async () => {
-      const streams = await this.load([...one, ...other], { aggregateType: 'customer' }, context);
-      const placed = streams.flat().filter(({ type }) => type === 'order-placed');
-      return findCopies(placed.map(foldedEvent))
+    const isOfOne = ({ customerId }: FoldedEvent) => one.some((member) => member.customerId === customerId);
+    const request = { customers: [...one, ...other], aggregateType: 'customer' };
+    return this.withHistory(request, context, async (history) => {
+      const placed = new Map(request.customers.map(({ customerId }) => [customerId, [] as FoldedEvent[]]));
+      await history.visit((event) => {
+        if (event.type === 'order-placed')
+          placed.get(event.customerId)!.push(saleOutline(foldedEvent(event)));
+      });
+      return findCopies([...placed.values()].flat())
         .orders.filter((copies) => copies.some(isOfOne) && !copies.every(isOfOne))
         .map(([first]) => String(Object(first!.data).orderId));
     });
@@ -203,51 +217,62 @@ export class PersonHistories {
     return found;
   }
 
-  /** Undefined if a stream was truncated. */
-  private async fold(
-    members: readonly Member[],
-    found: ReadonlyMap<string, Found>,
-    aggregate: Aggregate,
+  /** @param reuse returns the result if another call has produced it while this one waited */
+  private async withHistory<Result>(
+    request: HistoryRequest,
     context: CallContext,
-  ) {
-    const slices = new TimeSlice(this.parts.clock, context);
-    const history = await this.history(members, found, aggregate, slices, context);
-    if (history === undefined) return undefined;
+    work: (history: MergedHistory) => Promise<Result>,
+    reuse?: () => Promise<Result | undefined>,
+  ): Promise<Result> {
+    const done = await this.permits.run(async () => {
+      const history = await MergedHistory.ifShort(this.parts, request, context);
+      return history && { result: await work(history) };
+    });
+    if (done !== undefined) return done.result;
+    return await this.longPermit.run(
+      async () => (await reuse?.()) ?? (await work(await MergedHistory.paged(this.parts, request, context))),
+    );
+  }
+
+  private async fold({ history, counts }: CountedHistory, aggregate: Aggregate) {
+    const comparable = comparableTimes();
     let state = aggregate.initial;
-    for (const event of history) {
-      state = aggregate.fold(state, event);
-      if (slices.isOver) await slices.next();
-    }
+    await history.visit((event) => {
+      if (counts(event)) state = aggregate.fold(state, comparable(foldedEvent(event)));
+    });
     const bytes = utf8Bytes(JSON.stringify(state));
     if (bytes.length <= LIMITS.stateBytesMax) return bytes;
     const message = `the person's state of '${aggregate.type}' has more than ${LIMITS.stateBytesMax} bytes: let the model keep less`;
     throw new RingfoldError('FOLD_FAILED', message);
   }
 
-  /** The events to fold, up to the given states. Undefined if a stream was truncated under an earlier model. */
-  private async history(
+  /** Decides which events count. Undefined if a stream was truncated under an earlier model. */
+  private async count(
+    history: MergedHistory,
     members: readonly Member[],
     found: ReadonlyMap<string, Found>,
-    { type: aggregateType }: Aggregate,
-    slices: TimeSlice,
+    { type }: Aggregate,
     context: CallContext,
-  ): Promise<PersonEvent[] | undefined> {
-    const withEvents = members.filter(({ customerId }) => found.has(customerId));
-    const streams = await this.load(withEvents, { aggregateType }, context, found);
-    for (const [first] of streams)
-      if (first !== undefined && (await this.isTruncatedAt(first, context))) return undefined;
-    const events: PersonEvent[] = [];
-    for (const recorded of mergeStreams(streams)) {
-      events.push({ ...foldedEvent(recorded), isImported: recorded.isImported, recorded });
-      if (slices.isOver) await slices.next();
-    }
-    if (aggregateType !== 'customer') return withComparableTimes(events);
+  ): Promise<CountedHistory | undefined> {
+    for (const { customerId, firstRevision } of history.streams)
+      if (await this.isTruncatedAt(customerId, type, firstRevision, context)) return undefined;
+    if (type !== 'customer') return { history, counts: () => true };
+    const outlines: FoldedEvent[] = [];
+    await history.visit((event) => {
+      const outline = outlineOf(event);
+      if (outline !== undefined) outlines.push(outline);
+    });
     const customerIds = new Set(members.map(({ customerId }) => customerId));
     const isClosed = members.filter(isKnown).every(({ customerId }) => isClosedState(found.get(customerId)));
-    return withComparableTimes(countedEvents(events, { customerIds, isClosed }));
+    return { history, counts: countingTest(outlines, { customerIds, isClosed }) };
   }
 
-  private async isTruncatedAt({ customerId, aggregateType, revision }: RecordedEvent, context: CallContext) {
+  private async isTruncatedAt(
+    customerId: string,
+    aggregateType: string,
+    revision: number,
+    context: CallContext,
+  ) {
     if (revision === 0) return false;
     const asOf = { kind: 'revision', revision: revision - 1 } as const;
     const request = {
@@ -259,46 +284,12 @@ export class PersonHistories {
     } as const;
     return (await this.parts.streams.calls.get(request, context)).status === 'found';
   }
-
-  private load(
-    members: readonly Member[],
-    stream: { aggregateType: string; asStored?: boolean },
-    context: CallContext,
-    upTo?: ReadonlyMap<string, Found>,
-  ): Promise<RecordedEvent[][]> {
-    let [count, sizeBytes] = [0, 0];
-    const slices = new TimeSlice(this.parts.clock, context);
-    const read = async ({ customerId }: Member) => {
-      // A short stream is read without waiting, and a person may have many.
-      if (slices.isOver) await slices.next();
-      const all: RecordedEvent[] = [];
-      const range = { toRevision: upTo?.get(customerId)?.revision, limit: Number.POSITIVE_INFINITY };
-      const batches = this.parts.streams.calls.read(
-        {
-          customerId,
-          ...stream,
-          ...range,
-          direction: 'forwards',
-          consistency: 'linearizable',
-          sessionToken: '',
-        },
-        context,
-      );
-      for await (const { events } of batches) {
-        count += events.length;
-        sizeBytes += sizeOf(events);
-        if (count > IDENTITY_LIMITS.mergedEventsMax || sizeBytes > IDENTITY_LIMITS.mergedBytesMax)
-          throw tooLong(stream.aggregateType);
-        for (const event of events) all.push(event);
-      }
-      return all;
-    };
-    const readers = new Semaphore(STREAMS_AT_ONCE_MAX);
-    return Promise.all(members.map((member) => readers.run(() => read(member))));
-  }
 }
 
-const STREAMS_AT_ONCE_MAX = 16;
+function upTo(found: ReadonlyMap<string, Found>, { type }: Aggregate): HistoryRequest {
+  const customers = [...found].map(([customerId, { revision }]) => ({ customerId, toRevision: revision }));
+  return { customers, aggregateType: type };
+}
 
 /** Whether the only stream gives the person's state as it is. A second known customer would keep the person open. */
 function isOneHistory(members: readonly Member[], found: ReadonlyMap<string, Found>): boolean {
@@ -327,14 +318,32 @@ function unmerged(found: ReadonlyMap<string, Found>): PersonState {
   return { state: NO_BYTES, stateVersion: stateVersion!, ownStates };
 }
 
-function sizeOf(events: readonly RecordedEvent[]): number {
-  return events.reduce((sum, { data, metadata }) => sum + data.length + metadata.length + EVENT_BYTES, 0);
+/** An explanation folds many subsets, so it needs all events in memory. @throws REQUEST_TOO_LARGE */
+async function parseAll({ history, counts }: CountedHistory, { type }: Aggregate): Promise<FoldedEvent[]> {
+  const comparable = comparableTimes();
+  const events: FoldedEvent[] = [];
+  let memoryBytes = history.eventCount * EXPLAINED_BYTES.event + history.sizeBytes * EXPLAINED_BYTES.byte;
+  await history.visit((recorded) => {
+    if (memoryBytes > HEAP_SHARE_BYTES) {
+      const message =
+        `the person's ${history.eventCount} '${type}' events need more memory than this node has for an explanation ` +
+        `(${HEAP_SHARE_BYTES} bytes): ask about one customer, or give the node more memory`;
+      throw new RingfoldError('REQUEST_TOO_LARGE', message);
+    }
+    if (!counts(recorded)) return;
+    const event = comparable(foldedEvent(recorded));
+    memoryBytes += (containersIn(event.data) + containersIn(event.metadata)) * EXPLAINED_BYTES.container;
+    events.push(event);
+  });
+  return events;
 }
 
-function tooLong(aggregateType: string): RingfoldError {
-  const { mergedEventsMax, mergedBytesMax } = IDENTITY_LIMITS;
-  const message =
-    `the person has more '${aggregateType}' events than can be merged (${mergedEventsMax}, or ${mergedBytesMax} bytes): ` +
-    'read each customer by itself';
-  return new RingfoldError('REQUEST_TOO_LARGE', message);
+function containersIn(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return 0;
+  return Object.values(value).reduce<number>((sum, inner) => sum + containersIn(inner), 1);
+}
+
+function noPersonState({ type }: Aggregate): RingfoldError {
+  const message = `the aggregate '${type}' has a state for each customer and none for the person: ask about one customer`;
+  return new RingfoldError('INVALID_ARGUMENT', message);
 }

@@ -8,7 +8,7 @@ import { TimeSlice } from '../../ports/time-slice.js';
 import type { Member } from '../identity/members.js';
 import type { IdentityParts } from '../identity/parts.js';
 import { inOrder } from '../identity/person-graph.js';
-import type { PersonHistories } from '../identity/person-histories.js';
+import type { CountedHistory, PersonHistories } from '../identity/person-histories.js';
 import type { FactEvent, Facts } from './evaluate.js';
 import { SEGMENT_LIMITS } from './limits.js';
 
@@ -119,9 +119,15 @@ export class PersonFacts implements Facts {
     const merged =
       aggregate.type === 'customer' && this.members.length > 1 && (await this.counted(aggregate));
     if (merged) {
-      for (let end = merged.length; end > 0; end -= KEPT_EVENTS_MAX) {
-        if (end < merged.length) await this.budget.spend(KEPT_EVENTS_MAX);
-        yield merged.slice(Math.max(0, end - KEPT_EVENTS_MAX), end);
+      let isFirst = true;
+      for await (const page of merged.history.pages('backwards')) {
+        const events = page.filter(merged.counts);
+        for (let start = 0; start < events.length; start += KEPT_EVENTS_MAX) {
+          const batch = events.slice(start, start + KEPT_EVENTS_MAX);
+          if (!isFirst) await this.budget.spend(batch.length);
+          isFirst = false;
+          yield batch.reverse().map(factEvent);
+        }
       }
       return;
     }
@@ -170,11 +176,11 @@ export class PersonFacts implements Facts {
   }
 
   /** The events without the copies of orders and payments. Undefined if there can be none. */
-  private counted(aggregate: Aggregate): Promise<readonly FactEvent[] | undefined> {
+  private counted(aggregate: Aggregate): Promise<CountedHistory | undefined> {
     return this.once('counted', async () => {
-      const history = await this.sources.histories.counted(this.members, aggregate, this.context, this.asOf);
-      await this.budget.spend(history?.length ?? 0);
-      return history?.map(factEvent);
+      const counted = await this.sources.histories.counted(this.members, aggregate, this.context, this.asOf);
+      await this.budget.spend(counted?.history.eventCount ?? 0);
+      return counted;
     });
   }
 

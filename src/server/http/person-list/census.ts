@@ -1,11 +1,13 @@
 import type { CallContext } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { HEAP_SHARE_BYTES } from '../../../lib/heap-share.js';
 import { counted } from '../../../lib/printable.js';
 import { WakeUp } from '../../../lib/wake-up.js';
 import { sleep } from '../../../ports/clock.js';
 import { TimeSlice } from '../../../ports/time-slice.js';
 import type { HttpEnvironment } from '../environment.js';
-import { comparePlaces, type Figures, figuresOf, type Order, type Place, placeOf } from './order.js';
+import { comparePlaces, figuresOf, type Order, type Place, placeOf } from './order.js';
+import { PackedFigures, PackedIdSet, PackedTexts } from './packed.js';
 import { readRow } from './person-row.js';
 
 /** Enough to hide the time that calls to other nodes take, and few enough to leave room for lookups. */
@@ -13,7 +15,6 @@ const READS_AT_ONCE = 16;
 const CALL_MS_MAX = 30_000;
 const ATTEMPTS_MAX = 10;
 const RETRY_MS = 500;
-const ROWS_BETWEEN_TURNS = 1024;
 /** The console opens with the list, and most visitors go on to search. Their visit must not cost a whole count. */
 const UNWATCHED_MS_MAX = 5000;
 
@@ -32,12 +33,15 @@ export type IdSource = (
  */
 export class Census {
   readonly startedAtMs: number;
-  readonly persons: Figures[] = [];
+  readonly persons = new PackedFigures();
   /** Never rejects. */
   readonly ended: Promise<void>;
   /** Undefined while it runs. `atMs` is on the monotonic clock. Both leave out the pauses, which only age a count. */
   end: { atMs: number; durationMs: number; error?: RingfoldError } | undefined;
   percent = 0;
+  /** The ids that are still to be read, in pages. */
+  private pending: PackedTexts[] = [];
+  private seen = new PackedIdSet();
   private pausedMs = 0;
   private watchedAtMs: number;
   private readonly watched = new WakeUp();
@@ -54,6 +58,8 @@ export class Census {
     const finish = (error?: RingfoldError) => {
       const atMs = clock.monotonicMs() - this.pausedMs;
       this.end = { atMs, durationMs: atMs - startMs, error };
+      this.pending = [];
+      this.seen = new PackedIdSet();
     };
     this.ended = this.run(source).then(
       () => finish(),
@@ -66,6 +72,11 @@ export class Census {
     return [...this.personsByCurrency]
       .sort(([one, ofOne], [other, ofOther]) => ofOther - ofOne || (one < other ? -1 : 1))
       .map(([currency]) => currency);
+  }
+
+  get sizeBytes(): number {
+    const { pending, persons, seen } = this;
+    return pending.reduce((sum, ids) => sum + ids.sizeBytes, persons.sizeBytes + seen.sizeBytes);
   }
 
   get hasPaused(): boolean {
@@ -93,52 +104,73 @@ export class Census {
     const compare = (one: Place, other: Place) => comparePlaces(one, other, order);
     let best: Place[] = [];
     let worst: Place | undefined;
-    for (let at = 0; at < this.persons.length; at++) {
-      if (at % ROWS_BETWEEN_TURNS === 0 && slice.isOver) await slice.next();
-      const place = placeOf(this.persons[at]!, order);
-      if ((after && compare(place, after) <= 0) || (worst && compare(place, worst) > 0)) continue;
-      if (best.push(place) < 2 * limit) continue;
-      best = best.sort(compare).slice(0, limit);
-      worst = best.at(-1);
+    for (const chunk of this.persons.chunks()) {
+      for (const figures of chunk) {
+        const place = placeOf(figures, order);
+        if ((after && compare(place, after) <= 0) || (worst && compare(place, worst) > 0)) continue;
+        if (best.push(place) < 2 * limit) continue;
+        best = best.sort(compare).slice(0, limit);
+        worst = best.at(-1);
+      }
+      if (slice.isOver) await slice.next();
     }
     return best.sort(compare).slice(0, limit);
   }
 
   private async run(source: IdSource): Promise<void> {
-    const { uncheckedCalls: calls, engine, clock } = this.environment;
-    const slice = new TimeSlice(clock, { ...this.context(), deadlineMs: Number.POSITIVE_INFINITY });
-    const ids = await this.listIds(source, slice);
-    const seen = new Set<string>();
-    const read = (id: string) => this.retried((context) => readRow({ calls, engine }, id, context));
-    for (let at = 0; at < ids.length; at += READS_AT_ONCE) {
-      const unseen = ids.slice(at, at + READS_AT_ONCE).filter((id) => !seen.has(id));
-      for (const row of await Promise.all(unseen.map(read))) {
-        if (row === undefined || seen.has(row.id)) continue;
-        for (const id of row.customerIds) seen.add(id);
-        this.persons.push(figuresOf(row));
-        for (const { currency } of row.spend ?? [])
-          this.personsByCurrency.set(currency, (this.personsByCurrency.get(currency) ?? 0) + 1);
+    const slice = new TimeSlice(this.environment.clock, {
+      ...this.context(),
+      deadlineMs: Number.POSITIVE_INFINITY,
+    });
+    const idCount = await this.listIds(source, slice);
+    let readCount = 0;
+    while (this.pending.length > 0) {
+      const ids = this.pending.shift()!.unpack();
+      for (let at = 0; at < ids.length; at += READS_AT_ONCE) {
+        const wave = ids.slice(at, at + READS_AT_ONCE);
+        await this.addPersonsOf(wave);
+        readCount += wave.length;
+        this.percent = Math.min(99, Math.floor((100 * readCount) / idCount));
+        if (slice.isOver) await this.nextTurn(slice);
       }
-      this.percent = Math.min(99, Math.floor((100 * (at + READS_AT_ONCE)) / ids.length));
-      if (slice.isOver) await this.nextTurn(slice);
+      this.checkSize();
     }
   }
 
-  /** Ids are cheap to list, so a cluster with too many is refused before any state is read. */
-  private async listIds(source: IdSource, slice: TimeSlice): Promise<string[]> {
+  private async addPersonsOf(ids: readonly string[]): Promise<void> {
+    const { uncheckedCalls: calls, engine } = this.environment;
+    const { seen } = this;
+    const read = (id: string) => this.retried((context) => readRow({ calls, engine }, id, context));
+    for (const row of await Promise.all(ids.filter((id) => !seen.has(id)).map(read))) {
+      if (row === undefined || seen.has(row.id)) continue;
+      for (const id of row.customerIds) seen.add(id);
+      this.persons.push(figuresOf(row));
+      for (const { currency } of row.spend ?? [])
+        this.personsByCurrency.set(currency, (this.personsByCurrency.get(currency) ?? 0) + 1);
+    }
+  }
+
+  /** Returns their number. Ids are cheap to list, so a cluster with too many is refused before any state is read. */
+  private async listIds(source: IdSource, slice: TimeSlice): Promise<number> {
     const { listedCustomersMax } = this.environment.limits;
-    const ids: string[] = [];
+    let idCount = 0;
     let pageToken = '';
     do {
       const page = await this.retried((context) => source(pageToken, context));
-      if (ids.push(...page.ids) > listedCustomersMax) {
-        const message = `more than ${counted(listedCustomersMax, 'customer')} cannot be counted and sorted here: choose a smaller segment, or use \`ringfold sql\``;
-        throw new RingfoldError('REQUEST_TOO_LARGE', message);
-      }
+      idCount += page.ids.length;
+      if (idCount > listedCustomersMax)
+        throw tooLarge(`more than ${counted(listedCustomersMax, 'customer')}`);
+      this.pending.push(new PackedTexts(page.ids));
+      this.checkSize();
       pageToken = page.nextPageToken;
       await this.nextTurn(slice);
     } while (pageToken !== '');
-    return ids;
+    return idCount;
+  }
+
+  private checkSize(): void {
+    if (this.sizeBytes > HEAP_SHARE_BYTES)
+      throw tooLarge(`a list of more than ${counted(HEAP_SHARE_BYTES, 'byte')}`);
   }
 
   private get isUnwatched(): boolean {
@@ -180,4 +212,9 @@ export class Census {
       },
     };
   }
+}
+
+function tooLarge(what: string): RingfoldError {
+  const message = `${what} cannot be counted and sorted here: choose a smaller segment, or use \`ringfold sql\``;
+  return new RingfoldError('REQUEST_TOO_LARGE', message);
 }

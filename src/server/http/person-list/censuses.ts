@@ -1,4 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
+import { HEAP_SHARE_BYTES } from '../../../lib/heap-share.js';
 import { type Cancel, within } from '../../../ports/clock.js';
 import type { HttpEnvironment } from '../environment.js';
 import { Census, type IdSource } from './census.js';
@@ -102,10 +103,13 @@ export class Censuses {
 
   private makeRoom(): void {
     const { personListsMax, listedCustomersMax } = this.environment.limits;
-    let personCount = 0;
+    let [personCount, sizeBytes] = [0, 0];
     for (const [at, [key, { done, running }]] of [...this.lists].reverse().entries()) {
       personCount += (done ?? running)?.persons.length ?? 0;
-      if (at >= personListsMax || personCount > listedCustomersMax) this.drop(key);
+      sizeBytes += (done?.sizeBytes ?? 0) + (running?.sizeBytes ?? 0);
+      // A list that is being counted again has two counts, and each checks its own size.
+      const isTooLarge = at > 0 && sizeBytes > 2 * HEAP_SHARE_BYTES;
+      if (at >= personListsMax || isTooLarge || personCount > listedCustomersMax) this.drop(key);
     }
   }
 

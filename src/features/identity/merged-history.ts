@@ -1,0 +1,178 @@
+import type { CallContext, ReadRequest, RecordedEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { Semaphore } from '../../lib/semaphore.js';
+import { TimeSlice } from '../../ports/time-slice.js';
+import { IDENTITY_LIMITS } from './limits.js';
+import { mergedOrder } from './merge-events.js';
+import type { IdentityParts } from './parts.js';
+
+/** @limit people Events of a person that a call holds at a time. A longer history is read in pages, and merged by one call at a time per node. */
+const PAGE_EVENTS_MAX = 2048;
+const PAGE_BYTES_MAX = 1024 * 1024;
+const STREAMS_AT_ONCE_MAX = 16;
+/** Roughly the size of an event besides its data. */
+const EVENT_BYTES = 100;
+
+export interface HistoryRequest {
+  readonly customers: readonly { readonly customerId: string; readonly toRevision?: number }[];
+  readonly aggregateType: string;
+  readonly asStored?: boolean;
+}
+
+interface Stream {
+  readonly customerId: string;
+  readonly toRevision?: number;
+  firstRevision: number;
+  eventCount: number;
+  /** All its events, if the whole history fits one page. */
+  kept?: RecordedEvent[];
+}
+
+/**
+ * The streams of several customers as one history. A first reading finds the order, which takes two bytes for each event.
+ * Unless the events fit one page, they are read again whenever they are needed.
+ */
+export class MergedHistory {
+  readonly streams: readonly Stream[];
+  eventCount = 0;
+  sizeBytes = 0;
+  readonly #parts: IdentityParts;
+  readonly #request: HistoryRequest;
+  readonly #context: CallContext;
+  readonly #slices: TimeSlice;
+  /** For each event of each page: the index of its stream. */
+  readonly #pages: Uint16Array[] = [];
+
+  private constructor(parts: IdentityParts, request: HistoryRequest, context: CallContext) {
+    this.#parts = parts;
+    this.#request = request;
+    this.#context = context;
+    this.#slices = new TimeSlice(parts.clock, context);
+    this.streams = request.customers
+      .map(({ customerId, toRevision }) => ({ customerId, toRevision, firstRevision: 0, eventCount: 0 }))
+      .sort((one, other) => (one.customerId < other.customerId ? -1 : 1));
+  }
+
+  /** Returns undefined if the events do not fit one page. */
+  static async ifShort(parts: IdentityParts, request: HistoryRequest, context: CallContext) {
+    const history = new MergedHistory(parts, request, context);
+    for (const stream of history.streams) stream.kept = [];
+    return (await history.#findOrder(PAGE_EVENTS_MAX, PAGE_BYTES_MAX)) ? history : undefined;
+  }
+
+  /** @throws REQUEST_TOO_LARGE */
+  static async paged(parts: IdentityParts, request: HistoryRequest, context: CallContext) {
+    const { mergedEventsMax, mergedBytesMax } = IDENTITY_LIMITS;
+    const history = new MergedHistory(parts, request, context);
+    // The caller may have gone while this call waited for its turn.
+    await history.#slices.next();
+    if (await history.#findOrder(mergedEventsMax, mergedBytesMax)) return history;
+    const message =
+      `the person has more '${request.aggregateType}' events than can be merged (${mergedEventsMax}, or ${mergedBytesMax} bytes): ` +
+      'read each customer by itself';
+    throw new RingfoldError('REQUEST_TOO_LARGE', message);
+  }
+
+  /** @throws CUSTOMER_REMOVED if a stream was removed since the first reading */
+  async *pages(direction: ReadRequest['direction']): AsyncGenerator<RecordedEvent[]> {
+    const isForwards = direction === 'forwards';
+    const readCounts = this.streams.map(() => 0);
+    for (const page of isForwards ? this.#pages : this.#pages.toReversed()) {
+      const counts = this.streams.map(() => 0);
+      for (const at of page) counts[at]!++;
+      const ranges = await this.#forEachStream(async (stream, at) => {
+        const [count, readCount] = [counts[at]!, readCounts[at]!];
+        readCounts[at] = readCount + count;
+        const offset = isForwards ? readCount : stream.eventCount - readCount - count;
+        return (stream.kept ?? (await this.#readAgain(stream, offset, count))).values();
+      });
+      const events = Array.from(page, (at) => ranges[at]!.next().value!);
+      yield isForwards ? events : events.reverse();
+    }
+  }
+
+  /** Visits the events in order, and lets other calls run in between. */
+  async visit(onEvent: (event: RecordedEvent) => void): Promise<void> {
+    for await (const events of this.pages('forwards'))
+      for (const event of events) {
+        onEvent(event);
+        if (this.#slices.isOver) await this.#slices.next();
+      }
+  }
+
+  /** Returns false if the history exceeds a limit. */
+  async #findOrder(eventsMax: number, bytesMax: number): Promise<boolean> {
+    const fits = () => this.eventCount <= eventsMax && this.sizeBytes <= bytesMax;
+    const timesMs = this.streams.map((): number[] => []);
+    const sizes = this.streams.map((): number[] => []);
+    await this.#forEachStream(async (stream, at) => {
+      if (!fits()) return;
+      for await (const { events } of this.#read(stream, undefined, stream.toRevision)) {
+        for (const event of events) {
+          if (stream.eventCount++ === 0) stream.firstRevision = event.revision;
+          stream.kept?.push(event);
+          timesMs[at]!.push(event.occurredAtMs);
+          sizes[at]!.push(sizeOf(event));
+          this.sizeBytes += sizeOf(event);
+        }
+        this.eventCount += events.length;
+        if (!fits()) return;
+      }
+    });
+    if (fits()) this.#splitIntoPages(mergedOrder(timesMs), sizes);
+    return fits();
+  }
+
+  #splitIntoPages(order: Uint16Array, sizes: readonly number[][]): void {
+    const nextSizes = sizes.map((ofStream) => ofStream.values());
+    for (let [start, end] = [0, 0]; start < order.length; start = end) {
+      const endMax = Math.min(order.length, start + PAGE_EVENTS_MAX);
+      for (let sizeBytes = 0; end < endMax && sizeBytes < PAGE_BYTES_MAX; end++)
+        sizeBytes += nextSizes[order[end]!]!.next().value!;
+      this.#pages.push(order.subarray(start, end));
+    }
+  }
+
+  async #readAgain(stream: Stream, offset: number, count: number): Promise<RecordedEvent[]> {
+    if (count === 0) return [];
+    const fromRevision = stream.firstRevision + offset;
+    const all: RecordedEvent[] = [];
+    for await (const { events } of this.#read(stream, fromRevision, fromRevision + count - 1))
+      all.push(...events);
+    if (all.length === count) return all;
+    const name = `the ${this.#request.aggregateType} stream of customer ${JSON.stringify(stream.customerId)}`;
+    throw new RingfoldError('CUSTOMER_REMOVED', `${name} was removed while it was being read`);
+  }
+
+  #read({ customerId }: Stream, fromRevision: number | undefined, toRevision: number | undefined) {
+    const { aggregateType, asStored } = this.#request;
+    return this.#parts.streams.calls.read(
+      {
+        customerId,
+        aggregateType,
+        asStored,
+        fromRevision,
+        toRevision,
+        limit: Number.POSITIVE_INFINITY,
+        direction: 'forwards',
+        consistency: 'linearizable',
+        sessionToken: '',
+      },
+      this.#context,
+    );
+  }
+
+  #forEachStream<Result>(read: (stream: Stream, at: number) => Promise<Result>): Promise<Result[]> {
+    const readers = new Semaphore(STREAMS_AT_ONCE_MAX);
+    const readInTurn = async (stream: Stream, at: number) => {
+      // A short stream is read without waiting, and a person may have many.
+      if (this.#slices.isOver) await this.#slices.next();
+      return await read(stream, at);
+    };
+    return Promise.all(this.streams.map((stream, at) => readers.run(() => readInTurn(stream, at))));
+  }
+}
+
+export function sizeOf({ data, metadata }: RecordedEvent): number {
+  return data.length + metadata.length + EVENT_BYTES;
+}
