@@ -12,6 +12,7 @@ import {
   POSTGRES_PARTITIONS,
 } from './config/options.js';
 import { RingfoldError } from './core/errors.js';
+import { checkInputDepth } from './lib/exact-json.js';
 import { shorten } from './lib/shorten.js';
 import { similarName } from './lib/similar-name.js';
 
@@ -88,7 +89,9 @@ export function loadConfig(sources: Omit<ConfigSources, 'file'>): Config {
 /** @throws INVALID_CONFIGURATION when it cannot be read or is not JSON */
 function readConfigFile(path: string): ConfigFile {
   try {
-    return { path, content: JSON.parse(readFileSync(path, 'utf8')) };
+    const text = readFileSync(path, 'utf8');
+    checkInputDepth(text);
+    return { path, content: JSON.parse(text) };
   } catch (thrown) {
     const { code, message } = thrown as NodeJS.ErrnoException;
     throw invalidFile(path, code === 'ENOENT' ? 'does not exist' : `cannot be read: ${message}`, thrown);

@@ -56,6 +56,18 @@ export function hasLongNumber(text: string): boolean {
   return LONG_NUMBER.test(text);
 }
 
+/**
+ * `JSON.stringify` and other recursive code run out of stack at a few thousand levels.
+ * @limit http Nesting depth of JSON in a body, a command's argument or a configuration file. Status 400, or an error of the command.
+ */
+const INPUT_DEPTH_MAX = 1000;
+
+/** Refuses a text that is too deep to process. Its parts may have lower limits. @throws InexactJsonError */
+export function checkInputDepth(text: string): void {
+  if (isNestedDeeper(text, INPUT_DEPTH_MAX))
+    throw new InexactJsonError([], `is nested more than ${INPUT_DEPTH_MAX} levels deep: flatten it`);
+}
+
 /** Whether a JSON text nests arrays and objects deeper than `depthMax`. Takes linear time for any text. */
 export function isNestedDeeper(text: string, depthMax: number): boolean {
   if (text.length <= depthMax) return false;

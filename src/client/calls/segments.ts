@@ -125,7 +125,11 @@ function conditionText(condition: unknown): string {
       return value;
     });
   } catch (thrown) {
-    throw new RingfoldError('INVALID_ARGUMENT', `the condition is not JSON: ${(thrown as Error).message}`);
+    const problem =
+      thrown instanceof RangeError
+        ? 'is nested too deeply: put conditions side by side in one list'
+        : `is not JSON: ${(thrown as Error).message}`;
+    throw new RingfoldError('INVALID_ARGUMENT', `the condition ${problem}`);
   }
 }
 

@@ -1,4 +1,5 @@
 /** Turns the JSON of a condition into a rule, which names the model's aggregates and has its paths parsed. */
+
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { isBuiltIn } from '../../core/model/built-in-versions.js';
@@ -9,6 +10,7 @@ import { parsePath, pathText } from '../../core/model/path-text.js';
 import { isReserved } from '../../core/reserved.js';
 import { type Comparison, REASON_KINDS } from '../../core/segments.js';
 import { ageText, parseDurationMs } from '../../lib/duration.js';
+import { checkInputDepth } from '../../lib/exact-json.js';
 import { shorten } from '../../lib/shorten.js';
 import { similarName } from '../../lib/similar-name.js';
 import { comparisonText, type Filter, OPERATORS } from './comparison.js';
@@ -59,6 +61,7 @@ export function parseRule(json: string, model: Model): Rule {
     const message = `the condition has ${sizeBytes} bytes, at most ${conditionBytesMax} are allowed`;
     throw new RingfoldError('REQUEST_TOO_LARGE', message);
   }
+  at('condition', () => checkInputDepth(json));
   const rule = ruleOf(
     at('the condition is not JSON', () => JSON.parse(json)),
     { place: 'condition', depth: 0, model },

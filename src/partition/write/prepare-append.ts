@@ -16,6 +16,7 @@ import { checkAggregateType, checkEventType, checkValueName } from '../../core/n
 import type { AppendEntry, EntryEvent, StreamAppend, ValueWrite } from '../../core/stream/log-entry.js';
 import { joinBytes, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import {
+  checkInputDepth,
   checkWholeCharacters,
   hasLongNumber,
   InexactJsonError,
@@ -246,7 +247,10 @@ function checkedEvent(event: ProposedEvent, at: number, aggregate: Aggregate): E
 export function checkStoredEvent(event: RecordedEvent): void {
   checkTime(event, event.revision);
   // Older versions accepted inexact JSON, such as numbers with too many digits. What they stored stays as it is.
-  parseJson(event.data, `data of event ${event.revision} (${event.type})`, JSON.parse);
+  parseJson(event.data, `data of event ${event.revision} (${event.type})`, (text) => {
+    checkInputDepth(text);
+    return JSON.parse(text);
+  });
   checkMetadata(event, event.revision, JSON.parse);
 }
 

@@ -66,11 +66,7 @@ export function proposedEvents(events: readonly NewEvent[]): ProposedEvent[] {
 }
 
 export function jsonBytes(parsed: unknown): Uint8Array {
-  try {
-    return utf8Bytes(JSON.stringify(parsed));
-  } catch {
-    throw invalid('the body is nested too deeply');
-  }
+  return utf8Bytes(JSON.stringify(parsed));
 }
 
 export function revisionsJson({

@@ -5,7 +5,7 @@ import { finished } from 'node:stream';
 import type { z } from 'zod';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { parseExactJson } from '../../lib/exact-json.js';
+import { checkInputDepth, parseExactJson } from '../../lib/exact-json.js';
 import { jsonPath } from '../../lib/json-path.js';
 import { shorten } from '../../lib/shorten.js';
 import { similarName } from '../../lib/similar-name.js';
@@ -104,7 +104,9 @@ export function readJson<Value>(
 ): Value {
   let value: unknown;
   try {
-    value = parseExactJson(typeof source === 'string' ? source : strictUtf8.decode(source));
+    const text = typeof source === 'string' ? source : strictUtf8.decode(source);
+    checkInputDepth(text);
+    value = parseExactJson(text);
   } catch (thrown) {
     throw invalid(shorten(`${what} cannot be read as JSON: ${(thrown as Error).message}`, REASON_LENGTH_MAX));
   }

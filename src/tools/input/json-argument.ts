@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { InexactJsonError, parseExactJson } from '../../lib/exact-json.js';
+import { checkInputDepth, InexactJsonError, parseExactJson } from '../../lib/exact-json.js';
 import { shorten } from '../../lib/shorten.js';
 import type { InputStream } from '../terminal/terminal.js';
 import { readAll } from './stdin.js';
@@ -36,6 +36,7 @@ export async function readJsonArgument(argument: string, name: string, stdin: In
 /** @param advice without it, the error has the parser's message, which names the place */
 function parseJson(text: string, what: string, advice?: string): unknown {
   try {
+    checkInputDepth(text);
     return parseExactJson(text);
   } catch (error) {
     if (error instanceof InexactJsonError) {

@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import type { KeyRange } from '../../client/query-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Key } from '../../core/model/derived.js';
-import { InexactJsonError, isExactNumber, parseExactJson } from '../../lib/exact-json.js';
+import { checkInputDepth, InexactJsonError, isExactNumber, parseExactJson } from '../../lib/exact-json.js';
 import { parseCount } from './arguments.js';
 
 /** Which keys of an index or projection a command shows. */
@@ -71,6 +71,7 @@ function isRounded(word: string): boolean {
 function textOrList(word: string): Key {
   if (!word.startsWith('[')) return word;
   try {
+    checkInputDepth(word);
     return parseExactJson(word) as Key;
   } catch (thrown) {
     if (thrown instanceof InexactJsonError)
