@@ -70,6 +70,6 @@ it('folds, links and evaluates a person with many orders, which both customers h
     client.segments.preview({ did: 'order-placed', eq: placed }),
   ]);
   expect(persons).toMatchObject(Array(4).fill({ state: { orders: { placed } } }));
-  expect(JSON.stringify(preview)).toContain('"ana"');
+  expect(preview).toMatchObject({ matching: 1 });
   expect(await client.link('ana', 'shop-7')).toMatchObject({ sharedOrders: ['A-0-0'] });
 });
