@@ -52,6 +52,7 @@ describe('the URL of --postgres', () => {
     ['', true, { rejectUnauthorized: false }],
     ['channel_binding=require', false, { rejectUnauthorized: false }],
     ['sslmode=require', false, { rejectUnauthorized: false }],
+    ['ssl=true', false, { rejectUnauthorized: false }],
     ['sslrootcert=system', false, { rejectUnauthorized: true }],
     [
       `sslmode=require&sslrootcert=${certificate('authority')}`,
@@ -63,6 +64,14 @@ describe('the URL of --postgres', () => {
   });
 
   it.each([
+    ['keepalives=1', 10_000],
+    ['keepalives_idle=30', 30_000],
+    ['keepalives=0&keepalives_idle=30', undefined],
+  ])('takes %s', (query, keepAliveMs) => {
+    expect(connectionSettings(`${SHOP}?${query}`, {})).toMatchObject({ keepAliveMs });
+  });
+
+  it.each([
     ['host=db password=hunter2', 'must look like postgres://'],
     ['mysql://shop:hunter2@db', 'must look like postgres://'],
     ['postgres://shop:hunter2/x@db/orders', 'write / as %2F'],
@@ -70,6 +79,12 @@ describe('the URL of --postgres', () => {
     ['postgres://shop:hunter2%@db', '% as %25'],
     ['postgres://shop:hunter2', 'must look like postgres://'],
     ['postgres://db?password=a&hunter2', 'unknown parameter'],
+    ['postgres://db?password=a&hunter2=b', 'unknown parameter'],
+    ['postgres://shop:12/a?hunter2=b@db', 'unknown parameter'],
+    ['postgres://db?password=hunter2&keepalives_count=3', 'keepalives_count is not supported'],
+    [`${SHOP}?pgbouncer=true`, 'pgbouncer is not supported'],
+    [`${SHOP}?ssl=false`, 'ssl can only be true'],
+    [`${SHOP}?keepalives=yes`, 'keepalives must be 1 or 0'],
     ['postgres://shop:hunter2@db:65536', 'a port must be 1 to 65535'],
     ['postgres://shop:hunter2@a,b,c?port=1,2', 'one for each host'],
     [`${SHOP}?sslmode=yes`, 'sslmode must be one of'],

@@ -22,6 +22,8 @@ export interface ConnectionSettings {
   readonly applicationName: string;
   readonly options: string | undefined;
   readonly connectTimeoutMs: number;
+  /** The idle time before TCP keepalives; 0 is the system's default. Undefined: none are sent. */
+  readonly keepAliveMs: number | undefined;
   readonly channelBinding: 'disable' | 'prefer' | 'require';
   /** Undefined: no TLS. */
   readonly tls: ConnectionOptions | undefined;
@@ -42,6 +44,8 @@ const PARAMETERS = {
   application_name: 'PGAPPNAME',
   options: 'PGOPTIONS',
   connect_timeout: 'PGCONNECT_TIMEOUT',
+  keepalives: '',
+  keepalives_idle: '',
   target_session_attrs: 'PGTARGETSESSIONATTRS',
   channel_binding: 'PGCHANNELBINDING',
   sslmode: 'PGSSLMODE',
@@ -53,9 +57,14 @@ const PARAMETERS = {
 type Parameter = keyof typeof PARAMETERS;
 type Parameters = Partial<Record<Parameter, string>>;
 
+/** These names are safe to show wherever they stand. */
+const OTHER_LIBPQ_PARAMETERS =
+  /^(?:(?:keepalives|ssl|gss|krb|require|oauth|tcp|load_balance|fallback)[a-z_]+|hostaddr|client_encoding|service|replication)$/;
+
 const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'];
 const DEFAULT_PORT = 5432;
 const CONNECT_TIMEOUT_MS = 3000;
+const KEEP_ALIVE_SECONDS = '10';
 const URL_PARTS = /^postgres(?:ql)?:\/\/(?:([^:@/]*)(?::([^/]*))?@)?([^@/?]*)(?:\/([^@?]*))?(?:\?(.*))?$/;
 
 /** @throws INVALID_CONFIGURATION */
@@ -85,6 +94,7 @@ export function connectionSettings(url: string, environment: Environment): Conne
     applicationName: given.application_name ?? 'ringfold',
     options: given.options,
     connectTimeoutMs: Number(timeout) * 1000 || CONNECT_TIMEOUT_MS,
+    keepAliveMs: keepAliveMsOf(given),
     channelBinding,
     tls: mode === 'disable' ? undefined : tlsOf(mode, given),
     allowsPlainText: SSL_MODES.indexOf(mode) < SSL_MODES.indexOf('require') && channelBinding !== 'require',
@@ -107,14 +117,32 @@ function parametersOf(url: string): Parameters {
     host: servers.map((server) => decoded(server![1] ?? server![2]!)).join(','),
     port: ports.join('') && ports.join(','),
   };
+  // A password with an unencoded character can spill into what looks like a parameter's name.
+  let mayBePassword = query.includes('@');
   for (const pair of query.split('&').filter(Boolean)) {
-    const [name = '', ...value] = pair.split('=');
-    // The name is not shown: it may be the end of a password with an ampersand.
-    if (!Object.hasOwn(PARAMETERS, name))
-      throw invalid(`the URL has an unknown parameter. Known are: ${Object.keys(PARAMETERS).join(', ')}`);
+    // libpq accepts this spelling of JDBC's.
+    const [name = '', ...value] = (pair === 'ssl=true' ? 'sslmode=require' : pair).split('=');
+    if (!Object.hasOwn(PARAMETERS, name)) throw unsupported(name, mayBePassword);
     parameters[name as Parameter] = decoded(value.join('='));
+    mayBePassword ||= name.endsWith('password');
   }
   return parameters;
+}
+
+function unsupported(name: string, mayBePassword: boolean): RingfoldError {
+  if (name === 'ssl') return invalid('the parameter ssl can only be true. Use sslmode instead');
+  const isShown = OTHER_LIBPQ_PARAMETERS.test(name) || (!mayBePassword && /^[\w.-]{1,64}$/.test(name));
+  const problem = isShown
+    ? `the parameter ${name} is not supported. Remove it from the URL`
+    : 'the URL has an unknown parameter, which may be part of a password. In a password, write & as %26';
+  return invalid(`${problem}. Supported are: ${Object.keys(PARAMETERS).join(', ')}`);
+}
+
+function keepAliveMsOf(given: Parameters): number | undefined {
+  const { keepalives = '1', keepalives_idle: seconds = KEEP_ALIVE_SECONDS } = given;
+  if (!/^\d+$/.test(keepalives)) throw invalid('keepalives must be 1 or 0');
+  if (!/^\d+$/.test(seconds)) throw invalid('keepalives_idle must be whole seconds');
+  return Number(keepalives) === 0 ? undefined : Number(seconds) * 1000;
 }
 
 function serversOf({ host = '', port = '' }: Parameters): Server[] {
