@@ -16,6 +16,7 @@ import type { Members } from './members.js';
 import type { OwnedPartition } from './owned-partitions.js';
 import type { PostgresCatalog } from './postgres-catalog.js';
 import type { PostgresOwnership } from './postgres-ownership.js';
+import { SnapshotHolders } from './snapshot-holders.js';
 
 export interface PostgresAdminOptions {
   database: SqlDatabase;
@@ -36,6 +37,8 @@ export class PostgresAdmin implements EngineAdmin {
   readonly movesInProgress = 0;
   readonly hasUnservedRows = false;
   private readonly options: PostgresAdminOptions;
+  private readonly snapshotHolders = new SnapshotHolders();
+  private isReadingHealth = false;
   private health: DatabaseHealth = { warnings: [], sizeBytes: 0 };
 
   constructor(options: PostgresAdminOptions) {
@@ -45,13 +48,21 @@ export class PostgresAdmin implements EngineAdmin {
   get database(): DatabaseStatus {
     const { database, schemaName, failure } = this.options;
     const location = `${database.location}, schema ${schemaName}`;
-    return { location, problem: failure()?.message ?? '', warnings: this.health.warnings };
+    return {
+      location,
+      problem: failure()?.message ?? '',
+      warnings: [...this.health.warnings, ...this.snapshotHolders.warnings],
+    };
   }
 
-  /** Reads the database's settings and size. After a failure the last ones stay, and the node's polls report it. */
+  /** Reads the database's settings, size and old snapshots. After a failure the last ones stay, and the node's polls report it. */
   async readHealth(): Promise<void> {
     const { database, schemaName } = this.options;
+    if (this.isReadingHealth) return;
+    this.isReadingHealth = true;
+    await this.snapshotHolders.read(database.reads).catch(() => undefined);
     this.health = await readHealth(database.reads, schemaName).catch(() => this.health);
+    this.isReadingHealth = false;
   }
 
   members(): MemberView[] {
