@@ -18,10 +18,12 @@ export interface SqlDatabase {
   readonly location: string;
   readonly leases: SqlQueries;
   readonly writes: SqlQueries;
-  /** Takes `READ_CONNECTIONS` queries at a time. */
+  /** Takes `READ_CONNECTIONS` queries at a time. The rare changes of the catalog use them too. */
   readonly reads: SqlQueries;
   /** Begins a read-only transaction. Its first query fixes the moment that all later ones see. @throws DatabaseError */
   openSnapshot(): Promise<SqlSnapshot>;
+  /** Replaces all connections, because some may lead to a former primary. Queries in progress finish first. */
+  reconnect(): void;
   close(): Promise<void>;
 }
 
@@ -31,6 +33,12 @@ export interface SqlSnapshot extends SqlQueries {
 }
 
 export const READ_CONNECTIONS = 4;
+
+/**
+ * A column for statements whose success is taken for durability. If somebody cancels a commit's wait for the standby,
+ * only a warning says so, and the server's settings could hide it.
+ */
+export const SHOW_WARNINGS = "set_config('client_min_messages', 'warning', true)";
 
 export interface DatabaseFailure {
   /** PostgreSQL's SQLSTATE; empty if the server has not answered. */

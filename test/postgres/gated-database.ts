@@ -110,6 +110,7 @@ export class Gates {
     writes: this.writes.before(database.writes),
     reads: this.reads.before(database.reads),
     openSnapshot: () => database.openSnapshot(),
+    reconnect: () => database.reconnect(),
     close: () => database.close(),
   });
 

@@ -1,4 +1,5 @@
 /** Stories in which a query or an answer is late or lost. test/mutants/planted/postgres.ts has the bugs that they catch. */
+import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { RingfoldError } from '../../src/core/errors.js';
@@ -67,6 +68,12 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
 
     it('serves no stale read after a pause', async () => {
       expect(await readAfterTakeover(await openNode(), () => undefined)).toMatchObject({ revision: 1 });
+    });
+
+    it("serves no stale read if its successor starts as the database's clock jumps", async () => {
+      const jump = () =>
+        sql(database.url, `update ${schema}.nodes set renewed_at = now() - interval '1 hour'`);
+      expect(await readAfterTakeover(await openNode(), jump)).toMatchObject({ revision: 1 });
     });
 
     it('serves no stale read after its machine was suspended', async () => {
@@ -278,7 +285,7 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
       const observer = await openNode({ clock: { ...systemClock, monotonicMs: () => nowMs } });
       const silent = await openNode();
       await silence(silent);
-      await pollsOf(observer, 2);
+      await pollsOf(observer, 4);
       for (const gapMs of gapsMs) {
         await silence(observer);
         nowMs += gapMs;
@@ -295,6 +302,25 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
     it('still ends the lease of a silent node', async () => {
       expect(await hasLeaseAfter([2000, 2000, 2000, 2000])).toBe(false);
     });
+  });
+
+  it("a node goes on polling while a silent node's renewal holds its row", async () => {
+    let aheadMs = 0;
+    const clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + aheadMs };
+    const observer = await openNode({ clock });
+    const silent = await openNode();
+    await silence(silent);
+    const renewal = new pg.Client(database.url);
+    await renewal.connect();
+    onTestFinished(() => renewal.end());
+    await renewal.query(
+      `begin; update ${schema}.nodes set beat = 1 where node_id = '${silent.engine.nodeId}'`,
+    );
+    for (; aheadMs < 4000; aheadMs += 1000) await pollsOf(observer, 1);
+    observer.gates.leases.close(/^delete .* and beat/);
+    const expiry = await observer.gates.leases.next();
+    expiry.pass();
+    expect(await expiry.answer).toEqual([]);
   });
 
   it('a slow load does not replace a newer write', async () => {
@@ -336,8 +362,12 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
     const beginNewLease = async () => {
       await silence(first);
       await sql(database.url, `delete from ${lease}`);
-      await pollsOf(first, 1);
-      await silence(first);
+      const isRenewed = async () => {
+        await pollsOf(first, 1);
+        await silence(first);
+        return (await sql(database.url, `select from ${lease} and beat <> 0`)).length > 0;
+      };
+      await waitUntil(isRenewed, 'the new lease', WITHIN_MS);
     };
     await beginNewLease();
     const gates = new Gates();
@@ -368,9 +398,9 @@ async function openNode(options: Partial<PostgresNodeOptions> = {}, gates = new 
   return Object.assign(node, { gates });
 }
 
-/** Stops the node's polls between two of them, until its gates are opened. */
+/** Stops the node's polls before it next reads the partitions, until its gates are opened. */
 async function silence({ gates }: GatedNode): Promise<void> {
-  gates.leases.close(/^select partition, owner/);
+  gates.leases.close(/^select partition, owner|^update \S+nodes/);
   await gates.leases.reached();
 }
 
@@ -382,7 +412,7 @@ async function depose(owner: GatedNode, options: Partial<PostgresNodeOptions> = 
   return successor;
 }
 
-/** Waits until the node has begun this many more polls. */
+/** Waits until the node has begun this many more polls. An idle node's poll that finds a change counts twice. */
 async function pollsOf(node: GatedNode, count: number): Promise<void> {
   for (let poll = 0; poll < count; poll++) {
     await silence(node);
@@ -391,11 +421,11 @@ async function pollsOf(node: GatedNode, count: number): Promise<void> {
 }
 
 /** Asks a deposed owner for a state that it has cached, and that has changed since. */
-async function readAfterTakeover(first: GatedNode, onSilence: () => void) {
+async function readAfterTakeover(first: GatedNode, onSilence: () => unknown) {
   await append(first, 1);
   await get(first);
   await silence(first);
-  onSilence();
+  await onSilence();
   const second = await depose(first);
   await append(second, 2);
   await second.close();

@@ -171,14 +171,15 @@ export async function testDatabase(): Promise<TestDatabase> {
 /** Runs pgbouncer in transaction mode in front of the server. Its Unix socket is in `directory`. */
 export async function startPgbouncer(
   program: string,
-  server: PostgresServer,
+  server: { port: number; user?: string },
+  settings: readonly string[] = [],
 ): Promise<TestDatabase & { directory: string; port: number }> {
   const [directory, [port]] = await Promise.all([serverDirectory(), freePorts(1)]);
   const file = join(directory, 'pgbouncer.ini');
   writeFileSync(
     file,
     `[databases]
-postgres = host=127.0.0.1 port=${server.port} user=postgres
+postgres = host=127.0.0.1 port=${server.port} user=${server.user ?? 'postgres'}
 [pgbouncer]
 listen_addr = 127.0.0.1
 listen_port = ${port}
@@ -186,6 +187,8 @@ unix_socket_dir = ${directory}
 auth_type = any
 pool_mode = transaction
 server_round_robin = 1
+admin_users = postgres
+${settings.join('\n')}
 `,
   );
   chmodSync(file, 0o644);
@@ -199,12 +202,16 @@ server_round_robin = 1
   return { url, directory, port: port!, stop };
 }
 
+const running = new Set<ChildProcess>();
+process.once('exit', () => {
+  for (const child of running) child.kill('SIGQUIT');
+});
+
 function startLogged(program: string, args: readonly string[], directory: string): ChildProcess {
   const log = openSync(join(directory, 'log'), 'a');
   const child = spawn(program, args, { ...serverUser(), cwd: directory, stdio: ['ignore', log, log] });
-  const kill = () => child.kill('SIGQUIT');
-  process.once('exit', kill);
-  child.once('exit', () => process.off('exit', kill));
+  running.add(child);
+  child.once('exit', () => running.delete(child));
   return child;
 }
 

@@ -7,6 +7,11 @@ const ANSWERS_LOST_FOR_MS = 100;
 
 /** A wire that can be cut and held up, that is slow, or that loses answers. */
 export class TcpProxy {
+  /** Connections that it has accepted so far. */
+  openedCount = 0;
+  /** Bytes that it has received so far, in both directions. */
+  receivedBytes = 0;
+  private silencing: { text: string; lostBytes: number; onGivenUp: () => void } | undefined;
   private readonly server: Server;
   private readonly wires = new Set<Wire>();
   private readonly target: () => string;
@@ -53,6 +58,22 @@ export class TcpProxy {
     for (const wire of this.wires) wire.stall();
   }
 
+  /**
+   * The next connection whose client sends this text goes silent in both directions. Resolves when the client closes it,
+   * which the server does not learn.
+   * @param lostBytes how much of the end of that message is lost. Default: all of it
+   */
+  silenceAt(text: string, lostBytes = Number.POSITIVE_INFINITY): Promise<void> {
+    return new Promise((onGivenUp) => {
+      this.silencing = { text, lostBytes, onGivenUp };
+    });
+  }
+
+  /** Silenced connections that the server still holds open. */
+  get silencedCount(): number {
+    return [...this.wires].filter(({ isSilenced }) => isSilenced).length;
+  }
+
   resume(): void {
     this.isStalled = false;
     for (const wire of this.wires) wire.resume();
@@ -92,7 +113,22 @@ export class TcpProxy {
   private accept(near: Socket): void {
     const { host, port } = parseHostPort(this.target())!;
     const delayMs = () => this.delayMs();
-    const wire: Wire = new Wire(near, connect({ host, port }), delayMs, () => this.wires.delete(wire));
+    const far = connect({ host, port });
+    this.openedCount++;
+    far.on('data', (bytes) => {
+      this.receivedBytes += bytes.length;
+    });
+    // This listener runs before the wire's.
+    near.on('data', (bytes) => {
+      this.receivedBytes += bytes.length;
+      const { silencing } = this;
+      if (silencing === undefined || !bytes.includes(silencing.text)) return;
+      this.silencing = undefined;
+      far.write(bytes.subarray(0, Math.max(0, bytes.length - silencing.lostBytes)));
+      wire.silence();
+      near.once('close', silencing.onGivenUp);
+    });
+    const wire: Wire = new Wire(near, far, delayMs, () => this.wires.delete(wire));
     this.wires.add(wire);
     if (this.isStalled) wire.stall();
     if (this.answersLostAfterMs !== undefined)
@@ -102,6 +138,7 @@ export class TcpProxy {
 
 /** One connection through a proxy. */
 class Wire {
+  isSilenced = false;
   private readonly lanes: readonly [Lane, Lane];
   private timer: NodeJS.Timeout | undefined;
 
@@ -110,10 +147,16 @@ class Wire {
     for (const socket of [near, far]) {
       socket.on('error', () => {});
       socket.on('close', () => {
+        if (this.isSilenced && socket === near) return;
         onClosed();
         this.break();
       });
     }
+  }
+
+  silence(): void {
+    this.isSilenced = true;
+    for (const lane of this.lanes) lane.isLosing = true;
   }
 
   break(): void {

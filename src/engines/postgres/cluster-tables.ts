@@ -1,8 +1,9 @@
 import { decodeClusterRecord, encodeClusterRecord } from '../../codec/cluster-record.js';
 import type { MemberProfile } from '../../core/cluster/commands.js';
 import type { ClusterRecord } from '../../core/cluster/record.js';
+import { RingfoldError } from '../../core/errors.js';
 import { ROW_KINDS } from '../../partition/rows/row-kinds.js';
-import type { SqlQueries } from '../../ports/sql-database.js';
+import { SHOW_WARNINGS, type SqlDatabase, type SqlQueries } from '../../ports/sql-database.js';
 import type { Fence } from './read-statements.js';
 import type { SchemaLayout } from './schema.js';
 
@@ -18,7 +19,7 @@ export interface NodeRow {
   readonly isLeaving: boolean;
   /** Random, and new with each renewal. A counter would repeat when the node registers again. */
   readonly beat: number;
-  /** The time since that renewal, by the database's clock. */
+  /** The time since that renewal by the database's clock, when the row was last read in full. It is only a hint. */
   readonly ageMs: number;
 }
 
@@ -45,15 +46,30 @@ export interface Takeover {
   readonly markRow: Uint8Array;
 }
 
-/** The statements on the tables `cluster`, `nodes` and `partitions`. All throw DatabaseError. */
+/** What a poll has read. */
+export interface ClusterRows {
+  readonly partitions: ReadonlyMap<number, PartitionRow>;
+  readonly nodes: readonly NodeRow[];
+  /** Undefined if the node knows the stored record. */
+  readonly changed: StoredRecord | undefined;
+}
+
+/** This many random characters at the end of a node's id tell it from the others. */
+const SHORT_ID_LENGTH = 8;
+
+/** The statements on the tables `cluster`, `nodes` and `partitions`. All throw UNAVAILABLE or STORAGE_FULL. */
 export class ClusterTables {
+  private readonly database: SqlDatabase;
+  private readonly isDistributed: boolean;
   private readonly queries: SqlQueries;
   private readonly schema: string;
   /** Citus cannot lock rows of several partitions in a subquery, so there a statement waits for them. */
   private readonly skipLocked: string;
 
-  constructor(queries: SqlQueries, { schema, isDistributed }: SchemaLayout) {
-    this.queries = queries;
+  constructor(database: SqlDatabase, { schema, isDistributed }: SchemaLayout) {
+    this.database = database;
+    this.isDistributed = isDistributed;
+    this.queries = database.leases;
     this.schema = schema;
     this.skipLocked = isDistributed ? '' : 'for update skip locked';
   }
@@ -78,7 +94,8 @@ export class ClusterTables {
 
   /** Returns false if the record has changed since it had `seenMark`. */
   async replaceRecord(seenMark: number, { mark, record }: StoredRecord): Promise<boolean> {
-    const rows = await this.queries.query(
+    // On the connection for leases, it could delay a renewal.
+    const rows = await this.database.reads.query(
       `update ${this.schema}.cluster set mark = $2, record = $3 where mark = $1 returning 1`,
       [seenMark, mark, encodeClusterRecord(record)],
     );
@@ -110,7 +127,7 @@ export class ClusterTables {
            select json_agg(json_build_object('profile', profile, 'isLeaving', is_leaving, 'beat', beat,
              'ageMs', extract(epoch from clock_timestamp() - renewed_at) * 1000))
            from ${schema}.nodes),
-         mark, record
+         mark, record, ${SHOW_WARNINGS}
        from renewed left join ${schema}.cluster on mark <> $3`,
       [nodeId, isLeaving, knownMark, beat],
     );
@@ -119,10 +136,49 @@ export class ClusterTables {
     return { nodes, changed: mark === null ? undefined : { mark, record: decodeClusterRecord(record!) } };
   }
 
-  /** Ends a node's lease, unless it was renewed after `beat`. Returns whether it has. */
+  /**
+   * Renews a lease in few bytes, for an idle node. Returns `known` with the new beats, or undefined if anything else
+   * may have changed. Marks are random, so their sum, weighted by the counts of batches, stands for all rows.
+   */
+  async renewIfUnchanged(
+    nodeId: string,
+    beat: number,
+    known: ClusterRows,
+    knownMark: number,
+  ): Promise<ClusterRows | undefined> {
+    const { schema } = this;
+    const partitions = [...known.partitions.values()];
+    // Citus restricts updates of a local table that read a distributed one.
+    if (this.isDistributed || partitions.some(({ owner }) => owner === undefined)) return undefined;
+    const checksum = partitions.reduce(
+      (sum, { mark, batchCount }) => sum + BigInt(mark) * BigInt(batchCount + 1),
+      BigInt(knownMark),
+    );
+    const [row] = await this.queries.query<[string[]]>(
+      `update ${schema}.nodes set beat=$2,renewed_at=now() where node_id=$1 and ` +
+        `$3=(select sum(mark*(batch+1.)) from ${schema}.partitions where owner>'')+(select mark from ${schema}.cluster) ` +
+        `returning array(select right(node_id,${SHORT_ID_LENGTH})||beat from ${schema}.nodes where not is_leaving)`,
+      [nodeId, beat, String(checksum)],
+    );
+    if (row?.[0].length !== known.nodes.length) return undefined;
+    const beats = new Map(
+      row[0].map((text) => [text.slice(0, SHORT_ID_LENGTH), Number(text.slice(SHORT_ID_LENGTH))]),
+    );
+    if (beats.size !== known.nodes.length) return undefined;
+    const nodes: NodeRow[] = [];
+    for (const node of known.nodes) {
+      const latest = beats.get(node.profile.nodeId.slice(-SHORT_ID_LENGTH));
+      if (latest === undefined || node.isLeaving) return undefined;
+      nodes.push(latest === node.beat ? node : { ...node, beat: latest, ageMs: 0 });
+    }
+    return { partitions: known.partitions, nodes, changed: undefined };
+  }
+
+  /** Ends a node's lease, unless it was renewed after `beat`. Returns whether it has. It does not wait for a stalled renewal. */
   async expire(nodeId: string, beat: number): Promise<boolean> {
     const rows = await this.queries.query(
-      `delete from ${this.schema}.nodes where node_id = $1 and beat = $2 returning 1`,
+      `delete from ${this.schema}.nodes where node_id = $1 and beat = $2
+       and exists (select from ${this.schema}.nodes where node_id = $1 for update skip locked) returning 1`,
       [nodeId, beat],
     );
     return rows.length > 0;
@@ -135,8 +191,17 @@ export class ClusterTables {
 
   async partitions(): Promise<Map<number, PartitionRow>> {
     const rows = await this.queries.query<[number, string | null, number, number, number]>(
-      `select partition, owner, term, mark, batch from ${this.schema}.partitions`,
+      `select partition, owner, term, mark, batch from ${this.schema}.partitions
+       where (select current_setting('transaction_read_only')) = 'off'`,
     );
+    // The rows of a former primary would look like a loss of commits.
+    if (rows.length === 0) {
+      this.database.reconnect();
+      throw new RingfoldError(
+        'UNAVAILABLE',
+        `PostgreSQL at ${this.database.location}: the server has become read-only`,
+      );
+    }
     return new Map(
       rows.map(([partition, owner, term, mark, batchCount]) => [
         partition,
@@ -163,7 +228,7 @@ export class ClusterTables {
        marked as (
          insert into ${schema}.rows (partition, key, value)
          select partition, substring(int4send(${ROW_KINDS.mark}) from 4) || int8send(head), mark_row from taken)
-       select partition, term, mark, batch, head, append_ids_until_ms from taken`,
+       select partition, term, mark, batch, head, append_ids_until_ms, ${SHOW_WARNINGS} from taken`,
       [nodeId, column('partition'), column('seenMark'), column('mark'), column('markRow')],
     );
     return rows.map(([partition, term, mark, batchCount, head, appendIdsUntilMs]) => ({

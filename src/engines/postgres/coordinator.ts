@@ -6,19 +6,22 @@ import type { MakeRing } from '../../core/cluster/ring.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVEL } from '../../core/feature-levels.js';
 import { markOf } from '../../core/stream/history-marks.js';
-import { type Clock, within } from '../../ports/clock.js';
+import { type Clock, sleep, within } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Random } from '../../ports/random.js';
+import type { SqlDatabase } from '../../ports/sql-database.js';
 import { Ticker } from '../../ports/ticker.js';
-import type { ClusterTables, PartitionRow, StoredRecord } from './cluster-tables.js';
+import type { ClusterRows, ClusterTables, PartitionRow, StoredRecord } from './cluster-tables.js';
 import { LEASE_MS, type Members } from './members.js';
 import type { OwnedPartitions } from './owned-partitions.js';
 import type { PostgresCatalog } from './postgres-catalog.js';
 import type { PostgresOwnership } from './postgres-ownership.js';
 import type { Tenure } from './tenure.js';
+import { ThrottledLog } from './throttled-log.js';
 
 export interface CoordinatorOptions {
   profile: MemberProfile;
+  database: SqlDatabase;
   tables: ClusterTables;
   members: Members;
   catalog: PostgresCatalog;
@@ -53,6 +56,11 @@ export class Coordinator {
   private readonly ticker: Ticker;
   /** Lost tenures that no poll has compared with the database yet. */
   private readonly lost = new Set<Tenure>();
+  private readonly log: ThrottledLog;
+  private hasLoggedFailure = false;
+  private reconnectedAtMs = Number.NEGATIVE_INFINITY;
+  /** Undefined unless the last poll has read the tables. */
+  private known: ClusterRows | undefined;
   private placedRecord: ClusterRecord | undefined;
   /** When the last renewal that succeeded was sent. */
   private renewedAt: { monotonicMs: number; wallMs: number } | undefined;
@@ -64,12 +72,20 @@ export class Coordinator {
 
   constructor(options: CoordinatorOptions) {
     this.options = options;
+    this.log = new ThrottledLog(options.logger, options.clock);
     this.ticker = new Ticker(options.clock, POLL_INTERVAL_MS, () => this.pollSoon());
   }
 
   /** Resolves when the node serves the partitions that are free now. @throws INVALID_MODEL, DatabaseError */
   async start(): Promise<void> {
+    const { members, clock } = this.options;
     await this.refresh();
+    // Nodes that crashed long ago keep their partitions until this one has seen their leases run out.
+    const endsAtMs = clock.monotonicMs() + 2 * LEASE_MS;
+    while (members.hasOverdueLease && clock.monotonicMs() < endsAtMs) {
+      await sleep(clock, POLL_INTERVAL_MS);
+      await this.refresh();
+    }
     await this.options.owned.openAll();
     this.hasStarted = true;
     this.options.ownership.publish();
@@ -106,8 +122,13 @@ export class Coordinator {
   lose(tenure: Tenure, reason: string): void {
     if (!this.drop(tenure)) return;
     this.lost.add(tenure);
-    this.options.logger.warn({ partition: tenure.number }, `partition dropped with its cache: ${reason}`);
-    this.options.ownership.publish();
+    const { ownership, database, clock } = this.options;
+    this.log.write('warn', { partition: tenure.number }, `partition dropped with its cache: ${reason}`);
+    ownership.publish();
+    // If partitions are lost as fast as they are taken, the regular polls set the pace.
+    if (clock.monotonicMs() - this.reconnectedAtMs < POLL_INTERVAL_MS) return;
+    this.reconnectedAtMs = clock.monotonicMs();
+    database.reconnect();
     this.pollSoon();
   }
 
@@ -126,33 +147,33 @@ export class Coordinator {
 
   private record(failure: RingfoldError | undefined): RingfoldError | undefined {
     const { logger, onFatal } = this.options;
-    const before = this.failure;
     this.failure = failure;
     if (!this.hasStarted) return failure;
     if (failure?.retryable === false) onFatal(failure);
-    else if (failure !== undefined && failure.message !== before?.message) logger.error({}, failure.message);
-    else if (failure === undefined && before !== undefined) logger.info({}, 'the database answers again');
+    else if (failure !== undefined) {
+      if (this.log.write('error', {}, failure.message)) this.hasLoggedFailure = true;
+    } else if (this.hasLoggedFailure) {
+      this.hasLoggedFailure = false;
+      logger.info({}, 'the database answers again');
+    }
     return failure;
   }
 
   private async poll(): Promise<void> {
-    const { tables, members, catalog, ownership, owned, clock, random, logger, profile } = this.options;
+    const { tables, members, catalog, ownership, owned, clock, profile } = this.options;
     const sentAt = { monotonicMs: clock.monotonicMs(), wallMs: clock.nowMs() };
     const held = [...owned.byNumber.values()].map(({ tenure }) => tenure);
     const sentAtCounts = new Map([...this.lost, ...held].map((tenure) => [tenure, tenure.batchCount]));
-    // Partitions are read before nodes. An owner that is missing afterwards has lost the lease under which it took them.
-    const rows = await tables.partitions();
-    const renew = () =>
-      tables.renew(profile.nodeId, { beat: markOf(random.uuid()), isLeaving: this.isLeaving }, catalog.mark);
-    let renewal = await renew();
+    let renewal = await this.renew(held);
     const isNewMember = renewal === undefined;
     if (renewal === undefined) {
       this.renewedAt = undefined;
       for (const [tenure] of sentAtCounts) this.lose(tenure, "other nodes have ended this node's lease");
       await tables.register(profile);
-      renewal = await renew();
+      renewal = await this.renew([]);
       if (renewal === undefined) throw new RingfoldError('UNAVAILABLE', "this node's lease ended at once");
     }
+    const rows = renewal.partitions;
     checkRecord(renewal.changed, catalog.clusterId);
     // A batch in flight may be ahead of this node, and is checked when it is answered.
     for (const [tenure, count] of sentAtCounts) void tenure.verify(rows.get(tenure.number), count);
@@ -162,7 +183,8 @@ export class Coordinator {
     for (const { profile: silent, beat } of members.observe(renewal.nodes)) {
       if (!(await tables.expire(silent.nodeId, beat))) continue;
       members.markDeparted(silent.nodeId);
-      logger.warn(
+      this.log.write(
+        'warn',
         { nodeId: silent.nodeId },
         `node ${silent.nodeId} has not renewed its lease, and is left out`,
       );
@@ -178,20 +200,41 @@ export class Coordinator {
     if (this.hasStarted) this.openTaken();
   }
 
+  /** Renews the lease and reads the tables. Returns undefined if the node has no lease. */
+  private async renew(held: readonly Tenure[]): Promise<ClusterRows | undefined> {
+    const { tables, catalog, random, profile } = this.options;
+    const { known, isLeaving } = this;
+    const newBeat = () => markOf(random.uuid());
+    const isIdle = held.every(
+      ({ number, batchCount }) => known?.partitions.get(number)?.batchCount === batchCount,
+    );
+    this.known = undefined;
+    if (known !== undefined && isIdle && !isLeaving)
+      this.known = await tables.renewIfUnchanged(profile.nodeId, newBeat(), known, catalog.mark);
+    if (this.known !== undefined) return this.known;
+    // Partitions are read before nodes. An owner that is missing afterwards has lost the lease under which it took them.
+    const partitions = await tables.partitions();
+    const renewal = await tables.renew(profile.nodeId, { beat: newBeat(), isLeaving }, catalog.mark);
+    this.known = renewal && { ...renewal, partitions };
+    return this.known;
+  }
+
   /** A failover usually breaks a write first. The node has then dropped the partition before the loss can be seen. */
   private reportLostWrites(
     sentAtCounts: ReadonlyMap<Tenure, number>,
     rows: ReadonlyMap<number, PartitionRow>,
   ): void {
+    const partitions: number[] = [];
     for (const [tenure, count] of sentAtCounts) {
       this.lost.delete(tenure);
-      const partition = tenure.number;
-      if ((rows.get(partition)?.batchCount ?? 0) >= count) continue;
-      this.options.logger.warn(
-        { partition },
-        `the database has lost acknowledged writes of partition ${partition}. Run \`ringfold status\` to check its settings`,
-      );
+      if ((rows.get(tenure.number)?.batchCount ?? 0) < count) partitions.push(tenure.number);
     }
+    if (partitions.length === 0) return;
+    const named = `${partitions.length === 1 ? 'partition' : 'partitions'} ${partitions.join(', ')}`;
+    this.options.logger.warn(
+      { partitions },
+      `the database has lost acknowledged writes of ${named}. Run \`ringfold status\` to check its settings`,
+    );
   }
 
   private place(record: ClusterRecord): void {
@@ -206,7 +249,7 @@ export class Coordinator {
     return placed !== undefined && placed !== this.options.profile.nodeId;
   }
 
-  private async releaseUnplaced(rows: Map<number, PartitionRow>): Promise<boolean> {
+  private async releaseUnplaced(rows: ReadonlyMap<number, PartitionRow>): Promise<boolean> {
     const { tables, owned, profile, clock } = this.options;
     const unplaced = [...rows.values()].filter(
       ({ partition, owner }) => owner === profile.nodeId && this.isPlacedElsewhere(partition),

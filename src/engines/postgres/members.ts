@@ -64,6 +64,11 @@ export class Members extends PeerCalls implements Peers {
     };
   }
 
+  /** Whether the database's clock says that another node's lease has run out. `observe` has yet to confirm it. */
+  get hasOverdueLease(): boolean {
+    return this.otherNodeIds().some((nodeId) => this.watched.get(nodeId)!.row.ageMs >= LEASE_MS);
+  }
+
   otherNodeIds(): string[] {
     return [...this.watched.keys()].filter((nodeId) => nodeId !== this.nodeId && this.isPresent(nodeId));
   }
@@ -100,11 +105,10 @@ export class Members extends PeerCalls implements Peers {
 
   /**
    * Takes the table's rows, and returns those whose leases have run out. Only this node's monotonic clock measures that,
-   * because the database's clock may jump in a failover. A node that has just started has to go by the database's.
+   * because the database's clock may jump.
    */
   observe(rows: readonly NodeRow[]): NodeRow[] {
     const nowMs = this.clock.monotonicMs();
-    const isFirst = this.observedAtMs === undefined;
     const excusedMs = Math.max(0, nowMs - (this.observedAtMs ?? nowMs) - COUNTED_GAP_MS_MAX);
     this.observedAtMs = nowMs;
     const present = new Set(rows.map(({ profile }) => profile.nodeId));
@@ -114,9 +118,7 @@ export class Members extends PeerCalls implements Peers {
       const { nodeId } = row.profile;
       const known = this.watched.get(nodeId);
       const isUnchanged = known?.row.beat === row.beat && known.health !== 'left';
-      const sinceMs = isUnchanged
-        ? known.sinceMs + excusedMs
-        : nowMs - (isFirst ? Math.max(0, row.ageMs) : 0);
+      const sinceMs = isUnchanged ? known.sinceMs + excusedMs : nowMs;
       const silentMs = nodeId === this.nodeId ? 0 : nowMs - sinceMs;
       this.watched.set(nodeId, { row, sinceMs, health: silentMs < SUSPECT_MS ? 'alive' : 'suspect' });
       if (silentMs >= LEASE_MS) expired.push(row);

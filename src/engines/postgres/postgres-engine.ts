@@ -92,7 +92,7 @@ export class PostgresEngine implements Engine<LocalPartitions> {
     const { database, random } = parts;
     try {
       const layout = await prepareSchema(database, settings.postgresSchema);
-      const tables = new ClusterTables(database.leases, layout);
+      const tables = new ClusterTables(database, layout);
       const proposed = { mark: markOf(random.uuid()), record: newRecord(random, settings) };
       const { peerKey, ...stored } = await tables.found(
         proposed,

@@ -188,7 +188,7 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
   verify(fence: Fence | undefined, sentAtCount: number): Promise<void> | undefined {
     if (fence?.mark !== this.mark) this.host.onLost(this, 'the database names another owner');
     else if (fence.batchCount < sentAtCount)
-      this.host.onLost(this, 'the database has lost acknowledged writes');
+      this.host.onLost(this, 'the database has answered with an earlier state');
     else if (fence.batchCount > this.batchCount) {
       if (this.writing !== undefined && fence.batchCount === this.batchCount + 1)
         return this.writing.then(() => this.verify(fence, sentAtCount));

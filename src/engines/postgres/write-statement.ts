@@ -1,4 +1,5 @@
 import { indexOfCommit } from '../../codec/rows.js';
+import { SHOW_WARNINGS } from '../../ports/sql-database.js';
 import { SqlRows } from './sql-arrays.js';
 import {
   commitColumns,
@@ -56,7 +57,8 @@ export function writeStatement(
     from ${fences.toSql(values)}
     where stored.partition = given.partition and stored.mark = given.mark and stored.batch = given.batch
     returning stored.partition)`;
-  return { text: `with ${[fence, ...changes.toSql(schema, values)].join(', ')} table fenced`, values };
+  const steps = [fence, ...changes.toSql(schema, values)];
+  return { text: `with ${steps.join(', ')} select partition, (select ${SHOW_WARNINGS}) from fenced`, values };
 }
 
 const IS_FENCED = 'given.partition = any (array(table fenced))';

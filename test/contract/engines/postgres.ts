@@ -58,6 +58,7 @@ class PostgresSchema implements Database {
     const { location, leases, reads } = database;
     return {
       ...{ location, leases, reads, writes: { query } },
+      reconnect: () => database.reconnect(),
       openSnapshot: () => database.openSnapshot(),
       close: () => database.close(),
     };

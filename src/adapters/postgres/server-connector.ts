@@ -1,0 +1,109 @@
+import { isIP, type Socket } from 'node:net';
+import { checkServerIdentity } from 'node:tls';
+import pg from 'pg';
+import { answerWithin } from './answer-within.js';
+import { ChannelBoundClient } from './channel-bound-client.js';
+import type { ConnectionSettings, Server } from './connection-url.js';
+import { NOT_ADMITTED } from './database-errors.js';
+import { passwordFor } from './password-file.js';
+import { Session } from './session.js';
+
+/** The driver's parsers, except that a `bigint` is a number: Ringfold stores none above 2^53. */
+const TYPES = new pg.TypeOverrides();
+TYPES.setTypeParser(pg.types.builtins.INT8, Number);
+
+/** A single stalled login may be the fault of its connection, so it does not stop the next one. */
+const STALLED_LOGINS_MAX = 2;
+/** @limit postgres Time that two unfinished logins keep a node from trying a server again. They are given up. */
+const STALLED_LOGIN_MS_MAX = 60_000;
+
+/** Logs in to one server, with TLS if it can. */
+export class ServerConnector {
+  readonly #settings: ConnectionSettings;
+  readonly #server: Server;
+  readonly #sessions = new Set<Session>();
+  /** Logins that the server has begun and not finished in time, as when a system catalog is locked. */
+  #stalledCount = 0;
+
+  constructor(settings: ConnectionSettings, server: Server) {
+    this.#settings = settings;
+    this.#server = server;
+  }
+
+  /** Throws the driver's errors. */
+  async connect(): Promise<Session> {
+    const { tls, allowsPlainText } = this.#settings;
+    if (this.#stalledCount >= STALLED_LOGINS_MAX)
+      throw new Error('the server has not finished earlier logins');
+    if (tls === undefined || this.#server.host.startsWith('/'))
+      return await this.#logIn(this.#newClient(false), this.#server.host.startsWith('/'));
+    try {
+      return await this.#logIn(this.#newClient(true), false);
+    } catch (refusal) {
+      const refusesTls = isNotAdmitted(refusal) || /does not support SSL/.test(String(refusal));
+      if (!refusesTls || !allowsPlainText) throw refusal;
+      return await this.#logIn(this.#newClient(false), true).catch((thrown: unknown) => {
+        // If the server admits neither, its objection to the encrypted connection is the one to mend.
+        throw isNotAdmitted(thrown) && isNotAdmitted(refusal) ? refusal : thrown;
+      });
+    }
+  }
+
+  disconnectAll(): void {
+    for (const session of this.#sessions) session.disconnect();
+  }
+
+  /** @param isReachable whether the server is known to receive the connection even if it sends nothing */
+  async #logIn(client: pg.Client, isReachable: boolean): Promise<Session> {
+    const socket = client.connection.stream as Socket;
+    const session = new Session(client);
+    this.#sessions.add(session);
+    client.once('end', () => this.#sessions.delete(session));
+    const login = client.connect();
+    try {
+      await answerWithin(this.#settings.connectTimeoutMs, login);
+      if (client instanceof ChannelBoundClient) client.checkBound();
+      return session;
+    } catch (thrown) {
+      if (isReachable || socket.bytesRead > 0) void this.#disconnectAfter(login, session);
+      else session.disconnect();
+      throw thrown;
+    }
+  }
+
+  async #disconnectAfter(login: Promise<unknown>, session: Session): Promise<void> {
+    this.#stalledCount++;
+    await answerWithin(STALLED_LOGIN_MS_MAX, login).catch(() => undefined);
+    this.#stalledCount--;
+    session.disconnect();
+  }
+
+  #newClient(withTls: boolean): pg.Client {
+    const settings = this.#settings;
+    const { host, port } = this.#server;
+    // The driver names the host only if it is no IP address. Node.js would then check the certificate against localhost.
+    const identity = isIP(host) !== 0 && {
+      checkServerIdentity: (_: string, certificate: Parameters<typeof checkServerIdentity>[1]) =>
+        checkServerIdentity(host, certificate),
+    };
+    const Client = settings.channelBinding === 'require' ? ChannelBoundClient : pg.Client;
+    return new Client({
+      host,
+      port,
+      user: settings.user,
+      database: settings.database,
+      options: settings.options,
+      password: () => passwordFor(settings, this.#server),
+      ssl: withTls && { ...identity, ...settings.tls },
+      enableChannelBinding: settings.channelBinding !== 'disable',
+      application_name: settings.applicationName,
+      keepAlive: settings.keepAliveMs !== undefined,
+      keepAliveInitialDelayMillis: settings.keepAliveMs,
+      types: TYPES,
+    });
+  }
+}
+
+function isNotAdmitted(thrown: unknown): boolean {
+  return thrown instanceof pg.DatabaseError && thrown.code === NOT_ADMITTED;
+}

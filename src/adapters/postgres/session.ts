@@ -1,0 +1,119 @@
+import { randomBytes } from 'node:crypto';
+import type { Socket } from 'node:net';
+import pg from 'pg';
+import type { DatabaseError, SqlRow } from '../../ports/sql-database.js';
+
+/** The server's function that warns when a commit stops waiting for its standby. The warning's text depends on the locale. */
+const STANDBY_WAIT_ROUTINE = 'SyncRepWaitForLSN';
+const TAG_BYTES = 6;
+
+/** A connection, and the process that serves it at the server. The process can outlive the connection. */
+export class Session {
+  /** A comment that begins each statement. It identifies the session in `pg_stat_activity`, also behind a pooler. */
+  readonly tag = `/*${randomBytes(TAG_BYTES).toString('base64url')}*/`;
+  /** Called when `isGone` or `problem` changes. */
+  onChange: () => void = () => undefined;
+  readonly #client: pg.Client;
+  #answer: Promise<unknown> = Promise.resolve();
+  #mayBeRunning = false;
+  #hasSkippedStandby = false;
+  #isEnding = false;
+  #isDisconnected = false;
+  #isGone = false;
+  #problem: DatabaseError | undefined;
+
+  constructor(client: pg.Client) {
+    this.#client = client;
+    client.on('notice', ({ routine }) => {
+      if (routine === STANDBY_WAIT_ROUTINE) this.#hasSkippedStandby = true;
+    });
+    // A statement in progress fails with the same error.
+    client.on('error', () => this.#closeSocket());
+    client.on('end', () => {
+      this.#isDisconnected = true;
+      if (!this.#mayBeRunning) this.markGone();
+    });
+  }
+
+  /** The server's process id. A pooler makes one up. */
+  get processId(): number {
+    return (this.#client as pg.Client & { processID: number }).processID;
+  }
+
+  get receivedBytes(): number {
+    return (this.#client.connection.stream as Socket).bytesRead;
+  }
+
+  /** No caller waits for the session any more. */
+  get isEnding(): boolean {
+    return this.#isEnding;
+  }
+
+  get isDisconnected(): boolean {
+    return this.#isDisconnected;
+  }
+
+  /** The session takes up no place at the server. */
+  get isGone(): boolean {
+    return this.#isGone;
+  }
+
+  /** Why an ending session is not gone yet. */
+  get problem(): DatabaseError | undefined {
+    return this.#problem;
+  }
+
+  /** Returns the rows of the last statement in the text. It has no time limit, and throws the driver's errors. */
+  query<Row extends SqlRow>(text: string, values: readonly unknown[] = []): Promise<Row[]> {
+    const answer = this.#send<Row>(text, values);
+    this.#answer = answer;
+    return answer;
+  }
+
+  /** Waits for the statement in progress, and then until the server has closed the connection. Never rejects. */
+  async end(): Promise<void> {
+    this.#isEnding = true;
+    await this.#answer.catch(() => undefined);
+    await this.#client.end();
+  }
+
+  /** Closes the connection at once. The server may not notice. */
+  disconnect(reason?: Error): void {
+    this.#mayBeRunning = true;
+    this.#closeSocket(reason);
+  }
+
+  markStalled(problem: DatabaseError): void {
+    this.#problem = problem;
+    this.onChange();
+  }
+
+  markGone(): void {
+    this.#isGone = true;
+    this.onChange();
+  }
+
+  #closeSocket(reason?: Error): void {
+    this.#isDisconnected = true;
+    this.#client.connection.stream.destroy(reason);
+  }
+
+  async #send<Row extends SqlRow>(text: string, values: readonly unknown[]): Promise<Row[]> {
+    this.#mayBeRunning = true;
+    try {
+      const results = await this.#client.query({
+        text: this.tag + text,
+        values: values as unknown[],
+        rowMode: 'array',
+      });
+      this.#mayBeRunning = false;
+      if (!this.#hasSkippedStandby) return [results].flat().at(-1)!.rows as unknown as Row[];
+    } catch (thrown) {
+      // Class 08 comes from a pooler, which leaves the statement running.
+      if (thrown instanceof pg.DatabaseError && !thrown.code?.startsWith('08')) this.#mayBeRunning = false;
+      if (!this.#hasSkippedStandby) throw thrown;
+    }
+    // PostgreSQL reports success, and the rows are visible, but a failover would lose them.
+    throw new Error('a commit was cancelled before the synchronous standby had confirmed it');
+  }
+}
