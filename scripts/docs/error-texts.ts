@@ -76,8 +76,8 @@ export const ERROR_TEXTS: Readonly<Record<ErrorCode, ErrorText>> = {
   CUSTOMER_REMOVED: {
     region: 'refused',
     meaning:
-      'The stream, or its oldest events, were removed while you were reading. Over HTTP, a lookup of a removed customer also returns this code.',
-    remedy: 'If a read was interrupted, start it again.',
+      'The stream, or its oldest events, were removed while you were reading. Over HTTP, a lookup of a removed customer also returns this code. So does a [guarded write](people.md#removal).',
+    remedy: 'If a read was interrupted, start it again. After a guarded write, call `identify` again.',
   },
   FOLD_FAILED: {
     region: 'refused',
