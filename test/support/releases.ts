@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { mkdir, symlink } from 'node:fs/promises';
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, rename, rm, symlink } from 'node:fs/promises';
+import { join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expect } from 'vitest';
 import type * as library from '../../src/client/index.js';
@@ -8,7 +9,6 @@ import { RingfoldError } from '../../src/client/index.js';
 import type { LocalCluster, LocalNode } from './local-cluster.js';
 import type { NodeHosts } from './node-hosts.js';
 import { reportNotTested } from './not-tested.js';
-import { temporaryDirectory } from './temporary-directory.js';
 
 /** The versions that were released: their stores, programs and nodes go on working. */
 const COMMITS = {
@@ -17,6 +17,10 @@ const COMMITS = {
   third: '55a4617bfc11ab32fa1e5ce05779ee7f06b0f29e',
 };
 const REPOSITORY = fileURLToPath(new URL('../..', import.meta.url));
+/** Each release is built once, and kept for later tests and runs. */
+const BUILDS = join(REPOSITORY, 'dist-releases');
+/** record-warnings.cjs ignores the warnings of code in a directory of this name. */
+const ROOT_NAME = 'earlier-release';
 const STARTER = fileURLToPath(new URL('./start-build.mjs', import.meta.url));
 
 /** A release, built from the history of this repository. */
@@ -31,13 +35,9 @@ export class Release {
       reportNotTested(`the ${name} release`, 'the history of this clone does not have it');
       return undefined;
     }
-    // record-warnings.cjs ignores the warnings of code in a directory of this name.
-    const root = join(await temporaryDirectory(), 'earlier-release');
-    await mkdir(root);
-    execFileSync('tar', ['-x', '-C', root], { input: git('archive', COMMITS[name]) });
-    await symlink(join(REPOSITORY, 'node_modules'), join(root, 'node_modules'));
-    execFileSync(process.execPath, ['scripts/build.mjs'], { cwd: root, stdio: 'pipe' });
-    return new Release(root);
+    const directory = join(BUILDS, COMMITS[name]);
+    if (!existsSync(directory)) await buildInto(directory, COMMITS[name]);
+    return new Release(join(directory, ROOT_NAME));
   }
 
   private constructor(root: string) {
@@ -93,6 +93,27 @@ export class ReleasedHosts implements NodeHosts {
 
   reach(address: string): string {
     return address;
+  }
+}
+
+/** The directory appears only when the build is complete. */
+async function buildInto(directory: string, commit: string): Promise<void> {
+  await mkdir(BUILDS, { recursive: true });
+  const unfinished = await mkdtemp(`${directory}-`);
+  try {
+    const root = join(unfinished, ROOT_NAME);
+    await mkdir(root);
+    execFileSync('tar', ['-x', '-C', root], { input: git('archive', commit) });
+    await symlink(relative(root, join(REPOSITORY, 'node_modules')), join(root, 'node_modules'));
+    execFileSync(process.execPath, ['scripts/build.mjs'], { cwd: root, stdio: 'pipe' });
+    // Other tools would take the release's configuration and tests for this project's.
+    for (const name of ['biome.json', 'test']) await rm(join(root, name), { recursive: true, force: true });
+    await rename(unfinished, directory).catch((error: unknown) => {
+      // Another worker may have built it meanwhile.
+      if (!existsSync(directory)) throw error;
+    });
+  } finally {
+    await rm(unfinished, { recursive: true, force: true });
   }
 }
 
