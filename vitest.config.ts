@@ -1,6 +1,9 @@
+import { randomInt } from 'node:crypto';
 import { defineConfig } from 'vitest/config';
 import { mutantsNamed } from './test/mutants/mutants.js';
 import { applyMutants } from './test/mutants/vite-plugin.js';
+import { isThorough } from './test/support/thorough.js';
+import { WAIT_MS_MAX } from './test/support/wait-until.js';
 
 /** These tests need Node.js alone, and a file takes a few seconds at most. */
 const QUICK = ['test/{unit,property,conformance,contract,scenarios,mutants}/**/!(*.slow).test.ts'];
@@ -9,6 +12,11 @@ const QUICK = ['test/{unit,property,conformance,contract,scenarios,mutants}/**/!
 const SIMULATED = ['test/sim/**/!(*.slow).test.ts'];
 
 const LONG_TIMEOUT_MS = 1_200_000;
+
+if (isThorough && process.env.RINGFOLD_SEED === undefined) {
+  process.env.RINGFOLD_SEED = String(randomInt(1, 2 ** 30));
+  console.log(`To repeat this run, set RINGFOLD_SEED=${process.env.RINGFOLD_SEED}`);
+}
 
 export default defineConfig({
   plugins: [applyMutants(process.cwd(), mutantsNamed(process.env.RINGFOLD_MUTANTS))],
@@ -25,8 +33,9 @@ export default defineConfig({
     ],
     // With RINGFOLD_THOROUGH=1 tests with chance in them try many more times.
     // Only what hangs should meet it: how fast tests run is the benchmarks' business.
-    testTimeout: process.env.RINGFOLD_THOROUGH === '1' ? LONG_TIMEOUT_MS : 240_000,
-    setupFiles: ['test/support/fail-on-warnings.ts'],
+    testTimeout: isThorough ? LONG_TIMEOUT_MS : 240_000,
+    setupFiles: ['test/support/fail-on-warnings.ts', 'test/support/seed-each-test.ts'],
+    expect: { poll: { timeout: WAIT_MS_MAX, interval: 20 } },
     hookTimeout: 240_000,
     // Forked processes: the native store and gRPC keep state that worker threads would share.
     pool: 'forks',

@@ -94,7 +94,7 @@ async function oneCluster(nodes: readonly TestNode[]): Promise<string> {
   const expected = nodes.map(({ running }) => running!.nodeId).toSorted();
   for (const node of nodes) {
     const knowsAll = async () => JSON.stringify(await node.memberIds()) === JSON.stringify(expected);
-    await waitUntil(knowsAll, 'all are members', WITHIN_MS).catch((error) => {
+    await waitUntil(knowsAll, 'all are members').catch((error) => {
       throw new Error(`${error.message}\n${node.logger.lines.join('\n')}`);
     });
   }
@@ -141,7 +141,7 @@ describe('nodes with --bootstrap and the same --join', () => {
     await Promise.all([first.start(), second.start()]);
     // Said when they know each other, and would have founded if they were to.
     const notice = `info: joining: waiting for ${late.options.gossipListen} to create the cluster`;
-    for (const node of [first, second]) await waitUntil(() => node.has(notice), 'the notice', WITHIN_MS);
+    for (const node of [first, second]) await waitUntil(() => node.has(notice), 'the notice');
     expect(founders([first, second])).toEqual([]);
     expect(await first.memberIds()).toEqual([]);
     await late.start();
@@ -155,14 +155,14 @@ describe('nodes with --bootstrap and the same --join', () => {
     const clusterId = await oneCluster(nodes);
     await append(nodes[0], 'ada');
     // While two have a vote, the loss of either one's data would be the loss of a majority.
-    for (const node of nodes) await waitUntil(() => node.votesEverywhere(), 'three votes', WITHIN_MS);
+    for (const node of nodes) await waitUntil(() => node.votesEverywhere(), 'three votes');
     // Not the one that has founded: then it would be in the log of the new one that it did not.
     const [lost, ...others] = nodes.toSorted((a, b) => founders([a]).length - founders([b]).length) as Three;
     await lost.stop();
     const anew = new TestNode({ ...lost.options, dataDir: await temporaryDirectory() });
     await anew.start();
-    await waitUntil(() => anew.has('joined the cluster'), 'joining', WITHIN_MS);
-    await waitUntil(async () => (await anew.clusterId()) === clusterId, 'the same cluster', WITHIN_MS);
+    await waitUntil(() => anew.has('joined the cluster'), 'joining');
+    await waitUntil(async () => (await anew.clusterId()) === clusterId, 'the same cluster');
     expect(founders([anew])).toEqual([]);
     for (const node of [anew, ...others]) expect(await isThere(node, 'ada')).toBe(true);
   });
@@ -173,12 +173,8 @@ describe('a node of another cluster', () => {
     const node = await new TestNode({ ephemeral: true }).start();
     const join = [node.running!.gossipAddress];
     const stranger = await new TestNode({ ephemeral: true, join, gossipKey: [OTHER_KEY] }).start();
-    await waitUntil(() => node.has('warn: gossip with another key was dropped'), 'the warning', WITHIN_MS);
-    await waitUntil(
-      () => stranger.has('info: joining: no member of a cluster answers at'),
-      'the notice',
-      WITHIN_MS,
-    );
+    await waitUntil(() => node.has('warn: gossip with another key was dropped'), 'the warning');
+    await waitUntil(() => stranger.has('info: joining: no member of a cluster answers at'), 'the notice');
     await append(node, 'ada');
     expect(await node.memberIds()).toEqual([node.running!.nodeId]);
     expect(await stranger.memberIds()).toEqual([]);
@@ -193,7 +189,7 @@ describe('a node of another cluster', () => {
     const misled = new TestNode({ dataDir, join: [node.running!.gossipAddress] });
     await misled.start();
     const warning = `warn: node ${misled.running!.nodeId} at ${misled.running!.gossipAddress} belongs to another cluster`;
-    await waitUntil(() => node.has(warning), 'the warning', WITHIN_MS);
+    await waitUntil(() => node.has(warning), 'the warning');
     await append(node, 'ada');
     expect(await isThere(node, 'ada')).toBe(true);
     expect(await isThere(node, 'bob')).toBe(false);

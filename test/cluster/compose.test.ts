@@ -19,7 +19,6 @@ const GUIDE_BLOCK = codeBlocks('docs/guides/run-a-cluster.md').find(
 const [EXPORT_KEY, UP, EXEC] = GUIDE_BLOCK.text.trim().split('\n') as [string, string, string];
 const KEY = execSync(`${EXPORT_KEY}; printenv RINGFOLD_GOSSIP_KEY`, { encoding: 'utf8' }).trim();
 const CLIENT_PORT = 7400;
-const HEALTHY_WITHIN_MS = 60_000;
 const CUSTOMERS = 50;
 
 describe(FILE, () => {
@@ -110,7 +109,7 @@ async function allHealthy(containers: readonly ComposeContainer[]): Promise<void
       output = checked.output;
       return checked.isHealthy;
     };
-    await waitUntil(isHealthy, `${container.service.name} is healthy`, HEALTHY_WITHIN_MS).catch((error) => {
+    await waitUntil(isHealthy, `${container.service.name} is healthy`).catch((error) => {
       const ends = container.ended.map(({ stderr }) => stderr).join('\n');
       throw new Error(`${error.message}; it says: ${output}\n${ends}`);
     });
@@ -125,7 +124,7 @@ async function statusIsHealthy(container: ComposeContainer): Promise<void> {
     said = stdout;
     return exitCode === 0;
   };
-  await waitUntil(isHealthy, 'status is healthy', HEALTHY_WITHIN_MS).catch((error) => {
+  await waitUntil(isHealthy, 'status is healthy').catch((error) => {
     throw new Error(`${error.message}:\n${said}`);
   });
   for (const name of ['ringfold-1', 'ringfold-2', 'ringfold-3']) expect(said).toContain(`${name}:7400`);

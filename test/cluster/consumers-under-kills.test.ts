@@ -6,8 +6,8 @@ import { type Client, connect } from '../../src/client/index.js';
 import { Prng } from '../../src/lib/prng.js';
 import { ConsumerProcesses } from '../support/consumer-processes.js';
 import { LocalCluster } from '../support/local-cluster.js';
-import { patiently } from '../support/patiently.js';
 import { times } from '../support/thorough.js';
+import { patiently } from '../support/wait-until.js';
 
 const EVENTS = times(2000, 100_000);
 const CUSTOMERS = times(100, 2000);
@@ -25,7 +25,6 @@ const KILLING_MS_MAX = times(20_000, 1_200_000);
 const TAKEOVER_MS_MAX = 5000;
 const TOTALS = Array.from({ length: 10 }, (_, at) => `total-${at}`);
 const PATIENTLY = { deadlineMs: 60_000 };
-const CAUGHT_UP = { timeout: times(120_000, 900_000), interval: 200 };
 const TIMER_MS = 8000;
 
 it(`${EVENTS} events lead to what they should, once each, while processes and nodes are killed`, async () => {
@@ -58,11 +57,11 @@ it(`${EVENTS} events lead to what they should, once each, while processes and no
 
   // A timer outlives all nodes.
   await client.append('later-0', order(TIMER_MS), PATIENTLY);
-  await expect.poll(async () => (await load.totals()).events, CAUGHT_UP).toBe(EVENTS + 1);
+  await expect.poll(async () => (await load.totals()).events).toBe(EVENTS + 1);
   expect(consumers.said('timer')).toEqual([]);
   await Promise.all(cluster.nodes.map((node) => node.kill('SIGTERM')));
   await Promise.all(cluster.nodes.map((node) => node.restart()));
-  await expect.poll(() => consumers.said('timer'), CAUGHT_UP).toEqual(['later-0 t0']);
+  await expect.poll(() => consumers.said('timer')).toEqual(['later-0 t0']);
 });
 
 it('1, 4 and then 2 processes lose and double nothing, under load and across a split', async () => {
@@ -70,14 +69,14 @@ it('1, 4 and then 2 processes lose and double nothing, under load and across a s
   await using client = connect({ addresses });
   const load = new Load(client);
   const calls = () => consumers.lines('called').length;
-  const work = () => expect.poll(calls, CAUGHT_UP).toBeGreaterThan(calls() + EVENTS_PER_PHASE);
+  const work = () => expect.poll(calls).toBeGreaterThan(calls() + EVENTS_PER_PHASE);
   const partitions = async () => (await cluster.running[0]!.admin.listPartitions()).partitions;
   const scale = async () => {
     await work();
     const added = await Promise.all([1, 2, 3].map((place) => consumers.start(place)));
     await beginSplit(cluster);
     const joinsMs = await Promise.all(added.map((process) => timeJoining(consumers, process)));
-    await expect.poll(partitions, CAUGHT_UP).toHaveLength(PARTITIONS + 1);
+    await expect.poll(partitions).toHaveLength(PARTITIONS + 1);
     await work();
     const takeoversMs = [await timeTakeover(consumers, added[0]!), await timeTakeover(consumers, added[1]!)];
     await work();
@@ -130,14 +129,14 @@ async function every(
 /** From its call of `consume` to its first event. */
 async function timeJoining(consumers: ConsumerProcesses, process: ChildProcess): Promise<number> {
   const firstAtMs = (word: string) => consumers.lines(word, process)[0]?.atMs;
-  await expect.poll(() => firstAtMs('called'), CAUGHT_UP).toBeDefined();
+  await expect.poll(() => firstAtMs('called')).toBeDefined();
   return Math.round(firstAtMs('called')! - firstAtMs('ready')!);
 }
 
 /** Kills a process that has unfinished events, and times until others were called for all of them. */
 async function timeTakeover(consumers: ConsumerProcesses, victim: ChildProcess): Promise<number> {
   victim.kill('SIGUSR2');
-  await expect.poll(() => consumers.said('holds', victim), CAUGHT_UP).not.toEqual([]);
+  await expect.poll(() => consumers.said('holds', victim)).not.toEqual([]);
   const killedAtMs = performance.now();
   victim.kill('SIGKILL');
   await once(victim, 'close');
@@ -145,7 +144,7 @@ async function timeTakeover(consumers: ConsumerProcesses, victim: ChildProcess):
     const calls = new Map(consumers.lines('called').map(({ text, atMs }) => [text.split(' ')[0], atMs]));
     return consumers.said('holds', victim).map((source) => calls.get(source));
   };
-  await expect.poll(calledAtMs, CAUGHT_UP).not.toContain(undefined);
+  await expect.poll(calledAtMs).not.toContain(undefined);
   return Math.round(Math.max(...(calledAtMs() as number[])) - killedAtMs);
 }
 
@@ -168,9 +167,7 @@ class Load {
       const [outcomes] = await Promise.all([this.client.appendMany(items, PATIENTLY), pause(200)]);
       for (const outcome of outcomes) if (!outcome.ok) throw outcome.error;
     }
-    await expect
-      .poll(async () => (await this.totals()).events, CAUGHT_UP)
-      .toBeGreaterThanOrEqual(this.events);
+    await expect.poll(async () => (await this.totals()).events).toBeGreaterThanOrEqual(this.events);
   }
 
   /** Resolves with the number of calls that were repeated. */

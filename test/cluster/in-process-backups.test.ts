@@ -213,7 +213,7 @@ describe('a backup of three nodes', () => {
   let node: RingfoldNode;
 
   beforeAll(async () => {
-    cluster = await MemoryCluster.start({ nodes: 3, settings: { partitions: 12 } });
+    cluster = await MemoryCluster.start({ nodes: 3, settings: { partitions: 12 }, hasRealIo: true });
     await spreadLeaders();
     node = cluster.leaderOf(0)!.node;
     await order(node);
@@ -232,7 +232,7 @@ describe('a backup of three nodes', () => {
         () => true,
         () => false,
       );
-    await waitUntil(
+    await cluster.until(
       async () => !(await Promise.all(placement.current.map(transfer))).includes(false),
       'spreading leaders',
     );
@@ -278,7 +278,10 @@ describe('a backup of three nodes', () => {
       ...{ nodeId: node.nodeId, consumer: MAIL, start: { kind: 'beginning' }, sessionId: 'worker' },
       ...{ capacity: 1, waitMs: 100, receivedId: 0, isLeaving: false, doneIds: [] },
     };
-    await waitUntil(async () => (await node.consumers.takeEvents(request, anyCall)).length > 0, 'consuming');
+    await cluster.until(
+      async () => (await node.consumers.takeEvents(request, anyCall)).length > 0,
+      'consuming',
+    );
     const piped = await backUpWithCrash('-');
     expect(piped).toMatchObject({
       exitCode: 0,

@@ -1,8 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
-import { patiently } from '../support/patiently.js';
-import { waitUntil } from '../support/wait-until.js';
 
 const PARTITIONS = 6;
 const MAIL = { nodeId: undefined, consumer: 'mail' };
@@ -28,7 +26,7 @@ async function clusterWithConsumer(): Promise<MemoryCluster> {
     };
     return Promise.all(cluster.nodes.map(({ node }) => node.consumers.takeEvents(request, anyCall)));
   };
-  await waitUntil(async () => {
+  await cluster.until(async () => {
     await askAll(false);
     return cluster.nodes.every((member) => recordsOn(member) === PARTITIONS);
   }, 'every replica has the consumer');
@@ -41,8 +39,11 @@ describe('forgetting a consumer while a node is down', () => {
     await using cluster = await clusterWithConsumer();
     await cluster.crash(cluster.leaderOf(0)!);
     const asked = cluster.running[0]!;
-    await patiently(() => forget(asked));
-    await waitUntil(() => cluster.running.every((member) => recordsOn(member) === 0), 'no record is left');
+    await cluster.patiently(() => forget(asked));
+    await cluster.until(
+      () => cluster.running.every((member) => recordsOn(member) === 0),
+      'no record is left',
+    );
     await expect(forget(asked, 'mial')).rejects.toThrow("there is no consumer 'mial'");
   });
 

@@ -4,12 +4,8 @@ import { groupOf } from '../../src/engines/raft/groups.js';
 import { StoreError } from '../../src/ports/key-value-store.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
-import { patiently } from '../support/patiently.js';
 import { raftOf } from '../support/raft-node.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../support/store-requests.js';
-import { waitUntil } from '../support/wait-until.js';
-
-const WITHIN_MS = 20_000;
 
 /** A disk that cannot be read for a while. */
 class UnreadableStore extends MemoryStore {
@@ -46,13 +42,13 @@ it('reads that fail on most replicas of a partition stop it only until the disks
   setUnreadable(true);
   // Of a customer that nothing is remembered of, so that it is looked for on the disk. Both may stop before it is answered.
   await append('bob', 2).catch(() => undefined);
-  await waitUntil(() => hurt.every((member) => logOf(member).stopped !== undefined), 'both stop', WITHIN_MS);
+  await cluster.until(() => hurt.every((member) => logOf(member).stopped !== undefined), 'both stop');
   expect(logOf(hurt[0]!).stopped).toMatchObject({ code: 'UNAVAILABLE' });
   await expect(append('ada', 3)).rejects.toThrow();
 
   setUnreadable(false);
-  await patiently(() => append('ada', 3));
-  await patiently(() => append('bob', 2));
+  await cluster.patiently(() => append('ada', 3));
+  await cluster.patiently(() => append('bob', 2));
   await cluster.settled();
   await cluster.replicasAgree();
   expect(orderIdsOf(await eventsOf(leader.node.store, 'ada'))).toEqual(['1', '3']);

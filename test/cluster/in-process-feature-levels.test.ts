@@ -8,7 +8,6 @@ import { CLUSTER_GROUP } from '../../src/engines/raft/groups.js';
 import { FOUNDING_KEY } from '../../src/partition/rows/keys.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
-import { patiently } from '../support/patiently.js';
 import { raftOf } from '../support/raft-node.js';
 import { aWrite } from '../support/store-requests.js';
 
@@ -47,7 +46,7 @@ it('every node asks for an upgrade that is missing, and none for one that is don
   await using cluster = await clusterOfFirstLevel();
   for (const member of cluster.running) {
     for (const call of Object.values(CALLS))
-      await expect(patiently(() => call(member))).rejects.toThrow('run `ringfold upgrade`');
+      await expect(cluster.patiently(() => call(member))).rejects.toThrow('run `ringfold upgrade`');
     const redaction = {
       customerId: 'ada',
       aggregateType: 'customer',
@@ -55,11 +54,11 @@ it('every node asks for an upgrade that is missing, and none for one that is don
       path: ['name'],
       replacement: new Uint8Array(),
     };
-    await expect(patiently(() => member.node.store.redact(redaction, anyCall))).rejects.toThrow(
+    await expect(cluster.patiently(() => member.node.store.redact(redaction, anyCall))).rejects.toThrow(
       'cannot redact events yet',
     );
   }
-  await patiently(() => cluster.running[0]!.node.admin.upgrade({ checkOnly: false }, anyCall));
+  await cluster.patiently(() => cluster.running[0]!.node.admin.upgrade({ checkOnly: false }, anyCall));
   expect(cluster.running.map(({ node }) => node.record!.featureLevel)).toEqual(Array(3).fill(FEATURE_LEVEL));
 });
 
@@ -68,9 +67,9 @@ it('a node that has not heard of the upgrade yet refuses with an error that clie
   const lagging = cluster.running.find((member) => clusterLogOf(member).raft.role !== 'leader')!;
   const deafness = vi.spyOn(clusterLogOf(lagging), 'step').mockImplementation(() => undefined);
   const other = cluster.running.find((member) => member !== lagging)!;
-  await patiently(() => other.node.admin.upgrade({ checkOnly: false }, anyCall));
+  await cluster.patiently(() => other.node.admin.upgrade({ checkOnly: false }, anyCall));
   for (const call of Object.values(CALLS))
     await expect(call(lagging)).rejects.toMatchObject({ code: 'UNAVAILABLE', retryable: true });
   deafness.mockRestore();
-  for (const call of Object.values(CALLS)) await patiently(() => call(lagging));
+  for (const call of Object.values(CALLS)) await cluster.patiently(() => call(lagging));
 });

@@ -4,10 +4,8 @@ import { groupOf } from '../../src/engines/raft/groups.js';
 import { CrashDisk } from '../support/crash-disk.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
-import { patiently } from '../support/patiently.js';
 import { raftOf } from '../support/raft-node.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../support/store-requests.js';
-import { waitUntil } from '../support/wait-until.js';
 
 describe('a leader that cannot go on hands over without an election timeout', () => {
   const append = anAppend('ada', [anOrder('o1')], { appendId: appendIdOf(1) });
@@ -25,9 +23,9 @@ describe('a leader that cannot go on hands over without an election timeout', ()
     await cluster.replicasAgree();
     const full = cluster.leaderOf(cluster.partitionOf('ada'))!;
     (full.store as CrashDisk).failNextWrite('full');
-    await patiently(() => full.node.store.append(append, anyCall));
-    await waitUntil(() => [0, 1, 2].every((partition) => cluster.leaderOf(partition) !== undefined));
-    expect(orderIdsOf(await patiently(() => eventsOf(full.node.store, 'ada')))).toEqual(['o1']);
+    await cluster.patiently(() => full.node.store.append(append, anyCall));
+    await cluster.until(() => [0, 1, 2].every((partition) => cluster.leaderOf(partition) !== undefined));
+    expect(orderIdsOf(await cluster.patiently(() => eventsOf(full.node.store, 'ada')))).toEqual(['o1']);
   });
 
   it('the partition whose copy is damaged', async () => {
@@ -38,7 +36,9 @@ describe('a leader that cannot go on hands over without an election timeout', ()
     raftOf(node)
       .groups.replicas.get(groupOf(partition))!
       .quarantine(new RingfoldError('STORAGE_DAMAGED', 'a bad row'));
-    expect(await patiently(() => node.store.append(append, anyCall))).toMatchObject({ firstRevision: 0 });
+    expect(await cluster.patiently(() => node.store.append(append, anyCall))).toMatchObject({
+      firstRevision: 0,
+    });
   });
 });
 
@@ -52,10 +52,10 @@ describe('a node is not ready while a partition has no leader', () => {
     const others = cluster.running.filter((member) => member !== last);
     expect(reasonsOf(last)).toEqual([]);
     await Promise.all(others.map((member) => cluster.crash(member)));
-    await waitUntil(() => !last.node.readiness.isReady, 'the node is not ready');
+    await cluster.until(() => !last.node.readiness.isReady, 'the node is not ready');
     expect(reasonsOf(last)).toEqual(['partitions without a known leader: 1']);
     await cluster.restart(others[0]!);
-    await waitUntil(() => last.node.readiness.isReady, 'the node is ready again');
+    await cluster.until(() => last.node.readiness.isReady, 'the node is ready again');
   });
 
   it('when it has no replica of the partition', async () => {
@@ -65,9 +65,9 @@ describe('a node is not ready while a partition has no leader', () => {
     });
     const holder = cluster.leaderOf(0)!;
     const other = cluster.running.find((member) => member !== holder)!;
-    await waitUntil(() => other.node.readiness.isReady && other.node.partitions.length === 0);
+    await cluster.until(() => other.node.readiness.isReady && other.node.partitions.length === 0);
     await cluster.crash(holder);
-    await waitUntil(() => !other.node.readiness.isReady, 'the node is not ready', 15_000);
+    await cluster.until(() => !other.node.readiness.isReady, 'the node is not ready');
   });
 });
 
@@ -78,14 +78,14 @@ describe('a node is not ready while stopping another one would cost the majority
     const leader = cluster.leaderOf(0)!;
     const late = cluster.running.find((member) => member !== leader)!;
     // The leader promotes a replica before that replica hears of it.
-    await waitUntil(
+    await cluster.until(
       () => raftOf(late.node).groups.replicas.get(groupOf(0))?.log?.raft.isVoter === true,
       'the node votes',
     );
     await cluster.stop(late);
     for (let order = 0; order < 100; order++) {
       const append = anAppend('ada', [anOrder(`o${order}`)], { appendId: appendIdOf(order + 1) });
-      await patiently(() => leader.node.store.append(append, anyCall));
+      await cluster.patiently(() => leader.node.store.append(append, anyCall));
     }
     let isFetching = false;
     cluster.network.intercept = (_, { kind }) => {
@@ -94,10 +94,10 @@ describe('a node is not ready while stopping another one would cost the majority
       throw new RingfoldError('UNAVAILABLE', 'no snapshot gets through');
     };
     await cluster.restart(late);
-    await waitUntil(() => isFetching, 'the leader offers a copy');
+    await cluster.until(() => isFetching, 'the leader offers a copy');
     expect(late.node.readiness.reasons).toContain('replicas that are still catching up: 1');
     cluster.network.intercept = undefined;
-    await waitUntil(() => late.node.readiness.isReady, 'the node is ready');
+    await cluster.until(() => late.node.readiness.isReady, 'the node is ready');
   });
 
   it('when it has lost its disk, and its old id is still a voter', async () => {
@@ -107,9 +107,9 @@ describe('a node is not ready while stopping another one would cost the majority
     await cluster.crash(lost);
     const { node } = await cluster.add({}, peerAddress);
     const advice = `run \`ringfold drain ${lost.id}\``;
-    await waitUntil(() => node.readiness.reasons.some((reason) => reason.includes(advice)), 'the advice');
-    await patiently(() => node.admin.drain(lost.id));
-    await waitUntil(() => node.readiness.isReady, 'the node is ready');
+    await cluster.until(() => node.readiness.reasons.some((reason) => reason.includes(advice)), 'the advice');
+    await cluster.patiently(() => node.admin.drain(lost.id));
+    await cluster.until(() => node.readiness.isReady, 'the node is ready');
     for (const partition of [0, 1, 2]) expect(cluster.holdersOf(partition)).toContain(node.nodeId);
   });
 });

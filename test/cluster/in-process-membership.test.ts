@@ -5,31 +5,29 @@ import { customerAddress } from '../../src/partition/rows/keys.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { OrderWriter } from '../support/order-writer.js';
-import { patiently } from '../support/patiently.js';
 import { raftOf } from '../support/raft-node.js';
 import { ALL_KEYS, drain } from '../support/rows.js';
 import { aGet, aRemove } from '../support/store-requests.js';
 import { flushTo } from '../support/test-storage.js';
-import { waitUntil } from '../support/wait-until.js';
 
 const CUSTOMERS = 12;
 /**
- * Node ids are random, and 12 replicas fit on three nodes of at most 4: a fourth one may have none. Of 48 it has some,
+ * Node ids depend on the seed, and 12 replicas fit on three nodes of at most 4: a fourth one may have none. Of 48 it has some,
  * since the others have 15 at most.
  */
 const SOME_ON_EACH = { partitions: 16 };
 
 /** By itself, with advice; and it is not started again. */
 async function untilEnded(member: MemoryNode): Promise<void> {
-  await waitUntil(() => !member.isRunning, 'the removed node has ended');
+  await member.cluster.until(() => !member.isRunning, 'the removed node has ended');
   expect(member.removedBy).toMatchObject({
     code: 'NODE_REMOVED',
     message: expect.stringMatching(`node ${member.id} was removed .*delete the data directory`),
   });
 }
 
-async function untilRemoved({ node }: MemoryNode, nodeId: string): Promise<void> {
-  await waitUntil(() => {
+async function untilRemoved({ node, cluster }: MemoryNode, nodeId: string): Promise<void> {
+  await cluster.until(() => {
     const { record } = node;
     return record?.members.find((one) => one.nodeId === nodeId)?.status === 'removed';
   }, `${nodeId} was removed`);
@@ -93,7 +91,7 @@ describe('a cluster', () => {
     // Those who lead the most go, the founder among them.
     for (const leaving of cluster.nodes.slice(0, 2)) {
       const other = cluster.nodes[4]!;
-      await patiently(() => other.node.admin.drain(leaving.id));
+      await cluster.patiently(() => other.node.admin.drain(leaving.id));
       await writer.write(other, 24);
       await untilRemoved(other, leaving.id);
       await untilEnded(leaving);
@@ -114,7 +112,7 @@ describe('a cluster', () => {
     await cluster.replicasAgree();
     expect(raftOf(away.node).groups.snapshots.bytesReceived).toBeGreaterThan(0);
     expect(await writer.whyLost(away)).toBeUndefined();
-    await waitUntil(async () => (await strayRows(away)) === 0, 'the old slots are cleared');
+    await cluster.until(async () => (await strayRows(away)) === 0, 'the old slots are cleared');
     await cluster.replicasAgree();
   });
 
@@ -135,17 +133,17 @@ describe('a cluster', () => {
       await writer.write(others[0]!, 150);
       await cluster.restart(away);
       const { slot } = replicaOf(away, 0)!;
-      await waitUntil(async () => (await strayRows(away)) > 0, 'a snapshot has begun to come');
+      await cluster.until(async () => (await strayRows(away)) > 0, 'a snapshot has begun to come');
       expect(replicaOf(away, 0)!.slot).toBe(slot);
       const broken = who === 'the sender' ? cluster.leaderOf(0)! : away;
       await cluster.crash(broken);
       await cluster.restart(broken);
       // What was there is there still, and nothing of what had come.
       expectPrefix(await cluster.replicatedRows(away, groupOf(0)));
-      await cluster.replicasAgree(15_000);
+      await cluster.replicasAgree();
       expect(replicaOf(away, 0)!.slot).not.toBe(slot);
       expect(await writer.whyLost(away)).toBeUndefined();
-      await waitUntil(async () => (await strayRows(away)) === 0, 'what broke off is cleared');
+      await cluster.until(async () => (await strayRows(away)) === 0, 'what broke off is cleared');
     },
   );
 
@@ -174,7 +172,7 @@ describe('a cluster', () => {
       expect(hurt.node.quarantined).toHaveLength(1);
       // The others go on meanwhile, and it takes part again by itself.
       await writer.write(well[0]!, 24);
-      await waitUntil(() => {
+      await cluster.until(() => {
         const its = replicaOf(hurt, 0);
         return its !== undefined && its.replicaId !== replicaId && its.log !== undefined;
       }, 'it is back under another id');
@@ -182,7 +180,7 @@ describe('a cluster', () => {
       await cluster.replicasAgree();
       expect(hurt.node.quarantined).toEqual([]);
       for (const member of cluster.nodes) expect(await writer.whyLost(member)).toBeUndefined();
-      await waitUntil(async () => (await strayRows(hurt)) === 0, 'the damaged slot is cleared');
+      await cluster.until(async () => (await strayRows(hurt)) === 0, 'the damaged slot is cleared');
       // Nor after a restart.
       await cluster.crash(hurt);
       await cluster.restart(hurt);
@@ -198,7 +196,7 @@ describe('a cluster', () => {
     const gone = cluster.nodes[3]!;
     expect(gone.node.partitions.length).toBeGreaterThan(0);
     await cluster.crash(gone);
-    await patiently(() => cluster.nodes[0]!.node.admin.drain(gone.id));
+    await cluster.patiently(() => cluster.nodes[0]!.node.admin.drain(gone.id));
     await untilRemoved(cluster.nodes[0]!, gone.id);
     await cluster.settled();
     const terms = () =>
@@ -208,7 +206,7 @@ describe('a cluster', () => {
     const termMax = Math.max(...terms());
     await cluster.restart(gone);
     await writer.write(cluster.nodes[1]!, 24);
-    await waitUntil(
+    await cluster.until(
       () => gone.node.partitions.length === 0 || !gone.isRunning,
       'its replicas have learned of their removal',
     );
@@ -253,7 +251,7 @@ describe('a cluster', () => {
         message: expect.stringContaining('did not become the leader'),
       });
     cluster.network.heal();
-    await patiently(() => asked.node.admin.transferLeader(0, to.id, anyCall));
+    await cluster.patiently(() => asked.node.admin.transferLeader(0, to.id, anyCall));
     expect(cluster.leaderOf(0)).toBe(to);
   });
 
@@ -263,10 +261,10 @@ describe('a cluster', () => {
     await writer.write(cluster.nodes[0]!, 24);
     const down = cluster.nodes[1]!;
     await cluster.crash(down);
-    await waitUntil(() => cluster.whyNotSettled() === undefined, 'others lead what it led');
+    await cluster.until(() => cluster.whyNotSettled() === undefined, 'others lead what it led');
     const added = await cluster.add();
     await writer.write(added, 24);
-    await waitUntil(() => added.node.partitions.length > 0, 'the new node has replicas');
+    await cluster.until(() => added.node.partitions.length > 0, 'the new node has replicas');
     await cluster.restart(down);
     await cluster.settled();
     await cluster.replicasAgree();

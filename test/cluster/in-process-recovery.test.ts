@@ -5,13 +5,10 @@ import type { ByteRange } from '../../src/ports/key-value-store.js';
 import { HurtStore } from '../support/hurt-store.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { OrderWriter } from '../support/order-writer.js';
-import { patiently } from '../support/patiently.js';
 import { raftOf } from '../support/raft-node.js';
 import { flushTo } from '../support/test-storage.js';
-import { waitUntil } from '../support/wait-until.js';
 
 const CUSTOMERS = 12;
-const WITHIN_MS = 20_000;
 
 function replicaOf({ node }: MemoryNode, group: number) {
   return raftOf(node).groups.replicas.get(group);
@@ -42,14 +39,10 @@ describe('a replica in a cluster', () => {
       await expect(hurt.accept()).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
 
       await cluster.restart(third);
-      await waitUntil(
-        () => {
-          const replica = replicaOf(third, group);
-          return replica?.log !== undefined && replica.replicaId !== before.replicaId;
-        },
-        'another replica has taken its place',
-        WITHIN_MS,
-      );
+      await cluster.until(() => {
+        const replica = replicaOf(third, group);
+        return replica?.log !== undefined && replica.replicaId !== before.replicaId;
+      }, 'another replica has taken its place');
       await cluster.settled();
       await writer.write(third, 20);
       await cluster.replicasAgree();
@@ -73,10 +66,9 @@ describe('a leader', () => {
     const leaving = cluster.nodes.find((member) => member !== leader)!;
     const fourth = await cluster.add();
     await fourth.node.admin.drain(leaving.id);
-    await waitUntil(
+    await cluster.until(
       () => (replicaOf(fourth, groupOf(1))?.log?.appliedIndex ?? 0) > 0,
       'the new node has a replica',
-      WITHIN_MS,
     );
     expect(cluster.fatal).toEqual([]);
   });
@@ -105,9 +97,9 @@ describe('the last node that is left of a cluster', () => {
     const [first] = cluster.nodes as [MemoryNode];
     await writer.write(first, 60);
     for (const partition of splits) {
-      await patiently(() => first.node.admin.splitPartition({ partition, atHash: undefined }));
+      await cluster.patiently(() => first.node.admin.splitPartition({ partition, atHash: undefined }));
       const isDone = () => cluster.running.every(({ node }) => node.record!.splits.length === 0);
-      await waitUntil(isDone, 'the partition is split', WITHIN_MS);
+      await cluster.until(isDone, 'the partition is split');
       await writer.write(first, 10);
     }
     await cluster.replicasAgree();

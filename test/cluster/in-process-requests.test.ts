@@ -6,10 +6,8 @@ import { appendBatch, batchGet } from '../../src/server/grpc/batch-calls.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall, silentLogger } from '../support/open-node.js';
-import { patiently } from '../support/patiently.js';
 import { raftOf } from '../support/raft-node.js';
 import { aGet, anAppend, anOrder, appendIdOf, aRemove, eventsOf } from '../support/store-requests.js';
-import { waitUntil } from '../support/wait-until.js';
 
 const thrownBy = async (run: () => unknown): Promise<RingfoldError> => {
   try {
@@ -45,10 +43,14 @@ describe('requests to any node of a cluster', () => {
     for (const [at, writer] of cluster.nodes.entries()) {
       placed++;
       for (const customer of customers)
-        await patiently(() => writer.node.store.append(anAppend(customer, [anOrder(`${at}`)]), anyCall));
+        await cluster.patiently(() =>
+          writer.node.store.append(anAppend(customer, [anOrder(`${at}`)]), anyCall),
+        );
       for (const reader of cluster.nodes) {
         for (const customer of customers) {
-          expect(await patiently(() => get(reader, customer))).toMatchObject({ revision: placed - 1 });
+          expect(await cluster.patiently(() => get(reader, customer))).toMatchObject({
+            revision: placed - 1,
+          });
           expect(await eventsOf(reader.node.store, customer)).toHaveLength(placed);
         }
       }
@@ -59,7 +61,7 @@ describe('requests to any node of a cluster', () => {
     for (let round = 0; round < 20; round++) {
       for (const customer of customers) {
         const writer = cluster.nodes[round % 5]!;
-        const appended = await patiently(() =>
+        const appended = await cluster.patiently(() =>
           writer.node.store.append(anAppend(customer, [anOrder(`s${round}`)]), anyCall),
         );
         let { sessionToken } = appended;
@@ -143,7 +145,7 @@ describe('requests to any node of a cluster', () => {
     const customer = customers[1]!;
     const append = anAppend(customer, [anOrder('once')], { appendId: appendIdOf(77) });
     const results = await Promise.all(
-      cluster.nodes.map(({ node }) => patiently(() => node.store.append(append, anyCall))),
+      cluster.nodes.map(({ node }) => cluster.patiently(() => node.store.append(append, anyCall))),
     );
     expect(new Set(results.map(({ firstRevision }) => firstRevision)).size).toBe(1);
     expect(results.filter(({ repeated }) => !repeated)).toHaveLength(1);
@@ -184,8 +186,10 @@ describe('requests to a cluster in trouble', () => {
     cluster.isolate(old);
     // Its timers rest, so that it goes on taking itself for the leader.
     old.clock.stall();
-    await waitUntil(() => others.some(leads), 'the others have a leader');
-    await patiently(() => others.find(leads)!.node.store.append(anAppend('ada', [anOrder('2')]), anyCall));
+    await cluster.until(() => others.some(leads), 'the others have a leader');
+    await cluster.patiently(() =>
+      others.find(leads)!.node.store.append(anAppend('ada', [anOrder('2')]), anyCall),
+    );
     expect(raftOf(old.node).groups.replicas.get(groupOf(0))!.log!.raft.role).toBe('leader');
     const reads = Array.from({ length: 20 }, () => thrownBy(() => get(old, 'ada')));
     old.clock.goOn();
@@ -195,7 +199,7 @@ describe('requests to a cluster in trouble', () => {
     expect(await get(old, 'ada', { consistency: 'eventual' })).toMatchObject({ revision: 0 });
     cluster.network.heal();
     for (const member of cluster.nodes)
-      expect(await patiently(() => get(member, 'ada'))).toMatchObject({ revision: 1 });
+      expect(await cluster.patiently(() => get(member, 'ada'))).toMatchObject({ revision: 1 });
   });
 
   it('are not passed on in circles when nodes take each other for the owner', async () => {
@@ -230,7 +234,7 @@ describe('requests to a cluster in trouble', () => {
     const owner = cluster.leaderOf(0)!;
     const asked = cluster.nodes.find((one) => one !== owner)!;
     cluster.isolate(owner);
-    const deadlineMs = performance.now() + 100;
+    const deadlineMs = cluster.clock.monotonicMs() + 100;
     const append = anAppend('ada', [anOrder('1')]);
     expect(await thrownBy(() => asked.node.store.append(append, { ...anyCall, deadlineMs }))).toMatchObject({
       code: 'DEADLINE_EXCEEDED',
@@ -262,8 +266,8 @@ describe('requests to a cluster in trouble', () => {
           `${owner.id}, which was asked, does not lead .*may or may not be done`,
         ),
       });
-    expect(await patiently(() => store.append(append, anyCall))).toMatchObject({ firstRevision: 1 });
-    expect(await patiently(() => get(asked, 'ada'))).toMatchObject({ revision: 1 });
+    expect(await cluster.patiently(() => store.append(append, anyCall))).toMatchObject({ firstRevision: 1 });
+    expect(await cluster.patiently(() => get(asked, 'ada'))).toMatchObject({ revision: 1 });
   });
 
   it('are not kept waiting by an owner that has failed, although nobody takes its place', async () => {
@@ -273,7 +277,7 @@ describe('requests to a cluster in trouble', () => {
     const asked = cluster.nodes.find((one) => one !== owner)!;
     // Else nobody would know where it is once gossip does not.
     const memberOf = () => asked.node.record?.members.find(({ nodeId }) => nodeId === owner.id);
-    await waitUntil(() => memberOf()?.addresses.peer !== '', "the owner's address is in the record");
+    await cluster.until(() => memberOf()?.addresses.peer !== '', "the owner's address is in the record");
     cluster.isolate(owner);
     const early = thrownBy(() => asked.node.store.append(anAppend('ada', [anOrder('1')]), anyCall));
     cluster.gossip.setHealth(owner.id, 'failed');
@@ -284,6 +288,6 @@ describe('requests to a cluster in trouble', () => {
       });
     cluster.network.heal();
     cluster.gossip.setHealth(owner.id, 'alive');
-    await patiently(() => asked.node.store.append(anAppend('ada', [anOrder('1')]), anyCall));
+    await cluster.patiently(() => asked.node.store.append(anAppend('ada', [anOrder('1')]), anyCall));
   });
 });

@@ -3,7 +3,6 @@ import { decodeHistories } from '../../src/client/calls/encoded-histories.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { MemoryCluster } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
-import { patiently } from '../support/patiently.js';
 import { anAppend, anOrder } from '../support/store-requests.js';
 
 const PARTITIONS = 6;
@@ -24,7 +23,9 @@ it('every node gives a snapshot of every partition, whoever holds it', async () 
   });
   const customers = Array.from({ length: 40 }, (_, at) => `c${at}`);
   for (const customer of customers)
-    await patiently(() => cluster.running[0]!.node.store.append(anAppend(customer, [anOrder('1')]), anyCall));
+    await cluster.patiently(() =>
+      cluster.running[0]!.node.store.append(anAppend(customer, [anOrder('1')]), anyCall),
+    );
   for (const { node } of cluster.running) {
     expect(node.partitions.length).toBeLessThan(PARTITIONS);
     expect(await customersAt(node)).toEqual(customers.toSorted());

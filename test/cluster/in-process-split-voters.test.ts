@@ -4,10 +4,8 @@ import { groupOf } from '../../src/engines/raft/groups.js';
 import { COPY_QUESTION } from '../../src/engines/raft/split/partition-splitter.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
-import { patiently } from '../support/patiently.js';
 import { type RaftNodeSettings, raftOf } from '../support/raft-node.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../support/store-requests.js';
-import { waitUntil } from '../support/wait-until.js';
 
 const CHILD = 1;
 /** A customer of the half that is split off. */
@@ -24,13 +22,13 @@ async function start(settings: Partial<RaftNodeSettings> = {}): Promise<MemoryNo
 
 function order({ node }: MemoryNode, number: number) {
   const append = anAppend(LEAVER, [anOrder(`o${number}`)], { appendId: appendIdOf(number) });
-  return patiently(() => node.store.append(append, anyCall));
+  return cluster.patiently(() => node.store.append(append, anyCall));
 }
 
 const logOf = ({ node }: MemoryNode, partition: number) =>
   raftOf(node).groups.replicas.get(groupOf(partition))?.log;
 const beginSplit = ({ node }: MemoryNode) =>
-  patiently(() => node.admin.splitPartition({ partition: 0, atHash: undefined }));
+  cluster.patiently(() => node.admin.splitPartition({ partition: 0, atHash: undefined }));
 const isSplit = ({ node }: MemoryNode) =>
   node.record!.partitions.length > 1 && node.record!.splits.length === 0;
 
@@ -46,7 +44,7 @@ function answerCopyQuestion(hasCopy: (nodeId: string) => boolean | undefined): v
 async function dropLog(member: MemoryNode): Promise<void> {
   const log = logOf(member, 0)!;
   const { lastIndex } = log.raft;
-  await waitUntil(() => {
+  await cluster.until(() => {
     log.dropApplied();
     return log.raft.logStart.index >= lastIndex;
   }, 'the log is dropped');
@@ -61,7 +59,7 @@ describe('a voter that is down during a split, and has lost the copy that it rep
     await cluster.crash(late);
     answerCopyQuestion((nodeId) => (nodeId === late.id ? true : undefined));
     await beginSplit(leader);
-    await waitUntil(() => isSplit(leader) && isSplit(other), 'the partition is split');
+    await cluster.until(() => isSplit(leader) && isSplit(other), 'the partition is split');
     await order(leader, 2);
     return { leader, other, late, voters };
   }
@@ -80,7 +78,11 @@ describe('a voter that is down during a split, and has lost the copy that it rep
     await cluster.crash(leader);
     await cluster.restart(late);
     await order(other, 3);
-    expect(orderIdsOf(await patiently(() => eventsOf(late.node.store, LEAVER)))).toEqual(['o1', 'o2', 'o3']);
+    expect(orderIdsOf(await cluster.patiently(() => eventsOf(late.node.store, LEAVER)))).toEqual([
+      'o1',
+      'o2',
+      'o3',
+    ]);
   });
 });
 
@@ -93,13 +95,13 @@ it('a split waits for a voter whose copy a snapshot is about to replace', async 
   answerCopyQuestion(() => false);
   await beginSplit(leader);
   const hasCopy = ({ node }: MemoryNode) => node.partitions[0]!.splitting.copy?.isComplete === true;
-  await waitUntil(() => cluster.running.every(hasCopy), 'every voter has its copy');
+  await cluster.until(() => cluster.running.every(hasCopy), 'every voter has its copy');
   await cluster.crash(late);
   for (let number = 0; number < 150; number++) await order(leader, number);
   await Promise.all([dropLog(leader), dropLog(other)]);
   cluster.network.intercept = undefined;
   await cluster.restart(late);
-  await waitUntil(() => cluster.running.every(isSplit), 'the partition is split', 20_000);
+  await cluster.until(() => cluster.running.every(isSplit), 'the partition is split');
   await cluster.settled();
   await cluster.replicasAgree();
   expect(

@@ -4,10 +4,8 @@ import type { SubscribedEvent, SubscribeRequest } from '../../src/core/customer-
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { OrderWriter } from '../support/order-writer.js';
-import { patiently } from '../support/patiently.js';
 import { raftOf } from '../support/raft-node.js';
 import { aSubscription, orderIdOf } from '../support/store-requests.js';
-import { waitUntil } from '../support/wait-until.js';
 
 const PARTITIONS = 6;
 const CUSTOMERS = 12;
@@ -19,9 +17,11 @@ class Subscriber {
   caughtUpCount = 0;
   failure: unknown;
   private readonly abort = new AbortController();
+  private readonly cluster: MemoryCluster;
   private readonly done: Promise<void>;
 
-  constructor({ node }: MemoryNode, request: SubscribeRequest = aSubscription()) {
+  constructor({ node, cluster }: MemoryNode, request: SubscribeRequest = aSubscription()) {
+    this.cluster = cluster;
     this.done = this.run(node.store.subscribe(request, { ...anyCall, signal: this.abort.signal }));
   }
 
@@ -42,7 +42,7 @@ class Subscriber {
   }
 
   async until(condition: () => boolean, what: string): Promise<void> {
-    await waitUntil(() => this.failure !== undefined || condition(), what);
+    await this.cluster.until(() => this.failure !== undefined || condition(), what);
     if (this.failure !== undefined) throw this.failure;
   }
 
@@ -167,7 +167,7 @@ describe('a subscription in a cluster that is well', () => {
       try {
         for await (const step of node.store.subscribe(request, {
           ...anyCall,
-          deadlineMs: performance.now() + 5000,
+          deadlineMs: cluster.clock.monotonicMs() + 5000,
         }))
           if (step.caughtUp) return 'none';
       } catch (error) {
@@ -212,7 +212,7 @@ describe('a subscription in a cluster that changes', () => {
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const leader = cluster.leaderOf(partition)!.id;
       const to = cluster.holdersOf(partition).find((nodeId) => nodeId !== leader)!;
-      await patiently(() => first.node.admin.transferLeader(partition, to, { ...anyCall }));
+      await cluster.patiently(() => first.node.admin.transferLeader(partition, to, { ...anyCall }));
       await writer.write(second, 3);
     }
     await allHave();
@@ -223,9 +223,9 @@ describe('a subscription in a cluster that changes', () => {
     await cluster.restart(cluster.nodes[4]!);
     await writer.write(first, 12);
     // Another one leaves for good: its replicas move.
-    await patiently(() => first.node.admin.drain(cluster.nodes[3]!.id));
+    await cluster.patiently(() => first.node.admin.drain(cluster.nodes[3]!.id));
     await writer.write(second, 12);
-    await waitUntil(() => {
+    await cluster.until(() => {
       const left = first.node.record?.members.find(({ nodeId }) => nodeId === cluster.nodes[3]!.id);
       return left?.status === 'removed';
     }, 'the drained node was removed');
@@ -263,10 +263,15 @@ describe('a subscription in a cluster that changes', () => {
     // Its last leader leads another one as well: nobody hears of a new one, and it is asked about both.
     const other = well.find((one) => cluster.holdersOf(one).includes(leader))!;
     if (cluster.leaderOf(other)!.id !== leader)
-      await patiently(() => cluster.byId(leader).node.admin.transferLeader(other, leader, { ...anyCall }));
+      await cluster.patiently(() =>
+        cluster.byId(leader).node.admin.transferLeader(other, leader, { ...anyCall }),
+      );
     for (const nodeId of lost) await cluster.crash(cluster.byId(nodeId));
-    await waitUntil(() => cluster.leaderOf(partition) === undefined, 'it has lost its leader');
-    await waitUntil(() => well.every((one) => cluster.leaderOf(one) !== undefined), 'the others have one');
+    await cluster.until(() => cluster.leaderOf(partition) === undefined, 'it has lost its leader');
+    await cluster.until(
+      () => well.every((one) => cluster.leaderOf(one) !== undefined),
+      'the others have one',
+    );
     const bystander = cluster.running.find(({ id }) => id !== leader)!;
     const subscriber = new Subscriber(bystander);
     const written = writer.written.filter((orderId) =>

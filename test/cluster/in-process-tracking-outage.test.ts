@@ -8,7 +8,6 @@ import { MemoryCluster } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { aGet } from '../support/store-requests.js';
 import { trackerOn } from '../support/tracker.js';
-import { waitUntil } from '../support/wait-until.js';
 
 const CALM = { heartbeatMs: 100, electionTimeoutMs: 1000 };
 
@@ -45,17 +44,16 @@ it.each([WRITE_KEYS_STREAM.customerId, '$ringfold/digest-keys'])(
       const found = await node.store.get(aGet(userId, { aggregateType: 'activity' }), anyCall);
       return found.status === 'found' && found.revision === 0;
     };
-    const send = async () => trackerOn(node).track((await node.writeKeys.find(key))!, undefined, { batch });
-    await waitUntil(
-      async () => {
-        await expect(send()).rejects.toThrow();
-        return (await Promise.all(storable.map((userId) => isStored(userId).catch(() => false)))).every(
-          Boolean,
-        );
-      },
-      'the users of the other partitions are stored',
-      60_000,
-    );
+    const send = async () =>
+      trackerOn(node, { clock: cluster.clock }).track((await node.writeKeys.find(key))!, undefined, {
+        batch,
+      });
+    await cluster.until(async () => {
+      await expect(send()).rejects.toThrow();
+      return (await Promise.all(storable.map((userId) => isStored(userId).catch(() => false)))).every(
+        Boolean,
+      );
+    }, 'the users of the other partitions are stored');
     expect(await node.writeKeys.find(revoked).catch(() => undefined)).toBeUndefined();
   },
 );

@@ -10,10 +10,9 @@ import { LocalCluster } from '../support/local-cluster.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { NearCacheReaders } from '../support/near-cache-readers.js';
 import { anyCall, silentLogger } from '../support/open-node.js';
-import { patiently } from '../support/patiently.js';
 import { anAppend, anOrder } from '../support/store-requests.js';
 import { times } from '../support/thorough.js';
-import { waitUntil } from '../support/wait-until.js';
+import { patiently, waitUntil } from '../support/wait-until.js';
 
 const MAX_STALENESS_MS = 500;
 const APPENDS = times(6_000, 100_000);
@@ -50,7 +49,7 @@ describe('a near cache of a cluster', () => {
     const startedAtMs = performance.now();
     let kills = 0;
     for (let next = APPENDS_PER_KILL / 2; next < APPENDS; next += APPENDS_PER_KILL) {
-      await waitUntil(() => count >= next, 'appends go on', 120_000);
+      await waitUntil(() => count >= next, 'appends go on');
       const victim = await cluster.busiest();
       await victim.kill('SIGKILL');
       await victim.restart();
@@ -72,7 +71,7 @@ describe('a near cache of a cluster', () => {
   });
 
   it(`is not confirmed by a leader that is cut off (${ROUNDS} times)`, async () => {
-    await using cluster = await MemoryCluster.start({ nodes: 3 });
+    await using cluster = await MemoryCluster.start({ nodes: 3, hasRealIo: true });
     const id = 'ada';
     const acknowledged = new AcknowledgedRevisions();
     const appendAt = async ({ node }: MemoryNode) => {

@@ -39,9 +39,9 @@ it("passes the chart's probe while some partitions are down, but not on a node t
 
   await Promise.all(lost.map((node) => node.kill()));
   const left = cluster.running;
-  await expect.poll(() => answersOf(left, '/readyz'), SOON).toEqual([503, 503, 503]);
+  await expect.poll(() => answersOf(left, '/readyz')).toEqual([503, 503, 503]);
   for (const node of left) await appendThrough(node);
-  await expect.poll(() => answersOf(left, PROBE), SOON).toEqual([200, 200, 200]);
+  await expect.poll(() => answersOf(left, PROBE)).toEqual([200, 200, 200]);
 
   // A restarted node holds up the update. When all have restarted, the first of them takes the callers.
   const expected = [
@@ -55,10 +55,10 @@ it("passes the chart's probe while some partitions are down, but not on a node t
     await node.restart();
     await appendThrough(node);
     expect(await answersOf([node], PROBE)).toEqual([503]);
-    await expect.poll(() => answersOf(left, PROBE), SOON).toEqual(expected[at]);
+    await expect.poll(() => answersOf(left, PROBE)).toEqual(expected[at]);
   }
 
   await lost[0]!.restart();
   for (const path of ['/readyz', PROBE])
-    await expect.poll(() => answersOf(cluster.running, path), SOON).toEqual([200, 200, 200, 200]);
+    await expect.poll(() => answersOf(cluster.running, path)).toEqual([200, 200, 200, 200]);
 });

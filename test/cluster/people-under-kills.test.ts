@@ -54,7 +54,7 @@ it('persons agree with a naive oracle while nodes are killed', async () => {
   const total = (name: 'steps' | 'failures') => workloads.reduce((sum, { counts }) => sum + counts[name], 0);
   const workOn = () => {
     const goal = total('steps') + STEPS_BETWEEN_KILLS;
-    return waitUntil(() => total('steps') >= goal, 'the clients go on', 60_000);
+    return waitUntil(() => total('steps') >= goal, 'the clients go on');
   };
   let isOver = false;
   const kill = async () => {

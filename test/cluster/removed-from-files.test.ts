@@ -4,17 +4,14 @@ import { createModel, customer, defineIndex } from '../../src/core/model/index.j
 import { filesHolding } from '../support/leveldb-files.js';
 import { MemoryCluster } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
-import { patiently } from '../support/patiently.js';
 import { ALL_KEYS } from '../support/rows.js';
 import { anAppend, anEvent, anOrder, appendIdOf, aRemove, aWrite } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { storeInDirectory } from '../support/test-storage.js';
-import { waitUntil } from '../support/wait-until.js';
 
 const SECRET = 'Zq8Xw3Kv7Bn2Lr5Tj';
 const MAIL_DOMAIN = 'qv4zk9xw.example';
 const VALUE_NAME = 'jx7pq2vn';
-const WITHIN_MS = 10_000;
 const byEmail = defineIndex({
   name: 'email',
   version: 1,
@@ -30,6 +27,7 @@ it('what was removed leaves the files of all replicas, their logs too, and so do
     nodes: 3,
     settings: { partitions: 1, eraseWithinMs: 400 },
     makeStore: () => storeInDirectory(left.pop()!),
+    hasRealIo: true,
   });
   const { store } = cluster.nodes[0]!.node;
   const append = (number: number) => {
@@ -43,21 +41,20 @@ it('what was removed leaves the files of all replicas, their logs too, and so do
   for (let number = 0; number < 20; number++) await append(number);
   expect(await isSecretIn()).toBe(true);
   await store.remove(aRemove('ada'), anyCall);
-  await waitUntil(async () => !(await isSecretIn()), 'nothing of it is left', WITHIN_MS);
+  await cluster.until(async () => !(await isSecretIn()), 'nothing of it is left');
   // The erasure that a retry causes may finish before the files are searched.
   const retryIsInFiles = async () => {
     expect(await append(7)).toMatchObject({ firstRevision: 7, repeated: true });
     return await isSecretIn();
   };
-  await waitUntil(retryIsInFiles, 'a retry has brought it into a log again', WITHIN_MS);
-  await waitUntil(async () => !(await isSecretIn()), 'nothing of the retry is left', WITHIN_MS);
+  await cluster.until(retryIsInFiles, 'a retry has brought it into a log again');
+  await cluster.until(async () => !(await isSecretIn()), 'nothing of the retry is left');
 
   // Who reads the store at length, as when a snapshot is sent, sees it as it was, whatever is compacted.
   const partitions = cluster.nodes.map(({ node }) => node.partitions[0]!);
-  await waitUntil(
+  await cluster.until(
     () => partitions.every(({ erasure }) => !erasure.eraser.hasErasures),
     'all is forgotten',
-    WITHIN_MS,
   );
   await append(100);
   await cluster.replicasAgree();
@@ -65,18 +62,13 @@ it('what was removed leaves the files of all replicas, their logs too, and so do
   for (const { storage } of cluster.nodes) await storage.compact(ALL_KEYS);
   const scans = cluster.nodes.map(({ storage }) => storage.scan(partitions[0]!.keys.all('customer')));
   await store.remove(aRemove('ada'), anyCall);
-  await waitUntil(
-    () => partitions.every(({ erasure }) => erasure.isUnfinished),
-    'the rows are deleted',
-    WITHIN_MS,
-  );
+  await cluster.until(() => partitions.every(({ erasure }) => erasure.isUnfinished), 'the rows are deleted');
   expect(await isSecretIn()).toBe(true);
   for (const scan of scans) await scan.close();
-  await waitUntil(async () => !(await isSecretIn()), 'nothing is left after the scans', WITHIN_MS);
-  await waitUntil(
+  await cluster.until(async () => !(await isSecretIn()), 'nothing is left after the scans');
+  await cluster.until(
     () => partitions.every(({ erasure }) => !erasure.eraser.hasErasures),
     'all is forgotten',
-    WITHIN_MS,
   );
 });
 
@@ -90,13 +82,14 @@ it.each(['', ' after a split'])(
       nodes: 3,
       settings: { partitions: 1, eraseWithinMs: 400 },
       makeStore: () => storeInDirectory(left.pop()!),
+      hasRealIo: true,
     });
     const { node } = cluster.nodes[0]!;
     const holders = async (secrets: readonly string[]) =>
       (await Promise.all(directories.map((directory) => filesHolding(directory, secrets)))).flat();
     const emails = async () => {
       const request = { index: 'email', keys: {}, limit: 100, pageToken: '', isDescending: false };
-      return (await patiently(() => node.queries.find(request, anyCall))).customers;
+      return (await cluster.patiently(() => node.queries.find(request, anyCall))).customers;
     };
     // All are in the half that is split off, so that nothing is removed in the other half.
     const numbers = Array.from({ length: 12 }, (_, at) => at).filter(
@@ -106,32 +99,32 @@ it.each(['', ' after a split'])(
       const customerId = `${SECRET}-id-${at}`;
       const registered = anEvent('registered', { email: `${at}@${MAIL_DOMAIN}` });
       const value = { name: `${VALUE_NAME}-${at}`, value: 1, ttlMs: 3_600_000 };
-      await patiently(() => node.store.append(anAppend(customerId, [registered]), anyCall));
-      await patiently(() => node.store.write(aWrite(customerId, [value]), anyCall));
+      await cluster.patiently(() => node.store.append(anAppend(customerId, [registered]), anyCall));
+      await cluster.patiently(() => node.store.write(aWrite(customerId, [value]), anyCall));
     }
     expect(await emails()).toHaveLength(numbers.length);
     await cluster.replicasAgree();
     // Now the keys bound tables, so LevelDB's LOG and MANIFEST name them.
     for (const { storage } of cluster.nodes) await storage.compact(ALL_KEYS);
     if (split !== '') {
-      await patiently(() => node.admin.splitPartition({ partition: 0, atHash: undefined }));
-      await waitUntil(() => node.record!.splits.length === 0, 'the split is done', WITHIN_MS);
+      await cluster.patiently(() => node.admin.splitPartition({ partition: 0, atHash: undefined }));
+      await cluster.until(() => node.record!.splits.length === 0, 'the split is done');
     }
     const secrets = [SECRET, MAIL_DOMAIN, VALUE_NAME];
     // After a split, rows move from file to file while they are searched.
     for (const secret of secrets)
-      await waitUntil(async () => (await holders([secret])).length > 0, `a file has ${secret}`, WITHIN_MS);
+      await cluster.until(async () => (await holders([secret])).length > 0, `a file has ${secret}`);
 
     const away = cluster.nodes[2]!;
     await cluster.crash(away);
     for (const at of numbers)
-      await patiently(() => node.store.remove(aRemove(`${SECRET}-id-${at}`), anyCall));
+      await cluster.patiently(() => node.store.remove(aRemove(`${SECRET}-id-${at}`), anyCall));
     await cluster.restart(away);
     let holding: string[] = [];
     const isGone = async () => {
       holding = await holders(secrets);
       return holding.length === 0;
     };
-    await waitUntil(isGone, () => `nothing is left in ${holding}`, 6 * WITHIN_MS);
+    await cluster.until(isGone, () => `nothing is left in ${holding}`);
   },
 );

@@ -9,7 +9,6 @@ import { waitUntil } from '../support/wait-until.js';
 const POWER_LOSSES = times(1, 10);
 /** In each phase; some to each partition. */
 const APPENDS = 200;
-const WITHIN_MS = 30_000;
 
 describe('a cluster under load', () => {
   it(`has everything that it acknowledged, once, after all nodes were killed at once (${POWER_LOSSES} times)`, async () => {
@@ -95,7 +94,7 @@ async function clusterUnderLoad(args: readonly string[] = []) {
   /** Waits until so many more are acknowledged. */
   const acknowledged = async (count: number) => {
     const wanted = load.acknowledged.length + count;
-    await waitUntil(() => load.acknowledged.length >= wanted, `${count} more appends`, WITHIN_MS);
+    await waitUntil(() => load.acknowledged.length >= wanted, `${count} more appends`);
   };
   return { cluster, load, acknowledged };
 }

@@ -9,7 +9,6 @@ import { waitUntil } from '../support/wait-until.js';
 const SHOPPERS = Array.from({ length: 12 }, (_, at) => `shopper-${at}`);
 const TILLS = Array.from({ length: 6 }, (_, at) => `till-${at}`);
 const PURCHASES_MAX = 10;
-const PATIENCE_MS = 120_000;
 
 const note = (type: string, tag: string) => ({ type, data: { tag } });
 
@@ -56,7 +55,7 @@ async function expectEachOnce(client: Client): Promise<number> {
     return !isBehind && kept?.states === buyers && kept.timers + kept.writes === 0;
   };
   const hasCaughtUp = async () => (await client.consumers.list())[0]?.appendsBehind === 0;
-  await waitUntil(async () => (await hasCaughtUp()) && (await isDone()), 'the end of all work', PATIENCE_MS);
+  await waitUntil(async () => (await hasCaughtUp()) && (await isDone()), 'the end of all work');
   const expected = purchases.flatMap((tags) =>
     tags.flatMap((tag, at) => [`event ${tag} is ${at + 1}`, `timer ${tag}`]),
   );
@@ -75,7 +74,7 @@ async function backUpUnderLoad(source: TestCluster): Promise<string> {
         await source.client.append(id, note('tagged', `${id}-${at}`));
     }),
   );
-  await waitUntil(() => purchases > 30 && calls.timers > 0, 'some load', PATIENCE_MS);
+  await waitUntil(() => purchases > 30 && calls.timers > 0, 'some load');
   const directory = await source.backUp();
   isOver = true;
   await load;

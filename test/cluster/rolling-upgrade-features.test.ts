@@ -8,7 +8,6 @@ import { finished, runRingfold, spawnRingfold } from '../support/ringfold-proces
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const PATIENTLY = { deadlineMs: 60_000 };
-const SOON = { timeout: 60_000, interval: 100 };
 const CUSTOMERS_PER_STEP = 8;
 const THANKED = { state: 'tags', contains: 'Thanked' };
 const TOTAL = { amountMinor: 1200, currency: 'EUR' };
@@ -53,7 +52,7 @@ it('keeps indexes, values, consumers and backups of the second release working t
       expect(await found(reader, 'order', `A-${id}`)).toEqual([id]);
       expect(await reader.values.get(id, 'cart', PATIENTLY)).toMatchObject({ value: [id] });
     }
-    await expect.poll(() => found(released, 'tag', 'Thanked'), SOON).toEqual(customers.toSorted());
+    await expect.poll(() => found(released, 'tag', 'Thanked')).toEqual(customers.toSorted());
   };
   const roll = async (build: 'released' | 'new', nodes = cluster.nodes) => {
     for (const node of nodes) {
@@ -100,12 +99,12 @@ it('keeps indexes, values, consumers and backups of the second release working t
   expect(await runRingfold('upgrade', '--control', control)).toMatchObject({ exitCode: 0 });
   await current.segments.define('thanked', THANKED, PATIENTLY);
   await use();
-  await expect.poll(() => current.segments.get('thanked'), SOON).toMatchObject({ count: customers.length });
+  await expect.poll(() => current.segments.get('thanked')).toMatchObject({ count: customers.length });
   expect(await backUp('released', 'second', 'first')).toEqual({ format: 1, isFull: false });
   expect(await backUp('new', 'third', 'second')).toEqual({ format: 2, isFull: true });
 
   for (const id of customers) expect(await current.get(id, PATIENTLY)).toMatchObject({ revision: 2n });
-  await expect.poll(() => found(current, 'phone', '+49305551001'), SOON).toEqual(['customer-0']);
-  await expect.poll(() => found(current, 'tag', 'thanked'), SOON).toEqual(customers.toSorted());
+  await expect.poll(() => found(current, 'phone', '+49305551001')).toEqual(['customer-0']);
+  await expect.poll(() => found(current, 'tag', 'thanked')).toEqual(customers.toSorted());
   expect(await orderWithItems()).toMatchObject({ firstRevision: 0n });
 });

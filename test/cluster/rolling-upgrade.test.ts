@@ -49,7 +49,7 @@ it('upgrades a cluster of the first release under load, and back until the level
     for (const node of nodes) {
       await hosts.replace(cluster, node, build);
       const enough = load.callCount + CALLS_BETWEEN;
-      await waitUntil(() => load.callCount >= enough, `${CALLS_BETWEEN} calls`, 60_000);
+      await waitUntil(() => load.callCount >= enough, `${CALLS_BETWEEN} calls`);
       subscriber.moveOn();
     }
   };

@@ -5,10 +5,9 @@ import { percentile } from '../support/append-load.js';
 import { judgeThrough } from '../support/judge-history.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { CALLS, MixedLoad } from '../support/mixed-load.js';
-import { patiently } from '../support/patiently.js';
 import { Release } from '../support/releases.js';
 import { isThorough, times } from '../support/thorough.js';
-import { waitUntil } from '../support/wait-until.js';
+import { patiently, waitUntil } from '../support/wait-until.js';
 
 /** In thorough runs a quarter of them has a client of the first release. */
 const CALLERS = 64;
@@ -20,7 +19,6 @@ const BEFORE_MS = times(3_000, 20_000);
 const KILLS_APART_MS = 5_000;
 /** Of every call: no error may surface within it. */
 const DEADLINE_MS = 10_000;
-const SPLIT_WITHIN_MS = 60_000;
 const LOOKS_APART_MS = 100;
 const HASHES = 2 ** 32;
 
@@ -53,7 +51,7 @@ async function splitAt(cluster: LocalCluster, atHash: number): Promise<void> {
     await pause(LOOKS_APART_MS);
     return false;
   };
-  await waitUntil(isDone, () => `a partition begins at hash ${atHash}: ${refusal}`, SPLIT_WITHIN_MS);
+  await waitUntil(isDone, () => `a partition begins at hash ${atHash}: ${refusal}`);
 }
 
 /** Of the calls since it was asked last. */

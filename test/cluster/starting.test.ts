@@ -40,7 +40,7 @@ describe('a node that is to start', () => {
     expect(join).not.toBe(gossipAddress);
     const node = await startRingfold(await temporaryDirectory(), { args: [...args, '--join', join] });
     await using admin = connectAdmin({ address: node.controlAddress });
-    await waitUntil(async () => (await admin.listMembers()).members.length === 2, 'joining', 20_000);
+    await waitUntil(async () => (await admin.listMembers()).members.length === 2, 'joining');
   });
 
   it('says that nobody answers where it is to join, and joins as soon as somebody does', async () => {
@@ -56,7 +56,7 @@ describe('a node that is to start', () => {
       client.append('ada', { type: 'tagged', data: { tag: 'early' } }, { deadlineMs: 500 }),
     ).rejects.toMatchObject({ code: 'UNAVAILABLE' });
     await founder.nodes[0]!.restart();
-    await waitUntil(() => node.log().includes('joined the cluster'), 'joining', 20_000);
+    await waitUntil(() => node.log().includes('joined the cluster'), 'joining');
     await client.append('ada', { type: 'tagged', data: { tag: 'now' } });
   });
 });

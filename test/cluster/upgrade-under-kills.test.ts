@@ -42,7 +42,7 @@ it.for([1, 3])(
       await cluster.settled();
       const answered = () => load.callCount - load.failures.length;
       const enough = answered() + CALLS_BETWEEN;
-      await waitUntil(() => answered() >= enough, `${CALLS_BETWEEN} calls`, 120_000);
+      await waitUntil(() => answered() >= enough, `${CALLS_BETWEEN} calls`);
     };
     const restart = async (killed: readonly LocalNode[], build: 'released' | 'new') => {
       for (const node of killed) hosts.choose(node.number, build);

@@ -7,7 +7,6 @@ import { anEvent } from '../support/store-requests.js';
 import { openConsumedNode } from './consumed-node.js';
 
 const MODEL = createModel([customer, activity]);
-const SOON = { timeout: 10_000, interval: 5 };
 const TAGGED = { events: [anEvent('tagged', { tag: 'vip' })] };
 const VISIT = { aggregateType: 'activity', events: [anEvent('page-viewed', {})] };
 const KEEP = done({ state: utf8Bytes('7'), later: [{ name: 'remind', afterMs: HOUR_MS, data: NO_BYTES }] });
@@ -54,7 +53,7 @@ describe('a filter that gains a type', () => {
     await mail.restart({ model: MODEL });
     mail.consumers.poll();
     await expect
-      .poll(mail.view, SOON)
+      .poll(mail.view)
       .toMatchObject({ eventTypes: ['order-placed', 'tagged'], waitingCount: 1, parkedCount: 1 });
     mail.wallAheadMs = 2 * HOUR_MS;
     expect((await mail.take(2)).map(nameOf).sort()).toEqual(['ana remind', 'bob 0']);
@@ -66,10 +65,10 @@ describe('a filter that gains a type', () => {
     await mail.handle('ana', KEEP);
     await replace(mail, BOTH);
     await mail.append('bob', TAGGED);
-    await expect.poll(mail.view, SOON).toMatchObject({ appendsBehind: 0 });
+    await expect.poll(mail.view).toMatchObject({ appendsBehind: 0 });
     await mail.append('bob');
     mail.wallAheadMs = 1000;
-    await expect.poll(async () => (await mail.view())?.behindMs, SOON).toBeGreaterThan(0);
+    await expect.poll(async () => (await mail.view())?.behindMs).toBeGreaterThan(0);
     for (const name of ['bob 0', 'bob 1']) {
       const taken = await mail.take(1);
       expect(taken.map(nameOf)).toEqual([name]);
@@ -84,7 +83,7 @@ describe('a filter that gains a type', () => {
     mail.wallAheadMs = 1000;
     const start = { kind: 'now', beganAgoMs: 0, beganAtMs: Date.now() + 1000 } as const;
     await mail.append('ana', TAGGED);
-    await expect.poll(mail.view, SOON).toMatchObject({ appendsBehind: 0 });
+    await expect.poll(mail.view).toMatchObject({ appendsBehind: 0 });
     mail.request = { ...BOTH, start };
     expect((await mail.take(1)).map(nameOf)).toEqual(['ana 0']);
   });

@@ -9,7 +9,6 @@ import { RecordingLogger } from '../support/recording-logger.js';
 import { anAppend, anEvent, appendIdOf, aRemove, aWrite } from '../support/store-requests.js';
 import { openConsumedNode } from './consumed-node.js';
 
-const SOON = { timeout: 10_000, interval: 5 };
 const PARK = failure({ isParked: true });
 
 const STATE = done({ state: utf8Bytes('1') });
@@ -157,7 +156,7 @@ it('tells the age of its oldest event while no process runs', async () => {
   await mail.ask({ isLeaving: true });
   await mail.append('bob');
   mail.wallAheadMs = HOUR_MS;
-  await expect.poll(async () => (await mail.view())?.behindMs, SOON).toBeGreaterThanOrEqual(HOUR_MS);
+  await expect.poll(async () => (await mail.view())?.behindMs).toBeGreaterThanOrEqual(HOUR_MS);
   expect(await mail.view()).toMatchObject({ sessions: 0, appendsBehind: 1 });
   expect((await mail.take(1)).map(nameOf)).toEqual(['bob 0']);
 });
@@ -251,7 +250,7 @@ describe('a write whose stage is down', () => {
 
   it('waits in sight until an operator skips it', async () => {
     const mail = await blocked(() => Promise.reject(new TypeError('no such member')));
-    await expect.poll(mail.view, SOON).toMatchObject(waitsForStage);
+    await expect.poll(mail.view).toMatchObject(waitsForStage);
     expect(await mail.change('skip', 'ana')).toBe(1);
     expect(await mail.handle('ana', done())).toBeUndefined();
   });
@@ -259,9 +258,9 @@ describe('a write whose stage is down', () => {
   it('stays in sight, and can be skipped, while the stage is asked again', async () => {
     const calls: ((error: Error) => void)[] = [];
     const mail = await blocked(() => new Promise((_, reject) => calls.push(reject)));
-    await expect.poll(() => calls.length, SOON).toBe(1);
+    await expect.poll(() => calls.length).toBe(1);
     calls[0]!(new Error('down'));
-    await expect.poll(() => calls.length, SOON).toBe(2);
+    await expect.poll(() => calls.length).toBe(2);
     expect(await mail.view()).toMatchObject(waitsForStage);
     expect(await mail.change('skip', 'ana')).toBe(1);
     calls[1]!(new Error('down'));

@@ -141,7 +141,7 @@ describe('the histories of a store', () => {
         expect(plain(await exported(again))).toEqual(plain(histories));
         await closeNodes();
       }),
-      { numRuns: 25, seed: 14 },
+      { numRuns: 25 },
     );
   });
 });

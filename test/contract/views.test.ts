@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { builtInModel } from '../../src/core/model/built-in-model.js';
@@ -130,15 +130,13 @@ describe('an index', () => {
     for (const id of ['ada', 'bob', 'eve', 'dan', 'joe'])
       await register(id, id < 'd' ? `${id}@example.com` : 'shared@example.com');
     await find('login', { limit: 1 });
-    await vi.waitFor(async () =>
-      expect(await clashes()).toEqual([{ name: 'login', clashes: 1, clashingKey: '"shared@example.com"' }]),
-    );
+    await expect.poll(clashes).toEqual([{ name: 'login', clashes: 1, clashingKey: '"shared@example.com"' }]);
     for (const id of ['ada', 'bob', 'eve', 'dan'])
       await node.store.append(anAppend(id, [anEvent('tagged', { tag: id < 'c' ? 'a' : 'z' })]), anyCall);
     // The pause between two counts grows with their duration.
-    await vi.waitFor(async () => expect((await clashes())[0]).toMatchObject({ clashes: 3 }), 10_000);
+    await expect.poll(async () => (await clashes())[0]).toMatchObject({ clashes: 3 });
     await node.store.remove(aRemove('ada'), anyCall);
-    await vi.waitFor(async () => expect((await clashes())[0]).toMatchObject({ clashes: 2 }), 10_000);
+    await expect.poll(async () => (await clashes())[0]).toMatchObject({ clashes: 2 });
   });
 
   it('goes on where it was after a restart', async () => {
@@ -159,7 +157,7 @@ describe('an index', () => {
       await node.store.append(anAppend('ada', orders.slice(at, at + 500)), anyCall);
     const findOrder = (id: string) => find('order', { keys: { equals: id } });
     // On a busy machine the first query may be told that the index is still being built.
-    await vi.waitFor(() => findOrder('o5'), 60_000);
+    await expect.poll(() => findOrder('o5')).toBeDefined();
     expect(await findOrder(`o${count - 1}`)).toEqual(['ada']);
     expect(await findOrder('o5')).toEqual(['ada']);
     expect(await findOrder('o4')).toEqual([]);

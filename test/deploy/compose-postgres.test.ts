@@ -90,6 +90,6 @@ async function formCluster(containers: readonly ComposeContainer[]): Promise<voi
       return exitCode === 0 && containers.every(({ service }) => stdout.includes(`${service.name}:7400`));
     };
     const ends = () => container.ended.map(({ stderr }) => stderr).join('\n');
-    await waitUntil(hasJoined, () => `${said}\n${ends()}\na healthy ${container.service.name}`, WAIT_MS_MAX);
+    await waitUntil(hasJoined, () => `${said}\n${ends()}\na healthy ${container.service.name}`);
   }
 }

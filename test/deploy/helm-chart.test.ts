@@ -176,7 +176,7 @@ describe.runIf(hasHelm)('the Helm chart', () => {
       const url = await startPostgresOn(network, undefined, { user: 'shop', password: 'secret' });
       const hasNodes = async (count: number) => {
         const isSettled = () => kubelet.pods.length === count && kubelet.pods.every(({ isReady }) => isReady);
-        await waitUntil(isSettled, `${count} ready pods`, 180_000);
+        await waitUntil(isSettled, `${count} ready pods`);
         await cluster.retry(
           `kubectl exec ${kubelet.pods[0]!.name} -- ringfold status | grep '${count} nodes'`,
         );
@@ -205,7 +205,7 @@ describe.runIf(hasHelm)('the Helm chart', () => {
         `kubectl exec ${kubelet.pods[0]!.name} -- ringfold append ada stamped {} --aggregate card --append-id ${randomUUID()}`,
       );
       await cluster.run(`${UPGRADE} --wait --set replicas=1`);
-      await waitUntil(() => kubelet.pods.length === 1, 'the end of a pod', 180_000);
+      await waitUntil(() => kubelet.pods.length === 1, 'the end of a pod');
       await load.stop();
 
       expect(load.failures).toEqual([]);

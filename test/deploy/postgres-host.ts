@@ -6,8 +6,6 @@ import { installedPostgres, PostgresServer, serverUser, sql } from '../support/p
 import { finished } from '../support/ringfold-process.js';
 import { waitUntil } from '../support/wait-until.js';
 
-const START_MS_MAX = 60_000;
-
 /**
  * Runs PostgreSQL on a host of the network, or on its switch, until the test ends. The user has a database of the same
  * name, and needs the password. Returns a URL by which this process reaches that database.
@@ -44,7 +42,7 @@ export async function startPostgresOn(
 
   const urlOf = (name: string) => `postgres://${name}@${encodeURIComponent(directory)}/${name}`;
   const answers = () => sql(urlOf('postgres'), 'select').then(Boolean, () => false);
-  await waitUntil(answers, 'an answer from PostgreSQL', START_MS_MAX);
+  await waitUntil(answers, 'an answer from PostgreSQL');
   await sql(urlOf('postgres'), `create user ${user} password '${password}'`);
   await sql(urlOf('postgres'), `create database ${user} owner ${user}`);
   return urlOf(user);

@@ -14,7 +14,7 @@ import { type NodeProcess, runRingfold, startRingfold } from '../support/ringfol
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { ALERT_TESTS, ALERTS, ALERTS_FILE, groupingLabelsIn, selectorsIn } from './prometheus-files.js';
 
-const WAIT = { timeout: 60_000, interval: 200 };
+const WAIT = { interval: 200 };
 
 type Labels = Record<string, string>;
 

@@ -143,7 +143,7 @@ async function startService(host: SystemdHost, name: string) {
     trace: () => read(traceFile),
     printed: (text: string) =>
       Promise.race([
-        expect.poll(() => output, { timeout: 120_000 }).toContain(text),
+        expect.poll(() => output).toContain(text),
         ended.then(({ stderr }) => expect(output, stderr).toContain(text)),
       ]),
     /** Each line of the trace begins with a process id. */

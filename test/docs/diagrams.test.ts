@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
+import { BROWSER_PATH, launchBrowser, newPage } from '../support/browser.js';
 import { sourceTree } from './links.js';
 import { codeBlocks, ROOT } from './markdown.js';
 
@@ -12,7 +12,7 @@ declare const mermaid: { render(id: string, text: string): Promise<unknown> };
 it.runIf(BROWSER_PATH !== undefined)('Mermaid draws every diagram', async () => {
   const browser = await launchBrowser();
   onTestFinished(() => browser.close());
-  const tab = await browser.newPage();
+  const tab = await newPage(browser);
   await tab.addScriptTag({ path: MERMAID });
   const errorIn = (diagram: string) =>
     tab.evaluate((text) => mermaid.render('diagram', text).then(() => '', String), diagram);

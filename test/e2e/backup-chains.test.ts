@@ -265,7 +265,7 @@ describe('two processes', () => {
       );
     const hasEnded = async () =>
       rounds().length === 2 && !(await readdir(repository)).some((name) => name.startsWith('.lock'));
-    await waitUntil(hasEnded, 'two rounds', 60_000).finally(() => stop.abort());
+    await waitUntil(hasEnded, 'two rounds').finally(() => stop.abort());
     await Promise.all(both);
     expect(await backupsIn(repository)).toHaveLength(1);
   });

@@ -140,7 +140,7 @@ describe('a declared successor keeps the chain of its origin whole', () => {
     await visit(origin, 14);
     const oldest = async () =>
       (await collect(origin.client.read('cid', { aggregate: 'visits' })))[0]!.revision;
-    await waitUntil(async () => (await oldest()) > 0n, 'the truncation', 60_000);
+    await waitUntil(async () => (await oldest()) > 0n, 'the truncation');
     const { directory } = await origin.backUp(repository);
     await origin.must('backup', join(repository, 'full'));
     await takeOver();

@@ -7,13 +7,12 @@ import { freeAddress } from '../../bench/free-ports.js';
 import { connect } from '../../src/client/index.js';
 import type { RunningNode, StartNodeOptions } from '../../src/embedded.js';
 import { type CodeBlock, codeBlocks } from '../docs/markdown.js';
-import { BROWSER_PATH, launchBrowser, PROXY_NAME } from '../support/browser.js';
+import { BROWSER_PATH, launchBrowser, newPage, PROXY_NAME } from '../support/browser.js';
 import { CERTIFICATES } from '../support/certificates.js';
 import { askHttp, messagesIn, openHttp } from '../support/http-api.js';
 import { NGINX_PATH, startNginx } from '../support/nginx.js';
 import { startRealNode } from '../support/real-node.js';
 
-const WAIT = { timeout: 60_000 };
 const GUIDE = codeBlocks('docs/guides/behind-a-proxy.md');
 const textOf = (blocks: readonly CodeBlock[], wanted: string) =>
   blocks.find(({ language }) => language === wanted)!.text;
@@ -36,7 +35,7 @@ async function start(options: StartNodeOptions = {}) {
   const tag = async (id: string) => {
     const json = { type: 'tagged', data: { tag: 'new' } };
     await expect
-      .poll(async () => (await askHttp(url, `POST /v1/customers/${id}/events`, { json })).status, WAIT)
+      .poll(async () => (await askHttp(url, `POST /v1/customers/${id}/events`, { json })).status)
       .toBe(201);
   };
   return { node, url, tag };
@@ -50,7 +49,7 @@ describe.skipIf(BROWSER_PATH === undefined || NGINX_PATH === undefined)('a brows
   afterAll(() => browser.close());
 
   async function open(port: number, path = '/', scheme = 'https'): Promise<Page> {
-    const page = await browser.newPage({ ignoreHTTPSErrors: true });
+    const page = await newPage(browser, { ignoreHTTPSErrors: true });
     onTestFinished(() => page.close());
     await page.goto(`${scheme}://${PROXY_NAME}:${port}${path}`);
     return page;
@@ -75,7 +74,7 @@ describe.skipIf(BROWSER_PATH === undefined || NGINX_PATH === undefined)('a brows
       (address) => `server { listen ${address}; location / { proxy_pass ${url}; ${line} } }`,
     );
     const page = await open(port, '/', 'http');
-    expect(await page.getByRole('alert').textContent(WAIT)).toMatch(advice);
+    expect(await page.getByRole('alert').textContent()).toMatch(advice);
     expect(await post(page)).toBe(status);
   });
 
@@ -107,18 +106,16 @@ describe.skipIf(BROWSER_PATH === undefined || NGINX_PATH === undefined)('a brows
     await own.exposeFunction('show', ({ customerId }: { customerId: string }) => seen.push(customerId));
     await own.evaluate(`{ ${textOf(codeBlocks('docs/reference/http.md'), 'js')} }`);
     await expect
-      .poll(() => first.tag('before').then(() => live.getByText('before').count()), WAIT)
+      .poll(() => first.tag('before').then(() => live.getByText('before').count()))
       .toBeGreaterThan(0);
     await first.tag('last');
-    await expect.poll(() => seen.at(-1), WAIT).toBe('last');
-    const refusals = [own, live].map((page) =>
-      page.waitForResponse((answer) => answer.status() === 502, WAIT),
-    );
+    await expect.poll(() => seen.at(-1)).toBe('last');
+    const refusals = [own, live].map((page) => page.waitForResponse((answer) => answer.status() === 502));
     await first.node.stop();
     await Promise.all(refusals);
     await (await start(options)).tag('after');
-    await expect.poll(() => seen.slice(seen.indexOf('last')), WAIT).toEqual(['last', 'after']);
-    await live.getByText('after', { exact: true }).first().waitFor(WAIT);
+    await expect.poll(() => seen.slice(seen.indexOf('last'))).toEqual(['last', 'after']);
+    await live.getByText('after', { exact: true }).first().waitFor();
   });
 
   it('stops an EventSource at the end of a feed with a limit', async () => {
@@ -178,7 +175,7 @@ describe.skipIf(NGINX_PATH === undefined)('a gRPC client behind nginx', () => {
       subscribed.push(item.event.customerId);
     }
     expect(subscribed.sort()).toEqual(ids.sort());
-    await expect.poll(() => consumed.size, WAIT).toBe(ids.length);
+    await expect.poll(() => consumed.size).toBe(ids.length);
     // The client retries when nginx ends a stream, so only the log shows that.
     expect(nginx.errorLog()).toBe('');
   });

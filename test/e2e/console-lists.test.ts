@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { type Client, connect } from '../../src/client/index.js';
 import type { RunningNode } from '../../src/embedded.js';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
-import { button, card, openConsole, tabTo, textsOf, WAIT } from '../support/console-page.js';
+import { button, card, openConsole, tabTo, textsOf } from '../support/console-page.js';
 import { startRealNode } from '../support/real-node.js';
 import { ordered, paid, registered } from '../support/shop-events.js';
 
@@ -131,7 +131,7 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
     await page.keyboard.type('/');
     await page.keyboard.insertText('nickN3999x');
     await page.keyboard.press('Enter');
-    await page.getByText(/Preparing the search by .*nickname/).waitFor(WAIT);
+    await page.getByText(/Preparing the search by .*nickname/).waitFor();
     expect(await page.getByText('No customer matches').count()).toBe(0);
     vi.unstubAllEnvs();
     await textsOf(page.locator('h1')).toEqual(['N3999x']);

@@ -3,7 +3,7 @@ import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
-import { button, card, openConsole, tabTo, textsOf, WAIT } from '../support/console-page.js';
+import { button, card, openConsole, tabTo, textsOf } from '../support/console-page.js';
 import { startGuardedNode } from '../support/guarded-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
@@ -193,7 +193,7 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
     await guarded.root.append('c1', [registered('Hidden'), CONSENT]);
     await guarded.root.segments.define('named', { state: 'profile.name', eq: 'Hidden' });
     await guarded.root.segments.define('consenting', { consent: 'email-marketing' });
-    await expect.poll(() => guarded.root.segments.list(), WAIT).toMatchObject([{ count: 1 }, { count: 1 }]);
+    await expect.poll(() => guarded.root.segments.list()).toMatchObject([{ count: 1 }, { count: 1 }]);
     const token = await guarded.grant('support', { read: ['customer'], masked: true });
     const url = guarded.node.httpUrl!;
     const page = await openConsole(browser, 'segments', { url, expectedError: /status of 40[13]/ });

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { connect } from '../../src/client/index.js';
 import type { RunningNode } from '../../src/embedded.js';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
-import { button, type ConsoleOptions, openConsole, tabTo, textsOf, WAIT } from '../support/console-page.js';
+import { button, type ConsoleOptions, openConsole, tabTo, textsOf } from '../support/console-page.js';
 import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
 import { startRealNode } from '../support/real-node.js';
@@ -125,7 +125,7 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
       onError: () => undefined,
     };
     client.consume('mail', options, () => Promise.reject(new Error('no such <address>')));
-    await expect.poll(() => client.consumers.list(), WAIT).toMatchObject([{ waiting: 1 }]);
+    await expect.poll(() => client.consumers.list()).toMatchObject([{ waiting: 1 }]);
     const page = await open('consumers');
     for (const text of ['no such <address>', 'moved away']) await page.getByText(text).waitFor();
     for (const [action, result] of [

@@ -2,7 +2,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { type ConsumeOptions, connect, connectAdmin, type EventHandler } from '../../src/client/index.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 
-const SOON = { timeout: 15_000, interval: 10 };
 const TAGGED = { type: 'tagged', data: { tag: 'vip' } };
 
 async function start() {
@@ -40,17 +39,17 @@ it.each([
       return isRepaired || customerId !== 'ana' ? undefined : (result as never);
     });
     await client.append('ana', [TAGGED, TAGGED]);
-    await expect.poll(desk, SOON).toMatchObject({
+    await expect.poll(desk).toMatchObject({
       events: [{ attempts: 1, isParked: false, retryAt: undefined, message: expect.stringMatching(reason) }],
     });
     await client.append('bob', TAGGED);
-    await expect.poll(() => calls, SOON).toEqual(['ana 0', 'bob 0']);
+    await expect.poll(() => calls).toEqual(['ana 0', 'bob 0']);
     expect((await command('consumers')).stdout).toMatch(
       /only by retry +the handler has run, but its result cannot be stored/,
     );
     isRepaired = true;
     await client.consumers.retry('desk');
-    await expect.poll(() => calls, SOON).toEqual(['ana 0', 'bob 0', 'ana 0', 'ana 1']);
+    await expect.poll(() => calls).toEqual(['ana 0', 'bob 0', 'ana 0', 'ana 1']);
   },
 );
 
@@ -61,10 +60,8 @@ it("a result that cannot be stored is parked at once under 'park', and status wa
     calls++ === 0 ? ({ id: 7, state: 'open' } as never) : undefined,
   );
   await client.append('ana', [TAGGED, TAGGED]);
-  await expect
-    .poll(desk, SOON)
-    .toMatchObject({ appendsBehind: 0, events: [{ attempts: 1, isParked: true }] });
-  await expect.poll(() => calls, SOON).toBe(2);
+  await expect.poll(desk).toMatchObject({ appendsBehind: 0, events: [{ attempts: 1, isParked: true }] });
+  await expect.poll(() => calls).toBe(2);
   const { exitCode, stdout } = await command('status');
   expect(stdout).toContain('the consumer desk has 1 parked event');
   expect(exitCode).toBe(0);
@@ -75,7 +72,7 @@ it('status and metrics show a consumer that is blocked, and one that is behind w
   const findings = async () => JSON.parse((await command('status', '--json')).stdout).findings;
   const consumer = consume({ retryMs: 60_000 }, () => Promise.reject(new Error('the desk is closed')));
   await client.append('ana', TAGGED);
-  await expect.poll(desk, SOON).toMatchObject({ waiting: 1 });
+  await expect.poll(desk).toMatchObject({ waiting: 1 });
   expect(await findings()).toContainEqual(
     expect.objectContaining({ kind: 'consumer_blocked', severity: 'problem' }),
   );
@@ -84,7 +81,7 @@ it('status and metrics show a consumer that is blocked, and one that is behind w
   await consumer.close();
   await client.consumers.skip('desk');
   await client.append('bob', TAGGED);
-  await expect.poll(findings, SOON).toContainEqual({
+  await expect.poll(findings).toContainEqual({
     ...{ kind: 'consumer_lagging', severity: 'warning' },
     message: expect.stringContaining('No process runs'),
   });
@@ -99,7 +96,7 @@ it('forget says what it drops, and needs --yes only if there is something', asyn
   });
   for (const customerId of ['ana', 'bob', 'cem']) await client.append(customerId, TAGGED);
   await expect
-    .poll(() => client.consumers.inventory('desk'), SOON)
+    .poll(() => client.consumers.inventory('desk'))
     .toMatchObject({ kept: { timers: 2, failures: 1 } });
   await consumer.close();
   const refusal = await command('consumers', 'forget', 'desk');
@@ -110,7 +107,7 @@ it('forget says what it drops, and needs --yes only if there is something', asyn
   expect(await desk()).toBeUndefined();
 
   const idle = consume({ eventTypes: ['registered'] }, () => undefined);
-  await expect.poll(desk, SOON).toMatchObject({ processes: 1 });
+  await expect.poll(desk).toMatchObject({ processes: 1 });
   await idle.close();
   expect(await command('consumers', 'forget', 'desk')).toMatchObject({ exitCode: 0 });
 });

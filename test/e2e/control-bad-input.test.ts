@@ -81,7 +81,7 @@ describe('bytes that are no request', () => {
         const expected = understood instanceof RingfoldError ? understood.code : 'INVALID_ARGUMENT';
         expect(codeOf(answer)).toBe(expected);
       }),
-      { numRuns: times(2_000, 20_000), seed: 7_401 },
+      { numRuns: times(2_000, 20_000) },
     );
     expect(refusals).toBeGreaterThan(500);
     expect(logger.lines.filter((line) => !line.startsWith('info: serving'))).toEqual([]);
@@ -102,7 +102,7 @@ describe('bytes that are no request', () => {
         );
       }),
       // The control port takes 100 calls a second.
-      { numRuns: 90, seed: 7_402 },
+      { numRuns: 90 },
     );
   });
 
@@ -130,7 +130,7 @@ describe('bytes that are no request', () => {
           await once(socket, 'close');
         },
       ),
-      { numRuns: times(50, 2_000), seed: 7_401 },
+      { numRuns: times(50, 2_000) },
     );
     expect(await client.describeNode()).toEqual(admin.node);
   });

@@ -13,7 +13,6 @@ import { hasProgram } from '../support/not-tested.js';
 import { startRingfold } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
-const PATIENTLY = { timeout: 60_000, interval: 200 };
 /** The NATS client gives up after this many attempts, unless it is told otherwise. */
 const DEFAULT_RECONNECTS_MAX = 10;
 
@@ -50,9 +49,9 @@ describe('examples/webhook.mjs', () => {
     await using client = connect(node.address);
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/orders`;
     const program = example('webhook.mjs', [node.address], { WEBHOOK_URL: url, WEBHOOK_SECRET: secret });
-    await expect.poll(async () => (await client.consumers.list()).length, PATIENTLY).toBe(1);
+    await expect.poll(async () => (await client.consumers.list()).length).toBe(1);
     await client.append('ana', [{ type: 'tagged', data: { tag: 'vip' } }, placed('A-1')]);
-    await expect.poll(() => received.length, PATIENTLY).toBe(3);
+    await expect.poll(() => received.length).toBe(3);
 
     expect(received.map(({ request }) => request)).toEqual(Array(3).fill('POST /orders'));
     expect(new Set(received.map(({ headers }) => headers['webhook-id'])).size).toBe(1);
@@ -80,26 +79,20 @@ describe.runIf(hasProgram('nats-server'))('examples/nats.mjs', () => {
         await nats.close();
       }
     };
-    await expect
-      .poll(() => connectToNats({ servers }).then((nats) => nats.close()), PATIENTLY)
-      .toBeUndefined();
+    await expect.poll(() => connectToNats({ servers }).then((nats) => nats.close())).toBeUndefined();
     const node = await startRingfold(await temporaryDirectory());
     await using client = connect(node.address);
     for (const orderId of ['A-1', 'A-2']) await client.append('ana', placed(orderId));
     await client.append('ana', { type: 'Page Viewed', data: {} }, { aggregate: 'activity' });
     const program = example('nats.mjs', [node.address, servers]);
-    await expect
-      .poll(subjects, PATIENTLY)
-      .toEqual({ 'customers.order-placed': 2, 'customers.Page_Viewed': 1 });
+    await expect.poll(subjects).toEqual({ 'customers.order-placed': 2, 'customers.Page_Viewed': 1 });
 
     first.kill('SIGTERM');
     await ended(first);
     await client.append('ana', placed('A-3'));
     await refuseConnections(port!, DEFAULT_RECONNECTS_MAX + 1);
     run('nats-server', args);
-    await expect
-      .poll(subjects, PATIENTLY)
-      .toEqual({ 'customers.order-placed': 3, 'customers.Page_Viewed': 1 });
+    await expect.poll(subjects).toEqual({ 'customers.order-placed': 3, 'customers.Page_Viewed': 1 });
     program.kill('SIGTERM');
     expect(await ended(program)).toBe(0);
   });
@@ -113,6 +106,6 @@ async function refuseConnections(port: number, count: number): Promise<void> {
     socket.destroy();
   }).listen(port, '127.0.0.1');
   onTestFinished(() => void server.close());
-  await expect.poll(() => refused, PATIENTLY).toBeGreaterThanOrEqual(count);
+  await expect.poll(() => refused).toBeGreaterThanOrEqual(count);
   await new Promise((resolve) => server.close(resolve));
 }

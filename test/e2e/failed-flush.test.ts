@@ -37,11 +37,7 @@ describe.runIf(isLinux && hasProgram('gcc'))('a flush that fails during the comp
     const { node, client } = await startNode(directory, wrapper);
     await client.append(SECRETS[0], { type: 'tagged', data: { tag: SECRETS[1] } });
     await client.remove(SECRETS[0]);
-    await waitUntil(
-      () => node.log().includes('the compaction is held'),
-      'the compaction begins',
-      PATIENCE_MS,
-    );
+    await waitUntil(() => node.log().includes('the compaction is held'), 'the compaction begins');
 
     const stopped = new AbortController();
     let acknowledged = 0;
@@ -57,7 +53,7 @@ describe.runIf(isLinux && hasProgram('gcc'))('a flush that fails during the comp
     let hasEnded = false;
     void node.ended.then(() => (hasEnded = true));
     // A race between LevelDB's threads decides whether it crashes or reports the error.
-    await waitUntil(() => hasEnded || /STORAGE_[A-Z]+/.test(node.log()), 'the node fails', PATIENCE_MS);
+    await waitUntil(() => hasEnded || /STORAGE_[A-Z]+/.test(node.log()), 'the node fails');
     stopped.abort();
     await appending;
     const ended = await node.kill('SIGKILL');
@@ -70,7 +66,7 @@ describe.runIf(isLinux && hasProgram('gcc'))('a flush that fails during the comp
       const lookup = await restarted.client.get(`customer-${at}`, { aggregate: 'activity' });
       expect(lookup, `append ${at}`).toMatchObject({ revision: 0n });
     }
-    await waitUntil(async () => (await holdingSecrets()).length === 0, 'the erasure finishes', PATIENCE_MS);
+    await waitUntil(async () => (await holdingSecrets()).length === 0, 'the erasure finishes');
     expect((await restarted.client.get(SECRETS[0])).status).not.toBe('found');
     await restarted.client.append('later', { type: 'tagged', data: { tag: 'later' } });
     expect((await restarted.node.kill('SIGTERM')).exitCode).toBe(0);

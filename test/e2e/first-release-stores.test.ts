@@ -9,10 +9,9 @@ import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { type RunningNode, startNode } from '../../src/embedded.js';
 import { recover } from '../../src/recovery.js';
 import { silentLogger } from '../support/open-node.js';
-import { patiently } from '../support/patiently.js';
 import { runAt } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
-import { waitUntil } from '../support/wait-until.js';
+import { patiently, waitUntil } from '../support/wait-until.js';
 
 const FIXTURES = fileURLToPath(new URL('../fixtures/first-release/', import.meta.url));
 
@@ -104,14 +103,14 @@ describe.each([
       for (const { partition } of founded) await split(partition);
       const areThere = async (wanted: number) => (await partitions()).length === wanted;
       const splitCount = 2 * founded.length;
-      await waitUntil(() => areThere(splitCount), 'the partitions are split', 60_000);
+      await waitUntil(() => areThere(splitCount), 'the partitions are split');
       const isSplitAgain = () =>
         split(0).then(
           () => true,
           () => false,
         );
       await waitUntil(isSplitAgain, 'the record has heard of the first split');
-      await waitUntil(() => areThere(splitCount + 1), 'partition 0 is split again', 60_000);
+      await waitUntil(() => areThere(splitCount + 1), 'partition 0 is split again');
       await expectAll(cluster.client, expected, name);
       await appendMore(cluster.client, 'split');
       await cluster.close();

@@ -46,14 +46,10 @@ describe.runIf(canMount())('a node whose disk is full', () => {
       client.append(customerId, { type: 'tagged', data: { tag } }, { deadlineMs: 30_000 });
     fillDisk(directory);
     // The last page of its log file may still have room.
-    await waitUntil(
-      async () => {
-        await tag('filler', 'more');
-        return process.log().includes('STORAGE_FULL');
-      },
-      'the node notices that its disk is full',
-      30_000,
-    );
+    await waitUntil(async () => {
+      await tag('filler', 'more');
+      return process.log().includes('STORAGE_FULL');
+    }, 'the node notices that its disk is full');
     for (const customerId of customersByPartition(3)) {
       await tag(customerId, 'vip');
       expect(await client.get(customerId)).toMatchObject({ revision: 0n, state: { tags: ['vip'] } });
@@ -87,7 +83,7 @@ describe.runIf(canMount())('a node whose disk is full', () => {
     });
 
     await rm(ballast);
-    await waitUntil(() => isAppended(client), 'appends being accepted again', 30_000);
+    await waitUntil(() => isAppended(client), 'appends being accepted again');
     await checkAll();
 
     await client.close();
@@ -130,7 +126,7 @@ describe.runIf(hasProgram('prlimit'))('a node that may open no more files', () =
       message: expect.stringContaining('may open no more files'),
     });
     limitFiles(1_000);
-    await waitUntil(() => isAppended(client), 'appends being accepted again', 30_000);
+    await waitUntil(() => isAppended(client), 'appends being accepted again');
     expect(await node.kill('SIGTERM')).toMatchObject({ exitCode: 0 });
     await (await startRingfold(directory)).kill('SIGKILL');
   });

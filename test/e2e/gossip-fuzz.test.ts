@@ -52,9 +52,9 @@ test(`${DATAGRAMS} hostile datagrams: the node stays up, in its cluster, and bel
     ).toBe(others);
   }
   a.announce(profileOf('a', { zone: 'unharmed' }));
-  await waitUntil(() => memberOf(c, 'a')?.zone === 'unharmed', 'it is still heard', 30_000);
+  await waitUntil(() => memberOf(c, 'a')?.zone === 'unharmed', 'it is still heard');
   c.announce(profileOf('c', { zone: 'also' }));
-  await waitUntil(() => memberOf(a, 'c')?.zone === 'also', 'it still hears', 30_000);
+  await waitUntil(() => memberOf(a, 'c')?.zone === 'also', 'it still hears');
 });
 
 test('hostile datagrams are logged at a bounded rate', async () => {

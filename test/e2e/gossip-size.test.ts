@@ -7,7 +7,6 @@ import { isThorough, times } from '../support/thorough.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const NODES = times(8, 20);
-const WITHIN_MS = 60_000;
 
 let world: SwimWorld;
 useWorld(() => {
@@ -27,7 +26,7 @@ async function start(nodeId: string, seed?: Membership): Promise<Membership> {
 
 async function timeUntil(what: string, condition: () => boolean): Promise<number> {
   const startedAtMs = performance.now();
-  await waitUntil(condition, what, WITHIN_MS);
+  await waitUntil(condition, what);
   return Math.round(performance.now() - startedAtMs);
 }
 

@@ -78,7 +78,7 @@ test('two processes with one node id are warned about by all', async () => {
   await untilHealth(a, 'b', 'alive');
   const copy = await startNode('b');
   copy.seek([a.address]);
-  await waitUntil(() => warnings('processes say they are node b').length === 3, 'all three warn', 60_000);
+  await waitUntil(() => warnings('processes say they are node b').length === 3, 'all three warn');
   expect(a.members().length).toBe(1);
   const [one, other] = [b.address, copy.address].sort();
   for (const line of warnings('say they are node b')) {
@@ -101,7 +101,7 @@ test('a node whose clock went back is believed after a restart, at its old addre
     const node = swimWorld.create(profileOf('b', { zone: `back ${hoursBack}` }), address, { clock });
     await node.start();
     node.seek([a.address]);
-    await waitUntil(() => memberOf(a, 'b')?.zone === `back ${hoursBack}`, 'the new process is known', 30_000);
+    await waitUntil(() => memberOf(a, 'b')?.zone === `back ${hoursBack}`, 'the new process is known');
     await untilHealth(a, 'b', 'alive');
     return node;
   };

@@ -190,7 +190,7 @@ describe('client.consume', () => {
     await expect.poll(() => failures).toHaveLength(1);
     expect(failures[0]).toMatch(/event 'tagged' is not valid/);
     await client.append('loop', tagged('first'));
-    await expect.poll(() => failures, { timeout: 10_000 }).toHaveLength(2);
+    await expect.poll(() => failures).toHaveLength(2);
     expect(failures[1]).toMatch(/chain of 16 consumers.*wrong, wrong/);
   });
 

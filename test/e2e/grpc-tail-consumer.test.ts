@@ -5,7 +5,7 @@ import { connect } from '../../src/client/index.js';
 import { run } from '../support/command-line.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
-import { waitUntil } from '../support/wait-until.js';
+import { WAIT_MS_MAX, waitUntil } from '../support/wait-until.js';
 
 async function start() {
   const node = await startRealNode({ partitions: 2 });
@@ -52,7 +52,7 @@ it('shares events among processes, and continues where they stopped', async () =
   tail('cat');
   expect((await lines(4)).map((line) => JSON.parse(line).data.tag).sort()).toEqual([...'abcd']);
   tail('cat', '--type', 'untagged');
-  await expect.poll(async () => (await client.consumers.list())[0]?.processes, { timeout: 20_000 }).toBe(2);
+  await expect.poll(async () => (await client.consumers.list())[0]?.processes).toBe(2);
   await client.append('a', { type: 'untagged', data: { tag: 'a' } });
   expect(JSON.parse((await lines(5))[4]!).type).toBe('untagged');
 });
@@ -76,7 +76,7 @@ it('kills a command that takes too long', async () => {
   await tag('ana', 'a');
   tail('echo $$; exec sleep 60', '--timeout', '200ms');
   const [pid] = await lines(1);
-  await vi.waitFor(() => expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH'), 10_000);
+  await vi.waitFor(() => expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH'), WAIT_MS_MAX);
 });
 
 it.each([

@@ -150,11 +150,11 @@ it("lists and searches that commit's customers before the upgrade", async () => 
   await client.append('zoe', { type: 'registered', data: { name: 'Zoë Quill' } });
   const ask = async (path: string) => (await askHttp(node.httpUrl!, `GET /v1/${path}`)).json;
   await expect
-    .poll(() => ask('persons?sort=orders&descending'), { timeout: 30_000 })
+    .poll(() => ask('persons?sort=orders&descending'))
     .toMatchObject({ count: (await client.list().toArray()).length });
   expect((await ask('persons?descending')).persons[0]).toMatchObject({ name: 'Zoë Quill', orders: 0 });
   await expect
-    .poll(() => ask('search?q=quill+zoe'), { timeout: 30_000 })
+    .poll(() => ask('search?q=quill+zoe'))
     .toMatchObject({ customers: [{ customerId: 'zoe' }], failures: [] });
   expect(await ask('segments')).toEqual({ segments: [] });
 });

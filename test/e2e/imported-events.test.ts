@@ -6,7 +6,6 @@ import { onNodeOpened, stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
-const SOON = { timeout: 15_000, interval: 10 };
 const TAGGED = { type: 'tagged', data: { tag: 'vip' } };
 const FILE = ['ana', 'bob'].map((customerId) => `${JSON.stringify({ customerId, ...TAGGED })}\n`).join('');
 
@@ -38,15 +37,15 @@ it('an import names the consumers that get its events, and `imported: false` lea
     ({ customerId, revision }) => void seen.live.push(`${customerId} ${revision}`),
   );
   await using _other = client.consume('other', { eventTypes: ['registered'] }, () => undefined);
-  await expect.poll(() => client.consumers.list(), SOON).toMatchObject([{}, { imported: false }, {}]);
+  await expect.poll(() => client.consumers.list()).toMatchObject([{}, { imported: false }, {}]);
 
   const dryRun = await command(['import', '-', '--dry-run', '--json'], FILE);
   expect(JSON.parse(dryRun.stdout).consumers).toEqual(['all']);
   const { notes } = await command(['import', '-'], FILE);
   expect(notes.match(/The consumer \w+ will get/g)).toEqual(['The consumer all will get']);
   for (const customerId of ['ana', 'bob']) await client.append(customerId, TAGGED);
-  await expect.poll(() => seen.all, SOON).toHaveLength(4);
-  await expect.poll(() => seen.live.toSorted(), SOON).toEqual(['ana 1', 'bob 1']);
+  await expect.poll(() => seen.all).toHaveLength(4);
+  await expect.poll(() => seen.live.toSorted()).toEqual(['ana 1', 'bob 1']);
 });
 
 it('the mark survives export and import, backup and restore, and a split', async () => {

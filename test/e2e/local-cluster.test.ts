@@ -35,7 +35,7 @@ function startCluster(directory: string, nodeCount: number) {
     for (const pid of pids().filter(isAlive)) process.kill(pid, 'SIGKILL');
   });
   const told = async (what: (change: Change) => boolean): Promise<Change> => {
-    await waitUntil(() => changes.some(what), `a change of ${JSON.stringify(changes)}`, 30_000);
+    await waitUntil(() => changes.some(what), `a change of ${JSON.stringify(changes)}`);
     return changes.find(what)!;
   };
   return { child, changes, ended, pids, told, ready: () => told(({ ready }) => ready) };
@@ -97,7 +97,7 @@ describe('ringfold cluster', () => {
     kill(cluster.child, 'SIGKILL');
     await cluster.ended;
     // They stop as on SIGTERM, which is quick while nobody calls.
-    await waitUntil(() => !cluster.pids().some(isAlive), 'the end of all nodes', 5_000);
+    await waitUntil(() => !cluster.pids().some(isAlive), 'the end of all nodes');
   });
 
   it('ends its nodes at once at a second signal', async () => {

@@ -305,7 +305,7 @@ describe('a node', () => {
     await using client = connectClient(node.address);
     await using _consumer = client.consume('mail', () => undefined);
     const scrape = async () => await (await fetch(`http://${node.metricsAddress}/metrics`)).text();
-    await expect.poll(scrape, { timeout: 20_000 }).toContain('consumer="mail"');
+    await expect.poll(scrape).toContain('consumer="mail"');
     const shown = parseExposition(await scrape());
     const page = await readFile(join(import.meta.dirname, '../../docs/reference/metrics.md'), 'utf8');
     const table = new Map(
@@ -330,7 +330,7 @@ describe('a node', () => {
       const text = await (await fetch(`http://${node.metricsAddress}/metrics`)).text();
       return ['ringfold_partitions', 'ringfold_leaderless_partitions'].map((name) => sampleOf(text, name));
     };
-    await expect.poll(counts, { timeout: 5000 }).toEqual([3, 0]);
+    await expect.poll(counts).toEqual([3, 0]);
   });
 
   it('is not ready while it stops', async () => {

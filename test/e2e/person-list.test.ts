@@ -12,7 +12,6 @@ import { anyCall, openTestNode, silentLogger } from '../support/open-node.js';
 import { ordered, paid, registered } from '../support/shop-events.js';
 import { anAppend, anEvent } from '../support/store-requests.js';
 
-const WAIT = { timeout: 30_000 };
 /** Amounts, counts and days that have different orders, and many ties. */
 const CROWD = Array.from({ length: 60 }, (_, at) => ({
   id: `c${at}`,
@@ -91,7 +90,7 @@ describe('the list of persons', () => {
     const consent = { purpose: 'mail' };
     for (const { id } of members) await root.append(id, { type: 'consent-given', data: consent });
     await root.segments.define('mail', { consent: 'mail' });
-    await expect.poll(() => root.segments.get('mail'), WAIT).toMatchObject({ status: 'live', count: 24 });
+    await expect.poll(() => root.segments.get('mail')).toMatchObject({ status: 'live', count: 24 });
     await recount('segment=mail');
     const query = 'segment=mail&sort=orders&descending';
     const ids = sorted(members, (one) => one.orders, -1);
@@ -101,7 +100,7 @@ describe('the list of persons', () => {
     await root.append(ids[22]!, { type: 'consent-withdrawn', data: consent });
     expect((await page(`${query}&pageToken=${nextPageToken}`)).persons).toMatchObject([{ id: ids[23] }]);
     await root.segments.define('mail', { state: 'orders.placed', eq: 3 });
-    await expect.poll(() => page('segment=mail'), WAIT).toMatchObject({ count: 15 });
+    await expect.poll(() => page('segment=mail')).toMatchObject({ count: 15 });
     await root.segments.delete('mail');
     expect((await ask('segment=mail')).status).toBe(404);
   });
@@ -109,7 +108,7 @@ describe('the list of persons', () => {
   it('shares no count of a segment with an account that may not use its condition', async () => {
     const token = await guarded.grant('prober', { read: ['customer'], masked: true });
     await guarded.root.segments.define('nobody', { state: 'profile.name', contains: 'Zed' });
-    await expect.poll(() => page('segment=nobody'), WAIT).toMatchObject({ count: 0 });
+    await expect.poll(() => page('segment=nobody')).toMatchObject({ count: 0 });
     expect((await ask('segment=nobody', token)).status).toBe(403);
     await guarded.root.segments.delete('nobody');
   });
@@ -179,7 +178,7 @@ describe('a count', () => {
     });
     let reads = 0;
     const ask = await serve(() => ++reads > 16 && held);
-    await expect.poll(() => ask('partial&limit=5'), WAIT).toMatchObject({ count: 16, countingPercent: 40 });
+    await expect.poll(() => ask('partial&limit=5')).toMatchObject({ count: 16, countingPercent: 40 });
     expect(Object.keys(await ask('partial&limit=5'))).toEqual([
       'persons',
       'count',
@@ -188,7 +187,7 @@ describe('a count', () => {
     ]);
     expect(await ask()).toMatchObject({ status: 503, retryable: true });
     release();
-    await expect.poll(ask, WAIT).toMatchObject({ count: 40, countedAt: expect.any(String) });
+    await expect.poll(ask).toMatchObject({ count: 40, countedAt: expect.any(String) });
     await ask('sort=orders');
     expect(reads).toBe(40);
   });
@@ -197,15 +196,15 @@ describe('a count', () => {
     let held: Promise<void> | undefined;
     let release = () => {};
     const [older, newer] = [await serve(() => held), await serve(() => {})];
-    await expect.poll(older, WAIT).toMatchObject({ count: 40 });
+    await expect.poll(older).toMatchObject({ count: 40 });
     held = new Promise((resolve) => {
       release = resolve;
     });
-    await expect.poll(newer, WAIT).toMatchObject({ count: 40 });
+    await expect.poll(newer).toMatchObject({ count: 40 });
     const next = `pageToken=${(await newer('limit=1')).nextPageToken}`;
     expect(await older(next)).toMatchObject({ status: 503, details: { isBeingBuilt: 'true' } });
     release();
-    await expect.poll(() => older(next), WAIT).toMatchObject({ persons: { length: 39 } });
+    await expect.poll(() => older(next)).toMatchObject({ persons: { length: 39 } });
   });
 
   it('pauses when nobody asks for it, and goes on from there', async () => {
@@ -215,13 +214,13 @@ describe('a count', () => {
     });
     let reads = 0;
     const ask = await serve(() => ++reads <= 16 && held);
-    await expect.poll(() => ask('partial').then(() => reads), WAIT).toBe(16);
+    await expect.poll(() => ask('partial').then(() => reads)).toBe(16);
     skippedMs += 6000;
     release();
     // A count that went on would need fewer turns than these requests take.
     for (let times = 0; times < 50; times++) expect(await ask('sort=none')).toMatchObject({ status: 400 });
     expect(reads).toBe(16);
-    await expect.poll(ask, WAIT).toMatchObject({ count: 40 });
+    await expect.poll(ask).toMatchObject({ count: 40 });
     expect(reads).toBe(40);
   });
 
@@ -234,7 +233,7 @@ describe('a count', () => {
       const failure = failures.get(id);
       if (failures.delete(id)) throw failure;
     });
-    await expect.poll(ask, WAIT).toMatchObject({ count: 40, countedAt: expect.any(String) });
+    await expect.poll(ask).toMatchObject({ count: 40, countedAt: expect.any(String) });
   });
 
   it('reports any other failure, and begins again with the next request', async () => {
@@ -242,17 +241,15 @@ describe('a count', () => {
     const ask = await serve(
       () => isBroken && Promise.reject(new RingfoldError('INVALID_ARGUMENT', 'broken')),
     );
-    await expect.poll(ask, WAIT).toMatchObject({ status: 400, detail: 'broken' });
+    await expect.poll(ask).toMatchObject({ status: 400, detail: 'broken' });
     isBroken = false;
-    await expect.poll(ask, WAIT).toMatchObject({ count: 40 });
+    await expect.poll(ask).toMatchObject({ count: 40 });
   });
 
   it('refuses one customer too many, before it reads any', async () => {
     let reads = 0;
     const ask = await serve(() => reads++, { listedCustomersMax: 39 });
-    await expect
-      .poll(ask, WAIT)
-      .toMatchObject({ status: 413, detail: expect.stringContaining('39 customers') });
+    await expect.poll(ask).toMatchObject({ status: 413, detail: expect.stringContaining('39 customers') });
     expect(reads).toBe(0);
   });
 });

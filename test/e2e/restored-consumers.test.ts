@@ -43,13 +43,8 @@ function worker(
       await waitUntil(
         () => calls.length >= count,
         () => `${count} calls (${calls})`,
-        30_000,
       );
-      await waitUntil(
-        async () => (await client.consumers.list())[0]?.appendsBehind === 0,
-        'catching up',
-        30_000,
-      );
+      await waitUntil(async () => (await client.consumers.list())[0]?.appendsBehind === 0, 'catching up');
       await consumer.close();
       return calls.toSorted();
     },

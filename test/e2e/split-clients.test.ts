@@ -27,7 +27,7 @@ beforeAll(async () => {
     (await nodes[0]!.admin.describeCluster(ANYBODY)).partitions.every(
       ({ replicas }) => replicas.filter(({ role }) => role === 'voter').length === NODES,
     );
-  await waitUntil(isComplete, 'every node has a voter of every partition', 60_000);
+  await waitUntil(isComplete, 'every node has a voter of every partition');
 });
 afterAll(() => Promise.all(nodes.map((node) => node.stop())));
 
@@ -75,7 +75,7 @@ class Sessions {
 async function splitUnder(sessions: Sessions): Promise<void> {
   const goOn = async () => {
     const enough = sessions.count + CALLS_BETWEEN;
-    await waitUntil(() => sessions.count >= enough, `${CALLS_BETWEEN} calls`, 60_000);
+    await waitUntil(() => sessions.count >= enough, `${CALLS_BETWEEN} calls`);
   };
   const { admin } = nodes[0]!;
   for (const partition of SPLITS) {
@@ -85,7 +85,7 @@ async function splitUnder(sessions: Sessions): Promise<void> {
       const row = (await admin.describeCluster(ANYBODY)).partitions.find((one) => one.partition === child);
       return row !== undefined && row.end > row.start;
     };
-    await waitUntil(isDone, `partition ${partition} is split`, 60_000);
+    await waitUntil(isDone, `partition ${partition} is split`);
   }
   await goOn();
   await sessions.end();

@@ -177,7 +177,7 @@ it('loses an order that retention drops by age, although its customer has no new
     aheadMs += 80_000;
     return await collect(client.read('ana'));
   };
-  await expect.poll(passTime, { interval: 500, timeout: 20_000 }).toHaveLength(1);
+  await expect.poll(passTime, { interval: 500 }).toHaveLength(1);
   expect(await rows(orders, ...mirror)).toEqual([['kept']]);
   expect(await filesWith(directory, 'Qzold')).toEqual([]);
 });

@@ -53,11 +53,11 @@ describe('ringfold tail with a checkpoint file', () => {
     const file = join(await temporaryDirectory(), 'c');
     const words = ['tail', '--address', address, '--checkpoint-file', file];
     const child = spawnRingfold([...words, '--from-beginning', '--type', 'closed']);
-    await expect.poll(() => existsSync(file), { timeout: 20_000 }).toBe(true);
+    await expect.poll(() => existsSync(file)).toBe(true);
     const client = connect({ address });
     await client.append('late', { type: 'note-added', data: { text: 'late' } });
     const before = await readFile(file, 'utf8');
-    await expect.poll(() => readFile(file, 'utf8'), { timeout: 20_000 }).not.toBe(before);
+    await expect.poll(() => readFile(file, 'utf8')).not.toBe(before);
     child.kill('SIGTERM');
     expect(await finished(child)).toMatchObject({ exitCode: 130, stdout: '' });
     expect((await finished(spawnRingfold([...words, '--until-caught-up']))).stdout).toBe('');
@@ -92,7 +92,7 @@ describe('a checkpoint file', () => {
       const disk = await smallDisk(1);
       const file = join(disk, 'c');
       const following = follow(file, '--from-beginning');
-      await expect.poll(() => existsSync(file), { timeout: 20_000 }).toBe(true);
+      await expect.poll(() => existsSync(file)).toBe(true);
       const makeRoom = fillDisk(disk);
       const client = connect({ address });
       await client.append('late', { type: 'note-added', data: { text: 'late' } });

@@ -8,7 +8,7 @@ import { rolldown } from 'rolldown';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ActivityState } from '../../src/core/model/activity.js';
 import type { CustomerState } from '../../src/core/model/index.js';
-import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
+import { BROWSER_PATH, launchBrowser, newPage } from '../support/browser.js';
 import { TrackedShop } from '../support/tracked-shop.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -115,7 +115,7 @@ describe('one person, and each event once, after a retry', () => {
     const site = await listen(await pageWithLibrary(shop.browserKey, url));
     const browser = await launchBrowser();
     onTestFinished(() => browser.close());
-    const page = await browser.newPage();
+    const page = await newPage(browser);
     const origins = new Set<string>();
     page.on('request', (request) => origins.add(new URL(request.url()).origin));
     // With only a loopback interface the browser is offline, and the library would keep its messages.
@@ -135,7 +135,6 @@ describe('one person, and each event once, after a retry', () => {
     await waitUntil(
       () => answered(200).length === 3,
       () => `the retries in ${JSON.stringify(posts)}`,
-      30_000,
     );
     expect([answered(503), answered(200)]).toEqual(Array(2).fill(['/v1/i', '/v1/p', '/v1/t']));
     expect(posts[0]!.type).toBe('text/plain');

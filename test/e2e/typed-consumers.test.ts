@@ -65,7 +65,7 @@ it('a consumer of an aggregate gets only its events, with their types', async ()
     seen.push(`activity ${event.type}`);
   });
   const expected = ['activity seen', 'added a', 'added ab', 'all a', 'all b', 'all emptied'];
-  await expect.poll(() => seen.toSorted(), { timeout: 30_000 }).toEqual(expected);
+  await expect.poll(() => seen.toSorted()).toEqual(expected);
 
   // @ts-expect-error a cart has no such event
   const refused = carts.consume('typo', { eventTypes: ['tagged'] }, () => undefined);

@@ -11,8 +11,6 @@ import { TestCluster } from '../support/restoring.js';
 import { anAppend, eventsOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 
-const PATIENCE_MS = 60_000;
-
 const notebook = <Type extends string>(type: Type, more: { retain?: { maxCount: number } } = {}) =>
   defineAggregate({
     ...{ type, stateVersion: 1, initial: { last: null as unknown }, ...more },
@@ -150,7 +148,7 @@ describe.runIf(hasTestDatabase())('the view `events`', () => {
     for (let at = 0; at < 11; at++) await client.append('ada', [noted(1), noted(2), noted(3)], ofShort);
     const read = async () =>
       (await collect(client.read('ada', ofShort))).map(({ revision }) => Number(revision));
-    await waitUntil(async () => (await read()).length < 20, 'the truncation', PATIENCE_MS);
+    await waitUntil(async () => (await read()).length < 20, 'the truncation');
     expect(await revisions('ada', 'short')).toEqual(await read());
   });
 
@@ -168,7 +166,7 @@ describe.runIf(hasTestDatabase())('the view `events`', () => {
       ...{ state: data, later: [{ name: String(data), afterMs: 3_600_000 }] },
     }));
     const hasCaughtUp = async () => (await client.consumers.list())[0]?.appendsBehind === 0;
-    await waitUntil(hasCaughtUp, 'the consumer', PATIENCE_MS);
+    await waitUntil(hasCaughtUp, 'the consumer');
     await consumer.close();
     expect(await client.find('text', {}).toArray()).toHaveLength(2);
 
@@ -186,7 +184,7 @@ describe.runIf(hasTestDatabase())('the view `events`', () => {
     };
     expect(await tablesWith('MARKER')).toEqual(['commits', 'customers', 'rows']);
     await client.remove('MARKER-id');
-    await waitUntil(async () => (await tablesWith('MARKER')).length === 0, 'the erasure', PATIENCE_MS);
+    await waitUntil(async () => (await tablesWith('MARKER')).length === 0, 'the erasure');
     expect(await tablesWith('WITNESS')).toEqual(['commits', 'customers', 'rows']);
   });
 });

@@ -6,8 +6,6 @@ import {
 } from '../../src/ports/sql-database.js';
 import { waitUntil } from '../support/wait-until.js';
 
-const WITHIN_MS = 60_000;
-
 /** A query that a gate has stopped on its way to the database. */
 export class HeldQuery {
   /** What the node waits for. */
@@ -68,7 +66,7 @@ export class Gate {
 
   /** Resolves when it has stopped a query. */
   reached(): Promise<void> {
-    return waitUntil(() => this.held.length > 0, 'a query at the gate', WITHIN_MS);
+    return waitUntil(() => this.held.length > 0, 'a query at the gate');
   }
 
   /** Waits for a stopped query, and leaves it to the caller. */

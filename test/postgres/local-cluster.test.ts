@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
+import { BROWSER_PATH, launchBrowser, newPage } from '../support/browser.js';
 import { newSchemaName } from '../support/postgres-node.js';
 import { hasTestDatabase, sql, type TestDatabase, testDatabase } from '../support/postgres-server.js';
 import { finished, ringfoldJson, spawnRingfold } from '../support/ringfold-process.js';
@@ -37,7 +37,6 @@ describe.runIf(hasTestDatabase())('with RINGFOLD_POSTGRES', () => {
     await waitUntil(
       () => /The console is at \S+\n|^error: /m.test(output),
       () => `${output}\nreadiness`,
-      WAIT_MS_MAX,
     );
     return output;
   }
@@ -83,7 +82,7 @@ describe.runIf(hasTestDatabase())('with RINGFOLD_POSTGRES', () => {
     const output = await startCluster(newSchemaName());
     const browser = await launchBrowser();
     onTestFinished(() => browser.close());
-    const page = await browser.newPage();
+    const page = await newPage(browser);
     await page.goto(`${/The console is at (\S+)/.exec(output)![1]}/#/cluster`);
     await page.getByText('Entries behind').waitFor({ timeout: WAIT_MS_MAX });
     expect(await page.innerText('main')).toMatch(/2 nodes · 4 partitions · PostgreSQL at /);

@@ -81,7 +81,6 @@ describe.runIf(programs)('a failover that has lost commits', () => {
       waitUntil(
         () => CUSTOMERS.every((id) => consumed.has(`${id} ${seen}`)),
         () => `${seen} in ${[...consumed]}`,
-        PATIENCE_MS,
       );
     const kept = { appends: await tagAll(client, 'kept'), ...(await catchUp(client)) };
     await copyOf(primary, standby);
@@ -92,7 +91,7 @@ describe.runIf(programs)('a failover that has lost commits', () => {
     const held = await client.get('c0');
     await cached.get('c0');
     await client.for('per-tag').list().toArray();
-    await waitUntil(() => consumed.has('c0 /kept/lost'), 'the consumer', PATIENCE_MS);
+    await waitUntil(() => consumed.has('c0 /kept/lost'), 'the consumer');
     const subscription = client.subscribe({ from: { checkpoint: lost.checkpoint } })[Symbol.asyncIterator]();
     while ((await subscription.next()).value.kind !== 'caughtUp');
     const following = codeOf(collect({ [Symbol.asyncIterator]: () => subscription }));
@@ -100,7 +99,7 @@ describe.runIf(programs)('a failover that has lost commits', () => {
     await primary.halt();
     await standby.resume();
     await sql(standby.url, 'select pg_promote()');
-    await waitUntil(async () => (await tagsOfAll(client)).join() === 'kept', 'the old states', PATIENCE_MS);
+    await waitUntil(async () => (await tagsOfAll(client)).join() === 'kept', 'the old states');
     expect(logger.lines).toContainEqual(expect.stringMatching(/^warn: .*has lost acknowledged writes/));
     expect(await client.values.get('c0', 'seat')).toBeUndefined();
     expect(await following).toBe('INVALID_CHECKPOINT');
@@ -131,7 +130,7 @@ describe.runIf(programs)('a failover that has lost commits', () => {
     );
     await untilConsumed('/kept/new/newer');
     const isFresh = async () => JSON.stringify(await cached.get('c0'), ['state', 'tags']).includes('newer');
-    await waitUntil(isFresh, 'the near cache', PATIENCE_MS);
+    await waitUntil(isFresh, 'the near cache');
   });
 
   it('is logged although a broken write has made the node drop the partition before', async () => {
@@ -156,7 +155,7 @@ describe.runIf(programs)('a failover that has lost commits', () => {
     await primary.halt();
     await standby.resume();
     await sql(standby.url, 'select pg_promote()');
-    await waitUntil(async () => (await tagsOfAll(client)).join() === 'kept', 'the old states', PATIENCE_MS);
+    await waitUntil(async () => (await tagsOfAll(client)).join() === 'kept', 'the old states');
     await Promise.all([locking, broken]);
     expect(logger.lines.filter((line) => line.startsWith('warn: '))).toEqual([
       expect.stringContaining('the outcome of a write is unknown'),
@@ -179,11 +178,7 @@ describe.runIf(programs)('a failover that has lost commits', () => {
     await primary.halt();
     await standby.resume();
     await sql(standby.url, 'select pg_promote()');
-    await waitUntil(
-      async () => (await codeOf(second.client.get('c0'))) === 'accepted',
-      'the old accounts',
-      PATIENCE_MS,
-    );
+    await waitUntil(async () => (await codeOf(second.client.get('c0'))) === 'accepted', 'the old accounts');
     await tagAll(second.client, 'new');
     expect(await tagsOfAll(second.client)).toEqual(['kept,new']);
   });
@@ -219,7 +214,7 @@ describe.runIf(programs)('a database that can lose commits', () => {
     await standby.resume();
     const isStreaming = async () =>
       (await sql(primary.url, "select from pg_stat_replication where state = 'streaming'")).length > 0;
-    await waitUntil(isStreaming, 'the standby', PATIENCE_MS);
+    await waitUntil(isStreaming, 'the standby');
     const unreplicated = ['commits wait for no standby'];
     expect(await warningsWith({})).toEqual(unreplicated);
     expect(await warningsWith({ synchronous_standby_names: '*' })).toEqual([]);

@@ -11,7 +11,6 @@ import { TestCluster } from '../support/restoring.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';
 
-const PATIENCE_MS = 60_000;
 const HOUR_MS = 3_600_000;
 
 const wallet = defineAggregate({
@@ -66,7 +65,7 @@ async function consumeTags(client: Client, count: number): Promise<string[]> {
     return { state: tag, later: [{ name: 'remind', afterMs: HOUR_MS }] };
   });
   const isDone = async () => calls.length >= count && (await client.consumers.list())[0]?.appendsBehind === 0;
-  await waitUntil(isDone, 'the consumer', PATIENCE_MS);
+  await waitUntil(isDone, 'the consumer');
   await consumer.close();
   return calls;
 }
@@ -90,7 +89,7 @@ async function fill({ client }: TestCluster): Promise<void> {
   const isDone = async () =>
     (await collect(client.read('regular', ofWallet))).length < 32 &&
     (await client.consumers.inventory('mail'))?.kept?.states === CUSTOMERS.length;
-  await waitUntil(isDone, 'the truncation and the removal', PATIENCE_MS);
+  await waitUntil(isDone, 'the truncation and the removal');
 }
 
 describe.runIf(hasTestDatabase())('moving between the engines', () => {
@@ -139,7 +138,7 @@ describe.runIf(hasTestDatabase())('moving between the engines', () => {
       later: [{ name: 'remind', afterMs: 500 }],
     }));
     const hasTimer = async () => (await source.client.consumers.inventory('mail'))?.kept?.timers === 1;
-    await waitUntil(hasTimer, 'the timer', PATIENCE_MS);
+    await waitUntil(hasTimer, 'the timer');
     const directory = await source.backUp();
     void setting.close().catch(() => undefined);
 
@@ -148,7 +147,7 @@ describe.runIf(hasTestDatabase())('moving between the engines', () => {
     const calls: string[] = [];
     const onTimer = ({ name }: { name: string }) => void calls.push(name);
     target.client.consume('mail', { ...options, onTimer }, ({ type }) => void calls.push(type));
-    await waitUntil(() => calls.length > 0, 'the timer', PATIENCE_MS);
+    await waitUntil(() => calls.length > 0, 'the timer');
     expect(calls).toEqual(['remind']);
   });
 
@@ -208,7 +207,7 @@ describe.runIf(hasTestDatabase())('moving between the engines', () => {
       for (; !isOver; counts[writer]!++)
         await source.client.append(`w${writer}-${counts[writer]! % 12}`, tagged(`${counts[writer]}`));
     });
-    await waitUntil(() => Math.min(...counts) > 24, 'some load', PATIENCE_MS);
+    await waitUntil(() => Math.min(...counts) > 24, 'some load');
     const acknowledged = [...counts];
     const directory = await source.backUp().finally(() => {
       isOver = true;

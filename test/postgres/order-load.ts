@@ -8,7 +8,7 @@ const PAUSE_MS = 200;
 /** With this much beside each order, a cache of 1 MiB overflows several times in a run. */
 const PADDING = 'x'.repeat(4096);
 const PATIENTLY = { deadlineMs: 120_000 };
-const CAUGHT_UP = { timeout: 60_000, interval: 200 };
+const CAUGHT_UP = { interval: 200 };
 
 /** Places orders, which an index lists. A consumer counts each buyer's orders, and notes the count in a ledger. */
 export class OrderLoad {

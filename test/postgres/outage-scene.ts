@@ -6,12 +6,11 @@ import { connect, connectAdmin } from '../../src/client/index.js';
 import type { Client } from '../../src/client/types.js';
 import type { RunningNode } from '../../src/embedded.js';
 import { reportNotInstalled } from '../support/not-tested.js';
-import { patiently } from '../support/patiently.js';
 import { installedPostgres, PostgresServer, sql, startPgbouncer } from '../support/postgres-server.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 import { TcpProxy } from '../support/tcp-proxy.js';
-import { waitUntil } from '../support/wait-until.js';
+import { patiently, waitUntil } from '../support/wait-until.js';
 
 const programs = installedPostgres();
 const pgbouncer = findProgram('pgbouncer');
@@ -31,11 +30,7 @@ export async function until(
   condition: () => boolean | Promise<boolean>,
   what: string | (() => string),
 ): Promise<void> {
-  await waitUntil(
-    async () => (await condition()) || (await pause(SAMPLE_INTERVAL_MS, false)),
-    what,
-    PATIENCE_MS,
-  );
+  await waitUntil(async () => (await condition()) || (await pause(SAMPLE_INTERVAL_MS, false)), what);
 }
 
 /** Two nodes without special rights on a server of their own, and what its operator sees. It ends with the test. */
@@ -87,9 +82,7 @@ export class OutageScene {
     this.#onEnd(async () => void (await Promise.all(this.nodes.map((node) => node.stop()))));
     // On a busy machine, the scenes that start side by side can exceed a statement's time limit.
     while (this.nodes.length < NODE_COUNT)
-      this.nodes.push(
-        await patiently(() => startRealNode({ postgres, partitions, logger: this.#logger }), PATIENCE_MS),
-      );
+      this.nodes.push(await patiently(() => startRealNode({ postgres, partitions, logger: this.#logger })));
     this.client = connect({ addresses: this.nodes.map(({ address }) => address), deadlineMs: PATIENCE_MS });
     this.#onEnd(() => this.client.close());
     await this.appendToAll();

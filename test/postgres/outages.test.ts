@@ -7,7 +7,6 @@ import { RingfoldError } from '../../src/core/errors.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { collect } from '../support/collect.js';
 import { anyCall } from '../support/open-node.js';
-import { patiently } from '../support/patiently.js';
 import { newSchemaName, startPostgresNode } from '../support/postgres-node.js';
 import { giveToServer, installedPostgres, PostgresServer, sql } from '../support/postgres-server.js';
 import { startRealNode } from '../support/real-node.js';
@@ -16,7 +15,7 @@ import { TestCluster } from '../support/restoring.js';
 import { canMount, fillDisk, smallDisk } from '../support/small-disk.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../support/store-requests.js';
 import { TcpProxy } from '../support/tcp-proxy.js';
-import { waitUntil } from '../support/wait-until.js';
+import { patiently, waitUntil } from '../support/wait-until.js';
 
 const programs = installedPostgres();
 
@@ -39,7 +38,7 @@ const untilStatus = async (cluster: TestCluster, pattern: RegExp) => {
     status = await statusOf(cluster);
     return pattern.test(status);
   };
-  await waitUntil(matches, () => `${pattern} in ${status}`, PATIENCE_MS);
+  await waitUntil(matches, () => `${pattern} in ${status}`);
 };
 
 describe.runIf(programs)('a node whose database fails', () => {
@@ -80,7 +79,7 @@ describe.runIf(programs)('a node whose database fails', () => {
       store.append(anAppend('ada', [anOrder('second')], { appendId: appendIdOf(1) }), anyCall);
     const failed = errorOf(append());
     const waiting = async () => (await sql(server.url, 'select from pg_locks where not granted')).length;
-    await waitUntil(async () => (await waiting()) > 0, 'the write', PATIENCE_MS);
+    await waitUntil(async () => (await waiting()) > 0, 'the write');
     proxy.cut();
     expect(await failed).toMatchObject({
       code: 'UNAVAILABLE',
@@ -88,7 +87,7 @@ describe.runIf(programs)('a node whose database fails', () => {
     });
     // A statement that has not reached the partition's row is fenced out. One that has delays the takeover.
     if (!isRepeated) expect(await client.get('ada')).toMatchObject({ revision: 0n });
-    const repeated = patiently(append, PATIENCE_MS);
+    const repeated = patiently(append);
     await holder.query('commit');
     expect(await repeated).toMatchObject({ lastRevision: 1, repeated: isRepeated });
     expect(orderIdsOf(await eventsOf(store, 'ada'))).toEqual(['first', 'second']);
@@ -118,7 +117,7 @@ describe.runIf(programs)('a node whose database fails', () => {
         () => false,
         ({ message }) => message.includes('PostgreSQL at 127.0.0.1'),
       );
-    await waitUntil(() => isExplained(client.get('ada', shortly)), 'the refusal of reads', PATIENCE_MS);
+    await waitUntil(() => isExplained(client.get('ada', shortly)), 'the refusal of reads');
     // Calls fail for as long as the database is away.
     const isOver = async () =>
       (await isExplained(client.append('eve', tagged('never'), shortly))) && performance.now() > backAtMs;
@@ -128,7 +127,7 @@ describe.runIf(programs)('a node whose database fails', () => {
     await server.resume();
     await appends;
     for (const id of customers) expect(await tagsOf(client, id)).toEqual(['before', 'meanwhile']);
-    await waitUntil(() => new Set(consumed).size === 8, 'the consumer', PATIENCE_MS);
+    await waitUntil(() => new Set(consumed).size === 8, 'the consumer');
     await untilStatus(cluster, /^0 /);
     expect(options.logger.lines).toContain('info: the database answers again');
     expect(options.logger.lines.filter((line) => /^(error|warn)/.test(line)).length).toBeLessThan(40);
@@ -187,7 +186,7 @@ describe.runIf(programs)('a node whose database fails', () => {
       // The status reports the latest write.
       const isReported = async () =>
         (await errorOf(fill())) && /^7 .*Make room/.test(await statusOf(cluster));
-      await waitUntil(isReported, 'the status', PATIENCE_MS);
+      await waitUntil(isReported, 'the status');
       makeRoom();
       expect(await append(count)).toMatchObject({ lastRevision: count, repeated: false });
       expect(await eventsOf(store, 'ada')).toHaveLength(count + 1);
@@ -208,7 +207,7 @@ describe.runIf(programs)('a node whose database fails', () => {
       Promise.all(
         customers.map((id) => {
           const request = anAppend(id, [anOrder(`${round}`)], { appendId: appendIdOf(round) });
-          return patiently(() => store.append(request, anyCall), PATIENCE_MS);
+          return patiently(() => store.append(request, anyCall));
         }),
       );
     const ahead = await start(HOUR_MS);
@@ -217,7 +216,7 @@ describe.runIf(programs)('a node whose database fails', () => {
     await appendAll(behind, 2);
     const owners = () =>
       sql(server.url, `select distinct owner from ${schema}.partitions where owner is not null`);
-    await waitUntil(async () => (await owners()).length === 2, 'a share for each node', PATIENCE_MS);
+    await waitUntil(async () => (await owners()).length === 2, 'a share for each node');
     await appendAll(ahead, 2);
     await ahead.close();
     expect((await appendAll(behind, 2)).every(({ repeated }) => repeated)).toBe(true);

@@ -169,7 +169,7 @@ describe.runIf(programs)('starting a node on PostgreSQL', () => {
       onTestFinished(async () => void (await sql(server.url, `alter user shop password '${PASSWORD}'`)));
       await sql(server.url, "alter user shop password 'changed'");
       await sql(server.url, "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'shop'");
-      await waitUntil(() => node.log().includes('Check the password'), 'the error', 60_000);
+      await waitUntil(() => node.log().includes('Check the password'), 'the error');
       const failing = await status('--json');
       expect(failing).toContain('password authentication failed');
       const pages = ['metrics', 'readyz'].map(async (page) =>

@@ -13,14 +13,12 @@ import { saveCheckpoints } from '../../src/partition/write/save-checkpoints.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { collect } from '../support/collect.js';
 import { anyCall } from '../support/open-node.js';
-import { patiently } from '../support/patiently.js';
 import { newSchemaName, openPostgresNode, type PostgresNodeOptions } from '../support/postgres-node.js';
 import { hasTestDatabase, sql, type TestDatabase, testDatabase } from '../support/postgres-server.js';
 import { aGet, anAppend, anOrder, appendIdOf, aRemove, aWrite } from '../support/store-requests.js';
-import { waitUntil } from '../support/wait-until.js';
+import { patiently, waitUntil } from '../support/wait-until.js';
 import { Gates } from './gated-database.js';
 
-const WITHIN_MS = 60_000;
 const MIB = 1024 * 1024;
 const NO_SERVERS = { client: '127.0.0.1:1', control: '127.0.0.1:1' };
 const TABLES = ['partitions', 'commits', 'customers', 'rows'];
@@ -92,9 +90,9 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
       await append(first, 1);
       const second = await depose(first, { settings: { eraseWithinMs: 1000 } });
       await second.start(NO_SERVERS);
-      await patiently(() => second.store.remove(aRemove('ada'), anyCall), WITHIN_MS);
+      await patiently(() => second.store.remove(aRemove('ada'), anyCall));
       const isErased = async () => (await sql(database.url, `table ${schema}.commits`)).length === 0;
-      await waitUntil(isErased, 'the erasure', WITHIN_MS);
+      await waitUntil(isErased, 'the erasure');
       // It knows the stream's head, and finds no commit for it.
       const lookUp = async () => await first.store.get(aGet('ada', { consistency: 'eventual' }), anyCall);
       expect(await lookUp().catch(RingfoldError.from)).toMatchObject({ code: 'UNAVAILABLE' });
@@ -185,7 +183,7 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
     await append(node, 1);
     node.gates.reads.close(/string_agg/);
     const request = { projection: 'by-state', keys: {}, limit: 10, pageToken: '', isDescending: false };
-    const read = patiently(() => node.queries.readProjection(request, anyCall), WITHIN_MS);
+    const read = patiently(() => node.queries.readProjection(request, anyCall));
     // The first scan brings the event, and the second one the commits to fold.
     (await node.gates.reads.next()).pass();
     (await node.gates.reads.next()).breakConnection();
@@ -348,7 +346,7 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
     await second.close();
     release.breakConnection();
     first.gates.open();
-    await waitUntil(() => first.local.owned().length === settings.partitions, 'all partitions', WITHIN_MS);
+    await waitUntil(() => first.local.owned().length === settings.partitions, 'all partitions');
     await release.execute();
     expect(await sql(database.url, `select partition from ${schema}.partitions where owner is null`)).toEqual(
       [],
@@ -367,7 +365,7 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
         await silence(first);
         return (await sql(database.url, `select from ${lease} and beat <> 0`)).length > 0;
       };
-      await waitUntil(isRenewed, 'the new lease', WITHIN_MS);
+      await waitUntil(isRenewed, 'the new lease');
     };
     await beginNewLease();
     const gates = new Gates();
@@ -408,7 +406,7 @@ async function silence({ gates }: GatedNode): Promise<void> {
 async function depose(owner: GatedNode, options: Partial<PostgresNodeOptions> = {}): Promise<GatedNode> {
   await silence(owner);
   const successor = await openNode(options);
-  await waitUntil(() => successor.engine.ownership.owns(0), 'the takeover', WITHIN_MS);
+  await waitUntil(() => successor.engine.ownership.owns(0), 'the takeover');
   return successor;
 }
 
@@ -450,11 +448,11 @@ async function appendTwoOrders(node: GatedNode): Promise<() => Promise<void>> {
 /** Retries with the same append id, as a client does. */
 function append({ store }: RingfoldNode, order: number) {
   const request = anAppend('ada', [anOrder(String(order))], { appendId: appendIdOf(order) });
-  return patiently(() => store.append(request, anyCall), WITHIN_MS);
+  return patiently(() => store.append(request, anyCall));
 }
 
 function get({ store }: RingfoldNode) {
-  return patiently(() => store.get(aGet('ada'), anyCall), WITHIN_MS);
+  return patiently(() => store.get(aGet('ada'), anyCall));
 }
 
 async function storedOrders(): Promise<number[]> {

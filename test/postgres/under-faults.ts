@@ -16,7 +16,7 @@ const REMOVE_PROBABILITY = 0.03;
 /** On a busy machine a commit can outlast the default deadline, and retries would make that worse. */
 const PROBE = { attemptDeadlineMs: 5000, hedgeAfterMs: 1000 };
 const LOG_CHARACTERS_MAX = 4000;
-const ERASED = { timeout: 30_000, interval: 500 };
+const ERASED = { interval: 500 };
 const TINY_CACHES = ['store', 'customer', 'fold'].flatMap((cache) => [`--${cache}-cache-bytes`, '1MiB']);
 
 /**

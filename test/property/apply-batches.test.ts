@@ -330,7 +330,7 @@ it('replicas decide alike, whatever they apply in one batch or know of append id
       for (const entriesPerBatch of [3, entries.length])
         expect(await replicaOf(travelled, entriesPerBatch)).toEqual(leader);
     }),
-    { numRuns: 100, seed: 14 },
+    { numRuns: 100 },
   );
 });
 
@@ -353,7 +353,7 @@ it('an index finds whom it has keys of, and nobody who was removed', async () =>
         found += byKey.length;
       },
     ),
-    { numRuns: 500, seed: 17 },
+    { numRuns: 500 },
   );
   expect(found).toBeGreaterThan(100);
 });

@@ -164,7 +164,7 @@ it('a chain of backups restores what an export had at its end', async () => {
       expect(await contentsOf(copy)).toEqual(await contentsOf(source));
       for (const node of nodes.splice(0)) await node.close();
     }),
-    { numRuns: 30, seed: 18 },
+    { numRuns: 30 },
   );
 });
 

@@ -41,8 +41,6 @@ class Store {
   }
 }
 
-/** For a run to settle. */
-const WITHIN_MS = 5_000;
 /** Calls that hang are given up after so many turns at last. */
 const HANGING_TURNS = 12;
 
@@ -116,10 +114,10 @@ async function run(all: readonly Step[], delays: readonly number[]): Promise<voi
       pipe?.cut();
     }
   }
-  await waitUntil(() => ends === asked, 'each call has an end', WITHIN_MS);
-  await waitUntil(() => store.hanging.size === 0, 'nothing hangs in the node', WITHIN_MS);
+  await waitUntil(() => ends === asked, 'each call has an end');
+  await waitUntil(() => store.hanging.size === 0, 'nothing hangs in the node');
   expect(wrong).toEqual([]);
-  await waitUntil(() => !stream.isSilentFor(0), 'the node owes nothing', WITHIN_MS);
+  await waitUntil(() => !stream.isSilentFor(0), 'the node owes nothing');
   expect(stream.callCount).toBe(0);
   expect([...store.begun.values()].filter((times) => times !== 1)).toEqual([]);
 }

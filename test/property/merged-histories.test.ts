@@ -63,6 +63,6 @@ it('stores stay healthy, and lose no append, however often each is restored into
       );
       for (const store of stores) expect(await store.look()).toMatchObject({ healthy: true, findings: [] });
     }),
-    { numRuns: 60, seed: 14 },
+    { numRuns: 60 },
   );
 });

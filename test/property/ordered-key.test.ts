@@ -64,7 +64,7 @@ describe('an encoded key', () => {
         ];
         if (order !== 0) expect(Buffer.compare(rows[0]!, rows[1]!)).toBe(Math.sign(order));
       }),
-      { numRuns: 3000, seed: 1 },
+      { numRuns: 3000 },
     );
   });
 
@@ -77,7 +77,7 @@ describe('an encoded key', () => {
         // Rows come as parts of larger buffers.
         expect(decodeKey(Buffer.concat([Buffer.of(1, 2, 3), row]).subarray(3)).key).toEqual(one);
       }),
-      { numRuns: 1000, seed: 2 },
+      { numRuns: 1000 },
     );
   });
 });
@@ -111,7 +111,7 @@ describe('a selection of keys', () => {
         const row = Buffer.concat([encodeKey(key), after]);
         expect(isWithin(row, selectKeys(selected))).toBe(isSelected(key, selected));
       }),
-      { numRuns: 5000, seed: 3 },
+      { numRuns: 5000 },
     );
   });
 

@@ -69,5 +69,5 @@ it('packed entries behave like an array, and rows that were read never change', 
     expect(comparable(packed.lastDropped)).toEqual(comparable(lastDropped));
     for (const [found, expected] of read) expect(comparable(found)).toEqual(comparable(expected));
   });
-  fc.assert(property, { seed: 41, numRuns: 100 });
+  fc.assert(property, { numRuns: 100 });
 });

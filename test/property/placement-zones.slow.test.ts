@@ -33,7 +33,7 @@ const clusters = fc
     fc.nat(),
   )
   .map((shape) => clusterOf(...shape));
-const runs = { seed: 8, numRuns: times(60, 3000) };
+const runs = { numRuns: times(60, 3000) };
 
 const placed = (record: ClusterRecord) => placementOf(record, makeHashringRing);
 const countsByZone = (nodeIds: readonly string[]) =>

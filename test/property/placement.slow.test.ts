@@ -52,7 +52,7 @@ function votersWithAllBack(record: ClusterRecord): number {
 const zoneOf = ({ nodeId, zone }: Member) => (zone === '' ? `alone ${nodeId}` : zone);
 
 describe('placement of any cluster', () => {
-  const runs = { seed: 12, numRuns: times(30, 1000) };
+  const runs = { numRuns: times(30, 1000) };
 
   it('gives each partition as many different active nodes as it should have, and keeps places of dead ones', () => {
     fc.assert(
@@ -142,7 +142,7 @@ describe('placement of any cluster', () => {
         compared++;
         expect(placed(record)).toEqual(oracle);
       }),
-      { seed: 3, numRuns: times(25, 400) },
+      { numRuns: times(25, 400) },
     );
     expect(compared).toBeGreaterThan(10);
   });
@@ -200,7 +200,7 @@ describe('a node that comes or goes', () => {
         expect(added).toBeLessThanOrEqual(1.5);
         expect(removed).toBeLessThanOrEqual(1.5);
       }),
-      { seed: 5, numRuns: times(20, 500) },
+      { numRuns: times(20, 500) },
     );
   });
 

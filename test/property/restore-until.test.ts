@@ -178,7 +178,7 @@ it('--until keeps the events before a time, and later removals, and forgets the 
         }
       },
     ),
-    { numRuns: times(15, 200), seed: 31 },
+    { numRuns: times(15, 200) },
   );
   expect([...reached]).toEqual(expect.arrayContaining(['whole 0', 'short 0', 'short 1']));
 });

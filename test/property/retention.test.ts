@@ -81,7 +81,7 @@ describe('a store that retains the latest events', () => {
             await run.node.close();
           }
         }),
-        { numRuns: times(40, 2000), seed: 18 },
+        { numRuns: times(40, 2000) },
       );
       expect(cuts).toBeGreaterThan(20);
     },

@@ -132,7 +132,7 @@ it('a chain of backups has the rows of the cluster, whatever was removed, trunca
         await node.close();
       }
     }),
-    { numRuns: 10, seed: 35 },
+    { numRuns: 10 },
   );
   expect([...kinds].sort()).toEqual(['appendId', 'commit', 'customer', 'cut', 'tombstone', 'value']);
 });

@@ -330,7 +330,7 @@ describe.each([HISTORY_FORMAT, ROW_FORMAT])('backups of format %i', (format) => 
           await world.node.close();
         }
       }),
-      { numRuns: times(3, 300), seed: 37, endOnFailure: true },
+      { numRuns: times(3, 300), endOnFailure: true },
     );
   }, 600_000);
 

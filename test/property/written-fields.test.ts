@@ -11,7 +11,7 @@ import type { AppendEntry } from '../../src/core/stream/log-entry.js';
 import { hexText, NO_BYTES } from '../../src/lib/bytes.js';
 
 const { AppendIdRow, Commit, CustomerCommand, CustomerRow, SessionToken } = ringfold.internal;
-const RUNS = { seed: 41, numRuns: 150 };
+const RUNS = { numRuns: 150 };
 
 const optional = <Value>(value: fc.Arbitrary<Value>) => fc.option(value, { nil: undefined, freq: 2 });
 const few = <Item>(item: fc.Arbitrary<Item>) => fc.array(item, { maxLength: 3 });

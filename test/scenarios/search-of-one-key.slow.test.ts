@@ -120,6 +120,6 @@ test.each([[['a']], [['a', 'b', 'c']]])(
         }
       }
     });
-    await fc.assert(property, { seed: 11, numRuns: 3, endOnFailure: true });
+    await fc.assert(property, { numRuns: 3, endOnFailure: true });
   },
 );

@@ -8,7 +8,7 @@ import type { ProcessGate } from './process-gate.js';
 const EVENTS_PER_TURN = 64;
 
 /** The wall clock of a node without skew when a simulation begins: 2025-01-01 UTC. */
-const EPOCH_MS = 1_735_689_600_000;
+export const EPOCH_MS = 1_735_689_600_000;
 
 /**
  * Time that passes only from event to event. Everything that happens in a simulation is an event of this one

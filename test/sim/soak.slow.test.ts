@@ -14,7 +14,6 @@ import { fullDisks, manyValues } from './worlds.js';
 
 const ONE = 'dist-sim/test/sim/soak/simulate-one.js';
 const SOAK = 'dist-sim/test/sim/soak/main.js';
-const WITHIN_MS = 60_000;
 
 let directory: string;
 
@@ -111,7 +110,7 @@ describe('the soak', () => {
     });
     try {
       const output = text(child.stdout);
-      await waitUntil(() => readdirSync(directory).length > 0, 'a seed has failed', WITHIN_MS);
+      await waitUntil(() => readdirSync(directory).length > 0, 'a seed has failed');
       process.kill(-child.pid!, 'SIGINT');
       const { seeds, failures } = JSON.parse(await output);
       expect(seeds).toBeGreaterThan(0);

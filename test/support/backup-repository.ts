@@ -11,7 +11,6 @@ import { runAt } from './real-node.js';
 import { waitUntil } from './wait-until.js';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
-const ROUND_MS_MAX = 60_000;
 
 /** Runs a command line against both ports of a node. */
 export function runOn(
@@ -59,7 +58,7 @@ export async function runOneRound(
   const isNew = (name: string) => /^\d{4}-/.test(name) && !before.includes(name);
   const hasEnded = async () =>
     (await namesIn()).some(isNew) && !(await namesIn()).some((name) => isLockFile(name));
-  await waitUntil(hasEnded, 'the end of the round', ROUND_MS_MAX).finally(() => stop.abort());
+  await waitUntil(hasEnded, 'the end of the round').finally(() => stop.abort());
   const { stderr } = await running;
   stopRequestsOn(new AbortController().signal);
   const made = (await backupsIn(repository)).find((directory) => isNew(nameOf(directory)));

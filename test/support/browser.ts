@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { type Browser, chromium } from 'playwright-core';
+import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 import { reportNotInstalled } from './not-tested.js';
+import { WAIT_MS_MAX } from './wait-until.js';
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome'];
 
@@ -25,4 +26,11 @@ export function launchBrowser(): Promise<Browser> {
     `--host-resolver-rules=MAP ${PROXY_NAME} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`,
   ];
   return chromium.launch({ executablePath: BROWSER_PATH, args });
+}
+
+/** Opens a page that waits for elements as long as tests wait for anything. */
+export async function newPage(browser: Browser, options?: BrowserContextOptions): Promise<Page> {
+  const page = await browser.newPage(options);
+  page.setDefaultTimeout(WAIT_MS_MAX);
+  return page;
 }

@@ -1,7 +1,7 @@
 import type { Browser, Locator, Page } from 'playwright-core';
 import { expect, onTestFinished } from 'vitest';
+import { newPage } from './browser.js';
 
-export const WAIT = { timeout: 30_000 };
 const TAB_PRESSES_MAX = 60;
 
 export interface ConsoleOptions {
@@ -11,7 +11,7 @@ export interface ConsoleOptions {
   expectedError?: RegExp;
 }
 
-export const textsOf = (locator: Locator) => expect.poll(() => locator.allTextContents(), WAIT);
+export const textsOf = (locator: Locator) => expect.poll(() => locator.allTextContents());
 export const button = (within: Page | Locator, name: string) =>
   within.getByRole('button', { name, exact: true });
 export const card = (page: Page, name: string) => page.getByRole('region', { name, exact: true });
@@ -22,7 +22,7 @@ export async function openConsole(
   route: string,
   { url, width = 1440, expectedError = /^$/ }: ConsoleOptions,
 ): Promise<Page> {
-  const page = await browser.newPage({ viewport: { width, height: 900 }, locale: 'en-US' });
+  const page = await newPage(browser, { viewport: { width, height: 900 }, locale: 'en-US' });
   const errors: string[] = [];
   page.on('pageerror', (error) => errors.push(error.message));
   page.on('console', (message) => message.type() === 'error' && errors.push(message.text()));

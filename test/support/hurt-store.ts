@@ -3,7 +3,6 @@ import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
-import { systemRandom } from '../../src/adapters/system-random.js';
 import { customerHash } from '../../src/core/hash.js';
 import { equalKeyRanges, findKeyRange } from '../../src/core/key-range.js';
 import type { Model } from '../../src/core/model/model.js';
@@ -15,6 +14,7 @@ import type { KeyValueStore, Row } from '../../src/ports/key-value-store.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { openTestNode, silentLogger, testSettings } from './open-node.js';
 import { ALL_KEYS, drain } from './rows.js';
+import { seededRandom } from './seeds.js';
 import { openTestStorage } from './test-storage.js';
 
 /** So many batches are kept numbered that no number is pruned in a test. */
@@ -162,7 +162,7 @@ export class HurtStore {
         damagedFiles: this.damagedFiles,
         log: new RecoveryLog(),
         clock: systemClock,
-        random: systemRandom,
+        random: seededRandom,
         digest: sha256Digest,
         logger: silentLogger,
       });

@@ -1,14 +1,13 @@
 import { makeHashringRing } from '../../src/adapters/hashring-ring.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
-import { systemClock } from '../../src/adapters/system-clock.js';
-import { systemRandom } from '../../src/adapters/system-random.js';
 import { votersOf } from '../../src/core/cluster/placement.js';
 import type { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
 import { customerModel, type Model } from '../../src/core/model/index.js';
 import { groupOf } from '../../src/engines/raft/groups.js';
 import { SNAPSHOT_KINDS } from '../../src/engines/raft/replica/snapshot-rows.js';
+import type { Clock } from '../../src/ports/clock.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';
 import type { Storage } from '../../src/ports/storage.js';
 import type { RingfoldNode } from '../../src/service/node.js';
@@ -17,13 +16,12 @@ import { type MemoryPeerNetwork, memoryPeerNetwork } from './memory-peers.js';
 import { testSettings } from './open-node.js';
 import { openRaftNode, type RaftNodeParts, type RaftNodeSettings, raftOf } from './raft-node.js';
 import { RecordingLogger } from './recording-logger.js';
+import { RunningTime } from './running-time.js';
+import { seededRandom } from './seeds.js';
 import { StallableClock } from './stallable-clock.js';
 import { openTestStorage } from './test-storage.js';
-import { waitUntil } from './wait-until.js';
+import { Waiter } from './wait-until.js';
 
-const SETTLED_WITHIN_MS = 20_000;
-
-/** Fast enough for tests, slow enough for a busy machine. */
 const clusterSettings: RaftNodeSettings = {
   ...testSettings,
   heartbeatMs: 20,
@@ -40,9 +38,10 @@ interface OpenedNode {
 
 /** One node of a cluster in memory, over all runs of its process. */
 export class MemoryNode {
+  readonly cluster: MemoryCluster;
   readonly store: KeyValueStore;
   readonly logger: RecordingLogger;
-  /** Of the present run of its process. */
+  /** The clock of the current run of its process. */
   clock: StallableClock;
   readonly settings: Partial<RaftNodeSettings>;
   node: RingfoldNode;
@@ -52,7 +51,13 @@ export class MemoryNode {
   /** What it ended with by itself, when the cluster had removed it. */
   removedBy: RingfoldError | undefined;
 
-  constructor(store: KeyValueStore, settings: Partial<RaftNodeSettings>, opened: OpenedNode) {
+  constructor(
+    cluster: MemoryCluster,
+    store: KeyValueStore,
+    settings: Partial<RaftNodeSettings>,
+    opened: OpenedNode,
+  ) {
+    this.cluster = cluster;
     this.logger = opened.logger;
     this.clock = opened.clock;
     this.store = store;
@@ -71,15 +76,24 @@ export interface MemoryClusterOptions {
   settings?: Partial<RaftNodeSettings>;
   model?: Model;
   makeStore?: () => KeyValueStore;
+  /** The test uses files or sockets, so time must not run ahead of them. */
+  hasRealIo?: boolean;
 }
 
-/** A cluster in one process: nodes as they are, on links, gossip and stores in memory. */
+/**
+ * Whole nodes in one process, with links, gossip and stores in memory. They run on the simulator's clock, which goes
+ * on by itself, so a test awaits calls as a program does. Wait with `until` and `patiently`, never in real time.
+ */
 export class MemoryCluster implements AsyncDisposable {
-  readonly network: MemoryPeerNetwork = memoryPeerNetwork({ clock: systemClock });
+  readonly clock: Clock;
+  readonly until: Waiter['until'];
+  readonly patiently: Waiter['patiently'];
+  readonly network: MemoryPeerNetwork;
   readonly gossip = new MemoryGossip();
   readonly nodes: MemoryNode[] = [];
   /** What ended a node that should not have ended. */
   readonly fatal: RingfoldError[] = [];
+  private readonly time: RunningTime;
   private readonly settings: Partial<RaftNodeSettings>;
   private readonly model: Model;
   private readonly makeStore: () => KeyValueStore;
@@ -87,6 +101,12 @@ export class MemoryCluster implements AsyncDisposable {
   private lastPort = 20_000;
 
   private constructor(options: MemoryClusterOptions) {
+    this.time = new RunningTime(options.hasRealIo ?? false);
+    this.clock = this.time.clock;
+    const waiter = Waiter.onSimulated(this.clock);
+    this.until = waiter.until;
+    this.patiently = waiter.patiently;
+    this.network = memoryPeerNetwork({ clock: this.clock });
     this.settings = options.settings ?? {};
     this.model = options.model ?? customerModel;
     this.makeStore = options.makeStore ?? (() => new MemoryStore());
@@ -95,9 +115,14 @@ export class MemoryCluster implements AsyncDisposable {
   /** Resolves when all partitions are where they belong. */
   static async start(options: MemoryClusterOptions): Promise<MemoryCluster> {
     const cluster = new MemoryCluster(options);
-    for (let count = 0; count < options.nodes; count++) await cluster.add();
-    await cluster.settled();
-    return cluster;
+    try {
+      for (let count = 0; count < options.nodes; count++) await cluster.add();
+      await cluster.settled();
+      return cluster;
+    } catch (error) {
+      await cluster.time.stop();
+      throw error;
+    }
   }
 
   /** Starts one more node: the first founds, the others join. */
@@ -105,10 +130,10 @@ export class MemoryCluster implements AsyncDisposable {
     const store = this.makeStore();
     const own = { ...this.settings, ...settings };
     const opened = await this.open(store, own, new RecordingLogger(), peerAddress);
-    const added = new MemoryNode(store, own, opened);
+    const added = new MemoryNode(this, store, own, opened);
     this.nodes.push(added);
     await this.startUp(added);
-    await waitUntil(() => added.node.record !== undefined, 'the new node has its cluster record');
+    await this.until(() => added.node.record !== undefined, 'the new node has its cluster record');
     return added;
   }
 
@@ -176,12 +201,11 @@ export class MemoryCluster implements AsyncDisposable {
   }
 
   /** All groups have a leader that all running nodes know, and the replicas that the placement wants. */
-  async settled(withinMs = SETTLED_WITHIN_MS): Promise<void> {
-    try {
-      await waitUntil(() => this.whyNotSettled() === undefined, 'settling', withinMs);
-    } catch (error) {
-      throw new Error(`the cluster has not settled: ${this.whyNotSettled()}`, { cause: error });
-    }
+  async settled(): Promise<void> {
+    await this.until(
+      () => this.whyNotSettled() === undefined,
+      () => `settling (${this.whyNotSettled()})`,
+    );
   }
 
   whyNotSettled(): string | undefined {
@@ -242,20 +266,13 @@ export class MemoryCluster implements AsyncDisposable {
     return undefined;
   }
 
-  async replicasAgree(withinMs = 10_000): Promise<void> {
+  async replicasAgree(): Promise<void> {
     let why: string | undefined;
-    try {
-      await waitUntil(
-        async () => {
-          why = await this.whyReplicasDiffer();
-          return why === undefined;
-        },
-        'replicas agree',
-        withinMs,
-      );
-    } catch (cause) {
-      throw new Error(why, { cause });
-    }
+    const agree = async () => {
+      why = await this.whyReplicasDiffer();
+      return why === undefined;
+    };
+    await this.until(agree, () => `the agreement of replicas (${why})`);
   }
 
   /** What a group's replica on the node holds that is replicated, without its slot. Empty: it has none. */
@@ -280,7 +297,7 @@ export class MemoryCluster implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.network.heal();
-    await Promise.all(this.running.map((member) => this.stop(member)));
+    await Promise.all(this.running.map((member) => this.stop(member))).finally(() => this.time.stop());
     if (this.fatal.length > 0) throw new AggregateError(this.fatal, 'a node could not go on');
   }
 
@@ -297,7 +314,7 @@ export class MemoryCluster implements AsyncDisposable {
   ) {
     const openStorage = () => openTestStorage(store);
     const storage = await openStorage();
-    const clock = new StallableClock(systemClock);
+    const clock = new StallableClock(this.clock);
     const join = this.nodes.length > 0 ? ['anybody'] : [];
     const parts: RaftNodeParts = {
       storage,
@@ -305,7 +322,7 @@ export class MemoryCluster implements AsyncDisposable {
       hasRoom: async () => true,
       model: this.model,
       clock,
-      random: systemRandom,
+      random: seededRandom,
       digest: sha256Digest,
       softwareVersion: 'test',
       logger,

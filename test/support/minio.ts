@@ -17,7 +17,6 @@ if (MINIO_PATH === undefined) reportNotInstalled('minio');
 const ACCESS_KEY = 'ringfold-test';
 export const SECRET_KEY = 'secret-of-the-test';
 export const MINIO_REGION = 'eu-north-1';
-const START_MS_MAX = 60_000;
 
 export interface Minio {
   readonly port: number;
@@ -75,7 +74,7 @@ export async function startMinio(): Promise<Minio> {
       ({ ok }) => ok,
       () => false,
     );
-  await waitUntil(isReady, 'MinIO answers', START_MS_MAX).catch(async (error) => {
+  await waitUntil(isReady, 'MinIO answers').catch(async (error) => {
     await stop();
     throw error;
   });

@@ -93,7 +93,7 @@ export class NamespaceCluster {
       amiss = await this.amiss();
       return amiss === '';
     };
-    await waitUntil(isWell, 'the cluster is well', WELL_WITHIN_MS).catch((error) => {
+    await waitUntil(isWell, 'the cluster is well').catch((error) => {
       throw new Error(`${error.message}: ${amiss}\n${this.ends.join('\n')}`);
     });
   }
@@ -110,7 +110,7 @@ export class NamespaceCluster {
       );
       return new Set(applied).size === 1;
     };
-    await waitUntil(isEqual, 'all replicas have applied the same', WELL_WITHIN_MS);
+    await waitUntil(isEqual, 'all replicas have applied the same');
   }
 
   /** As the node sees it. */

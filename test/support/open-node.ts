@@ -2,7 +2,6 @@ import { makeHashringRing } from '../../src/adapters/hashring-ring.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
-import { systemRandom } from '../../src/adapters/system-random.js';
 import type { CallContext } from '../../src/core/customer-store.js';
 import type { RingfoldError } from '../../src/core/errors.js';
 import { customerModel } from '../../src/core/model/index.js';
@@ -14,6 +13,7 @@ import type { Storage } from '../../src/ports/storage.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { nobody, nobodyKnown } from './nobody.js';
 import { openRaftNode, type RaftNodeParts, type RaftNodeSettings } from './raft-node.js';
+import { seededRandom } from './seeds.js';
 import { openTestStorage } from './test-storage.js';
 
 export const testSettings: RaftNodeSettings = {
@@ -69,7 +69,7 @@ export async function openTestNode(options: TestNodeOptions = {}): Promise<Ringf
     hasRoom: options.hasRoom ?? (async () => true),
     model: options.model ?? customerModel,
     clock: options.clock ?? systemClock,
-    random: systemRandom,
+    random: seededRandom,
     digest: sha256Digest,
     softwareVersion: 'test',
     logger: options.logger ?? silentLogger,

@@ -1,7 +1,6 @@
 import { utf8Bytes } from '../../src/lib/bytes.js';
 import type { MemoryNode } from './memory-cluster.js';
 import { anyCall } from './open-node.js';
-import { patiently } from './patiently.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from './store-requests.js';
 
 /** Orders `0`, `1`, …, round the customers; each tried with the same append id until it is answered. */
@@ -25,7 +24,7 @@ export class OrderWriter {
       const append = anAppend(this.customerOf(number), [order], {
         appendId: appendIdOf(number + 1),
       });
-      await patiently(() => member.node.store.append(append, anyCall));
+      await member.cluster.patiently(() => member.node.store.append(append, anyCall));
       this.written.push(`${number}`);
     }
   }
@@ -42,7 +41,9 @@ export class OrderWriter {
   /** Each customer's orders as the node reads them: those that were written, once, in their order. */
   async whyLost(member: MemoryNode): Promise<string | undefined> {
     for (let customer = 0; customer < this.customerCount; customer++) {
-      const events = await patiently(() => eventsOf(member.node.store, `customer-${customer}`));
+      const events = await member.cluster.patiently(() =>
+        eventsOf(member.node.store, `customer-${customer}`),
+      );
       const found = orderIdsOf(events);
       const expected = this.written.filter((number) => Number(number) % this.customerCount === customer);
       if (found.join() !== expected.join())

@@ -19,7 +19,6 @@ import { findProgram } from '../../bench/server-process.js';
 import { reportNotInstalled } from './not-tested.js';
 import { waitUntil } from './wait-until.js';
 
-const START_MS_MAX = 60_000;
 /** Where `.ci/install-programs` puts it. The server's user may not enter root's home directory. */
 const NEWEST_PROGRAMS = '/var/tmp/ringfold-postgresql/bin';
 
@@ -221,7 +220,7 @@ async function untilAnswering(url: string, directory: string): Promise<void> {
       () => true,
       () => false,
     );
-  await waitUntil(answers, () => `${readFileSync(join(directory, 'log'), 'utf8')}\nAn answer`, START_MS_MAX);
+  await waitUntil(answers, () => `${readFileSync(join(directory, 'log'), 'utf8')}\nAn answer`);
 }
 
 async function end(child: ChildProcess | undefined, signal: NodeJS.Signals): Promise<void> {

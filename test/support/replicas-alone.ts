@@ -1,7 +1,6 @@
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { LoggedStorage } from '../../src/adapters/logged-storage.js';
 import { MemoryLogFiles } from '../../src/adapters/memory/memory-log-files.js';
-import { systemRandom } from '../../src/adapters/system-random.js';
 import { encodeConfiguration } from '../../src/codec/replica-rows.js';
 import { encodeApplied } from '../../src/codec/rows.js';
 import { RingfoldError } from '../../src/core/errors.js';
@@ -28,6 +27,7 @@ import { knownCluster } from './known-cluster.js';
 import { ManualClock } from './manual-clock.js';
 import { nobody } from './nobody.js';
 import { RecordingLogger } from './recording-logger.js';
+import { seededRandom } from './seeds.js';
 import { waitUntil } from './wait-until.js';
 
 /** The group, the leader of it elsewhere, and its term. */
@@ -140,7 +140,7 @@ export class ReplicasAlone {
       writes: this.writes,
       groupCommit: this.loop,
       slots: this.slots,
-      random: systemRandom,
+      random: seededRandom,
       logger: this.logger,
       timing: new RaftTiming({ tickMs: 50, heartbeatMs: 100, electionTimeoutMs: 500, seed: 1 }),
       logTailBytesPerGroup: 1e6,

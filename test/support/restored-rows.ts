@@ -1,6 +1,5 @@
 import type { Account } from '../../src/core/access/account.js';
 import type { RestoreAnswer, RestoreStep } from '../../src/core/backup-restore.js';
-import { RingfoldError } from '../../src/core/errors.js';
 import { groupBy } from '../../src/lib/group-by.js';
 import {
   BACKUP_ROW_KINDS,
@@ -13,7 +12,7 @@ import { RowCursor } from '../../src/partition/rows/row-cursor.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import type { MemoryNode } from './memory-cluster.js';
 import { anyCall } from './open-node.js';
-import { waitUntil } from './wait-until.js';
+import { patiently } from './wait-until.js';
 
 /** The customers' rows of a node that has removed nothing, as a backup would hold them. */
 export async function backupRowsOf({ node, storage }: MemoryNode): Promise<BackupRow[]> {
@@ -31,10 +30,12 @@ export async function backupRowsOf({ node, storage }: MemoryNode): Promise<Backu
 /** Takes the steps of a restore at a node, and repeats them as the command does. */
 export class RestoreSteps {
   private readonly node: Pick<RingfoldNode, 'restores'>;
+  private readonly patiently: typeof patiently;
   readonly restoreId: string;
 
-  constructor(node: Pick<RingfoldNode, 'restores'>, restoreId = 'monday') {
-    this.node = node;
+  constructor(target: Pick<RingfoldNode, 'restores'> | MemoryNode, restoreId = 'monday') {
+    this.node = 'cluster' in target ? target.node : target;
+    this.patiently = 'cluster' in target ? target.cluster.patiently : patiently;
     this.restoreId = restoreId;
   }
 
@@ -62,20 +63,7 @@ export class RestoreSteps {
     return await this.finish(accounts);
   }
 
-  private async take(step: RestoreStep): Promise<RestoreAnswer> {
-    let answer: RestoreAnswer | undefined;
-    let reason = '';
-    const isAnswered = async () => {
-      try {
-        answer = await this.node.restores.restoreBackup(step, anyCall);
-      } catch (thrown) {
-        const error = RingfoldError.from(thrown);
-        if (!error.retryable) throw error;
-        reason = error.message;
-      }
-      return answer !== undefined;
-    };
-    await waitUntil(isAnswered, () => `the step ${step.kind} (${reason})`);
-    return answer!;
+  private take(step: RestoreStep): Promise<RestoreAnswer> {
+    return this.patiently(() => this.node.restores.restoreBackup(step, anyCall));
   }
 }

@@ -35,7 +35,7 @@ export class TestCluster {
         ({ leaderNodeId, placement, replicas }) =>
           placement.length === copies && replicas.length === copies && leaderNodeId === placement[0],
       );
-    if (nodeCount > 1) await waitUntil(isPlaced, 'the placement of all partitions', 120_000);
+    if (nodeCount > 1) await waitUntil(isPlaced, 'the placement of all partitions');
     return cluster;
   }
 

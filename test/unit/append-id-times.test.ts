@@ -34,7 +34,6 @@ it('never takes one for new that was there, in whatever order they come and afte
         expect(before.some((one) => times.isNew(one, 0))).toBe(false);
       }
     }),
-    { seed: 16 },
   );
   expect(newCount).toBeGreaterThan(100);
 });

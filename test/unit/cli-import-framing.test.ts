@@ -41,7 +41,7 @@ describe('quotes in a table', () => {
       const records = recordsOf(table.map((row) => row.map(written).join(',')).join('\n'), 3);
       expect(records.map(({ cells }) => cells)).toEqual(table.map((row) => row.map((text) => text.trim())));
     });
-    fc.assert(property, { seed: 4180, numRuns: 2000 });
+    fc.assert(property, { numRuns: 2000 });
   });
 
   it('put every line of a broken table into exactly one row', () => {
@@ -54,7 +54,7 @@ describe('quotes in a table', () => {
           .join('\n'),
       ).toBe(text);
     });
-    fc.assert(property, { seed: 4180, numRuns: 2000 });
+    fc.assert(property, { numRuns: 2000 });
   });
 
   it('keep a row together of which one line is in another encoding', async () => {
@@ -222,7 +222,7 @@ describe('a mapping that is no JSON', () => {
       if (jsonFaultOf(json, 64) === undefined) JSON.parse(json);
       else expect(() => JSON.parse(json)).toThrow();
     });
-    fc.assert(property, { seed: 8259, numRuns: 5000 });
+    fc.assert(property, { numRuns: 5000 });
   });
 });
 

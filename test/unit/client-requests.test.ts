@@ -95,10 +95,7 @@ describe('values in requests of the client', () => {
 
   it('are sent as JSON.stringify writes them where JSON can hold them', () => {
     const json = fc.jsonValue({ maxDepth: 4 });
-    fc.assert(
-      fc.property(json, (value) => void expect(textOf(value)).toBe(JSON.stringify(value))),
-      { seed: 14 },
-    );
+    fc.assert(fc.property(json, (value) => void expect(textOf(value)).toBe(JSON.stringify(value))));
     expect(textOf({ a: undefined, b: null, c: 'C:\\udaten 🎉' })).toBe('{"b":null,"c":"C:\\\\udaten 🎉"}');
   });
 });

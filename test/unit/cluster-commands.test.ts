@@ -378,7 +378,7 @@ describe('any commands in any order', () => {
           ]);
         });
       }),
-      { seed: 1, numRuns: 300 },
+      { numRuns: 300 },
     );
   });
 });

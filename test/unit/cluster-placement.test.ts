@@ -156,7 +156,7 @@ describe('the replicas of a partition', () => {
           expect(owners.filter((owner) => owner === node).length).toBeLessThanOrEqual(ownedMax);
         }
       }),
-      { seed: 9, numRuns: 500 },
+      { numRuns: 500 },
     );
   });
 });

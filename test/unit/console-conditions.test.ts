@@ -127,7 +127,7 @@ describe("the console's builder", () => {
         expect(conditionOf(draft)).toEqual(condition);
         expect(draftSummary(draft, choices)).not.toMatch(/undefined|NaN/);
       }),
-      { seed: 1, numRuns: 200 },
+      { numRuns: 200 },
     );
   });
 });

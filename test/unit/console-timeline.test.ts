@@ -33,7 +33,6 @@ it("the console's timeline has the newest events of all streams, also when calls
         ]),
       ).toEqual(counts.map((count) => [all.slice(0, count), all.length > count]));
     }),
-    { seed: 1 },
   );
 });
 

@@ -7,7 +7,6 @@ import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anEvent } from '../support/store-requests.js';
 
 const MODEL = createModel([customer, activity]);
-const SOON = { timeout: 10_000, interval: 5 };
 const TAGGED = { events: [anEvent('tagged', { tag: 'vip' })] };
 
 const KEEP = done({ state: utf8Bytes('7'), later: [{ name: 'remind', afterMs: HOUR_MS, data: NO_BYTES }] });
@@ -59,7 +58,7 @@ describe('a filter that gains a type', () => {
         ...{ write: async () => {}, notifyReady: () => {}, refuse: () => {} },
       }),
     );
-    await expect.poll(recorded, SOON).toEqual([['order-placed'], ['tagged']]);
+    await expect.poll(recorded).toEqual([['order-placed'], ['tagged']]);
     await Promise.all(begun.map(({ handle }) => handle.stop()));
     mail.consumers.poll();
     await mail.append('ana');

@@ -8,7 +8,6 @@ import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { aRemove, aWrite, valuesOf } from '../support/store-requests.js';
 import { storageOn } from '../support/test-storage.js';
 
-const SOON = { timeout: 10_000, interval: 5 };
 const PARK = failure({ isParked: true });
 const WRITE = done({ writes: [aWrite('friend', [{ name: 'points', value: 1 }])] });
 const STATE = done({ state: utf8Bytes('1') });
@@ -80,7 +79,7 @@ describe('a new leader', () => {
     await mail.handle('ana', WRITE);
     await mail.restart();
     mail.consumers.poll();
-    await expect.poll(() => valuesOf(mail.node.store, 'friend'), SOON).toHaveProperty('points');
+    await expect.poll(() => valuesOf(mail.node.store, 'friend')).toHaveProperty('points');
   });
 
   it('refuses another filter before the upgrade, even if it calls first, and serves the others', async () => {
@@ -126,7 +125,7 @@ describe('a write that is refused after its event is done', () => {
     await mail.handle('ana', STATE);
     await mail.restart();
     await mail.ask();
-    await expect.poll(mail.view, SOON).toMatchObject({ events: [{ revision: 0, isParked: true }] });
+    await expect.poll(mail.view).toMatchObject({ events: [{ revision: 0, isParked: true }] });
     expect(await mail.change('retry')).toBe(1);
     await mail.append('ana');
     expect((await mail.take(1)).map(nameOf)).toEqual(['ana 3']);
@@ -139,7 +138,7 @@ describe('a write that is refused after its event is done', () => {
     await mail.handle('ana', timers(['remind'], 0));
     refuseWrites(mail);
     await mail.finish(await mail.take(1), WRITE);
-    await expect.poll(mail.view, SOON).toMatchObject({ events: [{ timer: 'remind', isParked: true }] });
+    await expect.poll(mail.view).toMatchObject({ events: [{ timer: 'remind', isParked: true }] });
   });
 
   it('waits in sight when the stream has no room to park it', async () => {
@@ -147,7 +146,7 @@ describe('a write that is refused after its event is done', () => {
     refuseWrites(mail);
     const large = done({ writes: [aWrite('friend', [{ name: 'large', value: 'x'.repeat(200_000) }])] });
     for (let count = 0; count < 3; count++) await mail.handle('ana', large);
-    await expect.poll(mail.view, SOON).toMatchObject({ parkedCount: 2, waitingCount: 1 });
+    await expect.poll(mail.view).toMatchObject({ parkedCount: 2, waitingCount: 1 });
     expect(await mail.change('skip')).toBe(3);
     expect(await mail.handle('ana', done())).toBeUndefined();
   });

@@ -64,7 +64,7 @@ describe('numbers in JSON', () => {
           expect(parseExactJson(text)).toEqual(JSON.parse(text));
         },
       ),
-      { seed: 14, numRuns: 2000 },
+      { numRuns: 2000 },
     );
   });
 
@@ -82,7 +82,7 @@ describe('numbers in JSON', () => {
           else expect(refusal(`[${integer}]`).path).toBe('[0]');
         },
       ),
-      { seed: 14, numRuns: 2000 },
+      { numRuns: 2000 },
     );
   });
 });

@@ -128,7 +128,7 @@ describe('a feed with inherited cursors', () => {
         expect(own.slice(own.length - left.length)).toEqual(left);
       }
     });
-    await fc.assert(property, { seed: 31, numRuns: times(300, 20_000) });
+    await fc.assert(property, { numRuns: times(300, 20_000) });
   });
 });
 

@@ -39,7 +39,7 @@ describe('parseMoment', () => {
       fc.property(day, time, fc.constantFrom('', '.000', '.042'), (day, time, fraction) => {
         expect(outcomeOf(`${day}T${time}${fraction}Z`)).toBe(outcomeOf(`${day} ${time}${fraction} UTC`));
       }),
-      { seed: 1, numRuns: 2000 },
+      { numRuns: 2000 },
     );
   });
 
@@ -98,7 +98,6 @@ describe('parseMoment', () => {
       fc.property(time, (date) => {
         expect(parseMoment(date.toISOString())).toEqual(date);
       }),
-      { seed: 14 },
     );
   });
 });
@@ -153,7 +152,7 @@ describe('parseMoment with a zone', () => {
         const shown = clocks.format(second * 1000);
         expect(zone.instantsAt(Date.parse(`${shown.replace(' ', 'T')}Z`))).toContain(second * 1000);
       }),
-      { seed: 14, numRuns: 300 },
+      { numRuns: 300 },
     );
   });
 });

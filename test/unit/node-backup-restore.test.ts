@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
-import { systemRandom } from '../../src/adapters/system-random.js';
 import { decodeCommit, encodeCommit } from '../../src/codec/rows.js';
 import { type Account, rightLists } from '../../src/core/access/account.js';
 import { ANONYMOUS } from '../../src/core/access/gate.js';
@@ -11,12 +10,15 @@ import { hexText, NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
 import { timedUuid } from '../../src/lib/uuid.js';
 import { type BackupRow, packRows } from '../../src/partition/backup/backup-rows.js';
 import { RESTORED_ROWS_MAX } from '../../src/partition/restore/restored-rows.js';
+import { sleep } from '../../src/ports/clock.js';
+import { EPOCH_MS } from '../sim/sim-clock.js';
 import { collect } from '../support/collect.js';
 import * as jobs from '../support/job-rounds.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { type RaftNodeSettings, raftOf } from '../support/raft-node.js';
 import { backupRowsOf, RestoreSteps } from '../support/restored-rows.js';
+import { seededRandom } from '../support/seeds.js';
 import {
   aGet,
   anAppend,
@@ -29,11 +31,10 @@ import {
   stateOf,
   valuesOf,
 } from '../support/store-requests.js';
-import { waitUntil } from '../support/wait-until.js';
 
 const CUSTOMERS = Array.from({ length: 24 }, (_, at) => `guest-${at}`);
 /** It begins with its time, so a partition can take it for new without a look at its rows. */
-const TIMED_ID = timedUuid(systemRandom.uuid(), Date.now());
+const TIMED_ID = timedUuid(seededRandom.uuid(), EPOCH_MS);
 const FIRST_ORDER = anAppend('guest-0', [anOrder('first')], { appendId: TIMED_ID });
 const OPERATOR: Account = {
   name: 'keeper',
@@ -44,13 +45,14 @@ const OPERATOR: Account = {
 const CLOSED = { code: 'UNAVAILABLE', message: expect.stringContaining('is being restored') };
 
 let rows: BackupRow[];
+let backedUpAtMs: number;
 const clusters: MemoryCluster[] = [];
 
 async function start(nodes: number, settings: Partial<RaftNodeSettings> = {}) {
   const cluster = await MemoryCluster.start({ nodes, settings: { partitions: 3, ...settings } });
   clusters.push(cluster);
   const member = cluster.nodes[0]!;
-  return { cluster, member, store: member.node.store, restore: new RestoreSteps(member.node) };
+  return { cluster, member, store: member.node.store, restore: new RestoreSteps(member) };
 }
 
 const stopAll = () => Promise.all(clusters.splice(0).map((cluster) => cluster[Symbol.asyncDispose]()));
@@ -63,6 +65,7 @@ beforeAll(async () => {
   await store.write(aWrite('guest-1', [{ name: 'seat', value: '12A' }]), anyCall);
   await store.write(aWrite('guest-2', [{ name: 'code', value: 4711, ttlMs: 1 }]), anyCall);
   rows = await backupRowsOf(member);
+  backedUpAtMs = member.clock.nowMs();
   await stopAll();
 });
 afterEach(stopAll);
@@ -97,11 +100,11 @@ describe('a cluster that is being restored', () => {
       () =>
         queries.find(
           { index: undefined, keys: {}, limit: 10, pageToken: '', isDescending: false },
-          { ...anyCall, deadlineMs: performance.now() + 200 },
+          { ...anyCall, deadlineMs: member.clock.monotonicMs() + 200 },
         ),
     ];
     for (const call of calls) await expect(async () => await call()).rejects.toMatchObject(CLOSED);
-    await new RestoreSteps(member.node).all(rows);
+    await new RestoreSteps(member).all(rows);
     await expectAllOrders(store);
   });
 
@@ -140,7 +143,7 @@ describe('a cluster that is being restored', () => {
     await splitting;
     await member.node.admin.splitPartition({ partition: 0, atHash: 2 ** 30 }).catch(() => undefined);
     await restore.all(rows);
-    await waitUntil(() => member.node.record!.splits.length === 0, 'the splits');
+    await cluster.until(() => member.node.record!.splits.length === 0, 'the splits');
     await cluster.settled();
     await expectAllOrders(store);
     expect(member.node.partitions.length).toBeGreaterThan(1);
@@ -149,7 +152,7 @@ describe('a cluster that is being restored', () => {
 
   it('refuses another restore, and a finish without a beginning', async () => {
     const { member, restore } = await start(1);
-    const other = new RestoreSteps(member.node, 'tuesday');
+    const other = new RestoreSteps(member, 'tuesday');
     await expect(other.finish([OPERATOR])).rejects.toThrow('this restore is not under way');
     await restore.begin();
     await expect(other.begin()).rejects.toThrow('another restore into this cluster has begun');
@@ -174,7 +177,7 @@ describe('a cluster that is being restored', () => {
     await expect(restore.finish()).rejects.toThrow('killed');
     await cluster.stop(member);
     await cluster.restart(member);
-    await waitUntil(
+    await cluster.until(
       () => member.node.partitions.every(({ restoration }) => !restoration.isClosed),
       'opening',
     );
@@ -185,13 +188,13 @@ describe('a cluster that is being restored', () => {
 describe('a cluster with data', () => {
   it('is left open and unchanged, however late the data comes', async () => {
     const outcomes = new Set<string>();
-    for (const turns of [0, 1, 2, 3, 5, 8, 13, 200]) {
-      const { store, restore } = await start(1);
+    for (const delayMs of [0, 0.25, 0.5, 0.75, 1.25, 2, 3.25, 50]) {
+      const { cluster, store, restore } = await start(1);
       const begun = restore.begin().then(
         () => 'begun',
         (error: Error) => error.message,
       );
-      for (let turn = 0; turn < turns; turn++) await new Promise(setImmediate);
+      if (delayMs > 0) await sleep(cluster.clock, delayMs);
       const appended = await store
         .append(anAppend('guest-5', [anOrder('own')]), anyCall)
         .catch(() => undefined);
@@ -207,7 +210,7 @@ describe('a cluster with data', () => {
 
   it('may have had a restore of an empty backup', async () => {
     const { member, store, restore } = await start(1);
-    await new RestoreSteps(member.node, 'empty').all([]);
+    await new RestoreSteps(member, 'empty').all([]);
     await restore.all(rows);
     await expectAllOrders(store);
   });
@@ -228,6 +231,8 @@ describe('a restored cluster', () => {
 
   it('deletes values whose time is over, and gives out higher versions than the old one', async () => {
     const { member, store, restore } = await start(1);
+    // Every cluster's clock starts at the same time.
+    await sleep(member.clock, backedUpAtMs + 1 - member.clock.nowMs());
     for (const partition of member.node.partitions) await jobs.expire(partition);
     await restore.all(rows);
     expect(await valuesOf(store, 'guest-2')).toHaveProperty('code');
@@ -280,7 +285,7 @@ describe('rows that no backup has', () => {
     const noise = fc.uint8Array({ minLength: 1, maxLength: 60 });
     await fc.assert(
       fc.asyncProperty(noise, async (bytes) => void (await refused(bytes))),
-      { seed: 31, numRuns: 200 },
+      { numRuns: 200 },
     );
     await restore.all(rows);
     await expectAllOrders(store);
@@ -299,8 +304,9 @@ describe('a restore into three nodes', () => {
   ])('survives the death of a leader, which catches up by %s', async (_, logTailBytesPerPartition) => {
     const { cluster } = await start(3, { partitions: 1, logTailBytesPerPartition });
     const leader = cluster.leaderOf(0)!;
-    const { node } = cluster.nodes.find((member) => member !== leader)!;
-    const restore = new RestoreSteps(node);
+    const follower = cluster.nodes.find((member) => member !== leader)!;
+    const { node } = follower;
+    const restore = new RestoreSteps(follower);
     await restore.begin();
     const sent = restore.send(rows);
     await cluster.crash(leader);
@@ -312,7 +318,7 @@ describe('a restore into three nodes', () => {
     await node.store.remove(aRemove('guest-6'), anyCall);
     await cluster.restart(leader);
     await cluster.replicasAgree();
-    await waitUntil(() => leader.node.partitions[0]?.restoration.isClosed === false, 'opening');
+    await cluster.until(() => leader.node.partitions[0]?.restoration.isClosed === false, 'opening');
     const { state } = await stateOf(leader.node.store, 'guest-4', { consistency: 'eventual' });
     expect(state.orders.placed).toBe(3);
   });
@@ -322,8 +328,8 @@ describe('a restore into three nodes', () => {
     const lagging = cluster.nodes.find((member) => leadsNothing(cluster, member))!;
     const { replicas } = raftOf(lagging.node).groups;
     const deaf = vi.spyOn(replicas.get(CLUSTER_GROUP)!.log!, 'step').mockImplementation(() => undefined);
-    await new RestoreSteps(cluster.leaderOf(0)!.node).all(rows, [OPERATOR]);
-    await waitUntil(() => lagging.node.partitions[0]!.restoration.published.phase === 'open', 'the log');
+    await new RestoreSteps(cluster.leaderOf(0)!).all(rows, [OPERATOR]);
+    await cluster.until(() => lagging.node.partitions[0]!.restoration.published.phase === 'open', 'the log');
     expect(replicas.get(groupOf(0))!.isLeader).toBe(false);
     expect(lagging.node.gate.admit({})).toBe(ANONYMOUS);
 
@@ -337,7 +343,7 @@ describe('a restore into three nodes', () => {
       code: 'UNAVAILABLE',
     });
     deaf.mockRestore();
-    await waitUntil(() => lagging.node.gate.accounts.length === 1, 'the accounts');
+    await cluster.until(() => lagging.node.gate.accounts.length === 1, 'the accounts');
     expect(lagging.node.gate.admit({ authorization: 'Bearer secret' })).toBe('keeper');
     await expectAllOrders(store);
   });

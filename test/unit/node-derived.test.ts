@@ -24,6 +24,7 @@ import { raftOf } from '../support/raft-node.js';
 import { drain } from '../support/rows.js';
 import { anAppend, anEvent } from '../support/store-requests.js';
 import { storageOn } from '../support/test-storage.js';
+import { WAIT_MS_MAX } from '../support/wait-until.js';
 
 const byEmail = defineIndex({
   ...{ name: 'by-email', version: 1, of: customer },
@@ -118,7 +119,7 @@ describe('an index', () => {
     await register('ada', 'ada@example.com');
     await find('by-email');
     await Promise.all(Array.from({ length: 300 }, (_, at) => register(`c${at}`, `c${at}@example.com`)));
-    await expect.poll(async () => (await rowsOf('posting')).length, { timeout: 4000 }).toBeGreaterThan(250);
+    await expect.poll(async () => (await rowsOf('posting')).length).toBeGreaterThan(250);
   });
 
   it('reads no event twice after a stop', async () => {
@@ -154,7 +155,7 @@ describe('an index', () => {
       const rows = all.map(({ key }) => Buffer.from(key).toString('latin1'));
       expect(rows.some((key) => key.includes('ADA@EXAMPLE.COM'))).toBe(true);
       expect(rows.some((key) => key.includes('ada@example.com'))).toBe(false);
-    }, 5000);
+    }, WAIT_MS_MAX);
   });
 });
 

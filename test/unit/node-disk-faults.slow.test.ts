@@ -33,8 +33,6 @@ const CUSTOMERS = Array.from({ length: 20 }, (_, at) => `c${at}`);
 /** It goes to the new partition. */
 const LEAVING = CUSTOMERS.find((customerId) => customerHash('', customerId) >= HASH_SPACE_SIZE / 2)!;
 const ADDRESS = customerAddress('', LEAVING, customerHash('', LEAVING));
-/** A replica is opened anew two seconds after a read has failed. */
-const REOPENED_WITHIN_MS = 10_000;
 const TIMEOUT_MS = 30_000;
 const DAMAGED = { code: 'STORAGE_DAMAGED' };
 
@@ -86,8 +84,7 @@ const findAna = () =>
     { index: 'email', keys: { equals: 'ana@example.com' }, limit: 1, pageToken: '', isDescending: false },
     anyCall,
   );
-const splitDone = () =>
-  waitUntil(() => node.record!.splits.length === 0, 'the split is done', REOPENED_WITHIN_MS);
+const splitDone = () => waitUntil(() => node.record!.splits.length === 0, 'the split is done');
 
 /** A failed read stops the replica, which is opened anew a while later. */
 async function stopReplica(newCustomerId: string): Promise<void> {
@@ -114,7 +111,7 @@ describe('a split on a disk that fails', { timeout: TIMEOUT_MS }, () => {
     // The next replica would find the first copy on disk.
     const second = node.partitions[0]!;
     await stopReplica('new-2');
-    await waitUntil(() => second.copy.isRetired, 'the replica is opened anew', REOPENED_WITHIN_MS);
+    await waitUntil(() => second.copy.isRetired, 'the replica is opened anew');
     endSecondCopy();
     await splitDone();
     expect(orderIdsOf(await eventsOf(node.store, LEAVING))).toEqual(['first', 'acknowledged']);

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { customerModel, defineAggregate, type Model, z } from '../../src/core/model/index.js';
@@ -89,7 +89,7 @@ describe('folded-state rows', () => {
     return rows.reduce((sum, length) => sum + length, 0);
   };
   /** States gather before they are written. */
-  const isStored = () => vi.waitFor(async () => expect(await storedStates()).toBe(1), { timeout: 5000 });
+  const isStored = () => expect.poll(storedStates).toBe(1);
 
   it('are written after a long fold, and used by the next cold lookup', async () => {
     for (let i = 0; i < 9; i++) await count(1);

@@ -6,10 +6,9 @@ import type { RingfoldNode } from '../../src/service/node.js';
 import { CrashDisk } from '../support/crash-disk.js';
 import { keysOf } from '../support/hurt-store.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
-import { patiently } from '../support/patiently.js';
 import { raftOf } from '../support/raft-node.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../support/store-requests.js';
-import { waitUntil } from '../support/wait-until.js';
+import { patiently, waitUntil } from '../support/wait-until.js';
 
 let store: CrashDisk;
 let node: RingfoldNode;

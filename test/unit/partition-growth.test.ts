@@ -111,7 +111,7 @@ it('a node splits its partitions as they grow, and tells their size and load', a
     const replicas = () => node.admin.describeThisNode().replicas;
     const areSmall = () =>
       replicas().length > 1 && replicas().every(({ sizeBytes }) => sizeBytes > 0 && sizeBytes <= 20_000);
-    await waitUntil(areSmall, 'all partitions are small', 30_000);
+    await waitUntil(areSmall, 'all partitions are small');
     for (const customerId of customers) expect(await eventsOf(node.store, customerId)).toHaveLength(1);
     const read = (partition: number) =>
       customers.filter((customerId) => node.map.numberOf(customerHash('', customerId)) === partition).length;

@@ -30,7 +30,7 @@ it('finds the partition of each hash, however often partitions were split', () =
         }
       },
     ),
-    { seed: 1, numRuns: 300 },
+    { numRuns: 300 },
   );
 });
 

@@ -26,7 +26,7 @@ describe('splicing JSON', () => {
       for (const path of pathsIn(value))
         expect(JSON.parse(spliceJson(text, path, '"new"'))).toEqual(replaced(JSON.parse(text), path));
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    fc.assert(property, { numRuns: 300 });
   });
 
   it('keeps long numbers, replaces a field that occurs twice, and ignores a path that is not there', () => {

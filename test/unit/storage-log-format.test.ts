@@ -42,7 +42,7 @@ test('reads what LevelDB writes, whatever the sizes of the records', () => {
       expect(end).toEqual({ kind: 'clean' });
       expect(found).toEqual(records.map((record) => record.toString('base64')));
     }),
-    { seed: 1, numRuns: 30 },
+    { numRuns: 30 },
   );
 });
 

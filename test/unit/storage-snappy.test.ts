@@ -34,6 +34,6 @@ test('refuses what is malformed, and nothing else goes wrong on any bytes', () =
         expect(thrown).toBeInstanceOf(FormatError);
       }
     }),
-    { seed: 2, numRuns: 2000 },
+    { numRuns: 2000 },
   );
 });

@@ -60,7 +60,7 @@ export function oracleConformance(factory: StoreFactory): void {
         for (const next of steps) await perform(store, oracle, next);
         await store.close();
       }),
-      { seed: 20, numRuns: 40 },
+      { numRuns: 40 },
     );
   });
 }

@@ -69,7 +69,7 @@ export function failureConformance(factory: MembershipWorldFactory): void {
       const again = world().create(profileOf('b', { zone: 'again' }), address);
       await again.start();
       again.seek([a.address]);
-      await waitUntil(() => memberOf(a, 'b')?.zone === 'again', 'the second process is heard of', 30_000);
+      await waitUntil(() => memberOf(a, 'b')?.zone === 'again', 'the second process is heard of');
       await world().crash(again);
       await untilHealth(a, 'b', 'failed');
       const third = world().create(profileOf('b', { zone: 'third' }), address);
@@ -101,7 +101,6 @@ export function failureConformance(factory: MembershipWorldFactory): void {
       await waitUntil(
         () => [a, b].every((node) => memberOf(node, 'c')?.gossipAddress === again.address),
         'the new address is known',
-        30_000,
       );
       await untilAgreed([a, b, again], THREE);
       expect(a.members().length).toBe(2);

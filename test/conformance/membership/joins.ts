@@ -74,7 +74,7 @@ export function joinConformance(factory: MembershipWorldFactory): void {
       const [a, fresh] = await startAll(world(), profiles);
       await untilHealth(a, 'new', 'alive');
       fresh.announce(profileOf('new', { clusterId: 'cluster-2' }));
-      await waitUntil(() => a.members().length === 0, 'the node of the other cluster is forgotten', 30_000);
+      await waitUntil(() => a.members().length === 0, 'the node of the other cluster is forgotten');
       expect(fresh.members()).toEqual([]);
     });
   });

@@ -3,9 +3,6 @@ import type { GossipHealth, GossipMember, GossipProfile, Membership } from '../.
 import { waitUntil } from '../../support/wait-until.js';
 import type { MembershipWorld, MembershipWorldFactory } from '../membership.js';
 
-/** Failure detectors are slow by nature, and the machine may be busy. */
-const WITHIN_MS = 30_000;
-
 export function profileOf(nodeId: string, changes: Partial<GossipProfile> = {}): GossipProfile {
   return {
     nodeId,
@@ -49,7 +46,7 @@ export function healthOf(node: Membership, nodeId: string): GossipHealth | undef
 }
 
 export async function untilHealth(node: Membership, nodeId: string, health: GossipHealth): Promise<void> {
-  await waitUntil(() => healthOf(node, nodeId) === health, `${nodeId} is seen as ${health}`, WITHIN_MS);
+  await waitUntil(() => healthOf(node, nodeId) === health, `${nodeId} is seen as ${health}`);
 }
 
 /** Each of them sees all the others alive. */

@@ -15,7 +15,7 @@ export function profileConformance(factory: MembershipWorldFactory): void {
       c!.announce(profileOf('c', { zone: 'first' }));
       c!.announce(profileOf('c', { zone: 'second', peerAddress: '127.0.0.9:9', state: 'leaving' }));
       for (const node of [a, b]) {
-        await waitUntil(() => memberOf(node, 'c')?.zone === 'second', 'the change is heard of', 30_000);
+        await waitUntil(() => memberOf(node, 'c')?.zone === 'second', 'the change is heard of');
         expect(memberOf(node, 'c')).toMatchObject({ peerAddress: '127.0.0.9:9', state: 'leaving' });
       }
     });
@@ -37,10 +37,10 @@ export function profileConformance(factory: MembershipWorldFactory): void {
       const stop = a.follow(() => zones.push(memberOf(a, 'b')?.zone));
       await untilHealth(a, 'b', 'alive');
       b.announce(profileOf('b', { zone: 'told' }));
-      await waitUntil(() => zones.at(-1) === 'told', 'the follower is told', 30_000);
+      await waitUntil(() => zones.at(-1) === 'told', 'the follower is told');
       stop();
       b.announce(profileOf('b', { zone: 'untold' }));
-      await waitUntil(() => memberOf(a, 'b')?.zone === 'untold', 'the change is heard of', 30_000);
+      await waitUntil(() => memberOf(a, 'b')?.zone === 'untold', 'the change is heard of');
       expect(zones).not.toContain('untold');
     });
   });

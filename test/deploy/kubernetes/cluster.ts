@@ -75,7 +75,7 @@ export class Cluster {
       if (last.exitCode !== 0) last = await pause(500).then(() => this.attempt(script));
       return last.exitCode === 0;
     };
-    await waitUntil(hasSucceeded, () => `${last.stdout}${last.stderr}\n${script}`, STEP_MS_MAX);
+    await waitUntil(hasSucceeded, () => `${last.stdout}${last.stderr}\n${script}`);
     return last.stdout;
   }
 

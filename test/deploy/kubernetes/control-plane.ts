@@ -10,8 +10,6 @@ import type { NamespaceNetwork } from '../../support/network-namespaces.js';
 import { publishPorts } from '../../support/published-ports.js';
 import { waitUntil } from '../../support/wait-until.js';
 
-const START_MS_MAX = 120_000;
-
 /** A real Kubernetes API server, with the controllers that the chart relies on. They run on the network's switch. */
 export class ControlPlane {
   /** For `kubectl` and `helm` on the switch. */
@@ -46,7 +44,7 @@ export class ControlPlane {
       await pause(200);
       return (await plane.call('GET', '/api/v1/namespaces/default').catch(() => undefined)) !== undefined;
     };
-    await waitUntil(isUp, () => `${plane.log}\nthe API server is up`, START_MS_MAX);
+    await waitUntil(isUp, () => `${plane.log}\nthe API server is up`);
     plane.run(network, 'kube-controller-manager', {
       kubeconfig: plane.kubeconfig,
       controllers: 'statefulset,deployment,replicaset,job,disruption,pvc-protection',

@@ -36,7 +36,7 @@ it.runIf(hasNamespaces(true)).each(Object.entries(OLD_ADDRESSES))(
     const before = appends;
     await startAt('second');
     const readyAtMs = performance.now();
-    await waitUntil(() => appends > before + 1, 'the program goes on', 60_000);
+    await waitUntil(() => appends > before + 1, 'the program goes on');
     expect(performance.now() - readyAtMs).toBeLessThan(BACK_WITHIN_MS);
   },
 );

@@ -8,7 +8,6 @@ import type { Cluster } from './world.js';
 export const CONSUMERS = ['loyalty', 'mail'] as const;
 export type ConsumerName = (typeof CONSUMERS)[number];
 
-const PATIENCE_MS = 30_000;
 /** No timer or retry is later than this. */
 const DELAY_MS_MAX = 40 * HOUR_MS;
 
@@ -74,7 +73,6 @@ export class Workers {
       await waitUntil(
         async () => (await this.keptBy(name)) !== undefined && (await isDone()),
         `${name} is done`,
-        PATIENCE_MS,
       );
     } finally {
       await consumer.close();
@@ -82,7 +80,6 @@ export class Workers {
     await waitUntil(
       async () => (await this.keptBy(name))?.writes === 0,
       `the effects of ${name} are written`,
-      PATIENCE_MS,
     );
   }
 
