@@ -29,7 +29,8 @@ export class SnapshotHolders {
     );
     this.#seen = new Set(rows.map(([name, xid]) => `${xid} ${name}`));
     this.warnings = [...new Set(lasting.map(([name]) => name))].map(
-      (name) => `the ${name} holds an old snapshot. Tables grow and writes cost more until it ends`,
+      (name) =>
+        `the ${name} holds an old snapshot. Tables grow and writes cost more until it ends: end it if it is not needed`,
     );
   }
 }
