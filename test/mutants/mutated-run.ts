@@ -4,6 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { expect } from 'vitest';
 import type { JsonTestResults } from 'vitest/reporters';
+import { WAIT_MS_MAX } from '../support/wait-until.js';
 import type { Mutant } from './mutant.js';
 import { buildMutated } from './mutated-build.js';
 
@@ -11,7 +12,14 @@ const VITEST = resolve('node_modules/vitest/vitest.mjs');
 
 /** Node.js loads the bundles itself. Vite would take longer to transform them than the scenarios take to run. */
 const CONFIG = `export default {
-  test: { isolate: false, maxWorkers: 1, testTimeout: 120_000, server: { deps: { external: [/[.]js$/] } } },
+  test: {
+    isolate: false,
+    maxWorkers: 1,
+    testTimeout: ${WAIT_MS_MAX},
+    expect: { poll: { timeout: ${WAIT_MS_MAX} } },
+    setupFiles: ['seed-each-test.js'],
+    server: { deps: { external: [/[.]js$/] } },
+  },
 };`;
 
 /**
@@ -23,7 +31,7 @@ export async function errorsOf(
   mutants: readonly Mutant[],
   testName = '.',
 ): Promise<string[]> {
-  const cwd = await buildMutated(files, mutants);
+  const cwd = await buildMutated([...files, 'test/support/seed-each-test.ts'], mutants);
   await writeFile(join(cwd, 'vitest.config.js'), CONFIG);
   const args = [VITEST, 'run', '--reporter=json', '--outputFile=report.json', '--testNamePattern', testName];
   await once(spawn(process.execPath, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'] }), 'exit');
