@@ -1,0 +1,190 @@
+/** The third release writes a shop's data. This version must then give the same answers, also to that release's programs. */
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Client } from '../../src/client/index.js';
+import * as currentLibrary from '../../src/client/index.js';
+import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
+import { collect } from '../support/collect.js';
+import { installedPostgres, PostgresServer } from '../support/postgres-server.js';
+import { Release } from '../support/releases.js';
+import { finished, type NodeProcess, spawnRingfold, startRingfold } from '../support/ringfold-process.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
+import { patiently } from '../support/wait-until.js';
+
+type Library = typeof currentLibrary;
+
+const CUSTOMERS = ['ana', 'ana-at-the-till', 'ben', 'gus'];
+const FIRST_APPEND_ID = '0b7f5c1e-3a52-4c0d-9d55-6f1c2b9e8a01';
+const GUS = { customerId: 'gus', email: 'gus@example.com' };
+
+const release = await Release.build('third');
+const postgres = installedPostgres();
+
+const order = (orderId: string, amountMinor: number) => ({
+  type: 'order-placed',
+  data: { orderId, itemCount: 1, total: { amountMinor, currency: 'EUR' } },
+});
+
+/** Uses each kind of stored data. Returns a subscription's checkpoint from before the last event. */
+async function fill(client: Client): Promise<string> {
+  await client.append('ana', order('A-1', 1000), { appendId: FIRST_APPEND_ID });
+  await client.append('ana', { type: 'registered', data: { name: 'Ana', email: 'ana@example.com' } });
+  await client.identify({ customerId: 'ana', email: 'ana@example.com', anonymous: 'laptop' });
+  await client.append('ana', { type: 'page-viewed', data: { path: '/shoes' } }, { aggregate: 'activity' });
+  await client.append('ana-at-the-till', order('T-1', 250));
+  await client.link('ana', 'ana-at-the-till', { evidence: 'loyalty card' });
+  await client.values.put('ana', 'cart', { items: 2 });
+  await client.append('ben', { type: 'note-added', data: { text: 'a secret' } });
+  await client.redact('ben', 0, 'data.text', { with: 'removed' });
+  await client.identify(GUS);
+  await client.append('gus', order('G-1', 99));
+  await client.persons.remove((await client.person('gus'))!);
+  await client.segments.define('buyers', { did: 'order-placed' });
+  await expect.poll(() => client.segments.get('buyers')).toMatchObject({ status: 'live', count: 1 });
+
+  const subscription = client.subscribe({ from: 'beginning' });
+  for await (const item of subscription) if (item.kind === 'caughtUp') break;
+  await client.append('ben', { type: 'tagged', data: { tag: 'after the checkpoint' } });
+  return subscription.checkpoint;
+}
+
+/** Returns plain data, because each release's client has its own classes. */
+async function answersOf(client: Client): Promise<unknown> {
+  const streamOf = async (customerId: string, aggregate: string) => {
+    const { status, state } = (await client.get(customerId, { aggregate })) as {
+      status: string;
+      state?: unknown;
+    };
+    const events = await collect(client.read(customerId, { aggregate }));
+    return {
+      status,
+      state,
+      events: events.map(({ revision, type, data, appendId, occurredAt }) => [
+        revision,
+        type,
+        data,
+        appendId,
+        occurredAt,
+      ]),
+    };
+  };
+  return structuredClone({
+    streams: await Promise.all(
+      CUSTOMERS.flatMap((id) => [streamOf(id, 'customer'), streamOf(id, 'activity')]),
+    ),
+    person: await client.person({ email: 'ana@example.com' }),
+    cart: (await client.values.get('ana', 'cart'))?.value,
+    found: (await client.find('order', 'T-1').toArray()).map(({ customerId }) => customerId),
+    members: await collect(client.segments.members('buyers')),
+    gus: (await client.identify(GUS, { passive: true, dryRun: true })).status,
+  });
+}
+
+async function expectAnswers(
+  { connect }: Library,
+  { address }: NodeProcess,
+  expected: unknown,
+): Promise<void> {
+  await using client = connect({ address });
+  await expect.poll(() => client.segments.get('buyers')).toMatchObject({ status: 'live' });
+  expect(await patiently(() => answersOf(client))).toEqual(expected);
+  const retry = await client.append('ana', order('A-1', 1000), { appendId: FIRST_APPEND_ID });
+  expect(retry).toMatchObject({ repeated: true });
+}
+
+async function succeed(words: string[], wrapper?: readonly string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await finished(spawnRingfold(words, wrapper));
+  expect(exitCode, stdout + stderr).toBe(0);
+  return stdout;
+}
+
+/** Starts a node of the release, and fills it through the release's client. */
+async function releasedNode(args: readonly string[] = []) {
+  const directory = await temporaryDirectory();
+  const node = await startRingfold(directory, {
+    args: ['--partitions', '4', ...args],
+    wrapper: release!.wrapper,
+  });
+  const library = await release!.client();
+  await using client = library.connect({ address: node.address });
+  const checkpoint = await fill(client);
+  const answers = await answersOf(client);
+  expect(answers).toMatchObject({
+    person: { id: 'ana', state: { orders: { placed: 2 } } },
+    cart: { items: 2 },
+    found: ['ana-at-the-till'],
+    members: [{ personId: 'ana' }],
+    gus: 'suppressed',
+  });
+  return { node, directory, library, checkpoint, answers };
+}
+
+async function expectTakenOver(args: readonly string[]): Promise<void> {
+  const released = await releasedNode(args);
+  await released.node.kill('SIGKILL');
+  const node = await startRingfold(released.directory, { args });
+  for (const library of [currentLibrary, released.library])
+    await expectAnswers(library, node, released.answers);
+
+  await succeed(['upgrade', '--control', node.controlAddress]);
+  await using client = released.library.connect({ address: node.address });
+  await expect.poll(() => client.featureLevel()).toBe(FEATURE_LEVEL);
+  for (const library of [currentLibrary, released.library])
+    await expectAnswers(library, node, released.answers);
+  const missed = [];
+  for await (const item of client.subscribe({ from: { checkpoint: released.checkpoint } })) {
+    if (item.kind === 'caughtUp') break;
+    missed.push(item.event.data);
+  }
+  expect(missed).toEqual([{ tag: 'after the checkpoint' }]);
+}
+
+describe.runIf(release)('of the third release', () => {
+  it('a store is served as it was, before and after the upgrade', () => expectTakenOver([]));
+
+  it.runIf(postgres)('a PostgreSQL schema is served as it was, before and after the upgrade', async () => {
+    const server = await PostgresServer.start(postgres!);
+    onTestFinished(() => server.stop());
+    await expectTakenOver(['--postgres', server.url]);
+  });
+
+  it('a backup is continued and restored', async () => {
+    const released = await releasedNode();
+    const repository = join(await temporaryDirectory(), 'backups');
+    const backUp = ({ controlAddress }: NodeProcess) => [
+      'backup',
+      repository,
+      '--once',
+      '--control',
+      controlAddress,
+    ];
+    await succeed(backUp(released.node), release!.wrapper);
+    await released.node.kill('SIGTERM');
+    const expectRestored = async () => {
+      const target = await startRingfold(await temporaryDirectory(), { args: ['--partitions', '2'] });
+      await succeed(['restore', repository, '--address', target.address]);
+      await expectAnswers(currentLibrary, target, released.answers);
+    };
+    await expectRestored();
+
+    await succeed(backUp(await startRingfold(released.directory)));
+    expect(await succeed(['backup', 'list', repository])).toContain('incremental');
+    await expectRestored();
+  });
+
+  it('the client and the command work with a new store', async () => {
+    const node = await startRingfold(await temporaryDirectory(), { args: ['--partitions', '4'] });
+    await using client = (await release!.client()).connect({ address: node.address });
+    await fill(client);
+    await expectAnswers(currentLibrary, node, await answersOf(client));
+    for (const words of [
+      ['get', 'ana'],
+      ['person', 'ana'],
+      ['events', 'ben'],
+      ['export', '--customer', 'ben'],
+    ]) {
+      const command = [...words, '--json', '--address', node.address];
+      expect(await succeed(command, release!.wrapper)).toBe(await succeed(command));
+    }
+  });
+});
