@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { type Client, connect } from '../../src/client/index.js';
-import { Prng } from '../../src/lib/prng.js';
 import { ConsumerProcesses } from '../support/consumer-processes.js';
 import { LocalCluster } from '../support/local-cluster.js';
+import { seededPrng } from '../support/seeds.js';
 import { times } from '../support/thorough.js';
 import { patiently } from '../support/wait-until.js';
 
@@ -31,7 +31,7 @@ it(`${EVENTS} events lead to what they should, once each, while processes and no
   const { cluster, addresses, consumers } = await startCluster();
   await using client = connect({ addresses });
   await Promise.all(Array.from({ length: PROCESSES }, (_, place) => consumers.start(place)));
-  const random = Prng.seeded(1);
+  const random = seededPrng(1);
   const load = new Load(client);
   const startedAtMs = performance.now();
   const over = new AbortController();
@@ -153,7 +153,7 @@ class Load {
   events = 0;
   private points = 0;
   private readonly client: Client;
-  private readonly random = Prng.seeded(2);
+  private readonly random = seededPrng(2);
   private readonly countOf = new Map<string, number>();
 
   constructor(client: Client) {

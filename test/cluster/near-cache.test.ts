@@ -1,7 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { type Client, connect } from '../../src/client/index.js';
-import { Prng } from '../../src/lib/prng.js';
 import { startGrpcServer } from '../../src/server/grpc/grpc-server.js';
 import { AcknowledgedRevisions } from '../support/acknowledged-revisions.js';
 import { percentile } from '../support/append-load.js';
@@ -10,6 +9,7 @@ import { LocalCluster } from '../support/local-cluster.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { NearCacheReaders } from '../support/near-cache-readers.js';
 import { anyCall, silentLogger } from '../support/open-node.js';
+import { seededPrng } from '../support/seeds.js';
 import { anAppend, anOrder } from '../support/store-requests.js';
 import { times } from '../support/thorough.js';
 import { patiently, waitUntil } from '../support/wait-until.js';
@@ -33,7 +33,7 @@ describe('a near cache of a cluster', () => {
     await using client = connect({ address, nearCache: { maxStalenessMs: MAX_STALENESS_MS } });
     const customerIds = Array.from({ length: CUSTOMERS }, (_, at) => `near-${at}`);
     const acknowledged = new AcknowledgedRevisions();
-    const random = Prng.seeded(1);
+    const random = seededPrng(1);
     let count = 0;
     const appenders = Array.from({ length: APPENDERS }, async () => {
       while (count < APPENDS) {
@@ -83,7 +83,7 @@ describe('a near cache of a cluster', () => {
       const client = await clientOf(old);
       const readers = new NearCacheReaders({
         ...{ client, customerIds: [id], acknowledged, maxStalenessMs: MAX_STALENESS_MS },
-        random: Prng.seeded(round),
+        random: seededPrng(round),
       });
       await patiently(() => appendAt(old));
       readers.start(1);

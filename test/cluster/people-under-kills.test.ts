@@ -4,9 +4,10 @@ import { expect, it, onTestFinished } from 'vitest';
 import { rowsOf } from '../../src/api/call.js';
 import { CALLS } from '../../src/api/calls.js';
 import { errorFromStatus } from '../../src/client/transport/error-mapping.js';
-import { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/prng.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { type PeoplePort, PeopleWorkload } from '../support/people-property/workload.js';
+import { seededPrng } from '../support/seeds.js';
 import { times } from '../support/thorough.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -47,9 +48,9 @@ function portOf(cluster: LocalCluster, random: Prng): PeoplePort {
 
 it('persons agree with a naive oracle while nodes are killed', async () => {
   const cluster = await LocalCluster.start(3, { partitionCount: 4 });
-  const port = portOf(cluster, Prng.seeded(1));
+  const port = portOf(cluster, seededPrng(1));
   const workloads = [1, 2, 3, 4].map(
-    (number) => new PeopleWorkload(`client${number}`, port, Prng.seeded(1, number)),
+    (number) => new PeopleWorkload(`client${number}`, port, seededPrng(1, number)),
   );
   const total = (name: 'steps' | 'failures') => workloads.reduce((sum, { counts }) => sum + counts[name], 0);
   const workOn = () => {

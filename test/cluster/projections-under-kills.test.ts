@@ -4,10 +4,10 @@ import { expect, it } from 'vitest';
 import { loadModel } from '../../src/adapters/model-file.js';
 import { type AppendItem, type Client, connect, RingfoldError } from '../../src/client/index.js';
 import type { ProjectedEvent, Projection } from '../../src/core/model/derived.js';
-import { Prng } from '../../src/lib/prng.js';
 import { DERIVED_ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { contentsOf } from '../support/replica-contents.js';
+import { seededPrng } from '../support/seeds.js';
 import { times } from '../support/thorough.js';
 
 const MODEL = fileURLToPath(new URL('../fixtures/sales.ts', import.meta.url));
@@ -89,7 +89,7 @@ it(`${EVENTS} events of ${CUSTOMERS} customers count once each while nodes are k
 
 /** Kills somebody again and again, and has one more node join half way. */
 async function disturb(cluster: LocalCluster, isOver: () => boolean, share: () => number): Promise<number> {
-  const random = Prng.seeded(1);
+  const random = seededPrng(1);
   let kills = 0;
   while (!isOver()) {
     await new Promise((resolve) => setTimeout(resolve, KILLS_APART_MS));
@@ -105,7 +105,7 @@ async function disturb(cluster: LocalCluster, isOver: () => boolean, share: () =
 
 class Sales {
   private readonly client: Client;
-  private readonly random = Prng.seeded(2);
+  private readonly random = seededPrng(2);
   private readonly sold: { customerId: string; sale: Sale }[] = [];
   private readonly soldToGone = new Map<string, readonly Sale[]>();
   private numbers = 0;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
-import { Prng } from '../../src/lib/prng.js';
+import { seededPrng } from '../support/seeds.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { keyValueStoreConformance } from './key-value-store.js';
 
@@ -8,7 +8,7 @@ it('LevelDbStore tells about what a range takes on disk', async () => {
   const store = new LevelDbStore({ directory: await temporaryDirectory() });
   await store.open();
   const range = (first: number, end: number) => ({ start: Buffer.of(first), end: Buffer.of(end) });
-  const random = Prng.seeded(1);
+  const random = seededPrng(1);
   for (let key = 0; key < 200; key++) {
     const batch = store.batch();
     // LevelDB compresses what repeats.

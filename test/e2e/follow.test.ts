@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Client, connect } from '../../src/client/index.js';
-import { Prng } from '../../src/lib/prng.js';
 import { startRingfold } from '../support/ringfold-process.js';
+import { seededPrng } from '../support/seeds.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { times } from '../support/thorough.js';
 
@@ -24,7 +24,7 @@ async function appendAll(client: Client): Promise<void> {
 
 describe('a subscriber that reconnects at random with its checkpoint', () => {
   it(`sees each of ${EVENTS} events once, in order per customer`, async () => {
-    const random = Prng.seeded(6);
+    const random = seededPrng(6);
     const node = await startRingfold(await temporaryDirectory());
     const writer = connect({ address: node.address });
     const writing = appendAll(writer);

@@ -5,8 +5,9 @@ import { GOSSIP_BOUNDS, SWIM_DEFAULTS } from '../../src/adapters/swim/bounds.js'
 import { type DatagramSeal, datagramSeal } from '../../src/adapters/swim/datagram-seal.js';
 import { decodeMessages } from '../../src/adapters/swim/gossip-message.js';
 import type { SwimMembership } from '../../src/adapters/swim/swim-membership.js';
-import { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/prng.js';
 import { memberOf, profileOf, startAll, untilAgreed, useWorld } from '../conformance/membership/nodes.js';
+import { seededPrng } from '../support/seeds.js';
 import { KEY_A, KEY_B, portOf, SwimWorld } from '../support/swim-world.js';
 import { times } from '../support/thorough.js';
 import { waitUntil } from '../support/wait-until.js';
@@ -31,7 +32,7 @@ test(`${DATAGRAMS} hostile datagrams: the node stays up, in its cluster, and bel
   await waitUntil(() => overheard.length >= 50, 'datagrams are overheard');
 
   const before = structuredClone(a.counters.dropped);
-  await attack(a, Prng.seeded(7), overheard);
+  await attack(a, seededPrng(7), overheard);
 
   expect(a.counters.datagramsReceived).toBeGreaterThanOrEqual(DATAGRAMS);
   for (const reason of ['malformed', 'unencrypted', 'unknownKey', 'forged', 'invalidShape'] as const) {
@@ -61,7 +62,7 @@ test('hostile datagrams are logged at a bounded rate', async () => {
   const a = world.create(profileOf('a'));
   await a.start();
   const startedAtMs = performance.now();
-  await attack(a, Prng.seeded(8), [datagramSeal([KEY_A]).seal(Buffer.from('overheard'))], 1000);
+  await attack(a, seededPrng(8), [datagramSeal([KEY_A]).seal(Buffer.from('overheard'))], 1000);
   const intervals = 1 + Math.floor((performance.now() - startedAtMs) / SWIM_DEFAULTS.warnIntervalMs);
   const reasons = Object.keys(a.counters.dropped).length;
   expect(world.logger.lines.length).toBeGreaterThan(0);

@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { connect } from '../../src/client/index.js';
-import { Prng } from '../../src/lib/prng.js';
 import { CDNOW_FILE, CDNOW_TOTALS, cdnowTotals, hasCdnow } from '../support/cdnow.js';
 import { hasProgram } from '../support/not-tested.js';
 import { finished, ringfoldJson, spawnRingfold, startRingfold } from '../support/ringfold-process.js';
+import { seededPrng } from '../support/seeds.js';
 import { latestRecords } from '../support/segment-files.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { times } from '../support/thorough.js';
@@ -38,7 +38,7 @@ describe.skipIf(!hasCdnow)('the CDNOW sample', () => {
   });
 
   it(`has them too after ${KILLS} nodes were killed while importing it`, async () => {
-    const random = Prng.seeded(20);
+    const random = seededPrng(20);
     let killedHalfway = 0;
     for (let round = 0; round < KILLS; round++) {
       const story = `round ${round}`;

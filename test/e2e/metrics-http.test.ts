@@ -8,7 +8,7 @@ import { freeAddress } from '../../bench/free-ports.js';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import { connectAdmin, connect as connectClient } from '../../src/client/index.js';
 import { customer, filter } from '../../src/core/model/index.js';
-import { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/prng.js';
 import { NODE_METRIC_DEFINITIONS, NODE_METRICS } from '../../src/ports/node-metrics.js';
 import type { Readiness } from '../../src/server/metrics-pages.js';
 import {
@@ -22,6 +22,7 @@ import {
 import { parseExposition, sampleOf } from '../support/exposition.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { RecordingLogger } from '../support/recording-logger.js';
+import { seededPrng } from '../support/seeds.js';
 import { silentSocket } from '../support/silent-clients.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { times } from '../support/thorough.js';
@@ -251,7 +252,7 @@ describe('bounds', () => {
 
   it('survives garbage', async () => {
     const { server, logger } = await open();
-    const prng = Prng.seeded(7404);
+    const prng = seededPrng(7404);
     const count = times(300, 10_000);
     for (let tried = 0; tried < count; tried++) {
       const { socket, answer } = bare(server);

@@ -5,10 +5,11 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { PEER_SERVICE } from '../../src/adapters/grpc-peer/grpc-options.js';
 import { encodePacket, type LinkPart, PART } from '../../src/codec/peer-link.js';
 import { parseHostPort } from '../../src/lib/host-port.js';
-import { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/prng.js';
 import { grpcPeer } from '../support/grpc-peers.js';
 import { introduce, NEVER, numbered, numberOf, type PeerNode, peerNodes } from '../support/peer-nodes.js';
 import { RawLink } from '../support/raw-link.js';
+import { seededPrng } from '../support/seeds.js';
 import { times } from '../support/thorough.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -101,7 +102,7 @@ describe('a node goes on serving good ones while others send it', () => {
   test('garbage instead of a handshake', async () => {
     const target = await attack(MESSAGES / 3, (address, seed) =>
       withLink(address, async (link) => {
-        link.write(mutated(Buffer.alloc(50, seed), Prng.seeded(1, seed)));
+        link.write(mutated(Buffer.alloc(50, seed), seededPrng(1, seed)));
         await waitUntil(() => link.isOver, 'the end of the link');
       }),
     );
@@ -111,7 +112,7 @@ describe('a node goes on serving good ones while others send it', () => {
   test('a handshake that somebody has changed on its way', async () => {
     const target = await attack(MESSAGES / 3, (address, seed) =>
       withLink(address, async (link) => {
-        const prng = Prng.seeded(2, seed);
+        const prng = seededPrng(2, seed);
         // Half of them change the hello, the others the proof.
         let writes = prng.below(2);
         const write = link.write.bind(link);
@@ -126,7 +127,7 @@ describe('a node goes on serving good ones while others send it', () => {
   test('frames that somebody has changed on their way', async () => {
     const target = await attack(MESSAGES / 3, (address, seed) =>
       withLink(address, async (link) => {
-        const prng = Prng.seeded(3, seed);
+        const prng = seededPrng(3, seed);
         const established = await link.shakeHands(`m${seed}`);
         const write = link.write.bind(link);
         link.write = (bytes) => {
@@ -144,7 +145,7 @@ describe('a node goes on serving good ones while others send it', () => {
   test('nonsense from a node that has the key', async () => {
     await attack(times(100, 2_000), (address, seed) =>
       withLink(address, async (link) => {
-        const prng = Prng.seeded(4, seed);
+        const prng = seededPrng(4, seed);
         const established = await link.shakeHands('mad');
         for (let packets = 0; packets < 10 && !link.isOver; packets++) {
           link.send(established, ...Array.from({ length: prng.below(6) }, () => randomPart(prng)));
@@ -157,7 +158,7 @@ describe('a node goes on serving good ones while others send it', () => {
   test('bytes that are not gRPC', async () => {
     const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
     await attack(RAW_CONNECTIONS, async (address, seed) => {
-      const prng = Prng.seeded(5, seed);
+      const prng = seededPrng(5, seed);
       const { host, port } = parseHostPort(address)!;
       const socket = connectTcp({ host, port });
       socket.on('error', () => {});
@@ -170,7 +171,7 @@ describe('a node goes on serving good ones while others send it', () => {
 });
 
 test('a node survives a peer that answers with nonsense', async () => {
-  const prng = Prng.seeded(6);
+  const prng = seededPrng(6);
   const server = new Server();
   server.addService(PEER_SERVICE, {
     link: (stream: ServerDuplexStream<Buffer, Buffer>) => {

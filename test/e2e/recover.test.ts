@@ -4,12 +4,13 @@ import { expect, it } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
 import { type RunningNode, startNode } from '../../src/embedded.js';
 import { utf8Text } from '../../src/lib/bytes.js';
-import { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/prng.js';
 import { type RecoveryReport, recover } from '../../src/recovery.js';
 import { AppendIds } from '../../src/tools/import/append-ids.js';
 import { jsonlParser } from '../../src/tools/import/jsonl.js';
 import { damageSomewhere } from '../support/leveldb-files.js';
 import { anyCall, silentLogger } from '../support/open-node.js';
+import { seededPrng } from '../support/seeds.js';
 import { anAppend, anOrder, aRemove, eventsOf, stateOf } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { times } from '../support/thorough.js';
@@ -33,7 +34,7 @@ it(
     for (let seed = 0; seed < times(20, 300); seed++) {
       const directory = await temporaryDirectory();
       await cp(healthy, directory, { recursive: true });
-      const damage = await damageSomewhere(join(directory, 'store'), Prng.seeded(seed));
+      const damage = await damageSomewhere(join(directory, 'store'), seededPrng(seed));
       // The documented case: damage that looks like a write which was never acknowledged.
       if (damage.looksTorn) continue;
       await expectRecovery(directory, written, JSON.stringify({ seed, ...damage }));
@@ -115,7 +116,7 @@ async function salvagedOrders({ salvageFile }: RecoveryReport): Promise<string[]
 async function filledDirectory(directory: string): Promise<Written> {
   // With this seed every removed customer appends again later. Of one that does not (seed 5 has one) damage can bring the
   // events back so that nothing tells of their removal: docs/reference/recovery.md says so.
-  const random = Prng.seeded(6);
+  const random = seededPrng(6);
   const written: Written = new Map();
   for (let session = 1; session <= SESSIONS; session++) {
     const node = await start(directory);

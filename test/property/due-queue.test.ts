@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { DueQueue } from '../../src/lib/due-queue.js';
-import { Prng } from '../../src/lib/prng.js';
+import { seededPrng } from '../support/seeds.js';
 
 it('a due queue agrees with a search through all times', () => {
-  const random = Prng.seeded(1);
+  const random = seededPrng(1);
   const queue = new DueQueue<number>();
   const times = new Map<number, number>();
   for (let step = 0; step < 5000; step++) {

@@ -4,9 +4,9 @@ import type { FoldedEvent } from '../../src/core/model/aggregate.js';
 import { type EventsBehind, eventsBehind } from '../../src/core/model/events-behind.js';
 import { type Aggregate, customer, defineAggregate, z } from '../../src/core/model/index.js';
 import { PartialFold } from '../../src/core/model/partial-fold.js';
-import { Prng } from '../../src/lib/prng.js';
 import { generateShop } from '../../src/tools/generate/generate-shop.js';
 import { recorded } from '../support/given.js';
+import { seededPrng } from '../support/seeds.js';
 
 type Path = readonly string[];
 
@@ -118,7 +118,7 @@ describe('the events behind a value', () => {
         (seed, count, pick, isToldLate) => {
           const shop = generateShop({ seed, customers: 1, eventsPerCustomer: count, ...span });
           const happened = [...shop].flatMap((append) => append.events);
-          const told = isToldLate ? Prng.seeded(seed).shuffled(happened) : happened;
+          const told = isToldLate ? seededPrng(seed).shuffled(happened) : happened;
           const events = told.map(({ occurredAt, ...event }, revision) =>
             recorded({ ...event, revision, occurredAtMs: occurredAt.getTime(), isTimeGiven: true }),
           );

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { LoggedStorage } from '../../src/adapters/logged-storage.js';
-import { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/prng.js';
 import type { LoggedEntry } from '../../src/ports/entry-log.js';
 import type { RowBatch } from '../../src/ports/storage.js';
 import { LoggedDisk, textsOf } from '../support/logged-disk.js';
+import { seededPrng } from '../support/seeds.js';
 
 const bytes = (text: string) => Buffer.from(text, 'latin1');
 const EVERYTHING = { start: bytes('k'), end: bytes('l') };
@@ -73,7 +74,7 @@ async function expectSame(storage: LoggedStorage, oracle: Oracle): Promise<void>
 
 describe('a storage with a write-ahead log', () => {
   it.each([1, 2, 3, 4, 5, 6])('keeps each acknowledged batch, and no half of one (seed %i)', async (seed) => {
-    const random = Prng.seeded(seed);
+    const random = seededPrng(seed);
     const disk = new LoggedDisk(seed, random.pick([600, 3000, 20_000]));
     let storage = await disk.open();
     let oracle = new Oracle();
@@ -109,7 +110,7 @@ describe('a storage with a write-ahead log', () => {
   ])(
     'answers lookups, and scans of the moment of their creation: %o',
     async ({ seed, rowsMax, segmentSizeBytes }) => {
-      const random = Prng.seeded(seed);
+      const random = seededPrng(seed);
       const storage = await new LoggedDisk(seed, segmentSizeBytes).open();
       const oracle = new Oracle();
       const commit = () => {
@@ -136,7 +137,7 @@ describe('a storage with a write-ahead log', () => {
 
   // A table is reused only if it is well filled and no scan has found rows in it.
   it('gives the same answers from reused tables, also to a scan that outlives several segments', async () => {
-    const random = Prng.seeded(4);
+    const random = seededPrng(4);
     const storage = await new LoggedDisk(4, 30_000).open();
     const oracle = new Oracle();
     for (let round = 0; round < 4; round++) {

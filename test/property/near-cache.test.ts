@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Lookup } from '../../src/client/types.js';
-import { Prng } from '../../src/lib/prng.js';
 import { AcknowledgedRevisions } from '../support/acknowledged-revisions.js';
 import { NearCacheWorld } from '../support/near-cache-world.js';
+import { seededPrng } from '../support/seeds.js';
 import { times } from '../support/thorough.js';
 
 const MAX_STALENESS_MS = 3_000;
@@ -20,7 +20,7 @@ const revisionIn = (found: Lookup<unknown>) => (found.status === 'found' ? Numbe
 
 /** Some thousand lookups through leader changes, broken streams, and snapshots, as the seed has them. */
 async function run(seed: number): Promise<Outcome> {
-  const random = Prng.seeded(seed);
+  const random = seededPrng(seed);
   const world = new NearCacheWorld(random, { maxStalenessMs: MAX_STALENESS_MS, sizeBytesMax: 1e9 });
   const { client } = world;
   const acknowledged = new AcknowledgedRevisions();

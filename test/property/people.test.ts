@@ -5,9 +5,10 @@ import { customerModel } from '../../src/core/model/index.js';
 import { NodePeople } from '../../src/features/identity/node-people.js';
 import type { FeatureCalls } from '../../src/features/own-streams.js';
 import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
-import { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/prng.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { type PeoplePort, PeopleWorkload } from '../support/people-property/workload.js';
+import { seededPrng } from '../support/seeds.js';
 import { times } from '../support/thorough.js';
 
 /** Fails some writes before or after they are done, as the death of the node that runs a call would. */
@@ -33,11 +34,11 @@ it.each([
   { seed: 2, probability: 0.02 },
 ])('persons agree with a naive oracle: %o', async ({ seed, probability }) => {
   const node = await openTestNode();
-  const random = Prng.seeded(seed);
-  const calls = failing(node.ownCalls, Prng.seeded(seed, 1), probability);
+  const random = seededPrng(seed);
+  const calls = failing(node.ownCalls, seededPrng(seed, 1), probability);
   const model = withReservedAggregates(customerModel);
   const people = new NodePeople(
-    { calls, model, clock: systemClock, random: Prng.seeded(seed, 2) },
+    { calls, model, clock: systemClock, random: seededPrng(seed, 2) },
     node.engine.catalog,
   );
   const port: PeoplePort = {

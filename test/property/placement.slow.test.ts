@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { makeHashringRing } from '../../src/adapters/hashring-ring.js';
 import { loadMax, type Placement, placementOf } from '../../src/core/cluster/placement.js';
 import type { ClusterRecord, Member } from '../../src/core/cluster/record.js';
-import { Prng } from '../../src/lib/prng.js';
 import { member, recordOf } from '../support/cluster-records.js';
+import { seededPrng } from '../support/seeds.js';
 import { isThorough, times } from '../support/thorough.js';
 
 const members = fc
@@ -115,7 +115,7 @@ describe('placement of any cluster', () => {
   it('is the same in whatever order members come, and whoever else is not active', () => {
     fc.assert(
       fc.property(records, fc.integer(), (record, seed) => {
-        const shuffled = Prng.seeded(seed).shuffled(record.members);
+        const shuffled = seededPrng(seed).shuffled(record.members);
         expect(placed({ ...record, members: shuffled })).toEqual(placed(record));
         const staying = record.members.filter(({ status }) => status === 'active' || status === 'dead');
         expect(placed({ ...record, index: 77, members: staying })).toEqual(placed(record));
@@ -154,7 +154,7 @@ function grown(
   nodeCount: number,
   options: { partitionCount: number; zoneCount?: number },
 ): ClusterRecord {
-  const prng = Prng.seeded(seed);
+  const prng = seededPrng(seed);
   const nodes = Array.from({ length: nodeCount }, (_, i) =>
     member(`${prng.uint32().toString(16)}-${i}`, {
       zone: options.zoneCount === undefined ? '' : `zone ${i % options.zoneCount}`,

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { GroupView } from '../../src/core/cluster/group-view.js';
 import { nextStep, type Step } from '../../src/core/cluster/plan.js';
-import { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/prng.js';
 import { PlannedGroup } from '../support/planned-group.js';
+import { seededPrng } from '../support/seeds.js';
 import { times } from '../support/thorough.js';
 
 /** Asks twice, the second time with everything in another order. */
@@ -95,7 +96,7 @@ describe('the plan', () => {
   it('keeps a quorum through any trouble, and comes to the placement when all is well', () => {
     let settled = 0;
     for (let seed = 0; seed < times(1000, 30_000); seed++) {
-      const prng = Prng.seeded(seed);
+      const prng = seededPrng(seed);
       const group = new PlannedGroup(prng);
       trouble(group, prng);
       group.heal();

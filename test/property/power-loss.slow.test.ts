@@ -1,9 +1,10 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import type { AppendResult } from '../../src/core/customer-store.js';
-import { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/prng.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { CrashDisk } from '../support/crash-disk.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
+import { seededPrng } from '../support/seeds.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../support/store-requests.js';
 
 const SEEDS = 250;
@@ -74,7 +75,7 @@ async function check(node: RingfoldNode, tried: readonly Tried[], story: string)
 let powerLosses = 0;
 
 async function run(seed: number): Promise<{ acknowledged: number; lostUnacknowledged: number }> {
-  const random = Prng.seeded(seed);
+  const random = seededPrng(seed);
   const store = new CrashDisk({ seed: seed + 1, writeDelayMicrotasksMax: 6 });
   const open = () => openTestNode({ store, settings: { partitions: 2 }, onFatal: () => undefined });
   const all: Tried[] = [];

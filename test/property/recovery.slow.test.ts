@@ -2,13 +2,14 @@ import { expect, it } from 'vitest';
 import { customerHash } from '../../src/core/hash.js';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
 import { utf8Text } from '../../src/lib/bytes.js';
-import { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/prng.js';
 import { kindAndSlotOf, ROW_KINDS } from '../../src/partition/rows/keys.js';
 import type { Row } from '../../src/ports/key-value-store.js';
 import { HurtStore } from '../support/hurt-store.js';
 import * as jobs from '../support/job-rounds.js';
 import { moveReplica } from '../support/moved-replica.js';
 import { anyCall } from '../support/open-node.js';
+import { seededPrng } from '../support/seeds.js';
 import { anAppend, anEvent, aRemove, eventsOf } from '../support/store-requests.js';
 import { times } from '../support/thorough.js';
 import { waitUntil } from '../support/wait-until.js';
@@ -45,7 +46,7 @@ class History {
   private lastNumber = 0;
 
   constructor(seed: number) {
-    this.random = Prng.seeded(seed);
+    this.random = seededPrng(seed);
   }
 
   async goOn(steps: number): Promise<void> {

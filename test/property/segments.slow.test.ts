@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import type { Calls } from '../../src/api/calls.js';
-import { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/prng.js';
 import { anyCall } from '../support/open-node.js';
+import { seededPrng } from '../support/seeds.js';
 import { DAY_MS, segmentsOf } from '../support/segments.js';
 import { CONDITIONS, type Fact, IDLE, Oracle } from '../support/segments-property/oracle.js';
 import { World } from '../support/segments-property/world.js';
@@ -26,8 +27,8 @@ class Workload {
   private appends = 0;
 
   constructor(seed: number) {
-    this.random = Prng.seeded(seed);
-    this.world = new World(Prng.seeded(seed, 1));
+    this.random = seededPrng(seed);
+    this.world = new World(seededPrng(seed, 1));
   }
 
   async step(): Promise<void> {

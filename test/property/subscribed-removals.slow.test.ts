@@ -9,10 +9,10 @@ import type {
   SubscriptionStep,
 } from '../../src/core/customer-store.js';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
-import { Prng } from '../../src/lib/prng.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import * as jobs from '../support/job-rounds.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
+import { seededPrng } from '../support/seeds.js';
 import { ShortPagesStore } from '../support/short-pages.js';
 import { anAppend, anEvent, aRemove, aSubscription } from '../support/store-requests.js';
 
@@ -85,7 +85,7 @@ function itemsOf({ removals = [], events }: SubscriptionStep, copy: Copy) {
 }
 
 async function run(seed: number): Promise<void> {
-  const random = Prng.seeded(seed);
+  const random = seededPrng(seed);
   const store = seed % 2 === 0 ? new MemoryStore() : new ShortPagesStore();
   const settings = { partitions: 2, tailBytesPerPartition: random.pick([1, 2000, 100_000]) };
   let node = await openTestNode({ store, settings, model });

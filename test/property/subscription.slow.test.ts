@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { decodeCheckpoint, encodeCheckpoint } from '../../src/codec/checkpoint.js';
 import type { SubscribedEvent, SubscribeRequest } from '../../src/core/customer-store.js';
-import { Prng } from '../../src/lib/prng.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
+import { seededPrng } from '../support/seeds.js';
 import { ShortPagesStore } from '../support/short-pages.js';
 import { anAppend, anOrder, aSubscription, orderIdOf } from '../support/store-requests.js';
 
@@ -39,7 +39,7 @@ async function take(node: RingfoldNode, checkpoint: string | undefined, count: n
 }
 
 async function run(seed: number): Promise<void> {
-  const random = Prng.seeded(seed);
+  const random = seededPrng(seed);
   const store = seed % 2 === 0 ? new MemoryStore() : new ShortPagesStore();
   // A tail so short that subscribers fall out of it all the time.
   const settings = { partitions: 3, tailBytesPerPartition: random.pick([1, 2000, 100_000]) };

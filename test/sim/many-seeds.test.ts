@@ -4,12 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
+import { RUN_SEED } from '../support/seeds.js';
 import { times } from '../support/thorough.js';
 import { onlySeed } from './simulate-seeds.js';
 
 const run = promisify(execFile);
 const SOAK = 'dist-sim/test/sim/soak/main.js';
-const FROM_SEED = 1_000_001;
+const FROM_SEED = RUN_SEED + 1_000_001;
 /** Besides them the usual run simulates some in the tests' own process (ringfold.test.ts), which is slower. */
 const SEEDS = times(20, 6000);
 /** Many times what it should take. */

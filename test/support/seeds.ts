@@ -9,11 +9,6 @@ import type { Random } from '../../src/ports/random.js';
 /** 0 in an ordinary run. */
 export const RUN_SEED = Number(process.env.RINGFOLD_SEED ?? 0);
 
-/** Returns so many consecutive seeds, from `first` in an ordinary run. */
-export function seeds(count: number, first = 0): number[] {
-  return Array.from({ length: count }, (_, at) => RUN_SEED + first + at);
-}
-
 /** Returns a generator that follows the run's seed. Use `Prng.seeded` only where a test depends on the very numbers. */
 export function seededPrng(seed: number, ...stream: readonly number[]): Prng {
   return Prng.seeded(RUN_SEED + seed, ...stream);

@@ -6,8 +6,8 @@ import { assignReplicas } from '../../src/core/cluster/assign-replicas.js';
 import { clusterGroupPlacement } from '../../src/core/cluster/cluster-group-placement.js';
 import { placementOf, votersOf } from '../../src/core/cluster/placement.js';
 import type { Member } from '../../src/core/cluster/record.js';
-import { Prng } from '../../src/lib/prng.js';
 import { member, recordOf } from '../support/cluster-records.js';
+import { seededPrng } from '../support/seeds.js';
 
 const placed = (members: readonly Member[], settings?: Parameters<typeof recordOf>[1]) =>
   placementOf(recordOf(members, settings), makeHashringRing);
@@ -135,7 +135,7 @@ describe('the replicas of a partition', () => {
     });
     fc.assert(
       fc.property(tight, ({ partitionCount, nodeCount, seed, ...rest }) => {
-        const prng = Prng.seeded(seed);
+        const prng = seededPrng(seed);
         const nodes = Array.from({ length: nodeCount }, (_, i) => i);
         // Few preferences, shared by many, are hardest to meet.
         const orders = [prng.shuffled(nodes), prng.shuffled(nodes)];

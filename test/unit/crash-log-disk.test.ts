@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { Prng } from '../../src/lib/prng.js';
 import { SECTOR_BYTES } from '../../src/ports/log-files.js';
 import { CrashLogDisk } from '../support/crash-log-disk.js';
+import { seededPrng } from '../support/seeds.js';
 
 /** Returns what 200 seeds leave of three sectors `old` that were being overwritten with `NEW`. */
 async function outcomesOf(fault: (disk: CrashLogDisk) => unknown): Promise<string[]> {
@@ -9,7 +9,7 @@ async function outcomesOf(fault: (disk: CrashLogDisk) => unknown): Promise<strin
     Buffer.concat([...letters].map((one) => Buffer.alloc(SECTOR_BYTES, one)));
   const outcomes = new Set<string>();
   for (let seed = 1; seed <= 200; seed++) {
-    const disk = new CrashLogDisk(Prng.seeded(seed));
+    const disk = new CrashLogDisk(seededPrng(seed));
     const files = disk.files();
     await files.write(0, 0, sectors('old'));
     disk.holdWrites();
@@ -42,7 +42,7 @@ describe('the simulated disk of the write-ahead log', () => {
   });
 
   it('lets no crashed process write', async () => {
-    const disk = new CrashLogDisk(Prng.seeded(1));
+    const disk = new CrashLogDisk(seededPrng(1));
     const files = disk.files();
     disk.kill();
     await expect(files.write(1, 0, Buffer.from('late'))).rejects.toMatchObject({ reason: 'closed' });

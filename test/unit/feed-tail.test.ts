@@ -4,12 +4,12 @@ import type { StreamRemoval } from '../../src/core/customer-store.js';
 import { customerHash } from '../../src/core/hash.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
-import { Prng } from '../../src/lib/prng.js';
 import type { Feed } from '../../src/partition/feed/feed.js';
 import { Tail } from '../../src/partition/feed/tail.js';
 import { customerAddress, SlotKeys } from '../../src/partition/rows/keys.js';
 import type { ByteRange, Row } from '../../src/ports/storage.js';
 import { feedOver } from '../support/feed-over.js';
+import { seededPrng } from '../support/seeds.js';
 import { anOrder } from '../support/store-requests.js';
 
 const TAIL_BYTES = 4096;
@@ -97,7 +97,7 @@ describe('a tail of large commits', () => {
 it.each([0, 30_000])(
   'a feed finds the wanted events of one customer among those of many others, after index %s',
   async (fromIndex) => {
-    const random = Prng.seeded(7);
+    const random = seededPrng(7);
     const keys = new SlotKeys(1);
     const rows: Row[] = [];
     const wanted: string[] = [];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { LogTail } from '../../src/engines/raft/replica/log-tail.js';
-import { Prng } from '../../src/lib/prng.js';
+import { seededPrng } from '../support/seeds.js';
 
 /** What an entry counts besides its payload. */
 const OVERHEAD_BYTES = 400;
@@ -82,7 +82,7 @@ describe('the tail of a log', () => {
   });
 
   it('counts as a list of sizes does', () => {
-    const random = Prng.seeded(7);
+    const random = seededPrng(7);
     for (let run = 0; run < 200; run++) {
       const max = 1000 * random.between(1, 11);
       const tail = new LogTail(max);

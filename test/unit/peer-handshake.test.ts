@@ -13,11 +13,11 @@ import {
   NotALinkMessage,
   PART,
 } from '../../src/codec/peer-link.js';
-import { Prng } from '../../src/lib/prng.js';
+import { seededPrng } from '../support/seeds.js';
 
 const KEY = new Uint8Array(32).fill(1);
 const NEW_KEY = new Uint8Array(32).fill(2);
-const random = Prng.seeded(11);
+const random = seededPrng(11);
 
 interface Said {
   nodeId?: string;

@@ -14,7 +14,7 @@ import {
   NotALinkMessage,
   PART,
 } from '../../src/codec/peer-link.js';
-import { Prng } from '../../src/lib/prng.js';
+import { seededPrng } from '../support/seeds.js';
 
 const SECRET = new Uint8Array(32).fill(9);
 const NO_FRAME = { id: 0, body: Buffer.alloc(0), isContinued: false, amount: 0 };
@@ -45,7 +45,7 @@ function carry(
 
 describe('a queue and an inbox', () => {
   test('carry every message whole, in the order of its lane, in packets of bounded size', () => {
-    const prng = Prng.seeded(5);
+    const prng = seededPrng(5);
     const queue = new PacketQueue(PEER_BOUNDS);
     const inbox = new Inbox(PEER_BOUNDS.messageBytesMax);
     const frames: Uint8Array[] = [];
@@ -201,7 +201,7 @@ describe('seals', () => {
 });
 
 test('what is no message of a link is told as such, whatever it is', () => {
-  const prng = Prng.seeded(3);
+  const prng = seededPrng(3);
   const nested = Buffer.alloc(60_000, 0x0b);
   for (const bytes of [
     Buffer.alloc(0),
@@ -218,7 +218,7 @@ test('what is no message of a link is told as such, whatever it is', () => {
 });
 
 test('pauses between attempts grow to their bound and are spread', () => {
-  const random = Prng.seeded(2);
+  const random = seededPrng(2);
   for (let failures = 0; failures < 20; failures++) {
     const longestMs = Math.min(500, 50 * 2 ** (failures + 1));
     const delays = Array.from({ length: 200 }, () => reconnectDelayMs(failures, PEER_BOUNDS, random));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Prng } from '../../src/lib/prng.js';
 import { RaftChaos } from '../support/raft-chaos.js';
+import { seededPrng } from '../support/seeds.js';
 import { times } from '../support/thorough.js';
 
 /**
@@ -13,7 +13,7 @@ describe('a Raft group under chance', () => {
     const seeds = times(300, 20_000);
     const totals = { committed: 0, elections: 0, changes: 0, snapshots: 0, crashes: 0, truncations: 0 };
     for (let seed = 1; seed <= seeds; seed++) {
-      const chaos = new RaftChaos(Prng.seeded(seed));
+      const chaos = new RaftChaos(seededPrng(seed));
       try {
         chaos.run(3000);
         chaos.settle();
@@ -29,7 +29,7 @@ describe('a Raft group under chance', () => {
 
   it('does the same with the same seed', () => {
     const story = (seed: number) => {
-      const chaos = new RaftChaos(Prng.seeded(seed));
+      const chaos = new RaftChaos(seededPrng(seed));
       chaos.run(3000);
       return chaos.fingerprint;
     };

@@ -10,7 +10,6 @@ import { readBlock } from '../../src/adapters/leveldb/verify/block-format.js';
 import { readLog } from '../../src/adapters/leveldb/verify/log-format.js';
 import { dataBlockHandles, verifyTable } from '../../src/adapters/leveldb/verify/table-format.js';
 import { verifyFiles } from '../../src/adapters/leveldb/verify-files.js';
-import { Prng } from '../../src/lib/prng.js';
 import {
   copyOfDirectory,
   damageSomewhere,
@@ -21,6 +20,7 @@ import {
 } from '../support/leveldb-files.js';
 import { leveldbLog } from '../support/leveldb-log-writer.js';
 import { ALL_KEYS, drain, texts } from '../support/rows.js';
+import { seededPrng } from '../support/seeds.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { times } from '../support/thorough.js';
 
@@ -74,7 +74,7 @@ describe('a table', () => {
 });
 
 describe('a write-ahead file', () => {
-  const random = Prng.seeded(7);
+  const random = seededPrng(7);
   const records = Array.from({ length: 40 }, (_, at) =>
     Buffer.from(random.bytes(at % 7 === 0 ? 50_000 : 500)),
   );
@@ -127,7 +127,7 @@ describe('a store', () => {
   it('that is damaged anywhere has rows that were written, in order, and all those that are not hurt', async () => {
     const healthy = await filledLevelDb(4, 400);
     const written = new Map(await rowsOf(await copyOfDirectory(healthy)));
-    const random = Prng.seeded(11);
+    const random = seededPrng(11);
     for (let run = 0; run < times(25, 500); run++) {
       const directory = await copyOfDirectory(healthy);
       await damageSomewhere(directory, random);

@@ -7,9 +7,9 @@ import { toStoreError } from '../../src/adapters/level/level-errors.js';
 import { markerAbove, markerBelow } from '../../src/adapters/leveldb/compaction.js';
 import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { AssertionError } from '../../src/lib/assert.js';
-import { Prng } from '../../src/lib/prng.js';
 import { StoreError } from '../../src/ports/key-value-store.js';
 import { bytes, scanTexts, write } from '../support/rows.js';
+import { seededPrng } from '../support/seeds.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 test('a second open of the same directory says locked, in this process and from another', async () => {
@@ -84,7 +84,7 @@ describe('compaction', () => {
   }
 
   async function fill(store: LevelDbStore, seed: number, prefixes: string): Promise<void> {
-    const random = Prng.seeded(seed);
+    const random = seededPrng(seed);
     for (let batchNumber = 0; batchNumber < 40; batchNumber++) {
       const batch = store.batch();
       for (let row = 0; row < 20; row++) {
@@ -121,7 +121,7 @@ describe('compaction', () => {
 
   test.each([1, 2, 3, 4, 5, 6])('leaves nothing among many tables and levels (seed %i)', async (seed) => {
     const { store, directory } = await opened();
-    const random = Prng.seeded(seed);
+    const random = seededPrng(seed);
     if (random.chance(0.5)) await fill(store, seed, 'abmxyz');
     if (random.chance(0.5)) await store.compact({ start: bytes('a'), end: bytes('z') });
     if (random.chance(0.5)) await fill(store, seed + 100, 'mn');

@@ -2,8 +2,9 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type LogEnd, readLog } from '../../src/adapters/leveldb/verify/log-format.js';
 import { readWriteAheadLog } from '../../src/adapters/leveldb/verify/verify-logs.js';
-import { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/prng.js';
 import { batchRecord, leveldbLog } from '../support/leveldb-log-writer.js';
+import { seededPrng } from '../support/seeds.js';
 
 const BLOCK_SIZE_BYTES = 32 * 1024;
 const HEADER_SIZE_BYTES = 7;
@@ -36,7 +37,7 @@ const recordSizes = fc.array(
 test('reads what LevelDB writes, whatever the sizes of the records', () => {
   fc.assert(
     fc.property(recordSizes, fc.nat(), (sizes, seed) => {
-      const random = Prng.seeded(seed);
+      const random = seededPrng(seed);
       const records = sizes.map((sizeBytes) => payload(random, sizeBytes));
       const { records: found, end } = read(leveldbLog(records));
       expect(end).toEqual({ kind: 'clean' });
@@ -52,7 +53,7 @@ test('an empty log is clean', () => {
 
 describe('damage', () => {
   test('any flipped bit of a fragment, the last included, is damage; of padding, nothing', () => {
-    const random = Prng.seeded(4);
+    const random = seededPrng(4);
     const sizes = [300, 40_000, 10, 32_000, 700, 70_000, 5, 500];
     const log = leveldbLog(sizes.map((sizeBytes) => payload(random, sizeBytes)));
     for (let round = 0; round < 400; round++) {
@@ -66,7 +67,7 @@ describe('damage', () => {
   });
 
   test('each bit of the last header is covered: length, type and checksum', () => {
-    const random = Prng.seeded(5);
+    const random = seededPrng(5);
     const log = leveldbLog([payload(random, 600), payload(random, 400)]);
     const lastHeader = HEADER_SIZE_BYTES + 600;
     for (let bit = 0; bit < 8 * HEADER_SIZE_BYTES; bit++) {
@@ -77,7 +78,7 @@ describe('damage', () => {
   });
 
   test('a page of zeros before the last record is damage, even where it hides the ends of records', () => {
-    const random = Prng.seeded(6);
+    const random = seededPrng(6);
     const log = leveldbLog(Array.from({ length: 100 }, () => payload(random, random.below(3001))));
     for (let page = 0; (page + 2) * 4096 < log.length - 3000; page++) {
       const damaged = Buffer.from(log).fill(0, page * 4096, (page + 1) * 4096);
@@ -86,7 +87,7 @@ describe('damage', () => {
   });
 
   test('a log that lost its beginning is damage', () => {
-    const random = Prng.seeded(7);
+    const random = seededPrng(7);
     const log = leveldbLog([payload(random, 100), payload(random, 100_000), payload(random, 100)]);
     expect(read(log.subarray(BLOCK_SIZE_BYTES)).end.kind).toBe('damaged');
   });
@@ -105,7 +106,7 @@ describe('damage', () => {
 });
 
 describe('what a power loss leaves', () => {
-  const random = Prng.seeded(8);
+  const random = seededPrng(8);
   const acknowledged = [300, 40_000, 900].map((sizeBytes) => payload(random, sizeBytes));
 
   /** A log whose last record of so many bytes was under way, and where that record begins. */

@@ -4,7 +4,6 @@ import { ClassicLevel } from 'classic-level';
 import { describe, expect, test } from 'vitest';
 import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { verifyFiles } from '../../src/adapters/leveldb/verify-files.js';
-import { Prng } from '../../src/lib/prng.js';
 import {
   copyOfDirectory,
   fileNames,
@@ -13,6 +12,7 @@ import {
   SMALL_LEVELDB,
 } from '../support/leveldb-files.js';
 import { ALL_KEYS, bytes, drain, write } from '../support/rows.js';
+import { seededPrng } from '../support/seeds.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const MARK = 'secret.example';
@@ -33,7 +33,7 @@ describe('the keys of deleted rows', () => {
     'are in no file after a compaction, and all other rows stay (seed %i)',
     async (seed) => {
       const directory = await temporaryDirectory();
-      const random = Prng.seeded(seed);
+      const random = seededPrng(seed);
       const kept = new Set<string>();
       let store = await opened(directory);
       for (let round = 0; round < 12; round++) {
@@ -104,7 +104,7 @@ test('a power loss while keys are overwritten leaves MANIFEST intact, whichever 
   expect([before.includes(MARK), after.includes(MARK)]).toEqual([true, false]);
 
   const expected = await rowsDigest(await copyOfDirectory(directory));
-  const random = Prng.seeded(1);
+  const random = seededPrng(1);
   for (let round = 0; round < 5; round++) {
     const mixed = Buffer.from(after);
     for (let at = 0; at < before.length; at += SECTOR_SIZE_BYTES)

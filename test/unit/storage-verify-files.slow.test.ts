@@ -5,7 +5,6 @@ import { isIntactBlock, readBlock, readBlockHandle } from '../../src/adapters/le
 import { ByteReader, userKey } from '../../src/adapters/leveldb/verify/byte-reader.js';
 import { readWriteAheadLog } from '../../src/adapters/leveldb/verify/verify-logs.js';
 import { type KeySpan, verifyFiles } from '../../src/adapters/leveldb/verify-files.js';
-import { Prng } from '../../src/lib/prng.js';
 import {
   copyOfDirectory,
   damageSomewhere,
@@ -15,6 +14,7 @@ import {
   rowsDigest,
 } from '../support/leveldb-files.js';
 import { batchRecord, leveldbLog } from '../support/leveldb-log-writer.js';
+import { seededPrng } from '../support/seeds.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 test('a store that is well has no findings, nor has an empty or a missing directory', async () => {
@@ -35,7 +35,7 @@ test('of 200 bits flipped and pages zeroed, each is found or harms no row', asyn
   let found = 0;
   for (let seed = 0; seed < 200; seed++) {
     const copy = await copyOfDirectory(original);
-    const damage = await damageSomewhere(copy, Prng.seeded(seed));
+    const damage = await damageSomewhere(copy, seededPrng(seed));
     const findings = await verifyFiles(copy);
     if (findings.length > 0) found += 1;
     else if (!damage.looksTorn) expect(await rowsDigest(copy), JSON.stringify(damage)).toBe(rows);

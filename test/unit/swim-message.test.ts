@@ -9,7 +9,7 @@ import {
   MESSAGE_TYPE,
   profileProblem,
 } from '../../src/adapters/swim/gossip-message.js';
-import { Prng } from '../../src/lib/prng.js';
+import { seededPrng } from '../support/seeds.js';
 
 const META: GossipMeta = {
   nodeId: 'ä-1',
@@ -107,7 +107,7 @@ describe('messages of gossip', () => {
   });
 
   test('random bytes and spoilt messages are refused or understood, never thrown at', () => {
-    const random = Prng.seeded(2);
+    const random = seededPrng(2);
     const valid = compound([encoded(MESSAGE_TYPE.sync, HOST), encoded(MESSAGE_TYPE.ping, { seq: 5 })]);
     for (let time = 0; time < 5000; time++) {
       const spoilt = Buffer.from(valid);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { GOSSIP_BOUNDS } from '../../src/adapters/swim/bounds.js';
 import { datagramSeal, GOSSIP_KEY_BYTES } from '../../src/adapters/swim/datagram-seal.js';
-import { Prng } from '../../src/lib/prng.js';
+import { seededPrng } from '../support/seeds.js';
 
 const MESSAGE = Buffer.from('a message');
 const key = (fill: number) => new Uint8Array(GOSSIP_KEY_BYTES).fill(fill);
@@ -47,7 +47,7 @@ test('a datagram with any bit changed, or any byte missing, is not opened', () =
 });
 
 test('random bytes are not opened', () => {
-  const random = Prng.seeded(1);
+  const random = seededPrng(1);
   const seals = [datagramSeal([key(1)]), datagramSeal([])];
   for (let time = 0; time < 2000; time++) {
     const bytes = random.bytes(random.below(101));

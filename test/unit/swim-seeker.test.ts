@@ -3,8 +3,8 @@ import { GOSSIP_BOUNDS } from '../../src/adapters/swim/bounds.js';
 import { HostTable } from '../../src/adapters/swim/host-table.js';
 import { Seeker } from '../../src/adapters/swim/seeker.js';
 import { formatHostPort } from '../../src/lib/host-port.js';
-import { Prng } from '../../src/lib/prng.js';
 import { RecordingLogger } from '../support/recording-logger.js';
+import { seededPrng } from '../support/seeds.js';
 
 const OWN = '10.0.0.1:7';
 const WARN_INTERVAL_MS = 1000;
@@ -17,7 +17,7 @@ function setUp() {
   const lookups: string[] = [];
   const seeker = new Seeker({
     logger,
-    prng: Prng.seeded(1),
+    prng: seededPrng(1),
     family: 4,
     ownHost: OWN,
     warnIntervalMs: WARN_INTERVAL_MS,
