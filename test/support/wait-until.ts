@@ -10,10 +10,7 @@ const SIMULATED_WAIT_MS_MAX = 20_000;
 
 /** Most conditions come true within a few turns of the event loop. Spinning longer takes a processor from the nodes. */
 const SPIN_MS = 5;
-const POLL_INTERVAL_MS_MIN = 1;
-const POLL_INTERVAL_MS_MAX = 20;
-/** A long wait is polled more rarely, and is prolonged by at most this share. */
-const POLL_SHARE = 0.02;
+const POLL_INTERVAL_MS = 1;
 
 type Condition = () => boolean | Promise<boolean>;
 type Description = string | (() => string);
@@ -31,12 +28,12 @@ export class Waiter {
   }
 
   static inRealTime(): Waiter {
-    const rest = (waitedMs: number) => (waitedMs < SPIN_MS ? nextTurn() : pause(intervalAfter(waitedMs)));
+    const rest = (waitedMs: number) => (waitedMs < SPIN_MS ? nextTurn() : pause(POLL_INTERVAL_MS));
     return new Waiter(() => performance.now(), rest, WAIT_MS_MAX);
   }
 
   static onSimulated(clock: Clock): Waiter {
-    const rest = (waitedMs: number) => sleep(clock, intervalAfter(waitedMs));
+    const rest = () => sleep(clock, POLL_INTERVAL_MS);
     return new Waiter(() => clock.monotonicMs(), rest, SIMULATED_WAIT_MS_MAX);
   }
 
@@ -75,7 +72,3 @@ export class Waiter {
 }
 
 export const { until: waitUntil, patiently } = Waiter.inRealTime();
-
-function intervalAfter(waitedMs: number): number {
-  return Math.min(Math.max(POLL_INTERVAL_MS_MIN, waitedMs * POLL_SHARE), POLL_INTERVAL_MS_MAX);
-}
