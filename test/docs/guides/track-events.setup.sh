@@ -1,0 +1,2 @@
+link_package @segment/analytics-next
+link_package @segment/analytics-node
