@@ -1,4 +1,5 @@
 /** The third release writes a shop's data. This version must then give the same answers, also to that release's programs. */
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Client } from '../../src/client/index.js';
@@ -162,7 +163,11 @@ describe.runIf(release)('of the third release', () => {
     await released.node.kill('SIGTERM');
     const expectRestored = async () => {
       const target = await startRingfold(await temporaryDirectory(), { args: ['--partitions', '2'] });
-      await succeed(['restore', repository, '--address', target.address]);
+      const newest = readdirSync(repository)
+        .filter((name) => /^\d{4}-/.test(name))
+        .sort()
+        .at(-1)!;
+      await succeed(['restore', join(repository, newest), '--address', target.address]);
       await expectAnswers(currentLibrary, target, released.answers);
     };
     await expectRestored();
