@@ -9,6 +9,7 @@ import { LocalCluster } from '../support/local-cluster.js';
 import { reportNotInstalled } from '../support/not-tested.js';
 import { startRealNode } from '../support/real-node.js';
 import { finished, spawnRingfold } from '../support/ringfold-process.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const PACKAGE = join(ROOT, 'clients', 'python');
@@ -113,6 +114,14 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
     await passes('people', { NODE_ADDRESS: address, REMOVED_EMAIL: email });
   });
 
+  it('defines and reads segments', async () => passes('segments', { NODE_ADDRESS: (await node()).address }));
+
+  it('redacts, and waits for the erasure', async () => {
+    const dataDir = await temporaryDirectory();
+    const { address } = await node({ ephemeral: false, dataDir });
+    await passes('erasure', { NODE_ADDRESS: address, DATA_DIRECTORY: dataDir });
+  });
+
   it('works after a fork, or names it', async () => passes('fork', { NODE_ADDRESS: (await node()).address }));
 
   it('connects with TLS and a client certificate', async () => {
@@ -140,6 +149,7 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
       NODE_ADDRESS: address,
       OPS_TOKEN: ops,
       READER_TOKEN: reader,
+      ERASER_TOKEN: await grant(ops, 'eraser', '--read', '*', '--remove', '*'),
       LEAVER_TOKEN: await grant(ops, 'leaver', '--read', '*'),
       REVOKE_LEAVER: JSON.stringify([process.execPath, join(ROOT, 'dist', 'main.js'), ...revoke]),
     });
@@ -153,5 +163,8 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
     await passes('routing', { PIDS_BY_ADDRESS: JSON.stringify(pids) });
     await passes('failover', { PIDS_BY_ADDRESS: JSON.stringify(pids) });
     expect(cluster.running).toHaveLength(2);
+    const running = cluster.running.map(({ process }) => process.address);
+    const lost = Object.keys(pids).find((address) => !running.includes(address))!;
+    await passes('incomplete_receipt', { NODE_ADDRESS: running[0]!, LOST_ADDRESS: lost });
   });
 });

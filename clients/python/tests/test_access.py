@@ -1,4 +1,4 @@
-"""With a node that has the accounts `ops` and `reader`; test/clients/python.test.ts starts it."""
+"""With a node that has accounts; test/clients/python.test.ts starts it."""
 
 import asyncio
 import json
@@ -28,6 +28,15 @@ class Access(IsolatedAsyncioTestCase):
                     await client.append("ben", Event("registered"))
             self.assertEqual(raised.exception.code, code)
             self.assertNotRegex(str(raised.exception), f"gave up|{reader[:-8]}")
+
+    async def test_only_a_chosen_replacement_needs_the_right_to_append(self) -> None:
+        async with connect(os.environ["NODE_ADDRESS"], token=os.environ["OPS_TOKEN"]) as client:
+            await client.append("cy", Event("note-added", {"text": "private"}))
+        async with connect(os.environ["NODE_ADDRESS"], token=os.environ["ERASER_TOKEN"]) as client:
+            with self.assertRaises(RingfoldError) as raised:
+                await client.redact("cy", 0, "text", replacement="chosen")
+            self.assertEqual(raised.exception.code, "PERMISSION_DENIED")
+            self.assertFalse((await client.redact("cy", 0, "text")).repeated)
 
     async def test_a_revocation_surfaces_when_the_seed_is_gone(self) -> None:
         host, port = os.environ["NODE_ADDRESS"].split(":")

@@ -196,7 +196,7 @@ class Calls(IsolatedAsyncioTestCase):
 
     async def test_names_a_value_that_is_not_json(self) -> None:
         for foreign in (b"plain text", b"\xff\xfe\x00"):
-            with mock.patch("ringfold._requests._json", return_value=foreign):
+            with mock.patch("ringfold._requests.json_bytes", return_value=foreign):
                 await self.client.values.put(self.who, "avatar", None)
             error = await self.fails("INVALID_ARGUMENT", self.client.values.get(self.who, "avatar"))
             self.assertIn("'avatar' is not JSON", error.message)

@@ -1,9 +1,20 @@
 """The asyncio client of Ringfold, an event-sourced customer datastore. Start with `connect`."""
 
 from ._client import Client, connect
+from ._erasure import ErasureReceipt, NodeErasure, RedactResult
 from ._errors import ConflictError, RingfoldError
 from ._identifiers import customer_digest
 from ._people import Identified, Identifier, Link, Person, PersonCustomer, Refusal
+from ._segments import (
+    Condition,
+    Segment,
+    SegmentEvent,
+    SegmentExplanation,
+    SegmentMember,
+    SegmentPreview,
+    SegmentReason,
+    Segments,
+)
 from ._target import Tls
 from ._types import (
     Append,
@@ -33,9 +44,11 @@ __all__ = [
     "AppendResult",
     "Batch",
     "Client",
+    "Condition",
     "ConflictError",
     "Consistency",
     "DeleteValue",
+    "ErasureReceipt",
     "Event",
     "Expected",
     "ExpectedVersion",
@@ -47,14 +60,23 @@ __all__ = [
     "KeyRange",
     "Link",
     "Lookup",
+    "NodeErasure",
     "Person",
     "PersonCustomer",
     "PutValue",
     "RecordedEvent",
+    "RedactResult",
     "Refusal",
     "Removal",
     "RemoveResult",
     "RingfoldError",
+    "Segment",
+    "SegmentEvent",
+    "SegmentExplanation",
+    "SegmentMember",
+    "SegmentPreview",
+    "SegmentReason",
+    "Segments",
     "Tls",
     "Value",
     "Values",

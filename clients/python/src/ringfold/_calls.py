@@ -41,10 +41,21 @@ class Calls:
         )
 
     async def unary(
-        self, method: str, request: "pb._Message", customer_id: str | None, timeout: float | None
+        self,
+        method: str,
+        request: "pb._Message",
+        customer_id: str | None,
+        timeout: float | None,
+        is_long_poll: bool = False,
     ) -> bytes:
+        """A node holds a long poll on purpose, so a late answer is no reason to ask another node."""
         encoded = encode(request)
-        return await self._retry(lambda node, _: node.channel.unary(method, encoded), customer_id, timeout)
+        return await self._retry(
+            lambda node, _: node.channel.unary(method, encoded),
+            customer_id,
+            timeout,
+            is_long_poll=is_long_poll,
+        )
 
     async def stream(
         self,
@@ -81,18 +92,20 @@ class Calls:
         customer_id: str | None,
         timeout: float | None,
         is_idempotent: bool = True,
+        is_long_poll: bool = False,
     ) -> _Result:
         seconds = self.seconds(timeout)
         deadline = monotonic() + seconds
         node: Connection | None = None
         reason: RingfoldError | None = None
         failures = 0
+        may_abandon = is_idempotent and not is_long_poll
         try:
             async with asyncio.timeout(seconds), self._places:
                 while True:
                     node = await self._cluster.choose(customer_id, avoided=node)
                     try:
-                        if is_idempotent and failures == 0 and len(self._cluster.connected) > 1:
+                        if may_abandon and failures == 0 and len(self._cluster.connected) > 1:
                             return await _briefly(attempt(node, deadline - monotonic()), node)
                         return await attempt(node, deadline - monotonic())
                     except RingfoldError as error:

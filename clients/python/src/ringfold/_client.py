@@ -10,15 +10,18 @@ from typing import Any, Literal, Self, TypeVar
 from uuid import UUID
 from weakref import WeakValueDictionary
 
+from . import _erasure as erasure
 from . import _messages as pb
 from . import _people as people
 from . import _requests as requests
 from . import _results as results
 from ._calls import Calls, timed_out
 from ._cluster import Cluster, backoff_seconds
+from ._erasure import ErasureReceipt, RedactResult
 from ._errors import ConflictError, RingfoldError, invalid
 from ._paths import path_steps
 from ._people import Identified, Person
+from ._segments import Segments
 from ._target import Target, Tls, parse_target
 from ._types import (
     Append,
@@ -78,6 +81,7 @@ class Client:
         self._calls = Calls(self._cluster)
         self._turns: WeakValueDictionary[tuple[str, str], asyncio.Lock] = WeakValueDictionary()
         self.values = Values(self._calls)
+        self.segments = Segments(self._calls)
 
     def __repr__(self) -> str:
         return f"<ringfold.Client {','.join(self._cluster.target.seeds)}>"
@@ -267,6 +271,40 @@ class Client:
         call = pb.ExchangeCall(remove=request)
         removed = (await self._calls.exchange(customer_id, call, timeout, is_idempotent=False)).remove
         return RemoveResult(removed.removed_streams, removed.removed_values, removed.session_token)
+
+    async def redact(
+        self,
+        customer_id: str,
+        revision: int,
+        path: str | Sequence[str | int],
+        *,
+        aggregate: str = "customer",
+        replacement: object = erasure.REDACTED,
+        timeout: float | None = None,
+    ) -> RedactResult:
+        """Replaces one value of a stored event for good. It is safe to repeat.
+
+        States and indexes follow at once, and `await_erasure` waits until the old value has left the disks.
+
+        Args:
+            path: In the event as it is stored, such as `"text"`, `"metadata.ip"` or `["items", 0, "name"]`.
+            replacement: Any JSON that passes the event's schema. None is JSON's null.
+        """
+        request = erasure.redact_request(customer_id, revision, path, aggregate, replacement)
+        answer = pb.RedactResponse.FromString(
+            await self._calls.unary("Redact", request, customer_id, timeout)
+        )
+        return RedactResult(answer.repeated, answer.session_token)
+
+    async def await_erasure(
+        self, customer_ids: Sequence[str], *, wait: float = erasure.WAIT_SECONDS_DEFAULT
+    ) -> ErasureReceipt:
+        """Waits until the removed and redacted data of these customers has left the files of every node.
+
+        Check `complete`: after `wait` seconds it returns anyway, and names the nodes that have not
+        confirmed. An empty list means all customers.
+        """
+        return await erasure.await_erasure(self._calls, customer_ids, wait)
 
     async def read(
         self,

@@ -4,13 +4,12 @@ import json
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 
 from . import _messages as pb
-from ._errors import RingfoldError, invalid
-from ._results import moment
+from ._errors import invalid
+from ._results import known, moment
 
-_Name = TypeVar("_Name")
 _Status = Literal["found", "created", "suppressed"]
 _Kind = Literal["account", "guest", "anonymous"]
 
@@ -114,7 +113,7 @@ def person_request(
 
 def identified(response: pb.IdentifyResponse) -> Identified:
     return Identified(
-        status=_known(_STATUSES, response.status, "status"),
+        status=known(_STATUSES, response.status, "status"),
         customer_id=response.customer_id or None,
         linked=list(response.linked),
         refusals=[Refusal(one.kind, one.value, one.reason) for one in response.refusals],
@@ -137,7 +136,7 @@ def person(response: pb.GetPersonResponse) -> Person | None:
 def _customer(message: pb.PersonCustomer) -> PersonCustomer:
     return PersonCustomer(
         customer_id=message.customer_id,
-        kind=_known(_KINDS, message.kind, "kind of customer"),
+        kind=known(_KINDS, message.kind, "kind of customer"),
         identifiers=[Identifier(one.kind, one.value) for one in message.identifiers],
         state=_state(message.state),
     )
@@ -155,10 +154,3 @@ def _link(message: pb.PersonLink) -> Link:
 
 def _state(encoded: bytes) -> Any:
     return json.loads(encoded) if encoded else None
-
-
-def _known(names: Mapping[int, _Name], number: int, what: str) -> _Name:
-    if number not in names:
-        message = f"the node answered with {what} {number}, which this client does not know"
-        raise RingfoldError("INTERNAL", f"{message}; upgrade the client")
-    return names[number]

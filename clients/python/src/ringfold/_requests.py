@@ -89,11 +89,11 @@ def events(given: Event | Sequence[Event]) -> list[pb.ProposedEvent]:
 
 def keys(selected: Key | KeyRange) -> pb.KeySelection:
     if not isinstance(selected, KeyRange):
-        return pb.KeySelection(equals=_json(selected, "the key"))
+        return pb.KeySelection(equals=json_bytes(selected, "the key"))
     selection = pb.KeySelection()
     for name, key in (("prefix", selected.prefix), ("from", selected.start), ("to", selected.stop)):
         if key is not None:
-            setattr(selection, name, _json(key, "the key"))
+            setattr(selection, name, json_bytes(key, "the key"))
     return selection
 
 
@@ -115,8 +115,10 @@ def _event(event: Event) -> pb.ProposedEvent:
     return pb.ProposedEvent(
         type=event.type,
         version=number(event.version, "version", 1),
-        data=_json(event.data, "the event's data", "INVALID_EVENT"),
-        metadata=_json(dict(event.metadata), "the metadata", "INVALID_EVENT") if event.metadata else None,
+        data=json_bytes(event.data, "the event's data", "INVALID_EVENT"),
+        metadata=(
+            json_bytes(dict(event.metadata), "the metadata", "INVALID_EVENT") if event.metadata else None
+        ),
         occurred_at_ms=milliseconds(event.occurred_at, "occurred_at"),
     )
 
@@ -148,12 +150,12 @@ def _value_change(change: PutValue | DeleteValue) -> pb.ValueChange:
     return pb.ValueChange(
         name=change.name,
         expected_version=version,
-        value=_json(change.value, "the value"),
+        value=json_bytes(change.value, "the value"),
         ttl_ms=change.ttl // MILLISECOND if change.ttl else None,
     )
 
 
-def _json(value: object, what: str, code: str = "INVALID_ARGUMENT") -> bytes:
+def json_bytes(value: object, what: str, code: str = "INVALID_ARGUMENT") -> bytes:
     try:
         return _JSON.encode(value).encode()
     except (TypeError, ValueError, RecursionError) as error:

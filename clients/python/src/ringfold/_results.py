@@ -1,13 +1,17 @@
 """Messages as the results that callers get."""
 
 import json
+from collections.abc import Mapping
 from datetime import UTC, datetime
+from typing import TypeVar
 from uuid import UUID
 
 from . import _messages as pb
-from ._errors import invalid
+from ._errors import RingfoldError, invalid
 from ._requests import EPOCH, MILLISECOND
 from ._types import AppendResult, Batch, Lookup, RecordedEvent, Removal, Value, WriteResult
+
+_Name = TypeVar("_Name")
 
 
 def event(message: pb.RecordedEvent) -> RecordedEvent:
@@ -88,3 +92,10 @@ def moment(milliseconds: int) -> datetime:
     except OverflowError:
         # Other languages have years that Python lacks. Such an event must not block a subscription.
         return (datetime.max if milliseconds > 0 else datetime.min).replace(tzinfo=UTC)
+
+
+def known(names: Mapping[int, _Name], number: int, what: str) -> _Name:
+    if number not in names:
+        message = f"the node answered with {what} {number}, which this client does not know"
+        raise RingfoldError("INTERNAL", f"{message}; upgrade the client")
+    return names[number]
