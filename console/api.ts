@@ -3,7 +3,7 @@ import type { Problem } from '../src/server/http/schemas.js';
 import { type Query, withQuery } from './route.js';
 
 export type * from '../src/server/http/people-schemas.js';
-export type * from '../src/server/http/person-list/schemas.js';
+export type * from '../src/server/http/person-list-schemas.js';
 export type * from '../src/server/http/schemas.js';
 export type * from '../src/server/http/segment-schemas.js';
 

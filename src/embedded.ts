@@ -294,8 +294,7 @@ async function startServers(
       readiness: () => node.readiness,
       logger,
     });
-    const calls = { calls: dispatcher.calls, uncheckedCalls: node.store };
-    const services = { ...common, ...calls, engine, metrics, admission: control.admission };
+    const services = { ...common, calls: dispatcher.calls, engine, metrics, admission: control.admission };
     return { store: trusted.calls, data, control, metrics: pages, http: {}, tracking, services };
   } catch (error) {
     await Promise.all(started.map((server) => server.close(0)));

@@ -22,7 +22,7 @@ const MEMBER_DEADLINE_MS = 2000;
 
 export type HttpServices = Pick<
   HttpServerOptions,
-  'gate' | 'calls' | 'uncheckedCalls' | 'model' | 'ports' | 'tls' | 'clock' | 'logger' | 'budget' | 'engine'
+  'gate' | 'calls' | 'model' | 'ports' | 'tls' | 'clock' | 'logger' | 'budget' | 'engine'
 > &
   Omit<ControlPlane, 'diagnose'>;
 

@@ -1,11 +1,11 @@
-import { decimalsOf } from '../../src/lib/money.js';
 import {
   comparePlaces,
   figuresOf,
   type Order,
   type Place,
   placeOf,
-} from '../../src/server/http/person-list/order.js';
+} from '../../src/features/directory/order.js';
+import { decimalsOf } from '../../src/lib/money.js';
 import type { ListedPerson, PersonPage } from '../api.js';
 import { askPatiently, pagesOf, pause } from '../pages.js';
 import type { AllRows } from '../parts/save-all.js';

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
+import type { Order } from '../../src/features/directory/order.js';
 import { localMoneyText } from '../../src/lib/money.js';
-import type { Order } from '../../src/server/http/person-list/order.js';
 import type { ListedPerson } from '../api.js';
 import { dayText, printable, timeText } from '../format.js';
 import { PersonLink } from '../parts/person-link.js';

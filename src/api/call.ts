@@ -111,7 +111,10 @@ interface Rules<Request, Response, Result> {
   readonly narrow?: (caller: Caller, request: Request) => Request;
   /** The line that the read log gets before the call runs. */
   readonly logAs?: (request: Request, context: CallContext) => LoggedRead;
-  /** Applies to masked accounts. A call that returns events or states needs a mask, or a right that refuses them. */
+  /**
+   * Applies to masked accounts. A call that returns events or states needs a mask, a right that refuses them, or a
+   * `Composite` handler.
+   */
   readonly mask?: Filter<Request, Result>;
   /** Applies to all callers. It is for rights that depend on the answer, or on single items of the request. */
   readonly filter?: Filter<Request, Result>;

@@ -1,3 +1,4 @@
+import type { CallContext } from '../core/customer-store.js';
 import type { HandlersOf } from './call.js';
 import { CONTROL_CALLS } from './control-calls.js';
 import { DATA_CALLS } from './data-calls.js';
@@ -9,3 +10,11 @@ export type CallName = keyof typeof CALLS;
 
 /** One function for each call. */
 export type Calls = HandlersOf<typeof CALLS>;
+
+/**
+ * The handler of a call that is made of other calls. `calls` belongs to the dispatcher that runs it, so each of them has
+ * its own right, mask, line in the read log and metric.
+ */
+export interface Composite<Request = unknown, Response = unknown> {
+  readonly compose: (calls: Calls, request: Request, context: CallContext) => Promise<Response>;
+}

@@ -27,6 +27,7 @@ import { readableModel } from '../core/readable-model.js';
 import { IDENTITY_AGGREGATE } from '../core/reserved.js';
 import { call, type LoggedRead, type OwnerRoute, table } from './call.js';
 import { filterDeliveries, filterOutcomes, filterViews, needToTake } from './consumer-rights.js';
+import { DIRECTORY_CALLS } from './directory-calls.js';
 import { hideFoldFailures, maskBatches, maskExplanation, maskState, maskSteps } from './masks.js';
 import { PEOPLE_CALLS } from './people-calls.js';
 import { SEGMENT_CALLS } from './segment-calls.js';
@@ -276,6 +277,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
 
   ...PEOPLE_CALLS,
   ...SEGMENT_CALLS,
+  ...DIRECTORY_CALLS,
 
   watchRoutes: call({ kind: 'stream', codec: watchRoutesCodec, route: 'any_node', right: 'any_caller' }),
 });

@@ -1,8 +1,7 @@
 import { Metadata, status } from '@grpc/grpc-js';
 import { ERROR_TRAILER } from '../api/customer-store-service.js';
 import { encodeError, MESSAGE_BYTES_MAX, truncateToBytes } from '../codec/wire/error-detail.js';
-import { type ErrorCode, RingfoldError } from '../core/errors.js';
-import type { Logger } from '../ports/logger.js';
+import type { ErrorCode, RingfoldError } from '../core/errors.js';
 
 /**
  * The gRPC status of each error, chosen for callers that know only gRPC. An error that is pointless to retry never has
@@ -62,13 +61,4 @@ export function errorToStatus(error: RingfoldError): FailedStatus {
     details: truncateToBytes(error.message, MESSAGE_BYTES_MAX),
     metadata,
   };
-}
-
-/** Returns the error for the caller. Our own faults are logged, with the details that the caller does not get. */
-export function failureOf(thrown: unknown, logger: Logger): RingfoldError {
-  const error = RingfoldError.from(thrown);
-  if (error.code === 'INTERNAL') logger.error({ error: error.cause ?? error }, 'a call failed unexpectedly');
-  if (error.code !== 'CLOSED') return error;
-  // Another node, or this one after a restart, may serve the caller.
-  return new RingfoldError('UNAVAILABLE', `the node is shutting down: ${error.message}`, { cause: error });
 }

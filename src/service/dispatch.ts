@@ -7,7 +7,7 @@ import {
   type SubmitsOf,
   type Submitter,
 } from '../api/call.js';
-import { CALLS, type CallName, type Calls } from '../api/calls.js';
+import { CALLS, type CallName, type Calls, type Composite } from '../api/calls.js';
 import type { Gate } from '../core/access/gate.js';
 import type { Model } from '../core/model/model.js';
 import { ReturnedReply, relay } from '../lib/reply.js';
@@ -15,12 +15,12 @@ import type { ReadLog } from '../ports/read-log.js';
 import type { CallMeters } from './call-meters.js';
 import type { Router } from './routing/router.js';
 
-/** What runs each call on this node. A call that answers with a promise may have a `Submitter`. */
+/** What runs each call on this node. A call that answers with a promise may have a `Submitter` or a `Composite`. */
 export type Handlers = {
   readonly [Name in CallName]:
     | Calls[Name]
     | (Calls[Name] extends Handler<infer Request, Promise<infer Response>>
-        ? Submitter<Request, Response>
+        ? Submitter<Request, Response> | Composite<Request, Response>
         : never);
 };
 
@@ -51,8 +51,7 @@ export class Dispatcher {
 
   constructor(handlers: Handlers, { access, meters, router }: Steps) {
     const submits = forEachCall(SINGLE_ANSWERS, (name, call) => {
-      const handler = handlers[name] as Handler | Submitter;
-      const local = typeof handler === 'function' ? submitOf(handler) : catching(handler.submit);
+      const local = this.#localSubmitOf(handlers[name] as Handler | Submitter | Composite);
       const routed = router?.route(call, local) ?? local;
       return meters?.meter(call, routed) ?? routed;
     });
@@ -83,6 +82,12 @@ export class Dispatcher {
         }),
       );
     });
+  }
+
+  #localSubmitOf(handler: Handler | Submitter | Composite): Submit {
+    if (typeof handler === 'function') return submitOf(handler);
+    if ('submit' in handler) return catching(handler.submit);
+    return submitOf((request, context) => handler.compose(this.calls, request, context));
   }
 }
 

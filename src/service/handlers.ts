@@ -16,6 +16,7 @@ import {
 } from '../core/reserved.js';
 import type { Segments } from '../core/segments.js';
 import type { WriteKeyAdmin } from '../core/write-keys.js';
+import type { Directory } from '../features/directory/directory.js';
 import { forgettingRemoval } from '../features/identity/forgetting-removal.js';
 import type { NodePeople } from '../features/identity/node-people.js';
 import type { Handlers } from './dispatch.js';
@@ -33,6 +34,7 @@ export interface Services {
   readonly consumers: EventConsumers;
   readonly people: NodePeople;
   readonly segments: Segments;
+  readonly directory: Directory;
   readonly restores: BackupRestores;
   readonly erasure: Pick<ErasureReports, 'awaitErasure'>;
   readonly admin: ClusterAdmin;
@@ -49,6 +51,7 @@ export function handlersOf({
   consumers,
   people,
   segments,
+  directory,
   restores,
   erasure,
   admin,
@@ -82,6 +85,8 @@ export function handlersOf({
     getPersonSegments: (request, context) => segments.getPersonSegments(request, context),
     explainSegment: (request, context) => segments.explainSegment(request, context),
     previewSegment: (request, context) => segments.previewSegment(request, context),
+    listPersons: directory.listPersons,
+    search: directory.search,
     restoreBackup: (step, context) => restores.restoreBackup(step, context),
     awaitErasure: (request, context) => erasure.awaitErasure(request, context),
     listAccounts: (_, context) => accounts.listAccounts(context),

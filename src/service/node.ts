@@ -7,6 +7,8 @@ import { FEATURE_LEVEL } from '../core/feature-levels.js';
 import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
 import type { PartitionMap } from '../core/partition-map.js';
+import { Directory } from '../features/directory/directory.js';
+import { DIRECTORY_LIMITS } from '../features/directory/limits.js';
 import { NodePeople } from '../features/identity/node-people.js';
 import { featureCalls } from '../features/own-streams.js';
 import { withReservedAggregates } from '../features/reserved-aggregates.js';
@@ -113,6 +115,7 @@ export class RingfoldNode {
   private readonly handlers: Handlers;
   private readonly parts: NodeParts;
   private readonly localStore: NodeCustomerStore;
+  private readonly directory: Directory;
   private readonly jobs: JobRunner;
   private readonly tickers: readonly Ticker[];
   private readonly stopping = new AbortController();
@@ -125,12 +128,13 @@ export class RingfoldNode {
     parts: NodeParts,
     settings: NodeSettings,
   ): Promise<RingfoldNode> {
-    const node = new RingfoldNode(engine, { ...parts, model: withReservedAggregates(parts.model) }, settings);
+    const node = new RingfoldNode(engine, parts, settings);
     await engine.open(node.local);
     return node;
   }
 
-  private constructor(engine: Engine<LocalPartitions>, parts: NodeParts, settings: NodeSettings) {
+  private constructor(engine: Engine<LocalPartitions>, given: NodeParts, settings: NodeSettings) {
+    const parts = { ...given, model: withReservedAggregates(given.model) };
     const { nodeId, catalog, ownership, peers } = engine;
     const { clock, logger, random, digest } = parts;
     const model = summaryOf(parts.model);
@@ -212,6 +216,14 @@ export class RingfoldNode {
     const readCopies = survivingCopies(this.localStore, peers, clock);
     this.people = new NodePeople({ calls, readCopies, model: parts.model, clock, random }, catalog);
     const segments = new SegmentService(engine, local, this.people);
+    this.directory = new Directory({
+      uncheckedCalls: () => this.store,
+      model: given.model,
+      catalog,
+      clock,
+      logger,
+      limits: DIRECTORY_LIMITS,
+    });
 
     // ---- the operator's calls
 
@@ -256,6 +268,7 @@ export class RingfoldNode {
       consumers: this.consumers,
       people: this.people,
       segments: segments.calls,
+      directory: this.directory,
       restores: this.restores,
       erasure: new ErasureReports({ engine, partitions: local, clock, stopping }),
       admin: this.admin,
@@ -386,6 +399,7 @@ export class RingfoldNode {
     this.stopping.abort();
     this.localStore.close();
     this.consumers.close();
+    this.directory.close();
     for (const ticker of this.tickers) ticker.stop();
     await this.jobs.stop();
     await this.engine.close();

@@ -28,7 +28,6 @@ import { waitUntil } from '../support/wait-until.js';
 const services = () => ({
   gate: OPEN_GATE,
   calls: dispatcherOf({}).calls,
-  uncheckedCalls: dispatcherOf({}).calls,
   model: createModel([]),
   ports: { client: 1, control: 2 },
   clock: systemClock,

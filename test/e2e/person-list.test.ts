@@ -3,9 +3,11 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { OPEN_GATE } from '../../src/core/access/gate.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { builtInModel } from '../../src/core/model/built-in-model.js';
+import { Directory } from '../../src/features/directory/directory.js';
+import { DIRECTORY_LIMITS, type DirectoryLimits } from '../../src/features/directory/limits.js';
 import { startHttpServer } from '../../src/server/http/http-server.js';
-import type { HttpLimits } from '../../src/server/http/limits.js';
-import type { PersonPage } from '../../src/server/http/person-list/schemas.js';
+import type { PersonPage } from '../../src/server/http/person-list-schemas.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { type GuardedNode, startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
 import { anyCall, openTestNode, silentLogger } from '../support/open-node.js';
@@ -151,7 +153,7 @@ describe('a count', () => {
   const clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + skippedMs };
 
   /** A port whose count passes `before` ahead of each read of a person. */
-  async function serve(before: (id: unknown) => unknown, limits: Partial<HttpLimits> = {}) {
+  async function serve(before: (id: unknown) => unknown, limits: Partial<DirectoryLimits> = {}) {
     const node = await openTestNode({ model: builtInModel });
     for (let at = 0; at < 40; at++)
       await node.store.append(anAppend(`c${at}`, [anEvent('registered', {})]), anyCall);
@@ -159,13 +161,29 @@ describe('a count', () => {
       await before(request.who);
       return await node.store.getPerson(request, context);
     };
+    const directory = new Directory({
+      uncheckedCalls: () => ({ ...node.store, getPerson }),
+      model: builtInModel,
+      catalog: node.engine.catalog,
+      clock,
+      logger: silentLogger,
+      limits: { ...DIRECTORY_LIMITS, ...limits },
+    });
     const server = await startHttpServer({
-      ...{ gate: OPEN_GATE, calls: node.store, uncheckedCalls: { ...node.store, getPerson }, limits },
-      ...{ model: builtInModel, clock, logger: silentLogger, ports: { client: 1, control: 2 } },
-      ...{ listen: '127.0.0.1:0', hosts: [], softwareVersion: '1', consoleDirectory: '' },
+      gate: OPEN_GATE,
+      calls: dispatcherOf({ ...node.store, listPersons: directory.listPersons }).calls,
+      model: builtInModel,
+      clock,
+      logger: silentLogger,
+      ports: { client: 1, control: 2 },
+      listen: '127.0.0.1:0',
+      hosts: [],
+      softwareVersion: '1',
+      consoleDirectory: '',
     });
     onTestFinished(async () => {
       await server.close(0);
+      directory.close();
       await node.close();
     });
     return async (query = '') => (await askHttp(server.url, `GET /v1/persons?${query}`)).json;

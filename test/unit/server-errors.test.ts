@@ -5,7 +5,8 @@ import { CODE_BY_STATUS, errorFromStatus } from '../../src/client/transport/erro
 import { ringfold } from '../../src/codec/generated/messages.js';
 import { truncateToBytes } from '../../src/codec/wire/error-detail.js';
 import { ERROR_CODES, type ErrorCode, RingfoldError } from '../../src/core/errors.js';
-import { errorToStatus, failureOf, STATUS_BY_CODE } from '../../src/server/error-mapping.js';
+import { failureOf } from '../../src/ports/call-failure.js';
+import { errorToStatus, STATUS_BY_CODE } from '../../src/server/error-mapping.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 
 const CODES = Object.keys(ERROR_CODES) as ErrorCode[];

@@ -12,10 +12,10 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import { groupBy } from '../../lib/group-by.js';
+import { failureOf } from '../../ports/call-failure.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Dispatcher } from '../../service/dispatch.js';
 import type { CallEnvironment } from '../call-environment.js';
-import { failureOf } from '../error-mapping.js';
 import { unary } from './unary.js';
 
 interface BatchEnvironment {

@@ -1,8 +1,9 @@
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import type { CallKind } from '../../api/call.js';
 import type { CallContext } from '../../core/customer-store.js';
+import { failureOf } from '../../ports/call-failure.js';
 import type { CallEnvironment } from '../call-environment.js';
-import { errorToStatus, failureOf } from '../error-mapping.js';
+import { errorToStatus } from '../error-mapping.js';
 import { StreamPace } from '../stream-pace.js';
 import { admit, holdStream, takeRequest, type WatchedCall, watchCall } from './call-context.js';
 import { meterOf } from './call-meter.js';

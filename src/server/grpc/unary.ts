@@ -1,9 +1,10 @@
 import type { ServerUnaryCall, sendUnaryData } from '@grpc/grpc-js';
 import type { AnyCall, CallKind, Handler } from '../../api/call.js';
 import { ANONYMOUS, type Gate } from '../../core/access/gate.js';
+import { failureOf } from '../../ports/call-failure.js';
 import { answerSizeBytes, buildBytesOf } from '../answer-size.js';
 import type { CallEnvironment } from '../call-environment.js';
-import { errorToStatus, failureOf } from '../error-mapping.js';
+import { errorToStatus } from '../error-mapping.js';
 import { NO_ROOM } from '../memory-budget.js';
 import { admit, takeRequest, type WatchedCall, watchCall } from './call-context.js';
 import { meterOf } from './call-meter.js';

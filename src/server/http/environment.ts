@@ -12,12 +12,10 @@ import type { HttpLimits } from './limits.js';
 export interface HttpEnvironment extends CallEnvironment {
   /** The dispatcher's calls, as gRPC uses them. */
   calls: Calls;
-  /** Without rights, masks and the read log, for work that all callers share. */
-  uncheckedCalls: Calls;
   model: Model;
   softwareVersion: string;
   /** Default: the ids of feeds are never compressed. */
-  engine?: { catalog: Pick<Catalog, 'record' | 'featureLevel'>; ownership: Pick<Ownership, 'map'> };
+  engine?: { catalog: Pick<Catalog, 'record'>; ownership: Pick<Ownership, 'map'> };
   tls?: ServerTls;
   /** Names of this node, besides `localhost` and IP addresses. */
   hosts: readonly string[];

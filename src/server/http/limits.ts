@@ -16,14 +16,6 @@ export const HTTP_LIMITS = {
   feedsMax: 256,
   /** @limit http Size of the events or states in one page. The page takes no further events or states. */
   pageBytesMax: 1024 * 1024,
-  /** @limit http Customers in a search result. The answer has `"hasMore": true`. */
-  searchMatchesMax: 20,
-  /** @limit http Names that a search for several words compares. The answer has `"hasMore": true`. */
-  searchedNamesMax: 20_000,
-  /** @limit http Customers that `GET /v1/persons` counts and sorts. Status 413; the console then lists them unsorted. */
-  listedCustomersMax: 500_000,
-  /** @limit http Lists of persons in memory: all persons, or a segment's. The least recently used is dropped. */
-  personListsMax: 4,
   /** @limit http Length of an `Idempotency-Key`. Status 400. */
   idempotencyKeyLengthMax: 255,
 };

@@ -6,7 +6,7 @@ import { feedOperation } from './feed.js';
 import { identityOperations } from './identity-operations.js';
 import { nodeOperations } from './node-operations.js';
 import type { Operation } from './operation.js';
-import { listPersons } from './person-list/list-persons.js';
+import { listPersons } from './person-list-operation.js';
 import { personOperations } from './person-operations.js';
 import { queryOperations } from './query-operations.js';
 import { segmentOperations } from './segment-operations.js';

@@ -1,7 +1,7 @@
 import { STATUS_CODES } from 'node:http';
 import type { ErrorCode } from '../../core/errors.js';
+import { failureOf } from '../../ports/call-failure.js';
 import type { Logger } from '../../ports/logger.js';
-import { failureOf } from '../error-mapping.js';
 import type { Problem } from './schemas.js';
 
 export const PROBLEM_TYPE = 'application/problem+json';

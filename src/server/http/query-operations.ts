@@ -2,12 +2,12 @@ import { z } from 'zod';
 import type { KeysRequest } from '../../core/customer-queries.js';
 import { LIMITS } from '../../core/limits.js';
 import type { HttpEnvironment } from './environment.js';
+import { withStates } from './found-states.js';
 import { StoredJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';
 import { readJson } from './request-input.js';
 import { PAGE } from './request-parts.js';
 import * as schemas from './schemas.js';
-import { search, withStates } from './search.js';
 
 const KEYS = {
   key: z.string().optional().describe('Only this key.'),
@@ -60,6 +60,7 @@ function findCustomers(environment: HttpEnvironment): Operation {
 }
 
 function searchCustomers(environment: HttpEnvironment): Operation {
+  const { calls } = environment;
   return operation({
     id: 'searchCustomers',
     method: 'GET',
@@ -76,7 +77,7 @@ function searchCustomers(environment: HttpEnvironment): Operation {
     },
     answer: schemas.SearchResult,
     async run({ q, states }, { context }) {
-      const result = await search(environment, q, context);
+      const result = await calls.search({ text: q }, context);
       return states
         ? { ...result, customers: await withStates(environment, result.customers, context) }
         : result;

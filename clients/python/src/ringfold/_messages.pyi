@@ -917,3 +917,64 @@ class PreviewSegmentResponse(_Message):
     is_exact: bool
     failed: int
     def __init__(self, *, sampled: int | None = ..., matching: int | None = ..., customers: int | None = ..., estimate: int | None = ..., is_exact: bool | None = ..., failed: int | None = ...) -> None: ...
+
+class ListPersonsRequest(_Message):
+    SORT_UNSPECIFIED: int
+    SORT_ID: int
+    SORT_PAID: int
+    SORT_ORDERED: int
+    SORT_ORDERS: int
+    SORT_LAST_ORDER: int
+    segment: str
+    sort: int
+    descending: bool
+    currency: str
+    recount: bool
+    partial: bool
+    limit: int
+    page_token: str
+    def __init__(self, *, segment: str | None = ..., sort: int | None = ..., descending: bool | None = ..., currency: str | None = ..., recount: bool | None = ..., partial: bool | None = ..., limit: int | None = ..., page_token: str | None = ...) -> None: ...
+
+class ListPersonsResponse(_Message):
+    class Spend(_Message):
+        currency: str
+        ordered_minor: int
+        paid_minor: int
+        def __init__(self, *, currency: str | None = ..., ordered_minor: int | None = ..., paid_minor: int | None = ...) -> None: ...
+    class Person(_Message):
+        person_id: str
+        customer_ids: Sequence[str]
+        name: str
+        email: str
+        phone: str
+        is_anonymous: bool
+        is_unreadable: bool
+        orders: int
+        last_order_at_ms: int
+        spend: Sequence[ListPersonsResponse.Spend]
+        def __init__(self, *, person_id: str | None = ..., customer_ids: Sequence[str] | None = ..., name: str | None = ..., email: str | None = ..., phone: str | None = ..., is_anonymous: bool | None = ..., is_unreadable: bool | None = ..., orders: int | None = ..., last_order_at_ms: int | None = ..., spend: Sequence[ListPersonsResponse.Spend] | None = ...) -> None: ...
+    persons: Sequence[ListPersonsResponse.Person]
+    next_page_token: str
+    count: int
+    counted_at_ms: int
+    counting_percent: int
+    currencies: Sequence[str]
+    currency: str
+    def __init__(self, *, persons: Sequence[ListPersonsResponse.Person] | None = ..., next_page_token: str | None = ..., count: int | None = ..., counted_at_ms: int | None = ..., counting_percent: int | None = ..., currencies: Sequence[str] | None = ..., currency: str | None = ...) -> None: ...
+
+class SearchRequest(_Message):
+    text: str
+    def __init__(self, *, text: str | None = ...) -> None: ...
+
+class SearchResponse(_Message):
+    class Match(_Message):
+        customer_id: str
+        aggregate_type: str
+        index: str
+        key: bytes
+        def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., index: str | None = ..., key: bytes | None = ...) -> None: ...
+    customers: Sequence[SearchResponse.Match]
+    has_more: bool
+    failures: Sequence[str]
+    building: Sequence[str]
+    def __init__(self, *, customers: Sequence[SearchResponse.Match] | None = ..., has_more: bool | None = ..., failures: Sequence[str] | None = ..., building: Sequence[str] | None = ...) -> None: ...

@@ -1,10 +1,8 @@
 /** The order of the list of persons. The console sorts an export with it too. */
-import type { ListedPerson } from './schemas.js';
-
-export const SORTS = ['id', 'paid', 'ordered', 'orders', 'last-order'] as const;
+import type { ListedPerson, PersonSort } from '../../core/directory.js';
 
 export interface Order {
-  readonly sort: (typeof SORTS)[number];
+  readonly sort: PersonSort;
   readonly currency: string | undefined;
   readonly descending: boolean;
 }

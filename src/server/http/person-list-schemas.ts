@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count, listOf, named, names, nextPageToken, time } from '../schemas.js';
+import { count, listOf, named, names, nextPageToken, time } from './schemas.js';
 
 export const ListedPerson = named(
   'ListedPerson',

@@ -1,9 +1,9 @@
 import type { CallContext } from '../../core/customer-store.js';
+import type { SearchMatch } from '../../core/directory.js';
 import { LIMITS } from '../../core/limits.js';
 import { nameWords, otherNameWords } from '../../core/model/name-keys.js';
 import { TimeSlice } from '../../ports/time-slice.js';
-import type { HttpEnvironment } from './environment.js';
-import type { FoundCustomer } from './schemas.js';
+import type { CallerParts } from './parts.js';
 
 /** Longer words are rarer. The others are only compared with the names that these find. */
 const WORDS_ASKED_MAX = 3;
@@ -14,11 +14,11 @@ const FIRST_PAGE_KEYS = 100;
  * the search reads the keys of several words in turn, and is complete when the rarest word has no more.
  */
 export async function searchNames(
-  { calls, limits, clock }: HttpEnvironment,
+  { calls, limits, clock }: CallerParts,
   typed: readonly string[],
   context: CallContext,
-): Promise<{ customers: FoundCustomer[]; isComplete: boolean }> {
-  const found = new Map<string, FoundCustomer>();
+): Promise<{ customers: SearchMatch[]; isComplete: boolean }> {
+  const found = new Map<string, SearchMatch>();
   const words = [...new Set(typed)].sort((one, other) => other.length - one.length).slice(0, WORDS_ASKED_MAX);
   const pageTokens = new Map<string, string>();
   const slice = new TimeSlice(clock, context);

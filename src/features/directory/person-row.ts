@@ -1,14 +1,13 @@
-import type { Calls } from '../../../api/calls.js';
-import type { CallContext } from '../../../core/customer-store.js';
-import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
-import { isBuiltIn } from '../../../core/model/built-in-versions.js';
-import type { CustomerState } from '../../../core/model/customer-state.js';
-import type { Person } from '../../../core/people.js';
-import { NO_BYTES, utf8Text } from '../../../lib/bytes.js';
-import { momentText } from '../../../lib/moment.js';
-import type { HttpEnvironment } from '../environment.js';
-import type { ListedPerson } from './schemas.js';
+import type { Calls } from '../../api/calls.js';
+import type { CallContext } from '../../core/customer-store.js';
+import type { ListedPerson } from '../../core/directory.js';
+import { RingfoldError } from '../../core/errors.js';
+import { isBuiltIn } from '../../core/model/built-in-versions.js';
+import type { CustomerState } from '../../core/model/customer-state.js';
+import type { Person } from '../../core/people.js';
+import { NO_BYTES, utf8Text } from '../../lib/bytes.js';
+import { momentText } from '../../lib/moment.js';
+import { type CallerParts, hasPersons } from './parts.js';
 
 /** A model's own customer may have any amount of text in these fields. */
 const CONTACT_LENGTH_MAX = 320;
@@ -18,13 +17,12 @@ const CONTACT_LENGTH_MAX = 320;
  * whose state cannot be computed is still listed, so that somebody can open it.
  */
 export async function readRow(
-  { calls, engine }: { calls: Pick<Calls, 'get' | 'getPerson'> } & Pick<HttpEnvironment, 'engine'>,
+  { calls, catalog }: Pick<CallerParts, 'calls' | 'catalog'>,
   customerId: string,
   context: CallContext,
 ): Promise<ListedPerson | undefined> {
-  const hasLinks = engine === undefined || engine.catalog.featureLevel >= FEATURE_LEVELS.reservedAggregates;
   try {
-    const person = hasLinks
+    const person = hasPersons(catalog)
       ? await calls.getPerson({ who: customerId, aggregateType: 'customer' }, context)
       : await readAlone(calls, customerId, context);
     return person.personId === '' ? undefined : rowOf(person);
@@ -37,7 +35,7 @@ export async function readRow(
 
 type ReadPerson = Pick<Person, 'personId' | 'customers' | 'state' | 'stateVersion'>;
 
-/** Before the upgrade there are no links, and the cluster refuses calls about persons. */
+/** Reads a customer as a person of its own, in a cluster that has no persons yet. */
 async function readAlone(
   calls: Pick<Calls, 'get'>,
   customerId: string,

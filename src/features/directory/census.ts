@@ -1,13 +1,13 @@
-import type { CallContext } from '../../../core/customer-store.js';
-import { RingfoldError } from '../../../core/errors.js';
-import { HEAP_SHARE_BYTES } from '../../../lib/heap-share.js';
-import { counted } from '../../../lib/printable.js';
-import { WakeUp } from '../../../lib/wake-up.js';
-import { sleep } from '../../../ports/clock.js';
-import { TimeSlice } from '../../../ports/time-slice.js';
-import type { HttpEnvironment } from '../environment.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { HEAP_SHARE_BYTES } from '../../lib/heap-share.js';
+import { counted } from '../../lib/printable.js';
+import { WakeUp } from '../../lib/wake-up.js';
+import { sleep } from '../../ports/clock.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import { comparePlaces, figuresOf, type Order, type Place, placeOf } from './order.js';
 import { PackedFigures, PackedIdSet, PackedTexts } from './packed.js';
+import type { DirectoryParts } from './parts.js';
 import { readRow } from './person-row.js';
 
 /** Enough to hide the time that calls to other nodes take, and few enough to leave room for lookups. */
@@ -46,12 +46,12 @@ export class Census {
   private watchedAtMs: number;
   private readonly watched = new WakeUp();
   private readonly personsByCurrency = new Map<string, number>();
-  private readonly environment: HttpEnvironment;
+  private readonly parts: DirectoryParts;
   private readonly stopping = new AbortController();
 
-  constructor(environment: HttpEnvironment, source: IdSource) {
-    const { clock } = environment;
-    this.environment = environment;
+  constructor(parts: DirectoryParts, source: IdSource) {
+    const { clock } = parts;
+    this.parts = parts;
     this.startedAtMs = clock.nowMs();
     const startMs = clock.monotonicMs();
     this.watchedAtMs = startMs;
@@ -85,7 +85,7 @@ export class Census {
 
   /** A count runs only while requests ask for it. */
   watch(): void {
-    this.watchedAtMs = this.environment.clock.monotonicMs();
+    this.watchedAtMs = this.parts.clock.monotonicMs();
     this.watched.ring();
   }
 
@@ -118,7 +118,7 @@ export class Census {
   }
 
   private async run(source: IdSource): Promise<void> {
-    const slice = new TimeSlice(this.environment.clock, {
+    const slice = new TimeSlice(this.parts.clock, {
       ...this.context(),
       deadlineMs: Number.POSITIVE_INFINITY,
     });
@@ -138,9 +138,10 @@ export class Census {
   }
 
   private async addPersonsOf(ids: readonly string[]): Promise<void> {
-    const { uncheckedCalls: calls, engine } = this.environment;
+    const { uncheckedCalls, catalog } = this.parts;
+    const calls = uncheckedCalls();
     const { seen } = this;
-    const read = (id: string) => this.retried((context) => readRow({ calls, engine }, id, context));
+    const read = (id: string) => this.retried((context) => readRow({ calls, catalog }, id, context));
     for (const row of await Promise.all(ids.filter((id) => !seen.has(id)).map(read))) {
       if (row === undefined || seen.has(row.id)) continue;
       for (const id of row.customerIds) seen.add(id);
@@ -152,7 +153,7 @@ export class Census {
 
   /** Returns their number. Ids are cheap to list, so a cluster with too many is refused before any state is read. */
   private async listIds(source: IdSource, slice: TimeSlice): Promise<number> {
-    const { listedCustomersMax } = this.environment.limits;
+    const { listedCustomersMax } = this.parts.limits;
     let idCount = 0;
     let pageToken = '';
     do {
@@ -174,12 +175,12 @@ export class Census {
   }
 
   private get isUnwatched(): boolean {
-    return this.environment.clock.monotonicMs() - this.watchedAtMs > UNWATCHED_MS_MAX;
+    return this.parts.clock.monotonicMs() - this.watchedAtMs > UNWATCHED_MS_MAX;
   }
 
   /** @throws CANCELLED after `stop` */
   private async nextTurn(slice: TimeSlice): Promise<void> {
-    const { clock } = this.environment;
+    const { clock } = this.parts;
     if (this.isUnwatched && !this.stopping.signal.aborted) {
       const pausedAtMs = clock.monotonicMs();
       this.watched.reset();
@@ -197,7 +198,7 @@ export class Census {
         return await call(this.context());
       } catch (thrown) {
         if (attempt === ATTEMPTS_MAX || signal.aborted || !RingfoldError.from(thrown).retryable) throw thrown;
-        await sleep(this.environment.clock, RETRY_MS);
+        await sleep(this.parts.clock, RETRY_MS);
       }
     }
   }
@@ -206,7 +207,7 @@ export class Census {
     const { signal } = this.stopping;
     return {
       principal: '',
-      deadlineMs: this.environment.clock.monotonicMs() + CALL_MS_MAX,
+      deadlineMs: this.parts.clock.monotonicMs() + CALL_MS_MAX,
       get isCancelled() {
         return signal.aborted;
       },

@@ -1,8 +1,8 @@
-import { RingfoldError } from '../../../core/errors.js';
-import { HEAP_SHARE_BYTES } from '../../../lib/heap-share.js';
-import { type Cancel, within } from '../../../ports/clock.js';
-import type { HttpEnvironment } from '../environment.js';
+import { RingfoldError } from '../../core/errors.js';
+import { HEAP_SHARE_BYTES } from '../../lib/heap-share.js';
+import { type Cancel, within } from '../../ports/clock.js';
 import { Census, type IdSource } from './census.js';
+import type { DirectoryParts } from './parts.js';
 
 /** A count that is this quick is repeated for every first page, so a small cluster's list is always current. */
 const QUICK_MS = 200;
@@ -10,7 +10,7 @@ const QUICK_MS = 200;
 const REUSE_FACTOR = 30;
 /** How long a request waits for a count, before it answers with what there is. */
 const PATIENCE_MS = 1000;
-/** @limit http Time for which an unused list of persons stays in memory. The next request counts again. */
+/** @limit directory Time for which an unused list of persons stays in memory. The next request counts again. */
 const UNUSED_MS_MAX = 60 * 60_000;
 
 interface List {
@@ -20,26 +20,28 @@ interface List {
   cancelTimer?: Cancel;
 }
 
-/** The counts of one port, by what they cover. They cost nothing until somebody asks, and go when nobody does. */
+/** The counts of one node, by what they cover. They cost nothing until somebody asks, and go when nobody does. */
 export class Censuses {
-  private readonly environment: HttpEnvironment;
+  private readonly parts: DirectoryParts;
   /** The least recently used first. */
   private readonly lists = new Map<string, List>();
+  private isClosed = false;
 
-  constructor(environment: HttpEnvironment) {
-    this.environment = environment;
+  constructor(parts: DirectoryParts) {
+    this.parts = parts;
   }
 
   /**
    * Returns the latest complete count, or the first one while it runs.
    * @param recount `never` keeps the order from page to page
-   * @throws the failure of the count
+   * @throws the failure of the count; CLOSED
    */
   async get(
     key: string,
     source: IdSource,
     recount: 'now' | 'if-old' | 'never',
   ): Promise<{ census: Census; running: Census | undefined }> {
+    if (this.isClosed) throw new RingfoldError('CLOSED', 'the list of persons is closed');
     const list = this.use(key);
     if (recount === 'now' && list.running?.hasPaused) {
       list.running.stop();
@@ -63,17 +65,23 @@ export class Censuses {
       : error;
   }
 
+  /** A count or a timer would keep the process alive after the node has closed. */
+  close(): void {
+    this.isClosed = true;
+    for (const key of this.lists.keys()) this.drop(key);
+  }
+
   private waitFor({ ended }: Census): Promise<unknown> {
-    return within(this.environment.clock, PATIENCE_MS, ended);
+    return within(this.parts.clock, PATIENCE_MS, ended);
   }
 
   private isOld({ end }: Census): boolean {
     const { atMs, durationMs } = end!;
-    return durationMs < QUICK_MS || this.environment.clock.monotonicMs() - atMs > REUSE_FACTOR * durationMs;
+    return durationMs < QUICK_MS || this.parts.clock.monotonicMs() - atMs > REUSE_FACTOR * durationMs;
   }
 
   private start(list: List, source: IdSource): Census {
-    const census = new Census(this.environment, source);
+    const census = new Census(this.parts, source);
     list.running = census;
     void census.ended.then(() => {
       if (list.running !== census) return;
@@ -85,24 +93,17 @@ export class Censuses {
   }
 
   private use(key: string): List {
-    const { clock, openCalls } = this.environment;
     const list = this.lists.get(key) ?? {};
     list.cancelTimer?.();
     this.lists.delete(key);
     this.lists.set(key, list);
     this.makeRoom();
-    const cancel = clock.schedule(UNUSED_MS_MAX, () => this.drop(key));
-    // A timer would keep the process alive after the port has closed.
-    const unregister = openCalls.add(() => this.drop(key));
-    list.cancelTimer = () => {
-      cancel();
-      unregister();
-    };
+    list.cancelTimer = this.parts.clock.schedule(UNUSED_MS_MAX, () => this.drop(key));
     return list;
   }
 
   private makeRoom(): void {
-    const { personListsMax, listedCustomersMax } = this.environment.limits;
+    const { personListsMax, listedCustomersMax } = this.parts.limits;
     let [personCount, sizeBytes] = [0, 0];
     for (const [at, [key, { done, running }]] of [...this.lists].reverse().entries()) {
       personCount += (done ?? running)?.persons.length ?? 0;

@@ -1,20 +1,15 @@
 import type { SearchContext } from '../../core/access/gate.js';
 import type { CallContext } from '../../core/customer-store.js';
+import type { SearchMatch, SearchResult } from '../../core/directory.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { nameIndex } from '../../core/model/customer-indexes.js';
 import type { Index, Key, KeySelection } from '../../core/model/derived.js';
 import { nameWords, otherNameWords } from '../../core/model/name-keys.js';
 import { foldedTag, normalEmail, normalPhone, trimmed } from '../../core/model/normal-forms.js';
-import { momentText } from '../../lib/moment.js';
-import { failureOf } from '../error-mapping.js';
-import type { HttpEnvironment } from './environment.js';
-import { StoredJson } from './json-text.js';
-import type { FoundCustomer, SearchResult } from './schemas.js';
+import { failureOf } from '../../ports/call-failure.js';
+import { type CallerParts, hasPersons } from './parts.js';
 import { searchNames } from './search-names.js';
 
-/** Each may hold a state that no longer fits in the page. */
-const LOOKUPS_AT_ONCE_MAX = 16;
 const LATER_PAGE_KEYS = 1000;
 const FRESH = { consistency: 'linearizable', sessionToken: '' } as const;
 
@@ -22,16 +17,12 @@ const FRESH = { consistency: 'linearizable', sessionToken: '' } as const;
  * Tries the text as an id, as a key of every index, as an email identifier, as the beginning of a key, and as words of a
  * name in any order. Matches come in that order.
  */
-export async function search(
-  environment: HttpEnvironment,
-  text: string,
-  context: CallContext,
-): Promise<SearchResult> {
-  const { calls, engine, model, limits, logger } = environment;
+export async function search(parts: CallerParts, text: string, context: CallContext): Promise<SearchResult> {
+  const { calls, catalog, model, limits, logger } = parts;
   const building = new Set<string>();
   let hasUnreadNames = false;
   const searching: SearchContext = { ...context, isSearch: true };
-  const byId = async (customerId: string, aggregate: string): Promise<FoundCustomer[]> => {
+  const byId = async (customerId: string, aggregate: string): Promise<SearchMatch[]> => {
     const { status } = await calls.get({ customerId, aggregateType: aggregate, ...FRESH }, searching);
     return status === 'found' ? [{ customerId, aggregate }] : [];
   };
@@ -41,7 +32,7 @@ export async function search(
     keys: KeySelection,
     isMatch: (key: Key) => boolean = () => true,
   ) => {
-    const found = new Map<string, FoundCustomer>();
+    const found = new Map<string, SearchMatch>();
     let pageToken = '';
     do {
       const limit = pageToken === '' ? limits.searchMatchesMax + 1 : LATER_PAGE_KEYS;
@@ -59,20 +50,18 @@ export async function search(
     return [...found.values()];
   };
   const byWords = async (words: readonly string[]) => {
-    const { customers, isComplete } = await searchNames(environment, words, context);
+    const { customers, isComplete } = await searchNames(parts, words, context);
     hasUnreadNames ||= !isComplete;
     return customers;
   };
   // The list shows such an address, although no profile and so no index has it.
-  const byIdentifier = async (key: string): Promise<FoundCustomer[]> => {
+  const byIdentifier = async (key: string): Promise<SearchMatch[]> => {
     const who = { kind: 'email', value: key };
     const { customers, personId } = await calls.getPerson({ who, aggregateType: 'customer' }, context);
     const holder = customers.find(({ identifiers }) => identifiers.some(({ value }) => value === key));
     const customerId = holder?.customerId ?? personId;
     return customerId === '' ? [] : [{ customerId, aggregate: 'customer', index: 'email', key }];
   };
-  const hasIdentifiers =
-    engine === undefined || engine.catalog.featureLevel >= FEATURE_LEVELS.reservedAggregates;
   const indexes = [...new Map(model.indexes.map((index) => [index.name, index])).values()];
   // Pasted text often has spaces around it, but an id may have them too.
   const bare = trimmed(text) || text;
@@ -82,7 +71,7 @@ export async function search(
   const outcomes = await Promise.allSettled([
     ...texts.flatMap((customerId) => model.aggregates.map(({ type }) => byId(customerId, type))),
     ...keys.flatMap((equals) => indexes.map((index) => byKey(index, { equals }))),
-    ...(hasIdentifiers && bare.includes('@') ? [byIdentifier(normalEmail(bare))] : []),
+    ...(hasPersons(catalog) && bare.includes('@') ? [byIdentifier(normalEmail(bare))] : []),
     ...indexes.flatMap((index) =>
       spellingsFor(index, bare)
         .filter((spelling) => spelling !== bare)
@@ -101,7 +90,7 @@ export async function search(
   if (errors.length === outcomes.length) throw errors[0];
   // An index that the caller may not use, or whose keys have another form, has no match.
   const failures = errors.filter(({ code }) => code !== 'PERMISSION_DENIED' && code !== 'INVALID_ARGUMENT');
-  const matches = new Map<string, FoundCustomer>();
+  const matches = new Map<string, SearchMatch>();
   for (const match of outcomes.flatMap((one) => (one.status === 'fulfilled' ? one.value : []))) {
     if (!matches.has(match.customerId)) matches.set(match.customerId, match);
   }
@@ -134,39 +123,4 @@ function beginsWith(key: string, text: string): boolean {
   const plain = (whole: string) => foldedTag(whole).replace(/[^\p{L}\p{N}]/gu, '');
   const forms = /\p{L}/u.test(text) ? [text] : [text, normalPhone(text)];
   return key.startsWith(text) || forms.map(plain).some((form) => form !== '' && plain(key).startsWith(form));
-}
-
-/** Adds states until the page is full. A customer whose state cannot be read is still listed. */
-export async function withStates(
-  { calls, limits, logger }: HttpEnvironment,
-  customers: readonly FoundCustomer[],
-  context: CallContext,
-): Promise<FoundCustomer[]> {
-  let sizeBytes = 0;
-  let refusal: Error | undefined;
-  const withState = async (found: FoundCustomer): Promise<FoundCustomer> => {
-    try {
-      const result = await calls.get(
-        { customerId: found.customerId, aggregateType: found.aggregate, ...FRESH },
-        context,
-      );
-      if (result.status !== 'found' || sizeBytes >= limits.pageBytesMax) return found;
-      const { state, revision, recordedAtMs } = result;
-      sizeBytes += state.length;
-      return { ...found, revision, recordedAt: momentText(recordedAtMs), state: new StoredJson(state) };
-    } catch (thrown) {
-      const error = failureOf(thrown, logger);
-      if (error.code === 'RESOURCE_EXHAUSTED') refusal = error;
-      else if (error.retryable) throw error;
-      return found;
-    }
-  };
-  const done: FoundCustomer[] = [];
-  while (done.length < customers.length && sizeBytes < limits.pageBytesMax) {
-    const wave = customers.slice(done.length, done.length + LOOKUPS_AT_ONCE_MAX);
-    done.push(...(await Promise.all(wave.map(withState))));
-    // An owner refuses the last of many large states. A full page has no room for them anyway.
-    if (refusal !== undefined && sizeBytes < limits.pageBytesMax) throw refusal;
-  }
-  return [...done, ...customers.slice(done.length)];
 }

@@ -1,9 +1,8 @@
-import type { CallContext } from '../../../core/customer-store.js';
-import { RingfoldError } from '../../../core/errors.js';
-import { LIMITS } from '../../../core/limits.js';
-import type { HttpEnvironment } from '../environment.js';
-import { orNotFound } from '../segment-operations.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
 import type { IdSource } from './census.js';
+import type { CallerParts, DirectoryParts } from './parts.js';
 
 /** Whom a list covers. */
 export interface Audience {
@@ -14,12 +13,12 @@ export interface Audience {
   has(personId: string): boolean | Promise<boolean>;
 }
 
-export function everybody({ uncheckedCalls }: HttpEnvironment): Audience {
+export function everybody({ uncheckedCalls }: DirectoryParts): Audience {
   return {
     key: '',
     async ids(pageToken, context) {
       const all = { index: undefined, keys: {}, limit: LIMITS.pageItemsMax, isDescending: false };
-      const { customers, nextPageToken } = await uncheckedCalls.find({ ...all, pageToken }, context);
+      const { customers, nextPageToken } = await uncheckedCalls().find({ ...all, pageToken }, context);
       return { ids: customers.map(({ customerId }) => customerId), nextPageToken };
     },
     has: () => true,
@@ -28,11 +27,11 @@ export function everybody({ uncheckedCalls }: HttpEnvironment): Audience {
 
 /** @throws unless the caller may use the segment; UNAVAILABLE while it is being built */
 export async function membersOf(
-  { calls, uncheckedCalls }: HttpEnvironment,
+  { calls, uncheckedCalls }: CallerParts,
   name: string,
   caller: CallContext,
 ): Promise<Audience> {
-  const [segment] = await orNotFound(calls.listSegments({ name }, caller));
+  const [segment] = await calls.listSegments({ name }, caller);
   const { version, definedAtMs, status, builtPercent } = segment!;
   if (status === 'building')
     throw new RingfoldError(
@@ -45,7 +44,7 @@ export async function membersOf(
     key: `${name} ${version} ${definedAtMs}`,
     async ids(pageToken, context) {
       const request = { name, limit: LIMITS.pageItemsMax, pageToken };
-      const { members, nextPageToken } = await uncheckedCalls.listSegmentMembers(request, context);
+      const { members, nextPageToken } = await uncheckedCalls().listSegmentMembers(request, context);
       return { ids: members.map(({ personId }) => personId), nextPageToken };
     },
     // Nobody who has just withdrawn consent may be on an export.

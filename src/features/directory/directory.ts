@@ -1,0 +1,27 @@
+import type { Composite } from '../../api/calls.js';
+import type { ListPersonsRequest, PersonPage, SearchRequest, SearchResult } from '../../core/directory.js';
+import { Censuses } from './censuses.js';
+import { listPersons } from './list-persons.js';
+import type { DirectoryParts } from './parts.js';
+import { search } from './search.js';
+
+/** A node's handlers for the list of persons and the search. They ask other nodes only through other calls of the table. */
+export class Directory {
+  readonly listPersons: Composite<ListPersonsRequest, PersonPage>;
+  readonly search: Composite<SearchRequest, SearchResult>;
+  readonly #censuses: Censuses;
+
+  constructor(parts: DirectoryParts) {
+    this.#censuses = new Censuses(parts);
+    this.listPersons = {
+      compose: (calls, request, context) =>
+        listPersons({ ...parts, calls }, this.#censuses, request, context),
+    };
+    this.search = { compose: (calls, { text }, context) => search({ ...parts, calls }, text, context) };
+  }
+
+  /** Stops the counts and frees their memory. Later requests for the list fail with CLOSED. Idempotent. */
+  close(): void {
+    this.#censuses.close();
+  }
+}

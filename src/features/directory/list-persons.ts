@@ -1,0 +1,123 @@
+import { z } from 'zod';
+import type { CallContext } from '../../core/customer-store.js';
+import {
+  type ListedPerson,
+  type ListPersonsRequest,
+  PERSON_SORTS,
+  type PersonPage,
+} from '../../core/directory.js';
+import { RingfoldError } from '../../core/errors.js';
+import { TimeSlice } from '../../ports/time-slice.js';
+import { type Audience, everybody, membersOf } from './audience.js';
+import type { Censuses } from './censuses.js';
+import type { Order, Place } from './order.js';
+import type { CallerParts } from './parts.js';
+import { readRow } from './person-row.js';
+
+const READS_AT_ONCE = 16;
+/** The sort, the direction, the currency, the value and id of the last place, and the time of the first page's count. */
+const PageToken = z.tuple([
+  z.enum(PERSON_SORTS),
+  z.boolean(),
+  z.string().nullable(),
+  z.number().nullable(),
+  z.string(),
+  z.number(),
+]);
+
+/** @throws UNAVAILABLE during the first count; REQUEST_TOO_LARGE for too many customers; INVALID_ARGUMENT */
+export async function listPersons(
+  parts: CallerParts,
+  censuses: Censuses,
+  { segment, recount, partial, limit, pageToken, ...asked }: ListPersonsRequest,
+  context: CallContext,
+): Promise<PersonPage> {
+  const earlier = pageToken === undefined ? undefined : readToken(pageToken, asked);
+  const when = recount ? 'now' : earlier === undefined ? 'if-old' : 'never';
+  const audience = segment === undefined ? everybody(parts) : await membersOf(parts, segment, context);
+  let { census, running } = await censuses.get(audience.key, audience.ids, when);
+  // Another node may have served the first page. An older count would silently lack persons.
+  const isBehind = () => earlier !== undefined && census.startedAtMs < earlier.countedAtMs;
+  if (isBehind()) ({ census, running } = await censuses.get(audience.key, audience.ids, 'now'));
+  const isComplete = census.end !== undefined;
+  if ((!isComplete || isBehind()) && !partial) throw stillCounting((running ?? census).percent);
+  const { currencies } = census;
+  const order = { ...asked, currency: earlier?.currency ?? asked.currency ?? currencies[0] };
+  const places = await census.placesAfter(
+    earlier?.place,
+    order,
+    limit + 1,
+    new TimeSlice(parts.clock, context),
+  );
+  const { persons, readCount } = await readRows(parts, audience, places.slice(0, limit), context);
+  return {
+    persons,
+    // The next page of an incomplete list would lack the persons that are counted later and sort earlier.
+    nextPageToken:
+      isComplete && readCount < places.length
+        ? tokenOf(order, places[readCount - 1]!, earlier?.countedAtMs ?? census.startedAtMs)
+        : undefined,
+    count: census.persons.length,
+    countedAtMs: isComplete ? census.startedAtMs : undefined,
+    countingPercent: running?.percent,
+    currencies,
+    currency: order.currency,
+  };
+}
+
+function stillCounting(percent: number): RingfoldError {
+  return new RingfoldError('UNAVAILABLE', `the persons are still being counted (${percent} %); try again`, {
+    details: { isBeingBuilt: true },
+  });
+}
+
+/** Reads as the caller, so masks and the read log apply. Persons that have left since the count drop out. */
+async function readRows(
+  parts: CallerParts,
+  audience: Audience,
+  places: readonly Place[],
+  context: CallContext,
+) {
+  const slice = new TimeSlice(parts.clock, context);
+  const rows = new Map<string, ListedPerson>();
+  const read = async ({ id }: Place) =>
+    (await audience.has(id)) ? await readRow(parts, id, context) : undefined;
+  let [readCount, sizeBytes] = [0, 0];
+  while (readCount < places.length && sizeBytes < parts.limits.personPageBytesMax) {
+    const wave = places.slice(readCount, readCount + READS_AT_ONCE);
+    for (const row of await Promise.all(wave.map(read))) {
+      if (row === undefined) continue;
+      rows.set(row.id, row);
+      sizeBytes += JSON.stringify(row).length;
+    }
+    readCount += wave.length;
+    if (slice.isOver) await slice.next();
+  }
+  return { persons: [...rows.values()], readCount };
+}
+
+/** It names a place and not a count, so any node can continue from it. */
+function tokenOf({ sort, descending, currency }: Order, { value, id }: Place, countedAtMs: number): string {
+  return Buffer.from(JSON.stringify([sort, descending, currency, value, id, countedAtMs])).toString(
+    'base64url',
+  );
+}
+
+function readToken(token: string, asked: Partial<Order>) {
+  const [sort, descending, currency, value, id = '', countedAtMs = 0] =
+    PageToken.safeParse(jsonIn(token)).data ?? [];
+  if (sort !== asked.sort || descending !== asked.descending || (asked.currency ?? currency) !== currency)
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      'the pageToken is not from a list with this order; begin with the first page',
+    );
+  return { currency: currency ?? undefined, place: { value: value ?? undefined, id }, countedAtMs };
+}
+
+function jsonIn(token: string): unknown {
+  try {
+    return JSON.parse(Buffer.from(token, 'base64url').toString());
+  } catch {
+    return undefined;
+  }
+}
