@@ -6,6 +6,7 @@ import type { Calls } from '../../src/api/calls.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { customerModel } from '../../src/core/model/index.js';
 import { removalPositionOf } from '../../src/core/stream/removal-guard.js';
+import { identity } from '../../src/features/identity/aggregates.js';
 import { NodePeople } from '../../src/features/identity/node-people.js';
 import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
 import { NO_BYTES, utf8Text } from '../../src/lib/bytes.js';
@@ -180,6 +181,9 @@ async function entangledPerson(id: string, otherId: string) {
 }
 
 describe('an interrupted removal', () => {
+  const statusOf = async (customerId: string) =>
+    (await node.people.parts.streams.lookUp(customerId, identity.type, anyCall)).status;
+
   it('is found by every name of the person, and a repeat finishes it', async () => {
     let at = 0;
     for (; ; at++) {
@@ -204,6 +208,23 @@ describe('an interrupted removal', () => {
         expect(await eventsWith(text), `write ${at}`).toEqual([]);
     }
     expect(at).toBeGreaterThan(15);
+  });
+
+  it('is finished although the person has got another id meanwhile', async () => {
+    await identify({ customerId: 'old' });
+    const { request } = await entangledPerson('ana.', 'ben');
+    const { people, settled } = intercepted(async () => {
+      const statuses = await Promise.all(request.expectedCustomerIds.map(statusOf));
+      if (statuses.includes('removed')) throw DIED;
+    });
+    await expect(people.removePerson(request, anyCall)).rejects.toBe(DIED);
+    await settled();
+    await link('old', request.customerId);
+    expect((await person(request.customerId)).personId).toBe('old');
+
+    await removePerson('old');
+    expect(await eventsWith('ana.')).toEqual([]);
+    expect((await person({ email: 'ana.@example.com' })).ids).toEqual([]);
   });
 });
 

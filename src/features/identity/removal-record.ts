@@ -41,6 +41,10 @@ export class RemovalRecord {
     this.#context = context;
   }
 
+  get customerIds(): string[] {
+    return [...this.names.values()].filter(({ kind }) => kind === CUSTOMER_ID).map(({ value }) => value);
+  }
+
   /** Reads what earlier attempts have recorded. Returns whether there was one. */
   async load(): Promise<boolean> {
     if (this.id === undefined) return false;

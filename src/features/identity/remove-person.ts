@@ -44,16 +44,14 @@ export async function removePerson(
   // Without a record, nothing leads to the mentions once the customers are gone.
   if (!isRecorded) await eraseMentions(parts, record, context);
   const removed = await removeMembers(parts, person, context);
+  const earlierRecords = isRecorded ? await mergeEarlierRecords(parts, record, context) : [];
   if (isRecorded) await eraseMentions(parts, record, context);
-  await record.remove();
+  for (const one of [...earlierRecords, record]) await one.remove();
 
   const customerIds = new Set([request.customerId, ...person.map(({ customerId }) => customerId)]);
-  const earlierIds = [...record.names.values()]
-    .filter(({ kind }) => kind === CUSTOMER_ID)
-    .map(({ value }) => value);
   return {
     customerIds: [...customerIds],
-    otherIds: [...earlierIds, ...record.otherIds].filter((id) => !customerIds.has(id)),
+    otherIds: [...record.customerIds, ...record.otherIds].filter((id) => !customerIds.has(id)),
     ...removed,
   };
 }
@@ -80,6 +78,21 @@ async function removeMembers(
   );
   for (const member of [...others.filter(isKnown).reverse(), first!]) await remove(member);
   return counts;
+}
+
+/** A link that is made after an interruption can give the person another id, and so a second record. */
+async function mergeEarlierRecords(
+  parts: IdentityParts,
+  record: RemovalRecord,
+  context: CallContext,
+): Promise<RemovalRecord[]> {
+  const candidates = record.customerIds
+    .map((customerId) => new RemovalRecord(parts, customerId, true, context))
+    .filter(({ id }) => id !== record.id);
+  const exists = await forEach(candidates, (one) => one.load());
+  const earlier = candidates.filter((_, at) => exists[at]);
+  for (const { id, names, otherIds } of earlier) await record.add([...names.values()], [...otherIds, id!]);
+  return earlier;
 }
 
 async function eraseMentions(
