@@ -4,10 +4,12 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { systemRandom } from '../../src/adapters/system-random.js';
 import type { Calls } from '../../src/api/calls.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import { LIMITS } from '../../src/core/limits.js';
 import { customerModel } from '../../src/core/model/index.js';
 import { removalPositionOf } from '../../src/core/stream/removal-guard.js';
 import { identity } from '../../src/features/identity/aggregates.js';
 import { NodePeople } from '../../src/features/identity/node-people.js';
+import { ANY } from '../../src/features/own-streams.js';
 import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
 import { NO_BYTES, utf8Text } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
@@ -237,6 +239,21 @@ describe("other customers' identities", () => {
     expect((await removePerson('ana.')).otherIds).toContain('ben');
     expect(await eventsWith('ana.')).toEqual([]);
     expect(await eventsWith('+49305550142')).toHaveLength(2);
+  });
+
+  it('lose a former link, however many links they have had since', async () => {
+    for (const customerId of ['ana.', 'ben']) await identify({ customerId });
+    await link('ana.', 'ben');
+    await unlink('ana.', 'ben');
+    for (let number = 0; number < LIMITS.eventKeysPerCustomerMax; number += 50) {
+      const events = Array.from({ length: 50 }, (_, at) => `anon_${number + at}`).map((customerId) => ({
+        type: 'linked' as const,
+        data: { customerId, isAnonymous: true, atMs: 1, actor: '', by: 'anonymous', evidence: '' },
+      }));
+      await node.people.parts.streams.append('ben', identity, { events, expected: ANY }, anyCall);
+    }
+    await removePerson('ana.');
+    expect(await eventsWith('ana.')).toEqual([]);
   });
 
   it('lose a refusal that is listed just after the removal', async () => {

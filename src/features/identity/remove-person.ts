@@ -1,7 +1,9 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Identifier, RemovePersonRequest, RemovePersonResult } from '../../core/people.js';
+import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
 import { Semaphore } from '../../lib/semaphore.js';
+import { identity } from './aggregates.js';
 import { CUSTOMER_ID, isJunk, nameOf, normalized } from './identifiers.js';
 import type { Member } from './members.js';
 import { findMentions, redactMentions } from './mentions.js';
@@ -39,7 +41,11 @@ export async function removePerson(
   const person = await list(lastId);
   checkExpected(person, request, isRepeat);
   const claimIds = person.flatMap(({ identifiers }) => identifiers.flatMap((one) => hiddenIds.of(one)));
-  await record.add(names, claimIds);
+  // The index of links keeps only a customer's latest keys, so it may miss a former partner.
+  const partnerIds = (
+    await forEach(person, (member) => formerPartnersOf(parts, member, person, context))
+  ).flat();
+  await record.add(names, [...new Set([...claimIds, ...partnerIds])]);
 
   // Without a record, nothing leads to the mentions once the customers are gone.
   if (!isRecorded) await eraseMentions(parts, record, context);
@@ -108,9 +114,22 @@ async function eraseMentions(
     }),
   );
   const names = new Set(record.names.keys());
-  const otherIds = [...new Set(found.flat())];
-  await record.add([], otherIds);
+  await record.add([], [...new Set(found.flat())]);
+  const otherIds = [...record.otherIds].filter((id) => !id.startsWith(HIDDEN_ID_PREFIX));
   await forEach(otherIds, (customerId) => redactMentions(parts, customerId, names, context));
+}
+
+async function formerPartnersOf(
+  { streams }: IdentityParts,
+  { customerId }: Member,
+  person: readonly Member[],
+  context: CallContext,
+): Promise<string[]> {
+  const ids: string[] = [];
+  for await (const { type, data } of streams.events(customerId, identity.type, context))
+    if (type === 'linked' && !person.some((member) => member.customerId === data.customerId))
+      ids.push(data.customerId);
+  return ids;
 }
 
 function forEach<Item, Result>(
