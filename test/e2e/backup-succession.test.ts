@@ -113,6 +113,26 @@ describe('a declared successor keeps the chain of its origin whole', () => {
     expect(await filesWith(repository, 'tag of ana')).toEqual([]);
   });
 
+  it('if it erases a stream that the origin began after the copy was made', async () => {
+    await copy.client.remove('ben');
+    await origin.client.remove('ben');
+    for (const id of ['ana', 'ben', 'cid']) {
+      const event = { type: 'came', data: { page: `page of ${id}` } };
+      await origin.client.append(id, event, { aggregate: 'visits' });
+    }
+    const { directory } = await origin.backUp(repository);
+    await origin.must('backup', join(repository, 'full'));
+    await copy.backUp(repository, '--successor-of', origin.id);
+    await using target = await start();
+    await target.must('restore', directory);
+    expect((await target.client.get('ana', { aggregate: 'visits' })).status).toBe('removed');
+
+    await scrub();
+    for (const backup of await backupsIn(repository)) await checkedRowsOf(backup);
+    expect(await filesWith(repository, 'page of ana')).toEqual([]);
+    for (const id of ['ben', 'cid']) expect(await filesWith(repository, `page of ${id}`)).toHaveLength(2);
+  });
+
   it('if it has redacted an event whose removal in the origin is not due yet', async () => {
     await copy.client.redact('ben', 0, 'tag');
     const removedUntilMs = Date.now();

@@ -17,6 +17,7 @@ export function headsWithout(
     const digest = hexText(customerDigest);
     let customer = left.get(digest) ?? NO_HEADS;
     for (const removal of removals) customer = withoutStream(customer, removal);
+    if (version > 0) customer = withoutOtherStreams(customer);
     for (const redaction of redactions) customer = withRedaction(customer, redaction);
     if (version > removedValueVersion(customer.tombstone))
       customer = withoutValues(customer, version, index + 1);
@@ -25,7 +26,21 @@ export function headsWithout(
   return left;
 }
 
-function withoutStream(customer: CustomerHeads, removal: StreamRemoval): CustomerHeads {
+/**
+ * A successor's removal of a whole customer does not list the streams that its predecessor began after the copy was made.
+ * If the backup knows such a removal, the customer may have returned since, and then those streams stay.
+ */
+function withoutOtherStreams(customer: CustomerHeads): CustomerHeads {
+  const { record, tombstone } = customer;
+  return removedValueVersion(tombstone) > 0
+    ? customer
+    : (record?.streams ?? []).reduce(withoutStream, customer);
+}
+
+function withoutStream(
+  customer: CustomerHeads,
+  removal: Pick<StreamRemoval, 'aggregateType' | 'lastRevision' | 'lastRecordedAtMs' | 'audit'>,
+): CustomerHeads {
   const { record, tombstone = { streams: [] } } = customer;
   const { aggregateType, lastRecordedAtMs, audit } = removal;
   const isOther = (stream: { aggregateType: string }) => stream.aggregateType !== aggregateType;
