@@ -17,7 +17,9 @@ async function succeed(...words: string[]): Promise<string> {
 }
 
 it('remove --person --receipt leaves nothing in any file, and a restore brings nothing back', async () => {
-  const cluster = await LocalCluster.start(3, { partitionCount: 4, args: ['--erase-within-ms', '8s'] });
+  // Three nodes would split four partitions after half a minute, which changes the receipt's counts.
+  const args = ['--erase-within-ms', '8s', '--split-size-bytes', '0'];
+  const cluster = await LocalCluster.start(3, { partitionCount: 4, args });
   const { client, process } = cluster.nodes[0]!;
   const backups = await temporaryDirectory();
   const backUp = (...words: string[]) => succeed('backup', ...words, '--control', process.controlAddress);
