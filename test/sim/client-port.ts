@@ -8,7 +8,7 @@ import type { ProcessGate } from './process-gate.js';
 import type { SimClock } from './sim-clock.js';
 import type { SimExchange } from './sim-exchange.js';
 import { type NetworkEndpoint, SimNetwork } from './sim-network.js';
-import type { SimAppend, SimNode, SimPut, SimRead, SimValueRead } from './sim-node.js';
+import type { SimAppend, SimNode, SimPut, SimRead, SimTracking, SimValueRead } from './sim-node.js';
 import type { SimQuestion } from './sim-questions.js';
 
 /** What a client asks, as it travels. */
@@ -21,6 +21,7 @@ export type ClientRequest =
   | { endValue: string; isRemoval: boolean }
   | { ask: SimQuestion }
   | { call: CallName; bytes: string }
+  | { track: SimTracking }
   | { consume: ConsumerMethod; bytes: string };
 
 export type ConsumerMethod = 'takeEvents' | 'finishEvents';
@@ -98,6 +99,10 @@ export class ClientPort implements NetworkEndpoint {
     if ('call' in request) {
       assert(this.node.call !== undefined, 'only whole nodes have the table of calls');
       return this.node.call(request.call, request.bytes, deadlineMs);
+    }
+    if ('track' in request) {
+      assert(this.node.track !== undefined, 'only whole nodes take tracked messages');
+      return this.node.track(request.track);
     }
     if ('consume' in request) {
       assert(this.node.consume !== undefined, 'nobody consumes events where nobody can');

@@ -1,20 +1,34 @@
 import { expect, it } from 'vitest';
 import { times } from '../support/thorough.js';
+import { together } from './named-worlds.js';
+import { PEOPLE_STEPS } from './people-history.js';
 import { ringfoldSubject } from './ringfold-subject.js';
+import { SeedTotals } from './seed-totals.js';
 import { simulate } from './simulation.js';
 import { failureText } from './simulation-result.js';
-import { people } from './worlds.js';
+import { manyPartitionSplits, people } from './worlds.js';
 
-it('persons agree with a naive oracle under all faults', async () => {
-  const seedCount = times(6, 300);
-  let [steps, failures] = [0, 0];
-  for (let seed = 1; seed <= seedCount; seed++) {
-    const result = await simulate(seed, { subject: ringfoldSubject(), adjust: people, operationsMin: 600 });
+/** Few seeds draw splits, so every third one gets them. */
+function simulatePeople(seed: number) {
+  const adjust = seed % 3 === 0 ? together(people, manyPartitionSplits) : people;
+  return simulate(seed, { subject: ringfoldSubject(), adjust });
+}
+
+it('tracking, links, erasure and segments keep their laws under all faults', async () => {
+  const totals = new SeedTotals();
+  for (let seed = 1; seed <= times(8, 300); seed++) {
+    const result = await simulatePeople(seed);
     expect(result.failure && failureText(result)).toBeUndefined();
-    steps += result.people.steps;
-    failures += result.people.failures;
+    totals.add(result);
   }
-  console.log(`people: ${seedCount} seeds, ${steps} steps, ${failures} failed attempts`);
-  expect(steps).toBeGreaterThan(30 * seedCount);
-  expect(failures).toBeGreaterThan(3 * seedCount);
+  console.log(totals.text());
+  expect(totals.whyTooLittle()).toBeUndefined();
+  expect(totals.faults['partition split']).toBeGreaterThan(0);
+  for (const step of PEOPLE_STEPS) expect(totals.people[step], step).toBeGreaterThan(0);
+});
+
+it('the same seed gives the same trace', async () => {
+  const [first, second] = [await simulatePeople(3), await simulatePeople(3)];
+  expect(second.traceHash).toBe(first.traceHash);
+  expect(second.people).toEqual(first.people);
 });

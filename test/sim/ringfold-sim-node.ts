@@ -12,11 +12,15 @@ import { RingfoldError } from '../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { customerHash } from '../../src/core/hash.js';
 import type { KeyRange } from '../../src/core/key-range.js';
+import { builtInModel } from '../../src/core/model/built-in-model.js';
 import { createModel, customerModel, defineAggregate, type Model, z } from '../../src/core/model/index.js';
 import { groupOf } from '../../src/engines/raft/groups.js';
+import { Tracker } from '../../src/features/tracking/tracker.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import type { Prng } from '../../src/lib/prng.js';
 import { FOUNDING_KEY } from '../../src/partition/rows/keys.js';
+import { nodeIsJoining } from '../../src/ports/call-checks.js';
+import type { Metrics } from '../../src/ports/metrics.js';
 import type { Random } from '../../src/ports/random.js';
 import type { Storage } from '../../src/ports/storage.js';
 import type { Consumers } from '../../src/service/consumers/consumers.js';
@@ -32,12 +36,15 @@ import type {
   GroupStatus,
   SimAppend,
   SimAppended,
+  SimCallAnswer,
   SimFound,
   SimNode,
   SimNodePorts,
   SimRead,
   SimRemoved,
   SimStreamContext,
+  SimTracked,
+  SimTracking,
 } from './sim-node.js';
 import { answerTo, askedModel, type SimAnswer, type SimQuestion } from './sim-questions.js';
 import type { StateDigests } from './state-digests.js';
@@ -49,6 +56,13 @@ const UNMERGED_BYTES_MAX = 16 * 1024;
 /** About the size of a commit in memory. */
 const TAIL_COMMIT_BYTES = 350;
 
+const NO_METRICS: Metrics = {
+  counter: () => ({ add: () => undefined }),
+  gauge: () => ({ set: () => undefined }),
+  histogram: () => ({ observe: () => undefined }),
+  onScrape: () => undefined,
+};
+
 /** A whole node's process. */
 export class RingfoldSimNode implements SimNode {
   private readonly ports: SimNodePorts;
@@ -56,6 +70,7 @@ export class RingfoldSimNode implements SimNode {
   private readonly digests: StateDigests;
   /** Undefined while it is being opened. */
   node: RingfoldNode | undefined;
+  private tracker: Tracker | undefined;
 
   constructor(ports: SimNodePorts, options: RingfoldOptions, digests: StateDigests) {
     this.ports = ports;
@@ -148,11 +163,26 @@ export class RingfoldSimNode implements SimNode {
     return { bytes: Buffer.from(answer).toString('base64') };
   }
 
-  async call(name: CallName, bytes: string, deadlineMs: number): Promise<{ bytes: string }> {
-    const { requestDeserialize, responseSerialize } = CALLS[name] as AnyCall;
+  async call(name: CallName, bytes: string, deadlineMs: number): Promise<SimCallAnswer> {
+    // The check of rights does this at a real port. The tracking port has no such check.
+    if (this.opened().gate.isJoining) throw nodeIsJoining();
+    const { requestDeserialize, responseSerialize, responseStream } = CALLS[name] as AnyCall;
     const request = orThrow(requestDeserialize(Buffer.from(bytes, 'base64')));
     const answer = await (this.opened().store[name] as Handler)(request, this.context(deadlineMs));
-    return { bytes: responseSerialize(answer).toString('base64') };
+    const messages: string[] = [];
+    for await (const message of responseStream ? (answer as AsyncIterable<unknown>) : [answer])
+      messages.push(responseSerialize(message).toString('base64'));
+    return { messages };
+  }
+
+  async track({ key, body }: SimTracking): Promise<SimTracked> {
+    const { store, people, writeKeys: keys } = this.opened();
+    const { clock } = this.ports;
+    this.tracker ??= new Tracker({ store, people, keys, clock, digest: sha256Digest, metrics: NO_METRICS });
+    const found = await keys.find(key);
+    if (found === undefined) throw new RingfoldError('UNAUTHENTICATED', 'the write key is unknown');
+    const rejections = await this.tracker.track(found, undefined, body);
+    return { rejections: Object.fromEntries([...rejections].map(([at, { reason }]) => [at, reason])) };
   }
 
   slots(): readonly { group: number; slot: number; range: KeyRange }[] {
@@ -298,7 +328,7 @@ export class RingfoldSimNode implements SimNode {
       storage,
       reopen: () => this.openStorage(),
       hasRoom: ports.hasRoom,
-      model: ports.isAsked ? askedModel : retainingModel(ports.tuning.retainedEvents),
+      model: modelFor(ports),
       clock: ports.clock,
       random: seededRandom(ports.random),
       digest: sha256Digest,
@@ -318,6 +348,11 @@ export class RingfoldSimNode implements SimNode {
 function unlessSuspect({ storage, suspicion }: { storage: Storage; suspicion: string | undefined }): Storage {
   if (suspicion !== undefined) throw new RingfoldError('STORAGE_DAMAGED', suspicion);
   return storage;
+}
+
+function modelFor({ isAsked, tuning }: SimNodePorts): Model {
+  if (tuning.hasBuiltInModel) return builtInModel;
+  return isAsked ? askedModel : retainingModel(tuning.retainedEvents);
 }
 
 /** The state lists every append, so a lost one is noticed. */

@@ -1,4 +1,5 @@
 import { FAULT_KINDS, type FaultCounts, type FaultKind, totalOf } from './fault-kinds.js';
+import { noPeopleSteps, PEOPLE_STEPS } from './people-history.js';
 import type { SimulationResult } from './simulation-result.js';
 import { noSnapshots, SNAPSHOT_COUNTS, SNAPSHOT_HITS } from './snapshots-under-way.js';
 
@@ -22,6 +23,7 @@ export class SeedTotals {
   reads = 0;
   simulatedMs = 0;
   readonly snapshots = noSnapshots();
+  readonly people = noPeopleSteps();
   readonly faults = Object.fromEntries(FAULT_KINDS.map((kind) => [kind, 0])) as Record<FaultKind, number>;
   /** Seeds that were below a floor of their own, in words. */
   readonly poor: string[] = [];
@@ -35,6 +37,7 @@ export class SeedTotals {
     this.simulatedMs += result.simulatedMs;
     for (const kind of SNAPSHOT_COUNTS) this.snapshots[kind] += result.snapshots[kind];
     for (const kind of FAULT_KINDS) this.faults[kind] += result.faults[kind];
+    for (const step of PEOPLE_STEPS) this.people[step] += result.people[step];
     if (result.failure === undefined) this.judge(result.seed, result.faults, result.operations);
   }
 
@@ -57,13 +60,21 @@ export class SeedTotals {
     return [...faults, ...hits.map((kind) => `${kind} while a snapshot is sent`)];
   }
 
+  /** The steps of the world `people`, each with its count. Empty for other worlds. */
+  get peopleSteps(): [string, number][] {
+    const steps = Object.entries(this.people);
+    return steps.some(([, count]) => count > 0) ? steps : [];
+  }
+
   text(): string {
     const { seeds, operations, operationsUnderFaults, appends, reads, faults, snapshots, simulatedMs } = this;
     const kinds = FAULT_KINDS.map((kind) => `${faults[kind]} × ${kind}`).join(', ');
     const hits = SNAPSHOT_HITS.map((kind) => `${snapshots[kind]} × ${kind}`).join(', ');
+    const people = this.peopleSteps.map(([step, count]) => `${count} × ${step}`).join(', ');
     return (
       `${seeds} seeds, ${(simulatedMs / 1000).toFixed(0)} s simulated: ${operations} operations (${appends} appends, ` +
-      `${reads} reads), ${operationsUnderFaults} of them begun under faults, ${totalOf(faults)} faults (${kinds}), ${snapshots.begun} snapshots (${hits} while they were sent)`
+      `${reads} reads), ${operationsUnderFaults} of them begun under faults, ${totalOf(faults)} faults (${kinds}), ${snapshots.begun} snapshots (${hits} while they were sent)` +
+      (people && `\npeople: ${people}`)
     );
   }
 

@@ -84,6 +84,8 @@ export interface SimTuning {
   readonly stepEventsMax: number;
   /** Streams keep their latest events, a few more than so many. 0: all of them. */
   readonly retainedEvents: number;
+  /** The nodes have the whole built-in model, with `activity` and the customer's indexes. */
+  readonly hasBuiltInModel?: boolean;
   /** The nodes use no leases. */
   readonly confirmEveryRead?: boolean;
   /** Replaces the subject's own. A longer one makes leases longer. */
@@ -125,8 +127,10 @@ export interface SimNode {
   ask?(question: SimQuestion, deadlineMs: number): Promise<SimAnswer>;
   /** Encoded as between client and node, in base64. @throws RingfoldError: try again */
   consume?(method: string, bytes: string, deadlineMs: number): Promise<{ bytes: string }>;
-  /** Any call of the table that has a single answer, encoded as for `consume`. */
-  call?(name: CallName, bytes: string, deadlineMs: number): Promise<{ bytes: string }>;
+  /** Any call of the table that ends by itself, encoded as for `consume`. */
+  call?(name: CallName, bytes: string, deadlineMs: number): Promise<SimCallAnswer>;
+  /** A batch for the tracking port, without HTTP. @throws RingfoldError: send it again */
+  track?(request: SimTracking): Promise<SimTracked>;
   /** Where on its disk the rows of a group's replica are that it serves. */
   slots?(): readonly { readonly group: number; readonly slot: number; readonly range: KeyRange }[];
   /** Where its replicas are. */
@@ -149,6 +153,21 @@ export interface SimValues {
   /** Deletes the value, or removes the customer with it. */
   end(key: string, isRemoval: boolean, deadlineMs: number): Promise<{ sessionToken: string }>;
   get(read: SimValueRead, deadlineMs: number): Promise<SimFoundValue>;
+}
+
+export interface SimCallAnswer {
+  /** The single answer, or all messages of a stream. */
+  readonly messages: readonly string[];
+}
+
+export interface SimTracking {
+  readonly key: string;
+  readonly body: Readonly<Record<string, unknown>>;
+}
+
+export interface SimTracked {
+  /** The reason for each rejected message, by its index in the batch. */
+  readonly rejections: Readonly<Record<number, string>>;
 }
 
 export interface SimPut {

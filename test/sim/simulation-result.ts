@@ -2,6 +2,7 @@ import { AssertionError } from '../../src/lib/assert.js';
 import { Violation } from './checkers/violation.js';
 import type { FaultCounts } from './fault-kinds.js';
 import { worldNamed } from './named-worlds.js';
+import type { PeopleCounts } from './people-history.js';
 import type { SnapshotCounts } from './snapshots-under-way.js';
 
 /** The subject of `npm run sim`. */
@@ -26,8 +27,8 @@ export interface SimulationResult {
   readsAnswered: number;
   /** To subscribers. */
   eventsTold: number;
-  /** The steps of the clients that call about people, and their failed attempts. */
-  people: { steps: number; failures: number };
+  /** All zero outside the world `people`. */
+  people: PeopleCounts;
   simulatedMs: number;
   eventCount: number;
   /** Of everything that happened. The same seed gives the same. */

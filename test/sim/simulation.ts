@@ -27,12 +27,14 @@ import { type FinalStreams, History } from './history.js';
 import { Nemesis } from './nemesis.js';
 import { CALM_NETWORK } from './network-options.js';
 import { Pace } from './pace.js';
-import { SimPeopleClient } from './people-client.js';
+import type { SimPeopleClient } from './people-client.js';
+import { noPeopleSteps } from './people-history.js';
 import { SimTime } from './sim-clock.js';
 import { CALM_GOSSIP, SimGossip } from './sim-gossip.js';
 import { SimMachine, type SimWorld } from './sim-machine.js';
 import { SimNetwork } from './sim-network.js';
 import type { GroupStatus, Subject } from './sim-node.js';
+import { SimPeople } from './sim-people.js';
 import { CALM_DISK } from './sim-store.js';
 import { failureOf, type SimulationFailure, type SimulationResult } from './simulation-result.js';
 import { SimSubscriber } from './subscriber.js';
@@ -108,7 +110,7 @@ class Simulation {
   private readonly subscribers: readonly SimSubscriber[];
   private readonly valueHistory = new ValueHistory();
   private readonly valueClients: readonly SimValueClient[];
-  private readonly peopleClients: readonly SimPeopleClient[];
+  private readonly people: SimPeople | undefined;
   private readonly askers: readonly SimAsker[];
   private readonly consumerHistory: ConsumerHistory;
   private readonly consumers: readonly SimConsumer[];
@@ -161,11 +163,7 @@ class Simulation {
     this.clients = this.makeClients(world.nodeIds);
     this.subscribers = this.makeSubscribers(world.nodeIds);
     this.valueClients = this.makeValueClients(world.nodeIds);
-    this.peopleClients = Array.from(
-      { length: this.profile.peopleClientCount ?? 0 },
-      (_, at) =>
-        new SimPeopleClient(`people${at + 1}`, world.nodeIds, this.network, Prng.seeded(seed, 10, at), this),
-    );
+    this.people = this.makePeople(world.nodeIds);
     this.askers = this.makeAskers(world.nodeIds);
     this.consumers = this.makeConsumers(world.nodeIds);
   }
@@ -194,6 +192,7 @@ class Simulation {
       await this.until(this.time.nowMs + livenessMs, () => this.isWell());
       this.judgeLiveness();
       await this.judgeHistory();
+      await this.judgePeople();
       return undefined;
     } catch (thrown) {
       return failureOf(thrown);
@@ -202,8 +201,6 @@ class Simulation {
 
   result(failure: SimulationFailure | undefined): SimulationResult {
     const { seed, options, profile, history, time, trace } = this;
-    const peopleCount = (name: 'steps' | 'failures') =>
-      this.peopleClients.reduce((sum, { workload }) => sum + workload.counts[name], 0);
     trace.event('simulation', `${time.eventCount} events`);
     return {
       seed,
@@ -218,7 +215,7 @@ class Simulation {
       appendsAcknowledged: history.appends.filter(({ outcome }) => outcome === 'ok').length,
       readsAnswered: history.reads.filter(({ outcome }) => outcome === 'ok').length,
       eventsTold: history.subscribers.reduce((sum, { told }) => sum + told.length, 0),
-      people: { steps: peopleCount('steps'), failures: peopleCount('failures') },
+      people: this.people?.counts ?? noPeopleSteps(),
       simulatedMs: time.nowMs,
       eventCount: time.eventCount,
       traceHash: trace.hash,
@@ -334,6 +331,16 @@ class Simulation {
       const random = Prng.seeded(seed, 7, at);
       return new SimValueClient(`values${at + 1}`, nodeIds, network, random, valueHistory, this);
     });
+  }
+
+  private makePeople(nodeIds: readonly string[]): SimPeople | undefined {
+    const { seed, profile, network, pace, hasLoneReplicas } = this;
+    if (profile.peopleClientCount === undefined) return undefined;
+    return new SimPeople(seed, profile, { nodeIds, network, pace, hasLoneReplicas, tally: this.history });
+  }
+
+  private get peopleClients(): readonly SimPeopleClient[] {
+    return this.people?.clients ?? [];
   }
 
   private makeAskers(nodeIds: readonly string[]): SimAsker[] {
@@ -465,6 +472,11 @@ class Simulation {
       checkTimerOrder(this.consumerHistory, 2 * (clockSkewMsMax + clockDriftMax * this.time.nowMs));
     }
     await this.judgeDisks(removedAppends(this.history, final));
+  }
+
+  private async judgePeople(): Promise<void> {
+    if (this.people === undefined) return;
+    await this.judgeDisks(await this.whileTimeGoesOn(this.people.judge()));
   }
 
   /** The same on all replicas. @param statuses of when all was well: leaders may change while this reads */

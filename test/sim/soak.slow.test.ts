@@ -133,6 +133,7 @@ describe('the soak', () => {
     [SOAK, '--seeds', '2.5'],
     [SOAK, '--jobs', '257'],
     [SOAK, '--sed', '1'],
+    [SOAK, '--world', 'nowhere'],
     // No directory can be made in a file.
     [SOAK, '--seeds', '1', '--directory', `${SOAK}/failing`],
     [ONE],

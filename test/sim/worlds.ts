@@ -425,16 +425,25 @@ export function upgrades(profile: FaultProfile): FaultProfile {
   return { ...profile, ...cluster, featureLevel: FEATURE_LEVELS.writeAheadLog - 1, upgradeAfterMs: 200 };
 }
 
-/** Clients identify, link, unlink and remove people. The readers of everything would not know their customers. */
+/**
+ * Clients track, link, redact and remove people, and define segments, under the faults that the seed drew. Subscribers,
+ * askers and consumers are left out, because their checkers know only the customers of the ordinary clients.
+ */
 export function people(profile: FaultProfile): FaultProfile {
+  const { intervals, keyCount, tuning } = profile;
   return {
     ...profile,
     peopleClientCount: 4,
+    clientCount: 2,
+    clientThinkMsMean: 80,
+    valueClientCount: 0,
     subscriberCount: 0,
     askerCount: 0,
     consumerCount: 0,
     featureLevel: FEATURE_LEVEL,
     upgradeAfterMs: 0,
-    tuning: { ...profile.tuning, retainedEvents: 0 },
+    // A split is made at one of the keys. Many keys give it many places.
+    intervals: { ...intervals, divideMs: intervals.divideMs || (keyCount > 8 ? 1500 : 0) },
+    tuning: { ...tuning, retainedEvents: 0, hasBuiltInModel: true },
   };
 }

@@ -176,7 +176,8 @@ export function checkKeptRows(kept: readonly KeptRows[], final: FinalStreams): v
     const differing = one.text.split('\n').find((line) => !lines.has(line)) ?? 'fewer rows';
     violated(`${one.nodeId} has another row of group ${one.group} than ${other.nodeId}: ${differing}`);
   }
-  if ([...byGroup.values()].every(({ cursors }) => cursors.size === 0)) return;
+  // Nodes without askers may have built-in indexes, but never these projections.
+  if (![...byGroup.values()].some(({ cursors }) => cursors.has('customer') || cursors.has('parity'))) return;
   for (const [key, values] of final) {
     const left = values.filter((value) => value !== REMOVED);
     const found = (of: Asked) =>

@@ -19,8 +19,16 @@ export class FailingSeeds {
 
   save(result: SimulationResult): void {
     const file = join(this.directory, `seed-${result.seed}.json`);
-    const { seed, profile, failure, story, traceHash } = result;
-    const kept = { seed, commit: this.commit, ...failure, traceHash, profile, story: story.split('\n') };
+    const { seed, world, profile, failure, story, traceHash } = result;
+    const kept = {
+      seed,
+      world,
+      commit: this.commit,
+      ...failure,
+      traceHash,
+      profile,
+      story: story.split('\n'),
+    };
     writeFileSync(file, `${JSON.stringify(kept, undefined, 2)}\n`);
     this.files.push(file);
   }

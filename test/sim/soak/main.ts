@@ -1,6 +1,7 @@
 /** `npm run soak`: many seeds. */
 import { availableParallelism } from 'node:os';
 import { FAULT_KINDS, totalOf } from '../fault-kinds.js';
+import { worldNamed } from '../named-worlds.js';
 import { SeedTotals } from '../seed-totals.js';
 import { failureText } from '../simulation-result.js';
 import { SNAPSHOT_HITS } from '../snapshots-under-way.js';
@@ -27,6 +28,7 @@ Ctrl-C; then it says what they did. Exits with 1 when one of them has failed, or
   --seeds <n>       how many
   --jobs <n>        processes at a time (one for each core)
   --from-seed <n>   the first one (drawn by chance)
+  --world <name>    changes what each seed drew; npm run sim -- --help lists the names
   --directory <d>   where failing ones are saved (soak)
   --json            what they did, for programs`;
 
@@ -35,6 +37,7 @@ const values = optionsOf(USAGE, {
   seeds: { type: 'string' },
   jobs: { type: 'string', default: String(availableParallelism()) },
   'from-seed': { type: 'string', default: String(Math.floor(Math.random() * FIRST_SEED_MAX)) },
+  world: { type: 'string' },
   directory: { type: 'string', default: 'soak' },
   json: { type: 'boolean', default: false },
 });
@@ -51,6 +54,9 @@ const minutes = values.minutes === undefined ? minutesUnlessTold : minutesOf(val
 const jobs = integerOf('jobs', values.jobs, 1);
 if (jobs > JOBS_MAX) refuse(`--jobs is ${JOBS_MAX} at most, not ${jobs}`);
 const fromSeed = integerOf('from-seed', values['from-seed'], 0);
+const { world } = values;
+if (world !== undefined && worldNamed(world) === undefined)
+  refuse(`there is no world '${world}'; npm run sim -- --help lists the names`);
 const totals = new SeedTotals();
 const failing = openFailingSeeds(values.directory);
 const startedMs = performance.now();
@@ -83,6 +89,7 @@ function showProgress(): void {
 await soak({
   jobs,
   fromSeed,
+  world,
   untilMs: startedMs + minutes * 60_000,
   seedsMax,
   signal: stop.signal,
@@ -108,6 +115,7 @@ const rows: [string, string | number][] = [
   ...FAULT_KINDS.map((kind): [string, number] => [`  ${kind}`, totals.faults[kind]]),
   ['snapshots sent', totals.snapshots.begun],
   ...SNAPSHOT_HITS.map((kind): [string, number] => [`  hit by a ${kind}`, totals.snapshots[kind]]),
+  ...totals.peopleSteps,
   ['simulated hours', (totals.simulatedMs / 3_600_000).toFixed(2)],
   ['CPU a seed, ms', (cpuMs / Math.max(1, totals.seeds)).toFixed(0)],
 ];
@@ -128,7 +136,8 @@ if (values.json) {
   );
 } else {
   if (process.stderr.isTTY) process.stderr.write('\n');
-  for (const [name, value] of rows) console.log(`${name.padEnd(20)} ${String(value).padStart(12)}`);
+  const nameWidth = Math.max(...rows.map(([name]) => name.length));
+  for (const [name, value] of rows) console.log(`${name.padEnd(nameWidth)} ${String(value).padStart(12)}`);
   for (const file of failing.files) console.log(`saved: ${file}`);
   if (whyTooLittle !== undefined) console.log(`too little was done to prove anything: ${whyTooLittle}`);
 }

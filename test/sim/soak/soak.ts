@@ -6,6 +6,8 @@ import type { SeedOrder, SeedReport } from './protocol.js';
 export interface SoakOptions {
   jobs: number;
   fromSeed: number;
+  /** The name of the world. Undefined: each seed keeps what it drew. */
+  world: string | undefined;
   /** No seed begins later: of `performance.now`. */
   untilMs: number;
   /** So many seeds at most. */
@@ -21,6 +23,7 @@ const WORKER = fileURLToPath(new URL('./worker.js', import.meta.url));
 export async function soak({
   jobs,
   fromSeed,
+  world,
   untilMs,
   seedsMax,
   signal,
@@ -28,7 +31,7 @@ export async function soak({
 }: SoakOptions): Promise<void> {
   let nextSeed = fromSeed;
   const isOver = () => signal.aborted || performance.now() >= untilMs || nextSeed >= fromSeed + seedsMax;
-  const next = () => (isOver() ? undefined : nextSeed++);
+  const next = () => (isOver() ? undefined : { seed: nextSeed++, world });
   await Promise.all(Array.from({ length: jobs }, () => work(next, onReport)));
 }
 
@@ -36,17 +39,16 @@ export async function soak({
 export const WORKER_OPTIONS = ['--single-threaded', '--max-semi-space-size=64'];
 
 /** One process's part. @throws when it dies in the midst of a seed */
-async function work(next: () => number | undefined, onReport: SoakOptions['onReport']): Promise<void> {
+async function work(next: () => SeedOrder | undefined, onReport: SoakOptions['onReport']): Promise<void> {
   const worker = fork(WORKER, { execArgv: WORKER_OPTIONS });
   try {
-    for (let seed = next(); seed !== undefined; seed = next()) onReport(await simulateIn(worker, seed));
+    for (let order = next(); order !== undefined; order = next()) onReport(await simulateIn(worker, order));
   } finally {
     if (worker.connected) worker.disconnect();
   }
 }
 
-async function simulateIn(worker: ChildProcess, seed: number): Promise<SeedReport> {
-  const order: SeedOrder = { seed };
+async function simulateIn(worker: ChildProcess, order: SeedOrder): Promise<SeedReport> {
   const death = new AbortController();
   const options = { signal: death.signal };
   worker.send(order);
@@ -54,7 +56,7 @@ async function simulateIn(worker: ChildProcess, seed: number): Promise<SeedRepor
     const [answer] = await Promise.race([
       once(worker, 'message', options),
       once(worker, 'exit', options).then(([code, signal]) => {
-        throw new Error(`the process that simulated seed ${seed} ended with ${code ?? signal}`);
+        throw new Error(`the process that simulated seed ${order.seed} ended with ${code ?? signal}`);
       }),
     ]);
     return answer as SeedReport;

@@ -1,11 +1,13 @@
 /** A process that simulates the seeds that it is sent, one after the other. */
+import { worldNamed } from '../named-worlds.js';
 import { ringfoldSubject } from '../ringfold-subject.js';
 import { simulate } from '../simulation.js';
 import type { SeedOrder, SeedReport } from './protocol.js';
 
-process.on('message', async ({ seed }: SeedOrder) => {
+process.on('message', async ({ seed, world }: SeedOrder) => {
   const before = process.cpuUsage();
-  const result = await simulate(seed, { subject: ringfoldSubject() });
+  const adjust = world === undefined ? undefined : worldNamed(world);
+  const result = await simulate(seed, { subject: ringfoldSubject(), adjust });
   const { user, system } = process.cpuUsage(before);
   const report: SeedReport = { result, cpuMs: (user + system) / 1000 };
   process.send!(report);
