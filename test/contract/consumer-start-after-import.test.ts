@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { nameOf } from '../support/consumed-node.js';
 import { aHistory, aStoredEvent } from '../support/histories.js';
 import { anyCall } from '../support/open-node.js';
-import { openConsumedNode } from './consumed-node.js';
+import { openConsumedNode } from './engine.js';
 
 it('a consumer that begins at a time gets its events although older history was imported after them', async () => {
   const consumed = await openConsumedNode();

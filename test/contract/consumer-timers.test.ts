@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import { type ConsumedNode, done, failure, HOUR_MS, nameOf } from '../support/consumed-node.js';
 import { anOrder } from '../support/store-requests.js';
-import { openConsumedNode } from './consumed-node.js';
+import { openConsumedNode } from './engine.js';
 
 const REMIND = done({ later: [{ name: 'remind', afterMs: HOUR_MS, data: NO_BYTES }] });
 const CANCEL = done({ cancelled: ['remind'] });

@@ -1,8 +1,11 @@
 /**
  * The tests in this directory hold for every engine. They use public calls only, and get their nodes here.
+ * A test on the same subject that needs more than public calls goes into an `onEmbeddedEngine` block.
  * RINGFOLD_TEST_ENGINE chooses the engine, and test/postgres/contract.test.ts runs them on PostgreSQL.
  */
+import { describe } from 'vitest';
 import type { RingfoldNode } from '../../src/service/node.js';
+import { ConsumedNode } from '../support/consumed-node.js';
 import type { Database, EngineUnderTest, NodeOptions as OpenOptions } from './engines/engine-under-test.js';
 import { postgresEngine } from './engines/postgres.js';
 import { raftEngine } from './engines/raft.js';
@@ -21,6 +24,22 @@ export function newDatabase(): Database {
 /** Opens a node that owns all partitions, on an empty database unless one is given. */
 export function openNode({ database = newDatabase(), ...options }: NodeOptions = {}): Promise<RingfoldNode> {
   return database.openNode(options);
+}
+
+/** Opens a node with one process of a consumer, on an empty database unless one is given. */
+export function openConsumedNode({
+  database = newDatabase(),
+  ...options
+}: NodeOptions = {}): Promise<ConsumedNode> {
+  return ConsumedNode.open(options, (all) => database.openNode(all));
+}
+
+/**
+ * Registers tests that reach into a node of the embedded engine: its store, files, replicas, jobs or caches.
+ * Other engines do not register them at all, because a skipped test fails CI.
+ */
+export function onEmbeddedEngine(registerTests: () => void): void {
+  if (engine === raftEngine) describe('on the embedded engine', registerTests);
 }
 
 function engineNamed(name: string): EngineUnderTest {

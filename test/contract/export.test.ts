@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ExportChunk, ExportRequest } from '../../src/core/customer-store.js';
+import { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { anAppend, anOrder, aWrite } from '../support/store-requests.js';
-import { openNode } from './engine.js';
+import { onEmbeddedEngine, openNode } from './engine.js';
 
 let node: RingfoldNode;
 beforeEach(async () => {
@@ -99,5 +100,28 @@ describe('an export', () => {
     ['whose keys are cut off', Buffer.of(0x12, 2, 0xff, 0xff)],
   ])('refuses a cursor %s', async (_, after) => {
     await expect(chunksOf({ after })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
+  });
+});
+
+onEmbeddedEngine(() => {
+  describe('an export', () => {
+    it('fails when its copy is replaced, rather than end early', async () => {
+      await appendMuch();
+      const pieces = node.store
+        .export({ customerId: 'ada', after: NO_BYTES }, anyCall)
+        [Symbol.asyncIterator]();
+      expect((await pieces.next()).done).toBe(false);
+      for (const partition of node.partitions) partition.retire(new RingfoldError('UNAVAILABLE', 'moved'));
+      await expect(pieces.next()).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+    });
+
+    it('of a node that belongs to no cluster yet is refused, not empty', async () => {
+      const joining = await openNode({ settings: { join: ['127.0.0.1:1'] } });
+      try {
+        await expect(chunksOf({}, joining)).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+      } finally {
+        await joining.close();
+      }
+    });
   });
 });

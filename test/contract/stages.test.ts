@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { AppendRequest, CustomerStore } from '../../src/core/customer-store.js';
 import type { RingfoldError } from '../../src/core/errors.js';
+import { customerHash } from '../../src/core/hash.js';
 import { LIMITS } from '../../src/core/limits.js';
 import {
   customerModel,
@@ -13,6 +14,7 @@ import {
 } from '../../src/core/model/index.js';
 import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
 import { ManualClock } from '../support/manual-clock.js';
+import { MemoryCluster } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 import {
@@ -27,7 +29,7 @@ import {
   valuesOf,
 } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
-import { type NodeOptions, newDatabase, openNode } from './engine.js';
+import { type NodeOptions, newDatabase, onEmbeddedEngine, openNode } from './engine.js';
 
 const CARD = '4929173650284417';
 const of = defineAggregate({
@@ -288,5 +290,42 @@ describe('a bad stage', () => {
     await store.append(anAppend('bo', [anOrder('a')]), anyCall);
     await node.close();
     for (const error of await Promise.all(held)) expect(error?.code).toBe('UNAVAILABLE');
+  });
+});
+
+onEmbeddedEngine(() => {
+  describe('the requests of a customer', () => {
+    it('keep their order across a split', async () => {
+      const { stage, calls, called } = heldStage();
+      const { pay, stored, node } = await open([stage], { settings: { partitions: 1 } });
+      const first = pay([paid(1)]);
+      await called(1);
+      await node.admin.splitPartition({ partition: 0, atHash: customerHash('', 'ana') });
+      const second = pay([paid(2)]);
+      await called(2);
+      for (const { end } of calls.toReversed()) end();
+      await Promise.all([first, second]);
+      expect(await stored()).toEqual([{ cents: 1 }, { cents: 2 }]);
+    });
+
+    it('pass the stages once and in order when they are forwarded', async () => {
+      const add = vi.fn(async () => undefined);
+      const model = modelWith([noProbes, enrich({ name: 'count', of, add }), masking]);
+      const settings = { partitions: 1, electionTimeoutMs: 1000 };
+      await using cluster = await MemoryCluster.start({ nodes: 2, model, settings });
+      const { pay, stored, store } = callsOf(
+        cluster.nodes.find((one) => one !== cluster.leaderOf(0))!.node.store,
+      );
+      const answers = await Promise.all([
+        pay([paid(1)]),
+        store.remove(aRemove('ana'), anyCall),
+        pay([paid(2, CARD)]),
+        pay([paid(0)]),
+      ]);
+      expect(answers[3]).toMatchObject({ filteredEvents: 1 });
+      expect(await stored()).toEqual([{ cents: 2, card: '4417' }]);
+      expect(add).toHaveBeenCalledTimes(2);
+      await cluster.replicasAgree();
+    });
   });
 });

@@ -3,13 +3,19 @@ import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import type { SnapshotRequest } from '../../src/core/cluster-admin.js';
 import type { CustomerHistory, CustomerStore } from '../../src/core/customer-store.js';
+import { customerHash } from '../../src/core/hash.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { customerAddress } from '../../src/partition/rows/keys.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { aHistory } from '../support/histories.js';
+import { HurtStore, keysOf } from '../support/hurt-store.js';
 import { anyCall } from '../support/open-node.js';
+import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anAppend, anOrder, appendIdOf, aRemove, aWrite, valuesOf } from '../support/store-requests.js';
-import { type NodeOptions, openNode } from './engine.js';
+import { waitUntil } from '../support/wait-until.js';
+import { type NodeOptions, onEmbeddedEngine, openNode } from './engine.js';
+import { SteppedClock } from './stepped-clock.js';
 
 const FAR = 5_000_000_000;
 
@@ -71,6 +77,27 @@ describe('a restored value', () => {
     expect(await store.restore(aCart(version), anyCall)).toMatchObject({ values: 0, removedValues: 1 });
   });
 
+  it('expires', async () => {
+    const clock = new SteppedClock(Date.now());
+    const node = await open({ clock });
+    await node.start({ client: 'localhost:1', control: 'localhost:2' });
+    await node.store.restore(aCart(FAR, {}, clock.nowMs() + 60_000), anyCall);
+    expect(await valuesOf(node.store, 'ida')).toHaveProperty('cart');
+    clock.jump(60_001);
+    await clock.runUntil(
+      'the value has expired',
+      async () => !('cart' in (await valuesOf(node.store, 'ida'))),
+    );
+    expect(await valuesOf(node.store, 'ida')).toEqual({});
+  });
+
+  it('gets a new version below feature level 7', async () => {
+    stayAtFeatureLevel(6);
+    const { store } = await open();
+    await store.restore(aCart(FAR), anyCall);
+    expect((await valuesOf(store, 'ida')).cart!.version).toBeLessThan(10);
+  });
+
   it.each([LIMITS.restoredVersionMax + 1, Number.MAX_SAFE_INTEGER, 2 ** 53])(
     'is refused at version %d',
     async (version) => {
@@ -112,5 +139,50 @@ describe('an incremental snapshot', () => {
       { removedValueVersion: FAR - 1 },
       { values: [{ version: FAR }] },
     ]);
+  });
+});
+
+onEmbeddedEngine(() => {
+  describe('a restored value', () => {
+    it('raises the versions in both parts of a split', async () => {
+      const node = await open();
+      await node.start({ client: 'localhost:1', control: 'localhost:2' });
+      await node.store.restore(aCart(FAR), anyCall);
+      const [low, high] = ['ida', 'jon'].map((id) => customerHash('', id)).sort((one, other) => one - other);
+      await node.admin.splitPartition({ partition: 0, atHash: Math.ceil((low! + high!) / 2) });
+      await waitUntil(() => node.record!.splits.length === 0);
+      for (const customerId of ['ida', 'jon']) expect(await put(node.store, customerId)).toBeGreaterThan(FAR);
+    });
+  });
+
+  describe('versions stay ahead', () => {
+    const { slot } = keysOf('ida');
+
+    it('after a restart', async () => {
+      const hurt = new HurtStore();
+      await hurt.use(({ store }) => store.restore(aCart(FAR), anyCall));
+      expect(await hurt.use(({ store }) => put(store))).toBeGreaterThan(FAR);
+      expect((await hurt.look()).healthy).toBe(true);
+    });
+
+    it('after a recovery that has lost their offset', async () => {
+      const hurt = new HurtStore();
+      await hurt.use(({ store }) => store.restore(aCart(FAR), anyCall));
+      await hurt.damage(slot.valueVersions());
+      await hurt.accept();
+      expect(await hurt.use(({ store }) => put(store))).toBeGreaterThan(FAR);
+    });
+
+    it('and a retry stores a value again that a recovery has lost', async () => {
+      const hurt = new HurtStore();
+      const request = aWrite('ida', [{ name: 'note', value: 'call' }], { appendId: appendIdOf(1) });
+      await hurt.use(async ({ store }) => {
+        await store.restore(aCart(FAR), anyCall);
+        await store.write(request, anyCall);
+      });
+      await hurt.damage(slot.value(customerAddress('', 'ida', customerHash('', 'ida')), 'note'));
+      await hurt.accept();
+      expect(await hurt.use(({ store }) => store.write(request, anyCall))).toMatchObject({ repeated: false });
+    });
   });
 });

@@ -1,3 +1,4 @@
+import { assert } from '../../../src/lib/assert.js';
 import { CrashDisk } from '../../support/crash-disk.js';
 import { openTestNode } from '../../support/open-node.js';
 import type { Database, EngineUnderTest, NodeOptions } from './engine-under-test.js';
@@ -6,6 +7,12 @@ class RaftDatabase extends CrashDisk implements Database {
   openNode(options: NodeOptions) {
     return openTestNode({ ...options, store: this });
   }
+}
+
+/** Returns the disk behind a database, for tests in an `onEmbeddedEngine` block. */
+export function diskOf(database: Database): CrashDisk {
+  assert(database instanceof RaftDatabase, 'the database belongs to the embedded engine');
+  return database;
 }
 
 export const raftEngine: EngineUnderTest = { newDatabase: () => new RaftDatabase({ seed: 1 }) };

@@ -1,6 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
+import { encodeCursor } from '../../src/codec/checkpoint.js';
+import { RingfoldError } from '../../src/core/errors.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { builtInModel } from '../../src/core/model/built-in-model.js';
 import {
@@ -11,25 +13,21 @@ import {
   defineProjection,
   z,
 } from '../../src/core/model/index.js';
+import { selectKeys } from '../../src/core/model/ordered-key.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
 import { utf8Text } from '../../src/lib/bytes.js';
+import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import type { RingfoldNode } from '../../src/service/node.js';
+import * as jobs from '../support/job-rounds.js';
 import { anyCall } from '../support/open-node.js';
+import { raftOf } from '../support/raft-node.js';
+import { drain } from '../support/rows.js';
 import { anAppend, anEvent, anOrder, aRemove } from '../support/store-requests.js';
-import { newDatabase, openNode } from './engine.js';
-
-const byEmail = defineIndex({
-  ...{ name: 'by-email', version: 1, of: customer },
-  keys: ({ profile }) => [profile.email],
-});
-const byTag = defineIndex({ name: 'by-tag', version: 1, of: customer, keys: ({ tags }) => tags });
-const pointsByParity = defineProjection({
-  ...{ name: 'points-by-parity', version: 1, initial: 0 },
-  from: { aggregate: customer, events: ['loyalty-points-earned'] },
-  key: ({ data }) => (data.points % 2 === 0 ? 'even' : 'odd'),
-  add: (total, { data }) => total + data.points,
-  merge: (a, b) => a + b,
-});
-const model = createModel([customer], [byEmail, byTag, pointsByParity]);
+import { storageOn } from '../support/test-storage.js';
+import { WAIT_MS_MAX } from '../support/wait-until.js';
+import { newDatabase, onEmbeddedEngine, openNode } from './engine.js';
+import { diskOf } from './engines/raft.js';
+import { all, byEmail, byTag, model, rowsOf } from './view-model.js';
 
 let node: RingfoldNode;
 let database = newDatabase();
@@ -41,16 +39,11 @@ afterEach(async () => {
   database = newDatabase();
 });
 
-const all = { keys: {}, limit: 100, pageToken: '', isDescending: false };
 const register = (customerId: string, email: string) =>
   node.store.append(anAppend(customerId, [anEvent('registered', { email })]), anyCall);
 const find = async (index: string, request = {}) => {
   const { customers } = await node.queries.find({ ...all, index, ...request }, anyCall);
   return customers.map(({ customerId }) => customerId);
-};
-const totals = async () => {
-  const { entries } = await node.queries.readProjection({ ...all, projection: 'points-by-parity' }, anyCall);
-  return Object.fromEntries(entries.map(({ key, value }) => [String(key), JSON.parse(utf8Text(value))]));
 };
 
 describe('an index', () => {
@@ -137,6 +130,26 @@ describe('an index', () => {
     await expect.poll(async () => (await clashes())[0]).toMatchObject({ clashes: 3 });
     await node.store.remove(aRemove('ada'), anyCall);
     await expect.poll(async () => (await clashes())[0]).toMatchObject({ clashes: 2 });
+  });
+
+  it('gets the state that a lookup returns, without fields that a fold set to undefined', async () => {
+    const cart = defineAggregate({
+      ...{ type: 'cart', stateVersion: 1, initial: {} as Record<string, number | undefined> },
+      events: {
+        counted: {
+          schema: z.object({ sku: z.string(), count: z.int().optional() }),
+          fold: (state, { data }) => ({ ...state, [data.sku]: data.count }),
+        },
+      },
+    });
+    const bySku = defineIndex({ name: 'by-sku', version: 1, of: cart, keys: (state) => Object.keys(state) });
+    node = await openNode({ database, model: createModel([cart], [bySku]) });
+    const count = (data: object) =>
+      node.store.append({ ...anAppend('ada', [anEvent('counted', data)]), aggregateType: 'cart' }, anyCall);
+    await count({ sku: 'tea', count: 2 });
+    expect(await find('by-sku')).toEqual(['ada']);
+    await count({ sku: 'tea' });
+    expect(await find('by-sku')).toEqual([]);
   });
 
   it('goes on where it was after a restart', async () => {
@@ -313,41 +326,6 @@ it('an event that the model has no more hurts no index of another aggregate', as
   expect(await find('by-tag')).toEqual(['ada']);
 });
 
-describe('a projection', () => {
-  it('whose keys are lists is asked by their first member as well', async () => {
-    const byDay = defineProjection({
-      ...{ name: 'by-day', version: 1, initial: 0, from: { aggregate: customer, events: ['order-placed'] } },
-      key: ({ data }) => [data.orderId, data.total.currency],
-      add: (total) => total + 1,
-      merge: (a, b) => a + b,
-    });
-    node = await openNode({ database, model: createModel([customer], [byDay]) });
-    for (const day of ['12-01', '12-02', '12-03', '13-01'])
-      await node.store.append(anAppend('ada', [anOrder(day)]), anyCall);
-    const days = async (keys: object) => {
-      const { entries } = await node.queries.readProjection({ ...all, projection: 'by-day', keys }, anyCall);
-      return entries.map(({ key }) => (key as string[])[0]);
-    };
-    expect(await days({ from: '12-02' })).toEqual(['12-02', '12-03', '13-01']);
-    expect(await days({ from: '12-02', to: '13-01' })).toEqual(['12-02', '12-03']);
-    expect(await days({ prefix: '12-' })).toEqual(['12-01', '12-02', '12-03']);
-    expect(await days({ equals: '12-03' })).toEqual(['12-03']);
-    expect(await days({ equals: ['12-03', 'USD'] })).toEqual(['12-03']);
-  });
-
-  it('counts every event once, whatever happens between', async () => {
-    await open();
-    const earn = (points: number) =>
-      node.store.append(anAppend(`c${points % 10}`, [anEvent('loyalty-points-earned', { points })]), anyCall);
-    await Promise.all(Array.from({ length: 50 }, (_, at) => earn(at + 1)));
-    expect(await totals()).toEqual({ even: 650, odd: 625 });
-    await node.close();
-    await open();
-    for (let points = 51; points <= 100; points++) await earn(points);
-    expect(await totals()).toEqual({ even: 2550, odd: 2500 });
-  });
-});
-
 it('all customers are listed page by page', async () => {
   await open();
   const ids = Array.from({ length: 30 }, (_, number) => `c${number}`);
@@ -368,5 +346,117 @@ it('a question for what there is not is refused with a hint', async () => {
   await expect(find('by-emial')).rejects.toMatchObject({
     code: 'INVALID_ARGUMENT',
     message: "the node's model has no index 'by-emial'. Did you mean 'by-email'?",
+  });
+});
+
+onEmbeddedEngine(() => {
+  const start = () => node.start({ client: 'localhost:1', control: 'localhost:2' });
+
+  /** Returns a function that counts the scans of events from now on. */
+  function watchEventScans(): () => number {
+    const scan = vi.spyOn(storageOn(diskOf(database)), 'scan');
+    return () => scan.mock.calls.filter(([{ start }]) => start[1] === ROW_KINDS.commit).length;
+  }
+
+  describe('an index', () => {
+    it('does not read the store when more was appended than the tail usually holds', async () => {
+      const settings = { partitions: 1, tailBytesPerPartition: 16 * 1024 };
+      node = await openNode({ database, model, settings });
+      await find('by-email');
+      const eventScans = watchEventScans();
+      await Promise.all(Array.from({ length: 200 }, (_, at) => register(`c${at}`, `c${at}@example.com`)));
+      expect(await find('by-email', { keys: { equals: 'c0@example.com' } })).toEqual(['c0']);
+      expect(eventScans()).toBe(0);
+    });
+
+    it('leaves the cache to callers while it is built', async () => {
+      await open();
+      await register('ada', 'ada@example.com');
+      await node.close();
+      await open();
+      expect(await find('by-email')).toEqual(['ada']);
+      expect(node.foldCache.sizeBytes).toBe(0);
+    });
+
+    it('is counted before the interval is over when enough events wait to fill a step', async () => {
+      node = await openNode({ database, model, settings: { partitions: 1, deriveIntervalMs: 3_600_000 } });
+      await start();
+      await register('ada', 'ada@example.com');
+      await find('by-email');
+      await Promise.all(Array.from({ length: 300 }, (_, at) => register(`c${at}`, `c${at}@example.com`)));
+      await expect.poll(async () => (await rowsOf(database, 'posting')).length).toBeGreaterThan(250);
+    });
+
+    it('reads no event twice after a stop', async () => {
+      node = await openNode({ database, model, settings: { deriveIntervalMs: 3_600_000 } });
+      await start();
+      await register('ada', 'ada@example.com');
+      await find('by-email');
+      await register('bob', 'bob@example.com');
+      await node.close();
+      await open();
+      const eventScans = watchEventScans();
+      expect(await find('by-email')).toEqual(['ada', 'bob']);
+      expect(eventScans()).toBe(0);
+    });
+
+    it('is counted anew for a new version, and then the one before leaves the store', async () => {
+      await open();
+      await register('ada', 'ada@example.com');
+      expect(await find('by-email')).toEqual(['ada']);
+      await node.close();
+      const upperCase = defineIndex({
+        ...{ name: 'by-email', version: 2, of: customer },
+        keys: ({ profile }) => [profile.email?.toUpperCase()],
+      });
+      node = await openNode({ database, model: createModel([customer], [upperCase]) });
+      expect(await find('by-email', { keys: { equals: 'ADA@EXAMPLE.COM' } })).toEqual(['ada']);
+      await start();
+      await vi.waitFor(async () => {
+        for (const partition of node.partitions) {
+          await jobs.erase(partition);
+        }
+        const all = await drain(
+          storageOn(diskOf(database)).scan({ start: Buffer.of(0), end: Buffer.of(0xff) }),
+        );
+        const rows = all.map(({ key }) => Buffer.from(key).toString('latin1'));
+        expect(rows.some((key) => key.includes('ADA@EXAMPLE.COM'))).toBe(true);
+        expect(rows.some((key) => key.includes('ada@example.com'))).toBe(false);
+      }, WAIT_MS_MAX);
+    });
+  });
+
+  it('an index that another leader has dropped meanwhile is counted again', async () => {
+    node = await openNode({ database, model, settings: { partitions: 1, deriveIntervalMs: 3_600_000 } });
+    await register('ada', 'ada@example.com');
+    expect(await find('by-email')).toEqual(['ada']);
+    const partition = node.partitions[0]!;
+    const { appliedIndex: derivedAtIndex } = partition;
+    const log = raftOf(node).groups.replicas.get(groupOf(0))!.log!;
+    const newer = { id: 'index/by-email/2', counter: 0, aggregateType: 'customer', isByCustomer: false };
+    const outcome = await log.propose(
+      {
+        ...{ kind: 'set', space: '', customerId: '', actor: '', stampedAtMs: 0, derivedAtIndex },
+        keepers: [{ ...newer, fingerprint: '', customers: [], totals: [] }],
+        dropped: ['index/by-email/1'],
+        cursor: encodeCursor({ fromIndex: derivedAtIndex, sentEvents: 0 }),
+      },
+      anyCall,
+    );
+    expect(outcome).toMatchObject({ isApplied: true });
+    await jobs.erase(partition);
+    expect(await find('by-email')).toEqual(['ada']);
+  });
+
+  it.each([byTag, undefined])('a copy that is replaced meanwhile answers nothing', async (definition) => {
+    await open();
+    await register('ada', 'ada@example.com');
+    const query = { definition, range: selectKeys({}), equals: undefined, after: undefined, limit: 1 };
+    const pages = node.partitions.map(({ views }) =>
+      views.read({ ...query, isDescending: false, patienceMs: 1000 }, anyCall),
+    );
+    for (const partition of node.partitions) partition.retire(new RingfoldError('UNAVAILABLE', 'moved'));
+    for (const page of await Promise.allSettled(pages))
+      expect(page).toMatchObject({ status: 'rejected', reason: { message: 'moved' } });
   });
 });
