@@ -115,5 +115,5 @@ export function clusterChanged(expectedId: string, foundId: string): RingfoldErr
 /** Says how a cluster takes over the backups of another one. */
 export function successionAdvice(repository: string, clusterId: string): string {
   const command = `ringfold backup ${repository} --once --successor-of ${clusterId}`;
-  return `If that cluster is gone for good, run \`${command}\` on the cluster that has replaced it`;
+  return `If ${clusterId} is gone for good, run \`${command}\` on the cluster that has replaced it`;
 }

@@ -71,6 +71,19 @@ describe('a restored copy', () => {
     expect((await copy.must('status')).stdout).toContain(advice);
   });
 
+  it('is not advised as a successor to its running origin, nor beside a declared one', async () => {
+    await copy.backUp(repository);
+    expect((await origin.backUp(repository, '--scrub-after', '0s')).stderr).not.toContain(
+      'has removed was left',
+    );
+    await using successor = await start();
+    await successor.must('restore', first, '--ignore-ledger');
+    await successor.backUp(repository, '--successor-of', origin.id);
+    const { stdout, stderr } = await scrub();
+    expect(stderr).toContain(`belong to its successor ${successor.id}`);
+    expect(stdout + stderr).not.toMatch(/--successor-of|without a declared successor/);
+  });
+
   it('is named by a restore that applies its removals, until the origin backs up again', async () => {
     await copy.backUp(repository);
     expect(await restored(first)).toEqual({

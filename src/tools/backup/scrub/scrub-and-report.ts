@@ -52,13 +52,14 @@ export async function scrubAndReport({ session, location, ageMs, round }: ScrubR
 
 function leftText(
   repository: string,
-  { clusterId, backups, removedBy }: ScrubReport['left'][number],
+  { clusterId, backups, removedBy, successorId }: ScrubReport['left'][number],
 ): string {
   const which = `${counted(backups, 'backup')} of cluster ${clusterId}`;
   const fact =
     removedBy.length === 0
       ? `--scrub-after has skipped ${which}`
       : `What cluster ${removedBy.join(' or ')} has removed was left in ${which}`;
+  if (successorId !== undefined) return `${fact}, because they belong to its successor ${successorId}.`;
   return `${fact}. ${successionAdvice(repository, clusterId)}.`;
 }
 
@@ -76,7 +77,7 @@ function summaryLines(
   nextDueAt: string | null,
 ): string[] {
   const failed = failures.length === 0 ? '' : `, ${failures.length} failed`;
-  const leftCount = left.reduce((sum, one) => sum + one.backups, 0);
+  const leftCount = left.reduce((sum, one) => sum + (one.successorId === undefined ? one.backups : 0), 0);
   const waiting = leftCount === 0 ? '' : `, ${leftCount} left without a declared successor`;
   const outcome =
     rewritten + failures.length + leftCount === 0

@@ -67,8 +67,8 @@ export interface ScrubReport {
   notDue: { customers: number; oldestAtMs: number | undefined };
   /** These may still hold removed customers. */
   failures: { directory: string; error: RingfoldError }[];
-  /** Backups that may hold removed customers, and stay as they are until their cluster has a declared successor. */
-  left: { clusterId: string; backups: number; removedBy: string[] }[];
+  /** Backups that may hold removed customers, because only their cluster or its declared successor may change them. */
+  left: { clusterId: string; backups: number; removedBy: string[]; successorId?: string }[];
 }
 
 const COMMAND = 'ringfold backup scrub';
@@ -135,9 +135,12 @@ class Scrub {
       const mayRewrite = this.#mayRewrite(lineage, clusterId, backups);
       if (mayRewrite) await this.#scrubCluster(ledgers, successorIds, chains, own, single !== undefined);
       const copyIds = lineage.copiesOf(clusterId).filter((id) => !successorIds.includes(id));
-      const removedBy = await this.#removersAmong(copyIds, ledgers, clusterId);
+      // A round whose cluster owns these backups has no use for the removals of test copies.
+      const isOwnRound = mayRewrite && this.#options.round?.clusterId !== undefined;
+      const removedBy = isOwnRound ? [] : await this.#removersAmong(copyIds, ledgers, clusterId);
+      const successorId = successorIds.at(-1);
       if (!mayRewrite || removedBy.length > 0)
-        report.left.push({ clusterId, backups: own.length, removedBy });
+        report.left.push({ clusterId, backups: own.length, removedBy, ...(successorId && { successorId }) });
     }
     return { ...report, repository, backups: wanted.length };
   }

@@ -184,7 +184,7 @@ class Schedule {
     if (previous.manifest.clusterId === clusterId) return;
     if (origins.some((origin) => origin.clusterId === previous.manifest.clusterId))
       return await this.#note(
-        `the cluster was restored from the previous one. --keep never deletes that one's last chain, which ends with ${previous.directory}`,
+        `the cluster was restored from cluster ${previous.manifest.clusterId}, whose last chain ends with ${previous.directory}. No --keep deletes that chain`,
       );
     await this.#note(
       `WARNING: the cluster is another one than before: ${clusterId}, and ${previous.directory} is a backup of ` +
