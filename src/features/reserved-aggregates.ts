@@ -4,6 +4,7 @@ import { segmentEvents } from '../core/model/segment-events.js';
 import {
   claim,
   digestKeys,
+  earlierRefusalsIndex,
   identity,
   linksIndex,
   refusalsIndex,
@@ -29,7 +30,7 @@ export function withReservedAggregates(model: Model): Model {
   const byType = new Map([...model.aggregates, ...RESERVED].map((aggregate) => [aggregate.type, aggregate]));
   return {
     ...model,
-    indexes: [...model.indexes, membersIndex, linksIndex, refusalsIndex],
+    indexes: [...model.indexes, membersIndex, linksIndex, refusalsIndex, earlierRefusalsIndex],
     aggregate: (type) => byType.get(type) ?? model.aggregate(type),
   };
 }

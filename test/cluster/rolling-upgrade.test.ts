@@ -11,7 +11,7 @@ import { runRingfold } from '../support/ringfold-process.js';
 import { times } from '../support/thorough.js';
 import { ToldEvents } from '../support/told-events.js';
 import { turnTakingClient } from '../support/turn-taking-client.js';
-import { waitUntil } from '../support/wait-until.js';
+import { WAIT_MS_MAX, waitUntil } from '../support/wait-until.js';
 
 const CUSTOMERS = 40;
 const CALLERS = 8;
@@ -117,18 +117,34 @@ it('upgrades a cluster of the third release under load, and only then spreads it
   const operate = (command: string) =>
     runRingfold(command, '--control', cluster.nodes[0]!.process.controlAddress);
 
+  /** The first node removes a person whose email address another customer was refused. */
+  const expectRefusalErased = async (name: string) => {
+    const { address } = cluster.nodes[0]!.process;
+    const email = `${name}@example.com`;
+    await using client = connect({ address, discover: false });
+    for (const customerId of [name, 'ben']) await client.identify({ customerId, email });
+    const exported = async () =>
+      (await runRingfold('export', '--customer', 'ben', '--address', address)).stdout;
+    expect(await exported()).toContain(email);
+    await client.persons.remove((await client.person(name))!, { deadlineMs: WAIT_MS_MAX });
+    expect(await exported()).not.toContain(email);
+  };
+
   const before = await placement();
   await hosts.replace(cluster, cluster.nodes[0]!, 'new');
+  await expectRefusalErased('ana');
   expect(await operate('upgrade')).toMatchObject({ exitCode: 7 });
   await hosts.replace(cluster, cluster.nodes[0]!, 'released');
   for (const node of cluster.nodes) await hosts.replace(cluster, node, 'new');
   expect(await placement()).toEqual(before);
+  await expectRefusalErased('cai');
   expect((await operate('status')).stdout).toMatch(/losing zone 'a' would stop .* Run `ringfold upgrade`/);
 
   expect(await operate('upgrade')).toMatchObject({ exitCode: 0, stderr: '' });
   await cluster.settled();
   expect(await cluster.status()).toMatchObject({ featureLevel: FEATURE_LEVEL });
   expect((await operate('status')).stdout).not.toContain('losing zone');
+  await expectRefusalErased('dev');
   await load.stop();
   expect(load.failures).toEqual([]);
   for (const node of cluster.nodes.slice(0, 2)) await node.kill();

@@ -7,7 +7,7 @@ import { RingfoldError } from '../../src/core/errors.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { customerModel } from '../../src/core/model/index.js';
 import { removalPositionOf } from '../../src/core/stream/removal-guard.js';
-import { identity } from '../../src/features/identity/aggregates.js';
+import { identity, refusalsIndex } from '../../src/features/identity/aggregates.js';
 import { NodePeople } from '../../src/features/identity/node-people.js';
 import { ANY } from '../../src/features/own-streams.js';
 import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
@@ -32,7 +32,7 @@ afterEach(() => node.close());
 const DIED = new RingfoldError('UNAVAILABLE', 'the node has died');
 
 /** Returns the node's calls and people. `before` runs ahead of each write, and gets its number from 0. */
-function intercepted(before: (number: number) => Promise<void>) {
+function intercepted(before: (number: number) => Promise<void>, replaced: Partial<Calls> = {}) {
   let count = 0;
   const writes: Promise<unknown>[] = [];
   const wrap =
@@ -49,6 +49,7 @@ function intercepted(before: (number: number) => Promise<void>) {
     write: wrap(own.write),
     remove: wrap(own.remove),
     redact: wrap(own.redact),
+    ...replaced,
   };
   const environment = {
     calls,
@@ -239,6 +240,24 @@ describe("other customers' identities", () => {
     expect((await removePerson('ana.')).otherIds).toContain('ben');
     expect(await eventsWith('ana.')).toEqual([]);
     expect(await eventsWith('+49305550142')).toHaveLength(2);
+  });
+
+  it('lose them also while a leader of an earlier release lacks the index of refusals', async () => {
+    stayAtFeatureLevel(7, node);
+    const email = 'ana@example.com';
+    for (const customerId of ['ana', 'ben']) await identify({ customerId, email });
+    const { find } = node.ownCalls;
+    const { people } = intercepted(async () => {}, {
+      find: async (request, context) => {
+        if (request.index === refusalsIndex.name) throw new RingfoldError('MODEL_OUTDATED', 'no such index');
+        return await find(request, context);
+      },
+    });
+    await people.removePerson(
+      { customerId: 'ana', expectedCustomerIds: ['ana'], expectedIdentifiers: 1 },
+      anyCall,
+    );
+    expect(await eventsWith(email)).toEqual([]);
   });
 
   it('lose a former link, however many links they have had since', async () => {

@@ -9,10 +9,10 @@ export function isBuiltIn({ stateVersion }: { readonly stateVersion: number }): 
   return stateVersion >= BUILT_IN_STATE_VERSIONS_FROM;
 }
 
-/** Whether a cluster of this feature level still keeps an index or projection. */
+/** Whether a cluster of this feature level keeps an index or projection. */
 export function isInUse(
-  { retiredAtLevel }: { readonly retiredAtLevel?: number },
+  { fromLevel = 0, retiredAtLevel }: { readonly fromLevel?: number; readonly retiredAtLevel?: number },
   featureLevel: number,
 ): boolean {
-  return retiredAtLevel === undefined || featureLevel < retiredAtLevel;
+  return featureLevel >= fromLevel && (retiredAtLevel === undefined || featureLevel < retiredAtLevel);
 }

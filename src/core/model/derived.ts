@@ -41,6 +41,8 @@ interface Derived {
    * feature level.
    */
   readonly retiredAtLevel?: number;
+  /** Marks a built-in one that must not be built while a node of an earlier release can lead a partition. */
+  readonly fromLevel?: number;
 }
 
 /** An index as the node uses it: what `defineIndex` makes, with the user's types erased. */

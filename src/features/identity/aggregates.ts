@@ -1,6 +1,7 @@
 /** The reserved streams that hold identifiers and links. docs/internals/decisions/0043-links-have-two-halves.md explains them. */
 
 import { z } from 'zod';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import { defineReserved } from '../../core/model/define-aggregate.js';
 import { defineBuiltInIndex, reservedIndex } from '../../core/model/define-index.js';
@@ -195,18 +196,25 @@ export const linksIndex = reservedIndex(
 );
 
 /** Finds the customers that were refused an identifier. Junk and blocked identifiers belong to nobody. */
-export const refusalsIndex = reservedIndex(
-  defineBuiltInIndex({
-    name: 'refusals',
-    version: 1,
-    of: identity,
-    eventKeys: (event) =>
-      event.type === 'refused' && !['junk', 'blocked'].includes(event.data.reason)
-        ? [customerHash('', event.data.value)]
-        : [],
-    events: ['refused'],
-  }),
-);
+function refusalsIndexOf(version: number) {
+  return reservedIndex(
+    defineBuiltInIndex({
+      name: 'refusals',
+      version,
+      of: identity,
+      eventKeys: (event) =>
+        event.type === 'refused' && !['junk', 'blocked'].includes(event.data.reason)
+          ? [customerHash('', event.data.value)]
+          : [],
+      events: ['refused'],
+    }),
+  );
+}
+
+export const refusalsIndex = { ...refusalsIndexOf(2), fromLevel: FEATURE_LEVELS.removalRecords };
+
+/** A leader of an earlier release drops a customer's keys when it redacts, so the upgrade replaces this version. */
+export const earlierRefusalsIndex = { ...refusalsIndexOf(1), retiredAtLevel: FEATURE_LEVELS.removalRecords };
 
 /** The keys of the digests that name hidden customers. An import of another cluster's export adds that cluster's key. */
 export const digestKeys = defineReserved({

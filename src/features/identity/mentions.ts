@@ -4,13 +4,59 @@ import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Identifier } from '../../core/people.js';
+import { utf8Text } from '../../lib/bytes.js';
+import { Semaphore } from '../../lib/semaphore.js';
 import { identity, linksIndex, refusalsIndex } from './aggregates.js';
 import { CUSTOMER_ID, nameOf } from './identifiers.js';
 import { areLinked } from './members.js';
 import type { IdentityParts } from './parts.js';
 
-/** Returns the customers whose identities may mention a customer id or an identifier. */
+const SEARCHES_AT_ONCE_MAX = 64;
+
+/** Returns the customers whose identities may mention one of these customer ids or identifiers. */
 export async function findMentions(
+  parts: IdentityParts,
+  names: readonly Identifier[],
+  context: CallContext,
+): Promise<string[]> {
+  const searches = new Semaphore(SEARCHES_AT_ONCE_MAX);
+  let scanned: Promise<string[]> | undefined;
+  const find = (name: Identifier) =>
+    findInIndex(parts, name, context).catch((thrown) => {
+      // A leader of an earlier release has no index of refusals.
+      if (name.kind === CUSTOMER_ID || RingfoldError.from(thrown).code !== 'MODEL_OUTDATED') throw thrown;
+      scanned ??= scanRefusals(parts, names, context);
+      return scanned;
+    });
+  const found = await Promise.all(names.map((name) => searches.run(() => find(name))));
+  return [...new Set(found.flat())];
+}
+
+async function scanRefusals(
+  { streams }: IdentityParts,
+  names: readonly Identifier[],
+  context: CallContext,
+): Promise<string[]> {
+  const wanted = new Set(names.map(nameOf));
+  const customerIds: string[] = [];
+  const steps = streams.calls.subscribe(
+    {
+      start: { kind: 'beginning' },
+      partitions: [],
+      aggregateTypes: [identity.type],
+      eventTypes: ['refused'],
+    },
+    context,
+  );
+  for await (const { events, caughtUp } of steps) {
+    for (const { event } of events)
+      if (wanted.has(nameOf(JSON.parse(utf8Text(event.data))))) customerIds.push(event.customerId);
+    if (caughtUp) break;
+  }
+  return customerIds;
+}
+
+async function findInIndex(
   { streams }: IdentityParts,
   { kind, value }: Identifier,
   context: CallContext,

@@ -181,7 +181,7 @@ export class NodePeople implements People {
     if (action !== 'release') await claims.setBlocked(identifier, action === 'block', context);
     // A removal by an earlier release has left the refusals of the person's identifiers.
     if (action === 'release' && (await claims.ruleOf(identifier, context)).removedAtMs > 0)
-      for (const customerId of await findMentions(this.parts, identifier, context))
+      for (const customerId of await findMentions(this.parts, [identifier], context))
         await redactMentions(this.parts, customerId, new Set([nameOf(identifier)]), context);
     return {
       releasedFrom: (action === 'unblock' ? undefined : await claims.release(identifier, context)) ?? '',

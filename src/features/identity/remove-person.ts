@@ -106,15 +106,9 @@ async function eraseMentions(
   record: RemovalRecord,
   context: CallContext,
 ): Promise<void> {
-  const found = await forEach([...record.names.values()], (name) =>
-    findMentions(parts, name, context).catch((thrown) => {
-      // A leader of an earlier release has no index of refusals.
-      if (record.id === undefined && RingfoldError.from(thrown).code === 'MODEL_OUTDATED') return [];
-      throw thrown;
-    }),
-  );
+  const found = await findMentions(parts, [...record.names.values()], context);
   const names = new Set(record.names.keys());
-  await record.add([], [...new Set(found.flat())]);
+  await record.add([], found);
   const otherIds = [...record.otherIds].filter((id) => !id.startsWith(HIDDEN_ID_PREFIX));
   await forEach(otherIds, (customerId) => redactMentions(parts, customerId, names, context));
 }

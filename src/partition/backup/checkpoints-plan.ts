@@ -1,7 +1,7 @@
 /** Decides what a restore makes of the views and consumers that the parts of a backup list. */
 import { encodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
 import { joinFilters } from '../../core/consumer-filter.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { FEATURE_LEVEL } from '../../core/feature-levels.js';
 import { intersectionOf, type KeyRange } from '../../core/key-range.js';
 import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
@@ -164,7 +164,7 @@ export class CheckpointsPlan {
 /** The indexes and projections that a node keeps, as a list of checkpoints without rows. */
 export function encodedViewsOf({ indexes, projections }: Model): Uint8Array {
   const keepers = [...indexes, ...projections]
-    .filter((view) => isInUse(view, FEATURE_LEVELS.rowBackups))
+    .filter((view) => isInUse(view, FEATURE_LEVEL))
     .map((view) => ({ ...definitionOf(view), cursor: { fromIndex: 0, sentEvents: 0 }, hasRows: false }));
   return encodeCheckpointsChunk({ kind: 'list', keepers });
 }
