@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { readdir, writeFile } from 'node:fs/promises';
+import { readdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
@@ -14,6 +14,8 @@ import { waitUntil } from '../support/wait-until.js';
 const ENDLESS = 'select count(*) from range(1e18::bigint) t(i) where hash(i) = 1';
 /** DuckDB checks for an interrupt only between rows, and this row takes hours. */
 const DEAF = "select levenshtein(repeat('a', 3e6::int), repeat('b', 3e6::int))";
+const SPILL = `set memory_limit = '30MB'; set threads = 1;
+  create temp table large as select md5(i::text) from range(1_500_000) t(i); reset memory_limit`;
 const NOTE = { type: 'note-added', data: { text: 'text' } };
 
 /** Resolves when the command has printed a first result, and so is about to run the query. */
@@ -39,9 +41,7 @@ it.runIf(process.platform === 'linux')(
   async () => {
     const { node } = await startSqlNode();
     const directory = await temporaryDirectory();
-    const spill = `set memory_limit = '30MB'; set threads = 1;
-    create temp table large as select md5(i::text) from range(1_500_000) t(i); reset memory_limit`;
-    const query = `${spill}; select 'spilled'; ${DEAF}`;
+    const query = `${SPILL}; select 'spilled'; ${DEAF}`;
     const { child, ended } = await startQuery(node.address, query, '--mirror', join(directory, 'm.duckdb'));
     await once(child.stdout!, 'data');
     expect(await readdir(directory)).toContain(`m.duckdb.${child.pid}.spill`);
@@ -51,6 +51,26 @@ it.runIf(process.platform === 'linux')(
     expect(await readdir(directory)).toEqual(['m.duckdb']);
   },
 );
+
+it('deletes what a killed command has spilled, even if its process id is in use again', async () => {
+  const { node, rows } = await startSqlNode();
+  const directory = await temporaryDirectory();
+  const file = join(directory, 'm.duckdb');
+  // In containers, each command has the same process id.
+  for (const reusedPid of [process.ppid, process.pid]) {
+    const query = `${SPILL}; select 'spilled'; select sleep_ms(600_000)`;
+    const { child, ended } = await startQuery(node.address, query, '--mirror', file);
+    await once(child.stdout!, 'data');
+    await rows('select 1', '--mirror', file);
+    expect(await readdir(`${file}.${child.pid}.spill`)).not.toEqual([]);
+    child.kill('SIGKILL');
+    await ended;
+    for (const name of await readdir(directory))
+      await rename(join(directory, name), join(directory, name.replace(`.${child.pid}.`, `.${reusedPid}.`)));
+    await rows('select 1', '--mirror', file);
+    expect(await readdir(directory)).toEqual(['m.duckdb']);
+  }
+});
 
 /** Runs statements in another process, which keeps its files open as a BI tool does. */
 async function startTool(statements: string): Promise<ChildProcess> {

@@ -36,16 +36,19 @@ export class MirrorFile {
   private readonly path: string;
   private readonly draftPath: string;
   private readonly spillPath: string;
+  private readonly spillLockPath: string;
   private readonly copyPath: string;
   private readonly lockPath: string;
   private readonly connection: DuckDBConnection;
   private isCopyAttached = false;
+  private hasSpillLock = false;
 
   private constructor(name: string, path: string, connection: DuckDBConnection) {
     this.name = name;
     this.path = path;
     this.draftPath = `${path}.${process.pid}.draft`;
     this.spillPath = `${path}.${process.pid}.spill`;
+    this.spillLockPath = `${this.spillPath}-lock`;
     this.copyPath = `${path}.${process.pid}.copy`;
     this.lockPath = `${path}.update-lock`;
     this.connection = connection;
@@ -72,6 +75,7 @@ export class MirrorFile {
     await this.lock();
     try {
       await this.deleteLeftovers();
+      await this.lockSpill();
       const holder = await this.attachWritable();
       await change();
       if (this.isCopyAttached) {
@@ -125,10 +129,14 @@ export class MirrorFile {
     await this.attachWritable();
   }
 
+  /** Call it when the command ends. */
   deleteTemporaryFiles(): void {
+    // Without the lock, these names may belong to a command with the same process id in another container.
+    if (!this.hasSpillLock) return;
     deleteDatabase(this.draftPath);
     deleteDatabase(this.copyPath);
     rmSync(this.spillPath, { force: true, recursive: true });
+    deleteDatabase(this.spillLockPath);
   }
 
   notAMirror(cause?: unknown): RingfoldError {
@@ -152,6 +160,31 @@ export class MirrorFile {
     } catch (thrown) {
       throw this.attachError(thrown as Error);
     }
+  }
+
+  /** Marks the spill directory as in use until the command ends. Its process id cannot do that, because ids are reused. */
+  private async lockSpill(): Promise<void> {
+    if (this.hasSpillLock) return;
+    try {
+      await this.connection.run(`attach ${quoted(this.spillLockPath)} as spill_lock (type duckdb, hidden)`);
+    } catch (thrown) {
+      throw this.attachError(thrown as Error);
+    }
+    this.hasSpillLock = true;
+  }
+
+  private async isSpillLocked(pid: string): Promise<boolean> {
+    const path = `${this.path}.${pid}.spill-lock`;
+    if (path === this.spillLockPath && this.hasSpillLock) return true;
+    return await this.connection
+      .run(`attach ${quoted(path)} as other_lock (type duckdb, read_only); detach other_lock`)
+      .then(
+        () => false,
+        (thrown: unknown) => {
+          if (/INTERRUPT Error/.test(String(thrown))) throw thrown;
+          return holderIn(thrown) !== undefined;
+        },
+      );
   }
 
   private async attach(path: string, options: string): Promise<void> {
@@ -205,9 +238,9 @@ export class MirrorFile {
   private async deleteLeftovers(): Promise<void> {
     const [directory, own] = [dirname(this.path), basename(this.path)];
     for (const name of await readdir(directory)) {
-      const [, pid, kind] = /^\.(\d+)\.(draft|copy|spill)(\.wal)?$/.exec(name.slice(own.length)) ?? [];
-      if (!name.startsWith(own) || kind === undefined || (kind === 'spill' && isRunning(Number(pid))))
-        continue;
+      const [, pid, kind] = /^\.(\d+)\.(draft|copy|spill)(-lock|\.wal)?$/.exec(name.slice(own.length)) ?? [];
+      if (!name.startsWith(own) || pid === undefined) continue;
+      if (kind === 'spill' && (await this.isSpillLocked(pid))) continue;
       await rm(join(directory, name), { force: true, recursive: true });
     }
   }
@@ -238,12 +271,4 @@ function holderIn(thrown: unknown): string | undefined {
 
 function deleteDatabase(path: string): void {
   for (const file of [path, `${path}.wal`]) rmSync(file, { force: true });
-}
-
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch (thrown) {
-    return (thrown as NodeJS.ErrnoException).code === 'EPERM';
-  }
 }

@@ -70,15 +70,16 @@ export class SqlRunner {
     const database = await Database.open();
     // DuckDB creates the files, and they hold customer data, so only their owner may read them.
     const umask = process.umask(0o077);
+    let file: MirrorFile | undefined;
     try {
       const connections = [await database.connect(), await database.connect()] as const;
-      const file =
-        options.mirror === undefined ? undefined : await MirrorFile.at(options.mirror, connections[0]);
-      if (file === undefined) await connections[0].run(createTablesSql());
+      if (options.mirror === undefined) await connections[0].run(createTablesSql());
+      else file = await MirrorFile.at(options.mirror, connections[0]);
       return await work(new SqlRunner(session, options, database, connections, file));
     } finally {
       database.close();
       process.umask(umask);
+      file?.deleteTemporaryFiles();
     }
   }
 
