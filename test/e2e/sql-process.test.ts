@@ -72,13 +72,13 @@ it('deletes what a killed command has spilled, even if its process id is in use 
   }
 });
 
-/** Runs statements in another process, which keeps its files open as a BI tool does. */
+/** Runs statements in another process, which keeps its files open as a BI tool does. Its standard input takes more. */
 async function startTool(statements: string): Promise<ChildProcess> {
   const program = `const { DuckDBConnection } = await import('@duckdb/node-api');
     globalThis.connection = await DuckDBConnection.create();
     await connection.run(process.argv[1]);
     console.log('open');
-    process.stdin.resume();`;
+    for await (const more of process.stdin) await connection.run(String(more)).then(() => console.log('done'));`;
   const tool = spawn(process.execPath, ['--input-type=module', '-e', program, statements]);
   onTestFinished(() => void tool.kill('SIGKILL'));
   await once(tool.stdout, 'data');
@@ -117,6 +117,26 @@ it.each(["attach 'FILE'; create view m.own as select 1", "attach 'FILE.update-lo
     expect(refused.stderr).toMatch(new RegExp(`is open in .*\\(PID ${tool.pid}\\)`));
   },
 );
+
+it('names a tool that changes its old copy of a mirror, and erases when that tool has ended', async () => {
+  const { client, command, rows } = await startSqlNode();
+  const directory = await temporaryDirectory();
+  const file = join(directory, 'm.duckdb');
+  await client.append('Qzremoved', NOTE);
+  await rows('select 1', '--mirror', file);
+  const tool = await startTool(`attach '${file}'`);
+  await rows('select 1', '--mirror', file);
+  tool.stdin!.write('create table m.own as from m.events');
+  await once(tool.stdout!, 'data');
+  await client.remove('Qzremoved');
+  const refused = await command(['from events', '--mirror', file]);
+  expect(refused).toMatchObject({ exitCode: 5, stdout: '' });
+  expect(refused.stderr).toMatch(new RegExp(`is open in .*\\(PID ${tool.pid}\\)`));
+  tool.stdin!.end('detach m');
+  await once(tool, 'exit');
+  expect(await rows('from events', '--mirror', file)).toEqual([]);
+  expect(await filesWith(directory, 'Qzremoved')).toEqual([]);
+});
 
 it('a mirror survives kills during a load and a rewrite', async () => {
   const { node, client, rows } = await startSqlNode();

@@ -176,15 +176,18 @@ export class MirrorFile {
   private async isSpillLocked(pid: string): Promise<boolean> {
     const path = `${this.path}.${pid}.spill-lock`;
     if (path === this.spillLockPath && this.hasSpillLock) return true;
-    return await this.connection
-      .run(`attach ${quoted(path)} as other_lock (type duckdb, read_only); detach other_lock`)
-      .then(
-        () => false,
-        (thrown: unknown) => {
-          if (/INTERRUPT Error/.test(String(thrown))) throw thrown;
-          return holderIn(thrown) !== undefined;
-        },
-      );
+    return (await this.lockConflictAt(path)) !== undefined;
+  }
+
+  /** Returns DuckDB's error if another process has locked the file for writing. The file need not be a database. */
+  private async lockConflictAt(path: string): Promise<Error | undefined> {
+    try {
+      await this.connection.run(`attach ${quoted(path)} as probe (type duckdb, read_only); detach probe`);
+    } catch (thrown) {
+      if (holderIn(thrown) !== undefined) return thrown as Error;
+      if (/INTERRUPT Error/.test(String(thrown))) throw thrown;
+    }
+    return undefined;
   }
 
   private async attach(path: string, options: string): Promise<void> {
@@ -198,6 +201,9 @@ export class MirrorFile {
 
   /** If another process has the file open, attaches a copy and returns that process's name. */
   private async attachWritable(): Promise<string | undefined> {
+    // A tool that writes to a replaced file locks only the log, which DuckDB would replay on the new file.
+    const conflict = await this.lockConflictAt(`${this.path}.wal`);
+    if (conflict !== undefined) throw this.attachError(conflict);
     try {
       await this.attach(this.path, existsSync(this.path) ? WRITABLE : FORMAT);
       return undefined;
