@@ -2,6 +2,7 @@ import type { Mutant, RevertedFix } from './mutant.js';
 import { ORDERED_NODE } from './ordered-node.js';
 import { CONSUMER_BUGS } from './planted/consumers.js';
 import { LEASE_BUGS } from './planted/leases.js';
+import { PEOPLE_BUGS } from './planted/people.js';
 import type { PlantedBug } from './planted/planted-bug.js';
 import { POSTGRES_BUGS } from './planted/postgres.js';
 import { RAFT_BUGS } from './planted/raft.js';
@@ -31,6 +32,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...VALUE_BUGS,
   ...SPLIT_BUGS,
   ...CONSUMER_BUGS,
+  ...PEOPLE_BUGS,
 ];
 
 export const REVERTED_FIXES: readonly RevertedFix[] = [...REVERTED_REPLICA_FIXES, ...REVERTED_STORY_FIXES];

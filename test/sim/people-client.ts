@@ -1,7 +1,9 @@
+import { customerHash } from '../../src/core/hash.js';
 import type { Person, PersonRequest } from '../../src/core/people.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import type { Prng } from '../../src/lib/prng.js';
 import { writeKeyPrefix } from '../../src/lib/write-key-text.js';
+import { textsOnDisk } from './checkers/removed-from-disk.js';
 import { exponential } from './exponential.js';
 import type { History } from './history.js';
 import type { Pace } from './pace.js';
@@ -11,6 +13,7 @@ import {
   type PeopleHistory,
   type Redaction,
   type Removal,
+  type Span,
   type TrackAttempt,
   type TrackedMessage,
 } from './people-history.js';
@@ -18,18 +21,22 @@ import { batchOf, Family } from './people-messages.js';
 import { PeoplePort, type PeopleSurroundings } from './people-port.js';
 import { NAIVE_SEGMENTS, SEGMENT_NAMES } from './people-segments.js';
 import type { SimTime } from './sim-clock.js';
+import type { SimMachine } from './sim-machine.js';
 
 const THINK_MS_MEAN = 10;
 /** A step has about this many calls or messages. */
 const OPERATIONS_PER_STEP = 3;
 const MESSAGES_PER_FAMILY = 30;
 const BATCH_MESSAGES_MAX = 3;
+const RECEIPT_ATTEMPTS_MAX = 3;
+const RECEIPT_PAUSE_MS = 40;
 /** These say that a customer or an event is gone, or that two customers may not be linked. */
 const REFUSALS = ['INVALID_ARGUMENT', 'CUSTOMER_REMOVED'] as const;
 
 export interface PeopleClientSurroundings extends PeopleSurroundings {
   readonly families: Family[];
   readonly pace: Pace;
+  readonly machines: readonly SimMachine[];
   /** The run's counts of operations, which decide its length. */
   readonly tally: Pick<History, 'begun' | 'operations'>;
 }
@@ -199,13 +206,16 @@ export class SimPeopleClient {
     const { customerId, revision, messageId } = this.#random.pick(withSecrets);
     const place = { customerId, aggregateType, revision };
     const path = aggregateType === 'activity' ? ['data', 'secret'] : ['metadata', 'properties', 'secret'];
-    await this.#port.change(async () => {
+    const acknowledged = await this.#port.change(async () => {
       const redaction: Redaction = { ...history.begin(), ...place, messageId: messageId! };
       history.redactions.push(redaction);
       await this.#port.call('redact', { ...place, path, replacement: NO_BYTES });
       history.complete(redaction);
       history.counts.redaction++;
+      return redaction;
     }, REFUSALS);
+    if (acknowledged !== undefined && this.#random.chance(0.5))
+      await this.#askForReceipt(acknowledged, [customerId]);
     if (this.#random.chance(0.3)) await this.#repeat([history.messages.get(messageId!)!]);
     await Promise.all([
       this.#port.person(customerId, 'activity'),
@@ -223,6 +233,7 @@ export class SimPeopleClient {
     if (removal === undefined) return;
     const { counts } = this.#history;
     counts[`removal of a ${kind}`]++;
+    if (this.#random.chance(0.5)) await this.#askForReceipt(removal, removal.removedIds);
     const theirs = family.messages.filter(
       ({ userId, deviceId, attempts }) =>
         removal.names.includes(userId ?? deviceId!) && attempts.some(isAnswered),
@@ -257,6 +268,29 @@ export class SimPeopleClient {
     this.#history.complete(removal);
     removal.completedAtMs = port.clock.nowMs();
     return removal;
+  }
+
+  /** Gives up soon, because no receipt is complete while a node is down. */
+  async #askForReceipt(erasure: Span, customerIds: readonly string[]): Promise<void> {
+    const history = this.#history;
+    const request = { customerHashes: customerIds.map((id) => customerHash('', id)), waitMs: 0 };
+    const span = history.begin();
+    for (let count = 0; count < RECEIPT_ATTEMPTS_MAX; count++) {
+      const report = await this.#port.change(() => this.#port.call('awaitErasure', request));
+      if (report?.isComplete) {
+        history.complete(span);
+        const confirmed = this.#surroundings.machines.filter(({ nodeId }) =>
+          report.nodes.some((node) => node.nodeId === nodeId),
+        );
+        const textsByNode = new Map(
+          confirmed.map(({ nodeId, store }) => [nodeId, textsOnDisk(store.image())]),
+        );
+        history.receipts.push({ ...span, erasure, textsByNode });
+        history.counts.receipt++;
+        return;
+      }
+      await this.#time.sleep(RECEIPT_PAUSE_MS);
+    }
   }
 
   // ---- segments and reads

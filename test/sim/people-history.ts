@@ -85,6 +85,13 @@ export interface Redaction extends Span, EventPlace {
   readonly messageId: string;
 }
 
+/** A complete receipt for a removal or a redaction. */
+export interface Receipt extends Span {
+  readonly erasure: Span;
+  /** For each node that has confirmed: the texts on its disk when the receipt arrived. */
+  readonly textsByNode: ReadonlyMap<string, ReadonlySet<string>>;
+}
+
 export const PEOPLE_STEPS = [
   'page view',
   'identify',
@@ -98,6 +105,7 @@ export const PEOPLE_STEPS = [
   'redaction',
   'removal of a customer',
   'removal of a person',
+  'receipt',
   'definition of a segment',
   'entered segment',
   'left segment',
@@ -118,6 +126,7 @@ export class PeopleHistory {
   readonly linkChanges: LinkChange[] = [];
   readonly removals: Removal[] = [];
   readonly redactions: Redaction[] = [];
+  readonly receipts: Receipt[] = [];
   /** A change counts once it is acknowledged. */
   readonly counts = noPeopleSteps();
   #steps = 0;

@@ -334,9 +334,16 @@ class Simulation {
   }
 
   private makePeople(nodeIds: readonly string[]): SimPeople | undefined {
-    const { seed, profile, network, pace, hasLoneReplicas } = this;
+    const { seed, profile, network, machines, pace, hasLoneReplicas } = this;
     if (profile.peopleClientCount === undefined) return undefined;
-    return new SimPeople(seed, profile, { nodeIds, network, pace, hasLoneReplicas, tally: this.history });
+    return new SimPeople(seed, profile, {
+      nodeIds,
+      network,
+      machines,
+      pace,
+      hasLoneReplicas,
+      tally: this.history,
+    });
   }
 
   private get peopleClients(): readonly SimPeopleClient[] {

@@ -6,6 +6,7 @@ import {
   type Removal,
   type ShownEvent,
   type Span,
+  type TrackedMessage,
 } from '../people-history.js';
 import type { RemovalReach } from './removal-reach.js';
 import { Violation } from './violation.js';
@@ -13,6 +14,7 @@ import { Violation } from './violation.js';
 /** A text that is gone from the end of an acknowledged call on. */
 interface Erased {
   readonly text: string;
+  readonly message: TrackedMessage;
   readonly by: Span;
 }
 
@@ -33,6 +35,7 @@ export function checkPeopleErased(history: PeopleHistory, reach: RemovalReach): 
     checkStaysAway(history, removal, reach);
     if (removal.kind === 'person') checkMentions(history, removal, reach);
   }
+  checkReceipts(history, reach);
   checkNothingElse(history);
 }
 
@@ -55,12 +58,13 @@ function erasures(history: PeopleHistory, reach: RemovalReach): Erased[] {
       const isTaken = takenIds.has(id) || (isOfUser && attempts.every((one) => precedes(one, removal)));
       const isTooOld = isOfUser && removal.kind === 'person' && !reach.mayLookNewer(message, removal);
       if (!(isTaken || isTooOld) || reach.mayBeStoredAgain(message)) continue;
-      for (const text of secret === undefined ? [id] : [id, secret]) erased.push({ text, by: removal });
+      for (const text of secret === undefined ? [id] : [id, secret])
+        erased.push({ text, message, by: removal });
     }
   }
   for (const redaction of history.redactions.filter(isAnswered)) {
     const message = history.messages.get(redaction.messageId)!;
-    if (!reach.mayBeStoredAgain(message)) erased.push({ text: message.secret!, by: redaction });
+    if (!reach.mayBeStoredAgain(message)) erased.push({ text: message.secret!, message, by: redaction });
   }
   return erased;
 }
@@ -86,6 +90,18 @@ function checkMentions(history: PeopleHistory, removal: Removal, reach: RemovalR
   );
   if (left !== undefined)
     violated(`${left.data.customerId} was removed, and ${placeText(left)} still names it`);
+}
+
+/** With a complete receipt the data has left the disks already, unless a retry may have brought it into a log again. */
+function checkReceipts(history: PeopleHistory, reach: RemovalReach): void {
+  const all = erasures(history, reach);
+  for (const receipt of history.receipts) {
+    for (const { text, message, by } of all.filter((erased) => erased.by === receipt.erasure)) {
+      if (!message.attempts.every((attempt) => precedes(attempt, by) || precedes(receipt, attempt))) continue;
+      for (const [nodeId, texts] of receipt.textsByNode)
+        if (texts.has(text)) violated(`${nodeId} has confirmed an erasure, and has ${text} on its disk`);
+    }
+  }
 }
 
 function checkNothingElse({ eventReads, messages, redactions }: PeopleHistory): void {

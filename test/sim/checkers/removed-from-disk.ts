@@ -37,6 +37,14 @@ export function findRemovedOnDisk(
   return findRemoved(rows, removed);
 }
 
+/** Returns every quoted text in the rows and in the write-ahead log. */
+export function textsOnDisk({ rows, log }: DiskImage): ReadonlySet<string> {
+  const all = [...log, ...rows.map(([, value]) => value)];
+  return new Set(
+    all.flatMap((bytes) => [...asBuffer(bytes).toString('latin1').matchAll(TEXT)].map(([, text]) => text!)),
+  );
+}
+
 function removedIn(bytes: Uint8Array, removed: ReadonlySet<string>): string | undefined {
   for (const [, text] of asBuffer(bytes).toString('latin1').matchAll(TEXT)) {
     if (removed.has(text!)) return text;

@@ -40,10 +40,15 @@ function rivalsOf({ kind, customerIds }: LinkChange, { linkChanges, removals }: 
  * one link, and a device that only one user has used belongs to that user.
  */
 export function checkSamePerson(history: PeopleHistory, census: Census): void {
-  for (const [customerId, { person }] of census.customers) {
+  for (const [customerId, { person, events }] of census.customers) {
     const { customerIds, anonymousIds, links, state } = person;
     if (customerIds.length === 0) continue;
-    if (!customerIds.includes(customerId)) violated(`${customerId} is not in its own person`);
+    // While a removal is unfinished, the id of a removed customer finds the rest of its person.
+    const isBeingRemoved = history.removals.some(
+      (removal) => removal.kind === 'person' && !isAnswered(removal) && removal.names.includes(customerId),
+    );
+    if (!customerIds.includes(customerId) && !(isBeingRemoved && events.length === 0))
+      violated(`${customerId} is not in its own person`);
     for (const otherId of customerIds) {
       const theirs = census.customers.get(otherId)?.person.customerIds ?? [];
       if (theirs.join() !== customerIds.join())
