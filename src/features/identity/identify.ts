@@ -66,7 +66,11 @@ export class Identification {
     if (this.begunIds.length === 0 && this.refusedId === undefined) return await attempt;
     const suppressed = await this.suppressedSince();
     if (suppressed.size === 0) return await attempt;
-    for (const customerId of this.begunIds) await this.takeBack(customerId);
+    // As in `attempt`, a removed person's device says nothing about a customer that has another name.
+    const isOnlyDevice = this.usable.every(
+      (one, at) => !suppressed.has(nameOf(one)) || (at > 0 && one.kind === ANONYMOUS),
+    );
+    for (const customerId of this.begunIds) await this.takeBack(customerId, isOnlyDevice);
     if (this.refusedId !== undefined)
       await redactMentions(this.parts, this.refusedId, suppressed, this.context);
     return undefined;
@@ -78,10 +82,12 @@ export class Identification {
     return new Set(this.usable.filter((one, at) => rules[at]!.removedAtMs > one.removedAtMs).map(nameOf));
   }
 
-  private async takeBack(customerId: string): Promise<void> {
+  private async takeBack(customerId: string, isOnlyDevice: boolean): Promise<void> {
     const { members, claims, streams } = this.parts;
     const member = await members.read(customerId, this.context);
-    if (member.revision === undefined) return;
+    if (member.revision === undefined || (isOnlyDevice && isKnown(member))) return;
+    // Another call may have stored events since. Without the identity, no retry and no removal would find them.
+    if ((await members.presence({ ...member, isIdentified: false }, this.context)) === 'found') return;
     await claims.erase(member, this.context);
     await streams.remove(customerId, identity, member.revision, this.context);
   }

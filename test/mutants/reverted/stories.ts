@@ -10,6 +10,28 @@ const COPY_BEGUN_AFTER_SPLIT: Patch = {
 
 export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
   {
+    name: 'identify takes back a customer that has events',
+    scenario: 'test/scenarios/identify-overtaken-by-removal.test.ts',
+    patches: [
+      {
+        file: 'src/features/identity/identify.ts',
+        find: "this.context)) === 'found') return;",
+        replace: "this.context)) === 'never') return;",
+      },
+    ],
+  },
+  {
+    name: "identify takes back a customer because of a removed person's device",
+    scenario: 'test/scenarios/identify-overtaken-by-removal.test.ts',
+    patches: [
+      {
+        file: 'src/features/identity/identify.ts',
+        find: 'isOnlyDevice && isKnown(member)',
+        replace: 'false',
+      },
+    ],
+  },
+  {
     name: 'a copy that only a damaged row names stays',
     scenario: 'test/scenarios/copy-named-by-damaged-row.test.ts',
     patches: [
