@@ -1,4 +1,5 @@
 /** What masked accounts see of states and events. Data that this node's model cannot judge stays hidden. */
+
 import type { ViewKind } from '../core/access/caller.js';
 import type {
   ExplainRequest,
@@ -16,7 +17,7 @@ import type { Aggregate } from '../core/model/aggregate.js';
 import { hidesAll, type MaskPath, masked, pathsWithin } from '../core/model/mask.js';
 import type { Model } from '../core/model/model.js';
 import type { Person, PersonRequest } from '../core/people.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../lib/bytes.js';
+import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../lib/bytes.js';
 import type { Filter } from './call.js';
 
 const NO_DATA = utf8Bytes('{}');
@@ -133,7 +134,7 @@ export async function withoutFoldDetails<Result>(read: () => Result | Promise<Re
 /** @param ifScalar stands for a text, number or boolean, which has no fields to leave out */
 function maskedJson(json: Uint8Array, paths: readonly MaskPath[], ifScalar: Uint8Array): Uint8Array {
   if (paths.length === 0 || json.length === 0) return json;
-  const value: unknown = JSON.parse(utf8Text(json));
+  const value: unknown = parseJsonBytes(json);
   return typeof value === 'object' ? utf8Bytes(JSON.stringify(masked(value, paths))) : ifScalar;
 }
 

@@ -9,7 +9,8 @@ import type {
 import { RingfoldError } from '../core/errors.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { EventOf, StateOf } from '../core/model/definition.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../lib/bytes.js';
+import { eventOf, type TypedEvent } from '../core/model/stored-json.js';
+import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../lib/bytes.js';
 import type { Random } from '../ports/random.js';
 
 /** The calls that features are written against. They are routed to the owner, and check no rights. */
@@ -63,7 +64,7 @@ export class OwnStreams {
     if (found.status !== 'found') return undefined;
     let state = this.parsed.get(found.state);
     if (state === undefined) {
-      state = JSON.parse(utf8Text(found.state));
+      state = parseJsonBytes(found.state);
       this.parsed.set(found.state, state);
     }
     return { state: state as StateOf<Defined>, revision: found.revision };
@@ -114,11 +115,14 @@ export class OwnStreams {
     }
   }
 
-  /** All events of any stream, with their data parsed. */
-  async *events(customerId: string, aggregateType: string, context: CallContext) {
+  async *events<Defined extends Aggregate>(
+    customerId: string,
+    aggregate: Defined,
+    context: CallContext,
+  ): AsyncGenerator<TypedEvent<Defined>> {
     const all = {
       customerId,
-      aggregateType,
+      aggregateType: aggregate.type,
       direction: 'forwards',
       limit: Number.POSITIVE_INFINITY,
     } as const;
@@ -126,8 +130,7 @@ export class OwnStreams {
       { ...all, consistency: 'linearizable', sessionToken: '' },
       context,
     ))
-      for (const { type, revision, data } of events)
-        yield { type, revision, data: Object(JSON.parse(utf8Text(data))) };
+      for (const event of events) yield eventOf(aggregate, event);
   }
 
   /** Erases one text field of a stored event. */

@@ -5,6 +5,11 @@ export function utf8Text(bytes: Uint8Array): string {
   return asBuffer(bytes).toString('utf8');
 }
 
+/** The caller vouches for the type. @throws SyntaxError */
+export function parseJsonBytes<Value = unknown>(bytes: Uint8Array): Value {
+  return JSON.parse(utf8Text(bytes));
+}
+
 export function utf8Bytes(text: string): Uint8Array {
   return Buffer.from(text, 'utf8');
 }

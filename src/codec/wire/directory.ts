@@ -11,7 +11,7 @@ import {
 } from '../../core/directory.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import { momentText } from '../../lib/moment.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
@@ -130,7 +130,7 @@ function matchFromWire(message: ringfold.v1.SearchResponse.IMatch): SearchMatch 
   const { customerId, aggregateType: aggregate, index, key } = message as ringfold.v1.SearchResponse.Match;
   return index === ''
     ? { customerId, aggregate }
-    : { customerId, aggregate, index, key: JSON.parse(utf8Text(key)) };
+    : { customerId, aggregate, index, key: parseJsonBytes(key) };
 }
 
 export const searchCodec = {

@@ -9,7 +9,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Key, KeySelection } from '../../core/model/derived.js';
 import { checkKey } from '../../core/model/ordered-key.js';
-import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { InexactJsonError, parseExactJson } from '../../lib/exact-json.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
@@ -39,7 +39,7 @@ function findPageFromWire({ customers, nextPageToken }: ringfold.v1.FindResponse
   return {
     customers: customers.map(({ customerId, key }) => ({
       customerId: customerId ?? '',
-      key: key == null || key.length === 0 ? undefined : (JSON.parse(utf8Text(key)) as Key),
+      key: key == null || key.length === 0 ? undefined : (parseJsonBytes(key) as Key),
     })),
     nextPageToken,
   };
@@ -61,7 +61,7 @@ function projectionPageToWire(page: ProjectionPage): ringfold.v1.IReadProjection
 
 function projectionPageFromWire(page: ringfold.v1.ReadProjectionResponse): ProjectionPage {
   const entries = page.entries.map(({ key, value }) => ({
-    key: JSON.parse(utf8Text(key!)) as Key,
+    key: parseJsonBytes(key!) as Key,
     value: value!,
   }));
   return { entries, nextPageToken: page.nextPageToken };

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import type { CustomerHistory, RecordedEvent } from '../customer-store.js';
 import { ownField } from './by-label.js';
 import { defineReserved } from './define-aggregate.js';
@@ -96,7 +96,7 @@ export function withBackfills(history: CustomerHistory): CustomerHistory {
     aggregateType === segmentEvents.type && (type === 'entered' || type === 'left');
   if (!history.events.some(isChange)) return history;
   const asBackfill = (event: RecordedEvent): RecordedEvent => {
-    const data = JSON.stringify({ ...JSON.parse(utf8Text(event.data)), cause: 'restore' });
+    const data = JSON.stringify({ ...parseJsonBytes<object>(event.data), cause: 'restore' });
     return { ...event, type: `backfill-${event.type}`, data: utf8Bytes(data) };
   };
   return { ...history, events: history.events.map((event) => (isChange(event) ? asBackfill(event) : event)) };

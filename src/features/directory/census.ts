@@ -1,5 +1,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { batchesOf } from '../../lib/batches.js';
 import { HEAP_SHARE_BYTES } from '../../lib/heap-share.js';
 import { counted } from '../../lib/printable.js';
 import { WakeUp } from '../../lib/wake-up.js';
@@ -126,8 +127,7 @@ export class Census {
     let readCount = 0;
     while (this.pending.length > 0) {
       const ids = this.pending.shift()!.unpack();
-      for (let at = 0; at < ids.length; at += READS_AT_ONCE) {
-        const wave = ids.slice(at, at + READS_AT_ONCE);
+      for (const wave of batchesOf(ids, READS_AT_ONCE)) {
         await this.addPersonsOf(wave);
         readCount += wave.length;
         this.percent = Math.min(99, Math.floor((100 * readCount) / idCount));

@@ -5,7 +5,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { isBuiltIn } from '../../core/model/built-in-versions.js';
 import type { CustomerState } from '../../core/model/customer-state.js';
 import type { Person } from '../../core/people.js';
-import { NO_BYTES, utf8Text } from '../../lib/bytes.js';
+import { NO_BYTES, parseJsonBytes } from '../../lib/bytes.js';
 import { momentText } from '../../lib/moment.js';
 import { type CallerParts, hasPersons } from './parts.js';
 
@@ -57,7 +57,7 @@ function rowOf(person: ReadPerson): ListedPerson {
   const { personId, customers } = person;
   // An aggregate that is not merged has a state for each customer.
   const stored = [person, ...customers].find(({ state }) => state.length > 0)?.state;
-  const state = Object(stored && JSON.parse(utf8Text(stored)));
+  const state = Object(stored && parseJsonBytes(stored));
   const identifiers = customers.flatMap((customer) => customer.identifiers);
   const contact = (field: string) => {
     const text =

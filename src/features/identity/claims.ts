@@ -207,7 +207,7 @@ export class Claims {
 
   private async redactValue({ customerId, claimId }: Claim, context: CallContext): Promise<void> {
     let addedAt: number | undefined;
-    for await (const { type, revision, data } of this.streams.events(customerId, identity.type, context))
+    for await (const { type, revision, data } of this.streams.events(customerId, identity, context))
       if (type === 'identifier-added' && data.claimId === claimId) addedAt = revision;
     if (addedAt !== undefined) await this.streams.redact(customerId, identity, addedAt, 'value', context);
   }

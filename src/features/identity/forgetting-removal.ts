@@ -1,6 +1,6 @@
 import type { Submitter } from '../../api/call.js';
 import type { CustomerStore, RemoveRequest, RemoveResult } from '../../core/customer-store.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { stateOf } from '../../core/model/stored-json.js';
 import { type IdentityState, identity } from './aggregates.js';
 import type { NodePeople } from './node-people.js';
 
@@ -29,7 +29,7 @@ export function forgettingRemoval(
           principal: context.principal,
           deadlineMs: context.deadlineMs,
         });
-        return found.status === 'found' ? JSON.parse(utf8Text(found.state)) : undefined;
+        return found.status === 'found' ? stateOf(identity, found) : undefined;
       };
       const before = lookUp().catch(() => undefined);
       const finish = async (result: RemoveResult) => {

@@ -1,10 +1,11 @@
 /** A person's id stays in the events of a customer that was once linked to it, and an identifier in those that were refused it. */
+
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import { LIMITS } from '../../core/limits.js';
+import { eventOf } from '../../core/model/stored-json.js';
 import type { Identifier } from '../../core/people.js';
-import { utf8Text } from '../../lib/bytes.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { identity, linksIndex, refusalsIndex } from './aggregates.js';
 import { CUSTOMER_ID, nameOf } from './identifiers.js';
@@ -49,8 +50,10 @@ async function scanRefusals(
     context,
   );
   for await (const { events, caughtUp } of steps) {
-    for (const { event } of events)
-      if (wanted.has(nameOf(JSON.parse(utf8Text(event.data))))) customerIds.push(event.customerId);
+    for (const { event } of events) {
+      const { type, data } = eventOf(identity, event);
+      if (type === 'refused' && wanted.has(nameOf(data))) customerIds.push(event.customerId);
+    }
     if (caughtUp) break;
   }
   return customerIds;
@@ -89,13 +92,13 @@ export async function redactMentions(
     areLinked(await members.read(customerId, context), await members.read(otherId, context));
   const mentions: { revision: number; field: string }[] = [];
   try {
-    for await (const { type, revision, data } of streams.events(customerId, identity.type, context)) {
+    for await (const { type, revision, data } of streams.events(customerId, identity, context)) {
       if (type === 'refused' && names.has(nameOf(data))) mentions.push({ revision, field: 'value' });
-      if (data.customerId === undefined || !names.has(nameOf({ kind: CUSTOMER_ID, value: data.customerId })))
+      if (!('customerId' in data) || !names.has(nameOf({ kind: CUSTOMER_ID, value: data.customerId })))
         continue;
       if (await isLinkedTo(data.customerId)) continue;
       mentions.push({ revision, field: 'customerId' });
-      if (data.evidence) mentions.push({ revision, field: 'evidence' });
+      if ('evidence' in data && data.evidence) mentions.push({ revision, field: 'evidence' });
     }
     // The first mention goes last, because a repeat finds the customer by it.
     for (const { revision, field } of mentions.reverse())

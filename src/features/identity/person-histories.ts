@@ -14,7 +14,7 @@ import { eventsBehind } from '../../core/model/events-behind.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { PartialFold } from '../../core/model/partial-fold.js';
 import { findCopies, saleOutline } from '../../core/order-copies.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import { HEAP_SHARE_BYTES } from '../../lib/heap-share.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
@@ -303,7 +303,7 @@ function versionOf(found: Found | undefined): Version | undefined {
 }
 
 function isClosedState(found: Found | undefined): boolean {
-  return found !== undefined && Boolean(Object(JSON.parse(utf8Text(found.state))).closed);
+  return found !== undefined && Boolean(Object(parseJsonBytes(found.state)).closed);
 }
 
 /** @throws MODEL_OUTDATED while nodes differ in their models, because one answer names one version */

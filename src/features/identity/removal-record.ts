@@ -48,7 +48,7 @@ export class RemovalRecord {
   /** Reads what earlier attempts have recorded. Returns whether there was one. */
   async load(): Promise<boolean> {
     if (this.id === undefined) return false;
-    for await (const { data } of this.#parts.streams.events(this.id, removal.type, this.#context))
+    for await (const { data } of this.#parts.streams.events(this.id, removal, this.#context))
       this.#remember(data.names, data.otherIds);
     return this.names.size > 0;
   }

@@ -1,5 +1,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { customer } from '../../core/model/customer.js';
 import type { Identifier, RemovePersonRequest, RemovePersonResult } from '../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
 import { Semaphore } from '../../lib/semaphore.js';
@@ -120,7 +121,7 @@ async function formerPartnersOf(
   context: CallContext,
 ): Promise<string[]> {
   const ids: string[] = [];
-  for await (const { type, data } of streams.events(customerId, identity.type, context))
+  for await (const { type, data } of streams.events(customerId, identity, context))
     if (type === 'linked' && !person.some((member) => member.customerId === data.customerId))
       ids.push(data.customerId);
   return ids;
@@ -179,10 +180,12 @@ async function profileIdentifiers(parts: IdentityParts, customerId: string, cont
     if (identifier !== undefined && !isJunk(identifier)) found.set(nameOf(identifier), identifier);
   };
   add(customerId.startsWith('+') ? 'phone' : 'email', customerId);
-  for await (const { type, data } of parts.streams.events(customerId, 'customer', context)) {
+  for await (const { type, data } of parts.streams.events(customerId, customer, context)) {
     if (!PROFILE_EVENTS.includes(type)) continue;
-    add('email', data.email);
-    add('phone', data.phone);
+    // A model file may have replaced the aggregate, so the data can be anything.
+    const { email, phone } = Object(data);
+    add('email', email);
+    add('phone', phone);
   }
   return [...found.values()];
 }

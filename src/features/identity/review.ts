@@ -1,6 +1,6 @@
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import type { ListedRefusal, Refusal } from '../../core/people.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import { identity, rule } from './aggregates.js';
 import type { IdentityParts } from './parts.js';
 
@@ -31,7 +31,7 @@ export async function* listRefusals(
 }
 
 async function standing({ claims, members }: IdentityParts, event: RecordedEvent, context: CallContext) {
-  const { kind, value, reason = 'blocked' }: Refusal = JSON.parse(utf8Text(event.data));
+  const { kind, value, reason = 'blocked' }: Refusal = parseJsonBytes(event.data);
   const customerId = event.type === 'blocked' ? '' : event.customerId;
   const refusal: ListedRefusal = { kind, value, reason, customerId, holderId: '', atMs: event.recordedAtMs };
   if (reason === 'blocked') return (await claims.ruleOf(refusal, context)).isBlocked ? refusal : undefined;

@@ -1,7 +1,7 @@
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { stateOf } from '../../core/model/stored-json.js';
 import { shorten } from '../../lib/shorten.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import { type OwnStreams, unchanged, untilDecided } from '../own-streams.js';
@@ -106,8 +106,8 @@ export class DefinitionStore {
       { principal: '', deadlineMs: this.clock.monotonicMs() + READ_MS_MAX },
     );
     if (found.status !== 'found') return this.latest;
-    const { revision, stateVersion, sessionToken, state } = found;
-    const stored: StoredDefinition[] = JSON.parse(utf8Text(state)).segments;
+    const { revision, stateVersion, sessionToken } = found;
+    const stored = stateOf(segmentDefinitions, found).segments;
     const segments = stored
       .map((one) => ({ ...one, rule: ruleOrError(one, this.model) }))
       .sort((one, other) => (one.name < other.name ? -1 : 1));

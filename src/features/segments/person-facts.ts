@@ -2,7 +2,8 @@ import type { CallContext, GetRequest, RecordedEvent } from '../../core/customer
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { ValuePath } from '../../core/model/json-value.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { batchesOf } from '../../lib/batches.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import type { Member } from '../identity/members.js';
@@ -111,7 +112,7 @@ export class PersonFacts implements Facts {
   states(aggregate: Aggregate): Promise<readonly unknown[]> {
     return this.once(`state ${aggregate.type}`, async () => {
       const states = (await this.encodedStates(aggregate)).filter(({ length }) => length > 0);
-      return states.length === 0 ? [aggregate.initial] : states.map((state) => JSON.parse(utf8Text(state)));
+      return states.length === 0 ? [aggregate.initial] : states.map((state) => parseJsonBytes(state));
     });
   }
 
@@ -121,9 +122,7 @@ export class PersonFacts implements Facts {
     if (merged) {
       let isFirst = true;
       for await (const page of merged.history.pages('backwards')) {
-        const events = page.filter(merged.counts);
-        for (let start = 0; start < events.length; start += KEPT_EVENTS_MAX) {
-          const batch = events.slice(start, start + KEPT_EVENTS_MAX);
+        for (const batch of batchesOf(page.filter(merged.counts), KEPT_EVENTS_MAX)) {
           if (!isFirst) await this.budget.spend(batch.length);
           isFirst = false;
           yield batch.reverse().map(factEvent);
@@ -235,6 +234,6 @@ function factEvent({
   recordedAtMs,
   data,
 }: RecordedEvent): FactEvent {
-  const parsedData = () => JSON.parse(utf8Text(data));
+  const parsedData = () => parseJsonBytes(data);
   return { customerId, aggregateType, revision, type, occurredAtMs, recordedAtMs, parsedData };
 }

@@ -1,9 +1,11 @@
 /** Customers are listed in the order of their hashes, so the first ones are a random sample. */
+
 import type { CallContext } from '../../core/customer-store.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { SegmentPreview } from '../../core/segments.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { batchesOf } from '../../lib/batches.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { evaluate } from './evaluate.js';
 import { SEGMENT_LIMITS } from './limits.js';
@@ -22,9 +24,9 @@ export async function inTurns<Item, Result>(
 ): Promise<Result[]> {
   const slices = new TimeSlice(parts.clock, context);
   const results: Result[] = [];
-  for (let start = 0; start < items.length; start += AT_ONCE) {
+  for (const batch of batchesOf(items, AT_ONCE)) {
     if (slices.isOver) await slices.next();
-    results.push(...(await Promise.all(items.slice(start, start + AT_ONCE).map(step))));
+    results.push(...(await Promise.all(batch.map(step))));
   }
   return results;
 }
@@ -58,7 +60,7 @@ export async function sampledStates(
 ): Promise<unknown[]> {
   const stateOf = async (customerId: string) => {
     const found = await sources.parts.streams.lookUp(customerId, type, context);
-    return found.status === 'found' ? JSON.parse(utf8Text(found.state)) : undefined;
+    return found.status === 'found' ? parseJsonBytes(found.state) : undefined;
   };
   const states: unknown[] = [];
   for await (const { customerIds } of samplePages(sources, context))

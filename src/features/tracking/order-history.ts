@@ -1,9 +1,10 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Money } from '../../core/model/customer-events.js';
+import { metadataOf } from '../../core/model/stored-json.js';
 import { CORRECTED_TO_FIELD } from '../../core/names.js';
 import { isSameOrder, orderKey } from '../../core/same-order.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import { invalidMessage } from './message.js';
 import { amountsOf, type OrderMessage } from './order-message.js';
 import { Rejection } from './rejections.js';
@@ -52,9 +53,9 @@ export class OrderHistory {
   /** Ignores events that are about anything else. */
   add({ type, customerId, occurredAtMs, ...stored }: RecordedEvent): void {
     if (!ORDER_EVENTS.has(type)) return;
-    const { orderId, itemCount, total, amount }: OrderData = Object(JSON.parse(utf8Text(stored.data)));
+    const { orderId, itemCount, total, amount }: OrderData = Object(parseJsonBytes(stored.data));
     if (typeof orderId !== 'string' || orderKey(orderId) !== this.#key) return;
-    const metadata = stored.metadata.length === 0 ? {} : JSON.parse(utf8Text(stored.metadata));
+    const metadata = Object(metadataOf(stored));
     const statement = metadata[CORRECTED_TO_FIELD]?.[0] ?? { type, data: { amount } };
     const reported = statement.type === 'payment-refunded' ? statement.data?.amount : undefined;
     const isTracked = metadata.source === TRACKING_SOURCE;

@@ -1,6 +1,6 @@
 import type { CallContext, CustomerStore, ExpectedRevision } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import { untilDecided } from '../own-streams.js';
 
 export const LINEARIZABLE = { consistency: 'linearizable', sessionToken: '' } as const;
@@ -19,7 +19,7 @@ export async function currentState<State>(
 ): Promise<CurrentState<State>> {
   const found = await store.get({ ...stream, ...LINEARIZABLE }, context);
   if (found.status !== 'found') return { state: undefined, expected: { kind: 'no_stream' } };
-  return { state: JSON.parse(utf8Text(found.state)), expected: { kind: 'exact', revision: found.revision } };
+  return { state: parseJsonBytes(found.state), expected: { kind: 'exact', revision: found.revision } };
 }
 
 /** Repeats a read and its conditional append while other writers are faster. @throws UNAVAILABLE in the end */

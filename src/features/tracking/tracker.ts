@@ -1,4 +1,5 @@
 import { RingfoldError } from '../../core/errors.js';
+import { batchesOf } from '../../lib/batches.js';
 import { utf8SizeBytes } from '../../lib/bytes.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Metrics } from '../../ports/metrics.js';
@@ -72,9 +73,11 @@ export class Tracker {
     const deadlineMs = this.#parts.clock.monotonicMs() + TRACKING_LIMITS.storingMsMax;
     const context = { principal: `write-key:${key.name}`, deadlineMs };
     const group = new MessageGroup(this.#parts, key.isBrowser, envelope, context);
-    for (let from = 0; from < messages.length; from += MESSAGES_AT_ONCE_MAX) {
+    let storedCount = 0;
+    for (const batch of batchesOf(messages, MESSAGES_AT_ONCE_MAX)) {
       if (this.#parts.clock.monotonicMs() >= deadlineMs) throw tooSlow();
-      await group.store(messages.slice(from, from + MESSAGES_AT_ONCE_MAX), from);
+      await group.store(batch, storedCount);
+      storedCount += batch.length;
     }
     return group.outcomes();
   }

@@ -4,7 +4,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { checkValueName } from '../../core/names.js';
 import type { ConsumerTimer } from '../../core/stream/consumed-stream.js';
-import { hexText, utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { hexText, parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import { writeSizeBytes } from '../write/prepare-append.js';
 
 export interface EffectsContext {
@@ -22,7 +22,7 @@ const CHAIN_FIELD = 'consumerChain';
 
 /** The consumers whose writes caused the event, in order. */
 export function chainOf({ metadata }: Pick<RecordedEvent, 'metadata'>): readonly string[] {
-  const chain = metadata.length === 0 ? undefined : Object(JSON.parse(utf8Text(metadata)))[CHAIN_FIELD];
+  const chain = metadata.length === 0 ? undefined : Object(parseJsonBytes(metadata))[CHAIN_FIELD];
   if (!Array.isArray(chain)) return [];
   // Anybody can write metadata, and each timer keeps a copy of the chain.
   return chain
@@ -53,7 +53,7 @@ export function effectsOf(
     });
   }
   const withChain = (event: ProposedEvent): ProposedEvent => {
-    const known: unknown = event.metadata.length === 0 ? {} : JSON.parse(utf8Text(event.metadata));
+    const known: unknown = event.metadata.length === 0 ? {} : parseJsonBytes(event.metadata);
     // The store refuses metadata that is not an object.
     if (typeof known !== 'object' || known === null || Array.isArray(known)) return event;
     const metadata = { ...known, [CHAIN_FIELD]: [...chain, consumer] };

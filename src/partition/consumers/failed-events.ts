@@ -1,5 +1,6 @@
 import { type TroubledEvent, UNTIL_RETRIED_MS } from '../../core/consumers.js';
 import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
+import { batchesOf, mapInBatches } from '../../lib/batches.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import type { PartitionScope } from '../scope.js';
 import type { Ledger } from './ledger.js';
@@ -35,8 +36,10 @@ export class FailedEvents {
     const events = [...this.held.keys()];
     const names = [...ledger.tracked.failing()];
     const read = (name: StreamName) => ledger.held.during(name, () => this.eventsOf(name, ledger.get(name)));
-    for (let at = 0; at < names.length && events.length < countMax; at += RESOLVED_AT_ONCE)
-      events.push(...(await Promise.all(names.slice(at, at + RESOLVED_AT_ONCE).map(read))).flat());
+    for (const batch of batchesOf(names, RESOLVED_AT_ONCE)) {
+      if (events.length >= countMax) break;
+      events.push(...(await Promise.all(batch.map(read))).flat());
+    }
     return events.slice(0, countMax);
   }
 
@@ -78,14 +81,10 @@ export class FailedEvents {
     const names = [...this.ledger.tracked.failing()].filter(isMeant);
     const held = [...this.held].filter(([event]) => isMeant(event));
     for (const [, end] of held) end(action);
-    let count = held.length;
-    for (let at = 0; at < names.length; at += RESOLVED_AT_ONCE) {
-      const changes = names
-        .slice(at, at + RESOLVED_AT_ONCE)
-        .map((name) => this.ledger.held.during(name, () => this.resolveStream(action, name)));
-      for (const resolved of await Promise.all(changes)) count += resolved;
-    }
-    return count;
+    const counts = await mapInBatches(names, RESOLVED_AT_ONCE, (name) =>
+      this.ledger.held.during(name, () => this.resolveStream(action, name)),
+    );
+    return counts.reduce((sum, count) => sum + count, held.length);
   }
 
   private async resolveStream(action: Action, name: StreamName): Promise<number> {

@@ -15,7 +15,8 @@ import { LIMITS } from '../../core/limits.js';
 import { redactionsAt } from '../../core/redaction.js';
 import type { RestoredCommit, RestoreEntry } from '../../core/stream/log-entry.js';
 import type { Commit } from '../../core/stream/records.js';
-import { NO_BYTES, utf8Text } from '../../lib/bytes.js';
+import { batchesOf } from '../../lib/batches.js';
+import { NO_BYTES, parseJsonBytes } from '../../lib/bytes.js';
 import type { Digest } from '../../ports/digest.js';
 import type { PartitionCopy } from '../copy.js';
 import { type CustomerAddress, customerAddress, customerDigest } from '../rows/keys.js';
@@ -85,10 +86,8 @@ export async function restoreHistory(
   }
   for (const commit of commitsOf(history, options.featureLevel >= FEATURE_LEVELS.importedEvents))
     entries.push(entryOf(commit));
-  for (let at = 0; at < knownAppends.length; at += REMOVED_APPENDS_PER_ENTRY) {
-    const appends = knownAppends.slice(at, at + REMOVED_APPENDS_PER_ENTRY);
+  for (const appends of batchesOf(knownAppends, REMOVED_APPENDS_PER_ENTRY))
     entries.push({ ...entryOf(), ...appendIdsOf(appends, options) });
-  }
 
   const address = customerAddress('', customerId, customerHash);
   const result = {
@@ -211,7 +210,7 @@ function isSameJson(one: Uint8Array, other: Uint8Array): boolean {
 }
 
 function parsed(json: Uint8Array): unknown {
-  return JSON.parse(utf8Text(json));
+  return parseJsonBytes(json);
 }
 
 /** Groups the events into their appends: consecutive events with one append id. */

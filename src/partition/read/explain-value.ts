@@ -14,7 +14,7 @@ import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { eventsBehind } from '../../core/model/events-behind.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { PartialFold } from '../../core/model/partial-fold.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import { deepFreeze } from '../../lib/deep-freeze.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import type { Clock } from '../../ports/clock.js';
@@ -97,7 +97,7 @@ async function stateBefore(
   const asOf = { kind: 'revision', revision: first.revision - 1 } as const;
   const request = { customerId, aggregateType, asOf, consistency: 'eventual', sessionToken: '' } as const;
   const found = await store.get(request, hash);
-  return found.status === 'found' ? deepFreeze(JSON.parse(utf8Text(found.state))) : undefined;
+  return found.status === 'found' ? deepFreeze(parseJsonBytes(found.state)) : undefined;
 }
 
 async function history(
@@ -140,7 +140,7 @@ async function history(
 
 function newestShape(event: RecordedEvent, aggregate: Aggregate): RecordedEvent {
   if (aggregate.isNewest(event.type, event.version)) return event;
-  const { version, data } = aggregate.newest(event.type, event.version, JSON.parse(utf8Text(event.data)));
+  const { version, data } = aggregate.newest(event.type, event.version, parseJsonBytes(event.data));
   return { ...event, version, data: utf8Bytes(JSON.stringify(data)) };
 }
 

@@ -4,7 +4,7 @@ import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { isBuiltIn } from '../../core/model/built-in-versions.js';
 import { type FoldedState, headOf, redactedAtIndex, type StreamHead } from '../../core/stream/records.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import type { PartitionCopy } from '../copy.js';
 import { inNewestVersion, notRetained, stateBefore } from '../retention/truncated-states.js';
@@ -91,7 +91,7 @@ export class Lookups {
       this.remember(address, aggregate, folded, fold.foldedEvents, this.head(address, aggregate));
     }
     // An author's fold may set fields to undefined, which a state that was encoded does not have.
-    return isBuiltIn(aggregate) ? fold.value() : JSON.parse(utf8Text((folded ?? fold.result()).state));
+    return isBuiltIn(aggregate) ? fold.value() : parseJsonBytes((folded ?? fold.result()).state);
   }
 
   private attempt(

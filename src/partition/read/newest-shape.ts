@@ -1,7 +1,7 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { Model } from '../../core/model/model.js';
-import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 
 /**
  * Gives readers events in the newest shape that the model knows. An unknown event stays as it is stored, since the
@@ -13,7 +13,7 @@ export function newestShape(model: Model): (event: RecordedEvent) => RecordedEve
     const { type, version } = event;
     const aggregate = known.get(event.aggregateType);
     if (aggregate === undefined || aggregate.isNewest(type, version)) return event;
-    const newest = aggregate.newest(type, version, JSON.parse(utf8Text(event.data)));
+    const newest = aggregate.newest(type, version, parseJsonBytes(event.data));
     if (newest.version === version) return event;
     return { ...event, version: newest.version, data: utf8Bytes(JSON.stringify(newest.data)) };
   };

@@ -2,8 +2,9 @@ import { decodeCommit } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
+import { metadataOf } from '../../core/model/stored-json.js';
 import type { Commit, FoldedState } from '../../core/stream/records.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import type { PartitionStorage } from '../../ports/storage.js';
 import { type CustomerAddress, firstRevisionOfCommitKey, type SlotKeys } from '../rows/keys.js';
 
@@ -104,8 +105,7 @@ export class StreamFold {
 
   /** The state so far. It must not be changed. */
   value(): unknown {
-    if (this.state === undefined && this.from !== undefined)
-      this.state = JSON.parse(utf8Text(this.from.state));
+    if (this.state === undefined && this.from !== undefined) this.state = parseJsonBytes(this.from.state);
     return this.state;
   }
 
@@ -148,8 +148,8 @@ export class StreamFold {
       this.state = this.aggregate.fold(this.value(), {
         type: event.type,
         version: event.version,
-        data: JSON.parse(utf8Text(event.data)),
-        metadata: event.metadata.length === 0 ? NO_METADATA : JSON.parse(utf8Text(event.metadata)),
+        data: parseJsonBytes(event.data),
+        metadata: metadataOf(event),
         customerId: this.address.customerId,
         revision: this.nextRevision,
         occurredAtMs: event.occurredAtMs,
@@ -163,4 +163,3 @@ export class StreamFold {
 }
 
 const ENCODER = new TextEncoder();
-const NO_METADATA = Object.freeze({});

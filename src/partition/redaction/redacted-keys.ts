@@ -6,10 +6,11 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import type { Index, Key } from '../../core/model/derived.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import { projectedEvent } from '../../core/model/projected-event.js';
+import { metadataOf } from '../../core/model/stored-json.js';
 import { type Redaction, redactedEvent } from '../../core/redaction.js';
 import type { RedactEntry } from '../../core/stream/log-entry.js';
 import type { StreamHead } from '../../core/stream/records.js';
-import { latin1Text, utf8Text } from '../../lib/bytes.js';
+import { latin1Text, parseJsonBytes } from '../../lib/bytes.js';
 import { readStream } from '../read/stream-reader.js';
 import { inNewestVersion, stateBefore } from '../retention/truncated-states.js';
 import type { CustomerAddress } from '../rows/keys.js';
@@ -36,7 +37,7 @@ export async function redactedKeys(
   const aggregate = model.aggregate(aggregateType);
   const indexes = model.indexes.filter((index) => records.some(({ id }) => id === idOf(index)));
   const cut = await withRows(scope, () => stateBefore(scope, address, head));
-  const start = () => (cut ? JSON.parse(utf8Text(inNewestVersion(cut, aggregate).state)) : aggregate.initial);
+  const start = () => (cut ? parseJsonBytes(inNewestVersion(cut, aggregate).state) : aggregate.initial);
   const [before, after] = [new KeyFold(aggregate, indexes, start), new KeyFold(aggregate, indexes, start)];
   const request: ReadRequest = {
     customerId,
@@ -96,8 +97,8 @@ class KeyFold {
   };
 
   add(stored: RecordedEvent): void {
-    const metadata = stored.metadata.length === 0 ? {} : JSON.parse(utf8Text(stored.metadata));
-    const event = { ...stored, data: JSON.parse(utf8Text(stored.data)), metadata };
+    const metadata = metadataOf(stored);
+    const event = { ...stored, data: parseJsonBytes(stored.data), metadata };
     this.advance(() => this.aggregate.fold(this.state(), event));
     for (const [{ eventTypes, keysOfEvent }, keys] of this.eventKeys) {
       if (eventTypes.size > 0 && !eventTypes.has(event.type)) continue;

@@ -14,7 +14,7 @@ import { checkAggregateType, checkCustomerId, checkEventType, checkValueName } f
 import { REDACTION } from '../../core/redaction-schema.js';
 import type { RestoredRow } from '../../core/stream/log-entry.js';
 import { type RemovedStream, removedValueVersion, UNKNOWN_TYPE } from '../../core/stream/records.js';
-import { NO_BYTES, utf8Text } from '../../lib/bytes.js';
+import { NO_BYTES, parseJsonBytes } from '../../lib/bytes.js';
 import { type BackupRow, type BackupRowKind, storeKeyOf, unpackRows } from '../backup/backup-rows.js';
 import { stampRow } from '../backup/stamp-row.js';
 import {
@@ -144,7 +144,7 @@ class RowBuilder implements Record<BackupRowKind, (key: Buffer, value: Uint8Arra
     const { revision, stateVersion, recordedAtMs, state } = decodeFoldedState(value);
     checkAggregateType(aggregateType);
     checkEnd({ lastRevision: revision, lastRecordedAtMs: recordedAtMs });
-    JSON.parse(utf8Text(state));
+    parseJsonBytes(state);
     checkTruncationVersion({ aggregateType, stateVersion }, model);
     this.rows.push({ key: keys.cutVersion(aggregateType, stateVersion), value: NO_BYTES });
   }
@@ -174,8 +174,8 @@ class RowBuilder implements Record<BackupRowKind, (key: Buffer, value: Uint8Arra
     for (const { type, data, metadata, occurredAtMs } of events) {
       checkEventType(type);
       checkTime(occurredAtMs);
-      JSON.parse(utf8Text(data));
-      if (metadata.length > 0) JSON.parse(utf8Text(metadata));
+      parseJsonBytes(data);
+      if (metadata.length > 0) parseJsonBytes(metadata);
     }
   }
 

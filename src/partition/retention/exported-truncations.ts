@@ -2,7 +2,7 @@ import type { CustomerHistory, ExportChunk, RecordedEvent } from '../../core/cus
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import { type FoldedState, headOf } from '../../core/stream/records.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import type { RestoreOptions } from '../history/restore-history.js';
 import { customerAddress } from '../rows/keys.js';
 import type { RowReader } from '../rows/row-reader.js';
@@ -122,7 +122,7 @@ export async function restoreStatesBefore(
 
 function checkJson(state: Uint8Array, aggregateType: string): void {
   try {
-    JSON.parse(utf8Text(state));
+    parseJsonBytes(state);
   } catch (thrown) {
     throw new RingfoldError(
       'INVALID_ARGUMENT',

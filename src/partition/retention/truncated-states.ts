@@ -5,7 +5,7 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import type { Model } from '../../core/model/model.js';
 import { newestState } from '../../core/model/newest-state.js';
 import type { FoldedState, StreamHead } from '../../core/stream/records.js';
-import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import { type CustomerAddress, parseStreamKey, parseTruncationVersionKey } from '../rows/keys.js';
 import { RowCursor } from '../rows/row-cursor.js';
 import type { RowReader } from '../rows/row-reader.js';
@@ -30,7 +30,7 @@ export function stateBefore(
 export function inNewestVersion<State extends StateBefore>(cut: State, aggregate: Aggregate): State {
   const { stateVersion } = aggregate;
   if (cut.stateVersion === stateVersion) return cut;
-  const state = newestState(aggregate, JSON.parse(utf8Text(cut.state)), cut.stateVersion);
+  const state = newestState(aggregate, parseJsonBytes(cut.state), cut.stateVersion);
   return { ...cut, stateVersion, state: utf8Bytes(JSON.stringify(state)) };
 }
 

@@ -7,10 +7,11 @@ import type { Index, ProjectedEvent, Projection } from '../../core/model/derived
 import type { Model } from '../../core/model/model.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import { projectedEvent } from '../../core/model/projected-event.js';
+import { metadataOf } from '../../core/model/stored-json.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { CheckpointDefinition } from '../../core/stream/checkpoints-chunk.js';
 import type { CheckpointChange } from '../../core/stream/log-entry.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import type { Semaphore } from '../../lib/semaphore.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import type { Found, Lookups } from '../read/lookup.js';
@@ -233,8 +234,8 @@ export class DeriveStep {
   private count(event: RecordedEvent, counters: readonly DefinedCounter[]): Promise<void> | undefined {
     const { scope, environment } = this.context;
     const aggregate = environment.model.aggregate(event.aggregateType);
-    const data: unknown = JSON.parse(utf8Text(event.data));
-    const metadata = event.metadata.length === 0 ? NO_METADATA : JSON.parse(utf8Text(event.metadata));
+    const data: unknown = parseJsonBytes(event.data);
+    const metadata = metadataOf(event);
     const project = (find: () => unknown): ProjectedEvent =>
       projectedEvent(aggregate, { ...event, data, metadata }, () => {
         const state = find();
@@ -328,8 +329,6 @@ interface DefinedCounter {
   readonly counter: EventCounter;
 }
 
-const NO_METADATA = Object.freeze({});
-
 function notFoldedYet(): RingfoldError {
   return new RingfoldError('UNAVAILABLE', 'the state is not folded yet');
 }
@@ -340,7 +339,7 @@ function addressOf(customerId: string): CustomerAddress {
 
 function stateIn(found: Found | Promise<Found>): unknown {
   if (found instanceof Promise) return found.then(stateIn);
-  return found.status === 'found' ? JSON.parse(utf8Text(found.folded.state)) : undefined;
+  return found.status === 'found' ? parseJsonBytes(found.folded.state) : undefined;
 }
 
 function takes(definition: Derived, aggregateType: string, eventType: string): boolean {

@@ -2,7 +2,7 @@ import { decodeTotal } from '../../codec/derived-rows.js';
 import type { ProjectedEvent, Projection } from '../../core/model/derived.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import type { TotalChange } from '../../core/stream/log-entry.js';
-import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import { decodeRuns, hasRuns, totalOfRuns } from './total-runs.js';
 
 interface Counted {
@@ -62,9 +62,7 @@ export class Totals {
     if (row === undefined) return undefined;
     const { value } = decodeTotal(row);
     // Runs are left when `expiresAfterMs` is taken out of a projection that keeps its version.
-    return hasRuns(value)
-      ? totalOfRuns(this.definition, key, decodeRuns(value, 0))
-      : JSON.parse(utf8Text(value));
+    return hasRuns(value) ? totalOfRuns(this.definition, key, decodeRuns(value, 0)) : parseJsonBytes(value);
   }
 }
 

@@ -2,9 +2,10 @@
  * A total with `expiresAfterMs` lives while any partition has events for its key, which no partition knows by itself. So
  * each partition keeps its events as runs without a long pause, and readers join the runs of all partitions (ADR 28).
  */
+
 import type { Projection } from '../../core/model/derived.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
-import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 
 export interface Run {
   readonly firstMs: number;
@@ -43,8 +44,8 @@ export function hasRuns(value: Uint8Array): boolean {
 
 /** @param plainAtMs the time that a plain total counts as */
 export function decodeRuns(value: Uint8Array, plainAtMs: number): Run[] {
-  if (!hasRuns(value)) return [{ firstMs: plainAtMs, lastMs: plainAtMs, total: JSON.parse(utf8Text(value)) }];
-  const lists: [number, number, unknown][] = JSON.parse(utf8Text(value.subarray(1)));
+  if (!hasRuns(value)) return [{ firstMs: plainAtMs, lastMs: plainAtMs, total: parseJsonBytes(value) }];
+  const lists: [number, number, unknown][] = parseJsonBytes(value.subarray(1));
   return lists.map(([firstMs, lastMs, total]) => ({ firstMs, lastMs, total }));
 }
 

@@ -2,7 +2,7 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { isBuiltIn } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
 
 type EncodedEvent = Pick<RecordedEvent, 'type' | 'data'>;
@@ -42,7 +42,7 @@ export function checkRestoredEventLevels(
 function hasItems({ type, data }: EncodedEvent): boolean {
   if (type !== 'order-placed') return type === 'order-itemized';
   try {
-    return Object(JSON.parse(utf8Text(data))).items !== undefined;
+    return Object(parseJsonBytes(data)).items !== undefined;
   } catch {
     // The restore refuses data that is not JSON, and names its place.
     return false;

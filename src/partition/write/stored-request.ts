@@ -13,7 +13,7 @@ import { isJsonObject } from '../../core/model/json-value.js';
 import type { Model } from '../../core/model/model.js';
 import { type Stage, stagesFor } from '../../core/model/stage.js';
 import { redactionsAt } from '../../core/redaction.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import type { PartitionCopy } from '../copy.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import { reused } from './apply-append.js';
@@ -123,5 +123,5 @@ function hasStage(kind: Stage['kind'], aggregateType: string, eventType: string,
 }
 
 function parsed(json: Uint8Array): unknown {
-  return json.length === 0 ? {} : JSON.parse(utf8Text(json));
+  return json.length === 0 ? {} : parseJsonBytes(json);
 }

@@ -1,7 +1,7 @@
 import { CALLS } from '../../api/calls.js';
 import type { CustomerStore, GetResult } from '../../core/customer-store.js';
 import type { ReadCopies } from '../../features/own-streams.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Peers } from '../../ports/engine.js';
 import { forwardCall } from './forwarding.js';
@@ -25,6 +25,6 @@ export function survivingCopies(local: Pick<CustomerStore, 'get'>, peers: Peers,
     const [newest] = answers
       .filter((answer) => answer?.status === 'found')
       .sort((one, other) => other.revision - one.revision);
-    return newest && { state: JSON.parse(utf8Text(newest.state)), revision: newest.revision };
+    return newest && { state: parseJsonBytes(newest.state), revision: newest.revision };
   };
 }

@@ -1,11 +1,12 @@
 /** Which persons must be evaluated after a step of a partition's feed. */
+
 import type { RecordedEvent, StreamRemoval } from '../../core/customer-store.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
+import { eventOf } from '../../core/model/stored-json.js';
 import { isReserved, LINK_EVENTS } from '../../core/reserved.js';
 import { identity } from '../../features/identity/aggregates.js';
 import type { Backfill, Leaving, Trigger } from '../../features/segments/causes.js';
 import type { Definitions } from '../../features/segments/definitions.js';
-import { utf8Text } from '../../lib/bytes.js';
 
 /** An event that is this much older than the feed's position comes from a restored history. Clocks differ by less. */
 const RESTORED_AFTER_MS = 60_000;
@@ -28,7 +29,8 @@ export function concernedBy(event: RecordedEvent, definitions: Definitions, afte
   if (recordedAtMs < afterMs - RESTORED_AFTER_MS) backfill = { cause: 'restore', untilMs: afterMs };
   else if (type === 'link-dropped' && isLink) backfill = { cause: 'removal', untilMs: recordedAtMs };
   // The first write of an unlink ends the link for both customers, and the second may never come.
-  const otherId = isLink && type !== 'linked' ? JSON.parse(utf8Text(event.data)).customerId : undefined;
+  const unlink = isLink && type !== 'linked' ? eventOf(identity, event).data : undefined;
+  const otherId = unlink !== undefined && 'customerId' in unlink ? unlink.customerId : undefined;
   return [customerId, ...(otherId ? [otherId] : [])].map((id) => ({
     customerId: id,
     sinceMs: recordedAtMs,
@@ -37,10 +39,11 @@ export function concernedBy(event: RecordedEvent, definitions: Definitions, afte
   }));
 }
 
-function leavingsIn({ aggregateType, type, data, recordedAtMs }: RecordedEvent): Leaving[] | undefined {
-  if (type !== 'unshared' || aggregateType !== segmentEvents.type) return undefined;
-  const backfills: Omit<Leaving, 'atMs'>[] = JSON.parse(utf8Text(data)).backfills;
-  return backfills.map((backfill) => ({ ...backfill, atMs: recordedAtMs }));
+function leavingsIn(event: RecordedEvent): Leaving[] | undefined {
+  if (event.aggregateType !== segmentEvents.type) return undefined;
+  const { type, data } = eventOf(segmentEvents, event);
+  if (type !== 'unshared') return undefined;
+  return data.backfills.map((backfill) => ({ ...backfill, atMs: event.recordedAtMs }));
 }
 
 /** After a removal or redaction, which changes the past too. The id is empty if nothing of the customer is left. */
@@ -56,7 +59,8 @@ export function endsLinks({ aggregateType, isRedaction }: StreamRemoval): boolea
 }
 
 /** When the event wants its person to be evaluated again. */
-export function dueAtMsOf({ aggregateType, type, data }: RecordedEvent): number {
-  const isCheck = aggregateType === segmentEvents.type && type === 'checked';
-  return (isCheck && JSON.parse(utf8Text(data)).dueAtMs) || Number.POSITIVE_INFINITY;
+export function dueAtMsOf(event: RecordedEvent): number {
+  if (event.aggregateType !== segmentEvents.type) return Number.POSITIVE_INFINITY;
+  const { type, data } = eventOf(segmentEvents, event);
+  return (type === 'checked' && data.dueAtMs) || Number.POSITIVE_INFINITY;
 }

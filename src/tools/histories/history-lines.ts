@@ -16,6 +16,7 @@ import type {
 } from '../../core/customer-store.js';
 import { customerHash } from '../../core/hash.js';
 import { REDACTION } from '../../core/redaction-schema.js';
+import { batchesOf } from '../../lib/batches.js';
 import { asBuffer, hexText, NO_BYTES, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { utcMoment } from '../../lib/moment.js';
 import { uuidBytes, uuidText } from '../../lib/uuid.js';
@@ -38,8 +39,7 @@ export function* linesOf(history: CustomerHistory): Generator<string> {
   }
   for (const value of values) yield valueLine(customerId, value);
   for (const event of events) yield eventLine(event);
-  for (let at = 0; at < knownAppends.length; at += APPENDS_PER_LINE_MAX)
-    yield appendsLine(history, knownAppends.slice(at, at + APPENDS_PER_LINE_MAX));
+  for (const batch of batchesOf(knownAppends, APPENDS_PER_LINE_MAX)) yield appendsLine(history, batch);
 }
 
 /** Writes the value as JSON if it is JSON, and as base64 otherwise. */

@@ -3,7 +3,7 @@ import type { CustomerHistory, RecordedEvent } from '../../core/customer-store.j
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import { uuidText } from '../../lib/uuid.js';
 import { parseHistoryLine } from '../histories/history-lines.js';
 import type { Fate, Fates } from './fate.js';
@@ -46,10 +46,10 @@ function newEventOf({ type, version, data, metadata, occurredAtMs }: RecordedEve
   const event: NewEvent = {
     type,
     version,
-    data: JSON.parse(utf8Text(data)),
+    data: parseJsonBytes(data),
     occurredAt: new Date(occurredAtMs),
   };
-  if (metadata.length > 0) event.metadata = JSON.parse(utf8Text(metadata));
+  if (metadata.length > 0) event.metadata = parseJsonBytes(metadata);
   return event;
 }
 

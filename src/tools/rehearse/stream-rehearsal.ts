@@ -3,7 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { newestState } from '../../core/model/newest-state.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 
 /** An event that the new model cannot fold, or does not know. */
 export interface FailedEvent {
@@ -60,7 +60,7 @@ export class StreamRehearsal {
 
   /** Starts from the state that replaced the truncated events. */
   private beginWith({ state, stateVersion }: StateBefore): void {
-    this.state = newestState(this.aggregate, JSON.parse(utf8Text(state)), stateVersion);
+    this.state = newestState(this.aggregate, parseJsonBytes(state), stateVersion);
   }
 
   private fail(type: string, reason: string): void {
@@ -82,7 +82,7 @@ function foldedEvent(event: RecordedEvent): FoldedEvent {
   const { type, version, metadata, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs } = event;
   return {
     ...{ type, version, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs },
-    data: JSON.parse(utf8Text(event.data)),
-    metadata: metadata.length === 0 ? {} : JSON.parse(utf8Text(metadata)),
+    data: parseJsonBytes(event.data),
+    metadata: metadata.length === 0 ? {} : parseJsonBytes(metadata),
   };
 }

@@ -1,8 +1,10 @@
 /** Brings the table `events` up to date, and lists the streams that have changed in the temporary table `changed`. */
+
 import type { DuckDBAppender } from '@duckdb/node-api';
 import type { ReadableModel, RecordedEvent, SubscribeOptions, Subscription } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved.js';
+import { batchesOf } from '../../lib/batches.js';
 import { counted } from '../../lib/printable.js';
 import { quoted } from './statements.js';
 import { appendText, jsonText, type Workspace } from './workspace.js';
@@ -173,8 +175,8 @@ async function mapInto<Row extends unknown[]>(
   map: (row: Row) => Promise<(string | null)[]>,
 ): Promise<void> {
   for await (const page of work.pages<Row>(query))
-    for (let at = 0; at < page.length; at += READS_AT_ONCE_MAX)
-      await work.insert(table, await Promise.all(page.slice(at, at + READS_AT_ONCE_MAX).map(map)));
+    for (const rows of batchesOf(page, READS_AT_ONCE_MAX))
+      await work.insert(table, await Promise.all(rows.map(map)));
 }
 
 /** Reads the event of a revision, or the stream's first one. Undefined if it is gone. */

@@ -3,6 +3,7 @@ import type { ReadableModel } from '../../client/types.js';
 import { CUSTOMER } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
 import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
+import { batchesOf } from '../../lib/batches.js';
 import { counted } from '../../lib/printable.js';
 import { jsonText, type Workspace } from './workspace.js';
 
@@ -29,8 +30,8 @@ export async function loadPersons(work: Workspace, model: ReadableModel): Promis
   const found = new Set<string>();
   for await (const page of work.pages<[string]>(linked)) {
     const rows: (string | null)[][] = [];
-    for (let at = 0; at < page.length; at += LOOKUPS_AT_ONCE_MAX) {
-      const ids = page.slice(at, at + LOOKUPS_AT_ONCE_MAX).flatMap(([id]) => (found.has(id) ? [] : id));
+    for (const batch of batchesOf(page, LOOKUPS_AT_ONCE_MAX)) {
+      const ids = batch.flatMap(([id]) => (found.has(id) ? [] : id));
       for (const person of await Promise.all(ids.map((id) => lookUp(work, model, id)))) {
         if (person === undefined || person.customers.length < 2) continue;
         const { consents } = Object(person.state);

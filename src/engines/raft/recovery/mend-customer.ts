@@ -6,8 +6,9 @@ import {
   encodeTombstone,
 } from '../../../codec/rows.js';
 import type { RecordedEvent } from '../../../core/customer-store.js';
+import { metadataOf } from '../../../core/model/stored-json.js';
 import { assert } from '../../../lib/assert.js';
-import { NO_BYTES, utf8Text } from '../../../lib/bytes.js';
+import { NO_BYTES, parseJsonBytes } from '../../../lib/bytes.js';
 import { uuidText } from '../../../lib/uuid.js';
 import { recordedEvent } from '../../../partition/read/recorded-event.js';
 import { type CustomerAddress, customerAddress, type SlotKeys } from '../../../partition/rows/keys.js';
@@ -75,8 +76,8 @@ function salvagedLine(event: RecordedEvent): string {
     revision: event.revision,
     type: event.type,
     version: event.version,
-    data: JSON.parse(utf8Text(event.data)),
-    metadata: event.metadata.length === 0 ? {} : JSON.parse(utf8Text(event.metadata)),
+    data: parseJsonBytes(event.data),
+    metadata: metadataOf(event),
     occurredAt: new Date(event.occurredAtMs).toISOString(),
     recordedAt: new Date(event.recordedAtMs).toISOString(),
     appendId: uuidText(event.appendId),

@@ -1,7 +1,8 @@
 /** The streams that keep removed persons out, as `features/identity/aggregates.ts` defines them. */
+
 import { decodeCommit } from '../../../codec/rows.js';
 import { HIDDEN_ID_PREFIX } from '../../../core/reserved.js';
-import { asBuffer, utf8Text } from '../../../lib/bytes.js';
+import { asBuffer, parseJsonBytes } from '../../../lib/bytes.js';
 import { type BackupRow, streamOf } from '../../../partition/backup/backup-rows.js';
 import {
   joinSuppressions,
@@ -21,7 +22,7 @@ export function suppressionOfRow(row: BackupRow): Suppression | undefined {
   if (aggregateType !== RULE && aggregateType !== DIGEST_KEYS) return undefined;
   let found: Suppression | undefined;
   for (const { type, data } of decodeCommit(row.value).events) {
-    const { atMs, key } = Object(JSON.parse(utf8Text(data)));
+    const { atMs, key } = Object(parseJsonBytes(data));
     if (type === 'suppressed' && Number.isFinite(atMs)) found = joinSuppressions(found, { customerId, atMs });
     if (type === 'key-added' && typeof key === 'string')
       found = joinSuppressions(found, { customerId, atMs: 0, keys: [key] });

@@ -1,5 +1,7 @@
 /** Finds and opens backups. A repository is a directory or prefix that holds backups as subdirectories. */
+
 import { RingfoldError } from '../../../core/errors.js';
+import { mapInBatches } from '../../../lib/batches.js';
 import { isSystemEntry } from '../../../lib/directories.js';
 import { counted } from '../../../lib/printable.js';
 import {
@@ -49,8 +51,7 @@ export async function readRepository(location: string): Promise<Repository> {
       unreadable.push({ directory, error });
     }
   };
-  for (let at = 0; at < directories.length; at += READS_AT_ONCE_MAX)
-    await Promise.all(directories.slice(at, at + READS_AT_ONCE_MAX).map(read));
+  await mapInBatches(directories, READS_AT_ONCE_MAX, read);
   return {
     location,
     backups: backups.sort((a, b) => startOf(a) - startOf(b) || (a.directory < b.directory ? -1 : 1)),

@@ -10,6 +10,7 @@ import {
   hasSharedTotals,
   type KeyedTotal,
 } from '../../../core/stream/checkpoints-chunk.js';
+import { batchesOf } from '../../../lib/batches.js';
 import {
   CheckpointsPlan,
   type ListedPart,
@@ -240,8 +241,8 @@ class DerivedRowSender {
 }
 
 async function inGroups<Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> {
-  for (let at = 0; at < items.length; at += CALLS_MAX) {
-    const ends = await Promise.allSettled(items.slice(at, at + CALLS_MAX).map(work));
+  for (const batch of batchesOf(items, CALLS_MAX)) {
+    const ends = await Promise.allSettled(batch.map(work));
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
   }
 }

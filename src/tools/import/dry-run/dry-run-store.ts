@@ -13,7 +13,7 @@ import type {
 import type { ExpectedRevision } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { expectationFailure } from '../../../core/stream/expected-revision.js';
-import { utf8Text } from '../../../lib/bytes.js';
+import { parseJsonBytes } from '../../../lib/bytes.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { uuidText } from '../../../lib/uuid.js';
 import type { ImportStore } from '../import-store.js';
@@ -214,7 +214,7 @@ function outcomeOf({ events }: CustomerHistory, stream: StoredStream): RestoreOu
     const other = known[at];
     if (other?.type !== type || other.occurredAt.getTime() !== occurredAtMs) return false;
     // Reads return the newest version of an event.
-    return other.version !== version || isSame(other.data, JSON.parse(utf8Text(data)));
+    return other.version !== version || isSame(other.data, parseJsonBytes(data));
   });
   if (isEqual && known.length === events.length) return { ...NOTHING, repeatedEvents: events.length };
   const message = `revision ${revision} is stored with other content under the same append id: it was changed after it was exported`;

@@ -1,5 +1,6 @@
 import type { CallOptions, NewEvent } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { mapInBatches } from '../../../lib/batches.js';
 import { counted } from '../../../lib/printable.js';
 import type { OnChange } from '../choices.js';
 import type { Fate, Fates } from '../fate.js';
@@ -65,7 +66,7 @@ export class ChangedLines {
         else this.#waiting.delete(nameOf(append));
       }
     }
-    const recorded = await inGroups(toCompare, async ([append, firstRevision]) => {
+    const recorded = await mapInBatches(toCompare, AT_ONCE_MAX, async ([append, firstRevision]) => {
       const { statements } = await this.#recorded.read(append, firstRevision);
       return { append, firstRevision, statements };
     });
@@ -82,7 +83,7 @@ export class ChangedLines {
     const waiting = [...this.#waiting.values()];
     this.#waiting.clear();
     const fates: Fates = new Map();
-    await inGroups(waiting, async ([append, firstRevision]) => {
+    await mapInBatches(waiting, AT_ONCE_MAX, async ([append, firstRevision]) => {
       fates.set(append, await this.#correct(append, firstRevision));
     });
     return fates;
@@ -164,15 +165,4 @@ function nameOf({ customerId, appendId }: NumberedAppend): string {
 
 function byLine(a: { append: NumberedAppend }, b: { append: NumberedAppend }): number {
   return a.append.lineNumber - b.append.lineNumber;
-}
-
-async function inGroups<Item, Result>(
-  items: readonly Item[],
-  work: (item: Item) => Promise<Result>,
-): Promise<Result[]> {
-  const results: Result[] = [];
-  for (let at = 0; at < items.length; at += AT_ONCE_MAX) {
-    results.push(...(await Promise.all(items.slice(at, at + AT_ONCE_MAX).map(work))));
-  }
-  return results;
 }

@@ -1,4 +1,5 @@
 import type { CallOptions } from '../../../client/types.js';
+import { mapInBatches } from '../../../lib/batches.js';
 import type { ImportStore } from '../import-store.js';
 import type { ImportedAppend } from '../imported-append.js';
 import { recentEntries } from '../recent-entries.js';
@@ -40,11 +41,7 @@ export class RemovedStreams {
       const stream = streamOf(append);
       if (!this.#firstRevisions.has(stream)) streams.set(stream, append);
     }
-    const unknown = [...streams];
-    for (let at = 0; at < unknown.length; at += READS_AT_ONCE_MAX) {
-      const some = unknown.slice(at, at + READS_AT_ONCE_MAX);
-      await Promise.all(some.map(([stream, append]) => this.#read(stream, append)));
-    }
+    await mapInBatches([...streams], READS_AT_ONCE_MAX, ([stream, append]) => this.#read(stream, append));
   }
 
   async #read(stream: string, { customerId, aggregate }: ImportedAppend): Promise<void> {

@@ -1,5 +1,6 @@
 import type { AppendItem, AppendResult, CallOptions, Lookup, RecordedEvent } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { mapInBatches } from '../../../lib/batches.js';
 import { groupBy } from '../../../lib/group-by.js';
 import type { ImportStore } from '../import-store.js';
 import type { ImportedAppend } from '../imported-append.js';
@@ -41,14 +42,11 @@ export class StoredStreams {
     for (const [aggregate, some] of groupBy(names, (name) => name.aggregate)) {
       const ids = [...new Set(some.map(({ customerId }) => customerId))];
       const lookups = await this.#store.getMany(ids, { ...this.#callOptions, aggregate });
-      for (let from = 0; from < ids.length; from += READS_AT_ONCE_MAX) {
-        const reads = lookups.slice(from, from + READS_AT_ONCE_MAX).map(async (lookup, at) => {
-          if (lookup.status === 'failed') throw lookup.error;
-          const name = { aggregate, customerId: ids[from + at]! };
-          streams.set(streamOf(name), await this.#complete(name, lookup));
-        });
-        await Promise.all(reads);
-      }
+      await mapInBatches([...lookups.entries()], READS_AT_ONCE_MAX, async ([at, lookup]) => {
+        if (lookup.status === 'failed') throw lookup.error;
+        const name = { aggregate, customerId: ids[at]! };
+        streams.set(streamOf(name), await this.#complete(name, lookup));
+      });
     }
     return new Map(names.map((name) => [name, streams.get(streamOf(name))!]));
   }

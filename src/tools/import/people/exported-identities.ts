@@ -1,4 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
+import { mapInBatches } from '../../../lib/batches.js';
 import { counted } from '../../../lib/printable.js';
 import type { ImportTally } from '../import-tally.js';
 import type { NumberedAppend } from '../imported-append.js';
@@ -67,8 +68,7 @@ export class ExportedIdentities implements ImportTarget {
     if (this.#hasClaims && !(await this.#identities.existed())) return;
     const all = [...this.#lineNumbers];
     try {
-      for (let at = 0; at < all.length; at += CUSTOMERS_AT_ONCE_MAX)
-        await Promise.all(all.slice(at, at + CUSTOMERS_AT_ONCE_MAX).map((entry) => this.#claim(...entry)));
+      await mapInBatches(all, CUSTOMERS_AT_ONCE_MAX, (entry) => this.#claim(...entry));
     } catch (thrown) {
       if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
       this.#tally.remarks.add(MAY_NOT_CLAIM, { customerId: all[0]![0], lineNumber: all[0]![1] });

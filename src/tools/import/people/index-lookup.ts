@@ -1,5 +1,6 @@
 import type { CallOptions, Client } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { mapInBatches } from '../../../lib/batches.js';
 
 /** Reading this many entries in pages costs about as much as looking up one key. */
 const ENTRIES_PER_KEY = 50;
@@ -45,10 +46,7 @@ export class IndexLookup {
     if (wanted.length === 0 || this.refusal !== undefined) return found;
     try {
       await this.#readOn(readsAll ? ENTRIES_MAX : wanted.length * ENTRIES_PER_KEY);
-      for (let at = 0; at < wanted.length; at += LOOKUPS_AT_ONCE_MAX) {
-        const some = wanted.slice(at, at + LOOKUPS_AT_ONCE_MAX);
-        await Promise.all(some.map(async (key) => found.set(key, await this.#lookUp(key))));
-      }
+      await mapInBatches(wanted, LOOKUPS_AT_ONCE_MAX, async (key) => found.set(key, await this.#lookUp(key)));
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       if (error.code !== 'PERMISSION_DENIED' && error.code !== 'INVALID_ARGUMENT') throw error;

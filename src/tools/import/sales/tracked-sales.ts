@@ -2,6 +2,7 @@ import type { CallOptions, RecordedEvent } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { isSameOrder, orderKey } from '../../../core/same-order.js';
 import { TRACKING_SOURCE, WRITE_KEYS_STREAM } from '../../../core/write-keys.js';
+import { mapInBatches } from '../../../lib/batches.js';
 import { groupBy } from '../../../lib/group-by.js';
 import type { ImportStore } from '../import-store.js';
 import type { NumberedAppend } from '../imported-append.js';
@@ -114,8 +115,7 @@ export class TrackedSales {
       for (const { customerId } of person?.customers ?? [])
         if (customerId !== ofId) linked.push({ customerId, aggregate: AGGREGATE, ofId });
     };
-    for (let from = 0; from < customerIds.length; from += PERSONS_AT_ONCE_MAX)
-      await Promise.all(customerIds.slice(from, from + PERSONS_AT_ONCE_MAX).map(addLinked));
+    await mapInBatches(customerIds, PERSONS_AT_ONCE_MAX, addLinked);
     return linked;
   }
 }

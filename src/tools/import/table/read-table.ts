@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { RingfoldError } from '../../../core/errors.js';
+import { batchesOf } from '../../../lib/batches.js';
 import type { Line } from '../../input/line-reader.js';
 import type { DateOrder, DecimalSign } from '../choices.js';
 import { lookAhead } from '../look-ahead.js';
@@ -83,8 +84,8 @@ async function* rowsOf(
     lineCount = lines.at(-1)?.number ?? lineCount;
     return { rows: records.add(lines), lineCount };
   };
-  for (let at = 0; at < sample.length; at += LINES_PER_CHUNK) {
-    yield chunkOf(sample.slice(at, at + LINES_PER_CHUNK));
+  for (const lines of batchesOf(sample, LINES_PER_CHUNK)) {
+    yield chunkOf(lines);
     await setImmediate();
   }
   for await (const lines of rest) yield chunkOf(lines);
