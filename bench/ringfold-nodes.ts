@@ -113,7 +113,14 @@ function running(
   };
   return {
     deliveries: [deliver],
-    ...{ cluster, client, lookup, append, find, lookups: [lookup], appends: [append], finds: [find] },
+    cluster,
+    client,
+    lookup,
+    append,
+    find,
+    lookups: [lookup],
+    appends: [append],
+    finds: [find],
     valuePuts: [
       { how: 'values.put', call: (at) => client.values.put(writers[at % customers]!, 'value', { at }) },
     ],

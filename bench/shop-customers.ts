@@ -20,8 +20,10 @@ const euros = (amountMinor: number) => ({ amountMinor, currency: 'EUR' });
 
 export function orderOf(at: number, orderId: string, number: number): NewEvent {
   const items = [500, amountOf(at) - 500].map((price) => ({
-    ...{ sku: `SKU-${price % 997}`, name: `Article ${price % 997}` },
-    ...{ quantity: 1, price: euros(price) },
+    sku: `SKU-${price % 997}`,
+    name: `Article ${price % 997}`,
+    quantity: 1,
+    price: euros(price),
   }));
   return {
     type: 'order-placed',

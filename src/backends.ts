@@ -54,7 +54,9 @@ export function raftBackend(options: BackendOptions, opened: OpenDataDirectory):
       peers: (self) => peerTransport(options, self, security.keys),
       membership: ({ nodeId, zone }) =>
         swimMembership({
-          ...{ clock: systemClock, random: systemRandom, logger },
+          clock: systemClock,
+          random: systemRandom,
+          logger,
           listen: addresses.gossip,
           advertise: config.advertise || undefined,
           keys: security.keys,

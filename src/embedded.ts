@@ -175,7 +175,11 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
     await stop?.();
   };
   const parts: NodeParts = {
-    ...{ clock: systemClock, random: systemRandom, digest: sha256Digest, logger, model },
+    clock: systemClock,
+    random: systemRandom,
+    digest: sha256Digest,
+    logger,
+    model,
     publicPorts: publicPortsOf(config, security),
     softwareVersion: SOFTWARE_VERSION,
   };

@@ -112,7 +112,11 @@ class DirectoryRecovery {
     const { storage, suspicion } = await CheckedStorage.open(store, { unmergedSizeBytesMax });
     try {
       const report = await recoverStore({
-        ...{ storage, suspicion, log: this.log, logger, signal },
+        storage,
+        suspicion,
+        log: this.log,
+        logger,
+        signal,
         salvageLog: () => salvageLog(segments, storage),
         damagedFiles: { logs: countOf('.log'), tables: countOf('.ldb') },
         // Without `acceptLoss` this is a dry run, and the copy is discarded.

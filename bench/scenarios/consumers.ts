@@ -25,7 +25,9 @@ export const consumersScenario: Scenario = {
   run: async ({ scale, peers, note }) => ({
     comparison: await compare(
       {
-        ...{ nodeCount: 1, peers, note },
+        nodeCount: 1,
+        peers,
+        note,
         contests: [
           {
             scenario: 'events appended and handled, one node',

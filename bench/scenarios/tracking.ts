@@ -72,14 +72,13 @@ async function measure(
   const track: Sender = (numbers) => {
     const timestamp = new Date().toISOString();
     const batch = numbers.map((number) => ({
-      ...{
-        type: 'track',
-        event: 'Product Viewed',
-        properties: propertiesOf(number),
-        context: CONTEXT,
-        timestamp,
-      },
-      ...{ userId: `user-${number % customers}`, anonymousId: `device-${number % customers}` },
+      type: 'track',
+      event: 'Product Viewed',
+      properties: propertiesOf(number),
+      context: CONTEXT,
+      timestamp,
+      userId: `user-${number % customers}`,
+      anonymousId: `device-${number % customers}`,
       messageId: `message-${sent++}`,
     }));
     const { trackingUrl } = nodes[requests++ % nodes.length]!;

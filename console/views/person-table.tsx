@@ -18,22 +18,30 @@ interface Figure {
 
 export const FIGURES: readonly Figure[] = [
   {
-    ...{ sort: 'ordered', title: 'Ordered', meaning: 'The value of all orders, after cancellations' },
+    sort: 'ordered',
+    title: 'Ordered',
+    meaning: 'The value of all orders, after cancellations',
     ends: ['highest', 'lowest'],
     cell: (person, currency) => amounts(person, 'orderedMinor', currency),
   },
   {
-    ...{ sort: 'paid', title: 'Paid', meaning: 'All payments, after refunds' },
+    sort: 'paid',
+    title: 'Paid',
+    meaning: 'All payments, after refunds',
     ends: ['highest', 'lowest'],
     cell: (person, currency) => amounts(person, 'paidMinor', currency),
   },
   {
-    ...{ sort: 'orders', title: 'Orders', meaning: 'Placed orders, also those that were cancelled' },
+    sort: 'orders',
+    title: 'Orders',
+    meaning: 'Placed orders, also those that were cancelled',
     ends: ['most', 'fewest'],
     cell: ({ orders }) => (orders ? orders.toLocaleString() : undefined),
   },
   {
-    ...{ sort: 'last-order', title: 'Last order', meaning: 'The day of the latest order' },
+    sort: 'last-order',
+    title: 'Last order',
+    meaning: 'The day of the latest order',
     ends: ['newest', 'oldest'],
     cell: ({ lastOrderAt }) =>
       lastOrderAt && <time title={timeText(lastOrderAt)}>{dayText(lastOrderAt)}</time>,

@@ -25,8 +25,13 @@ export async function withScratchNode(
   };
   try {
     const flags = {
-      ...{ dataDir: join(directory, 'data'), partitions: String(partitionCount), splitSizeBytes: '0' },
-      ...{ listen: '127.0.0.1:0', httpListen: 'off', controlHttpListen: 'off', logLevel: 'silent' },
+      dataDir: join(directory, 'data'),
+      partitions: String(partitionCount),
+      splitSizeBytes: '0',
+      listen: '127.0.0.1:0',
+      httpListen: 'off',
+      controlHttpListen: 'off',
+      logLevel: 'silent',
     };
     const node = await startNode(loadConfig({ flags, environment: {} }));
     cleanUps.unshift(() => node.stop());

@@ -80,7 +80,8 @@ function cursorFromMessage(message: CursorMessage): Cursor {
   const { fromIndex, sentEvents, toIndex, customerId, aggregateType, revision, appliedIndexMin } = message;
   const { mark, rangeStart, rangeEnd } = message;
   const begun = {
-    ...{ fromIndex, sentEvents },
+    fromIndex,
+    sentEvents,
     ...(appliedIndexMin > 0 && { appliedIndexMin }),
     ...(mark > 0 && { mark }),
     ...(rangeEnd > 0 && { range: { start: rangeStart ?? 0, end: rangeEnd } }),

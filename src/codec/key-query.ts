@@ -26,7 +26,9 @@ export function encodeKeyQuery(query: RemoteKeyQuery): Uint8Array {
     ...others,
     partitions: partitions as number[],
     rangeEnds: rangeEnds as number[],
-    ...{ start: range.start, end: range.end, after },
+    start: range.start,
+    end: range.end,
+    after,
   }).finish();
 }
 

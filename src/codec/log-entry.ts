@@ -226,8 +226,13 @@ function truncationToMessage({ before, ...truncation }: TruncationEntry) {
   const { aggregateType, firstRevision, expectedFirstRevision, countedIndex, nextAppendId } = truncation;
   const { state, stateVersion, recordedAtMs } = before;
   return {
-    ...{ aggregateType, firstRevision, expectedFirstRevision, countedIndex },
-    ...{ state, stateVersion, recordedAtMs },
+    aggregateType,
+    firstRevision,
+    expectedFirstRevision,
+    countedIndex,
+    state,
+    stateVersion,
+    recordedAtMs,
     nextAppendId: nextAppendId.length === 0 ? undefined : nextAppendId,
     foldedAtIndex: truncation.foldedAtIndex,
   };
@@ -256,7 +261,11 @@ function truncationFromMessage(
 
 function redactToMessage({ redaction, firstRevision, row, indexes, readAtIndex, lastRevision }: RedactEntry) {
   return {
-    ...{ redaction: redactionToWire(redaction), firstRevision, row, readAtIndex, lastRevision },
+    redaction: redactionToWire(redaction),
+    firstRevision,
+    row,
+    readAtIndex,
+    lastRevision,
     indexes: indexes.map(({ checkpoint, keys }) => ({ checkpoint, keys: [...keys] })),
   };
 }
@@ -265,14 +274,12 @@ function redactFromMessage(message: ringfold.internal.IRedactCommand): Omit<Reda
   const { redaction, firstRevision, row, indexes, readAtIndex, lastRevision } =
     message as ringfold.internal.RedactCommand;
   return {
-    ...{
-      kind: 'redact',
-      redaction: redactionFromWire(redaction!),
-      firstRevision,
-      row,
-      readAtIndex,
-      lastRevision,
-    },
+    kind: 'redact',
+    redaction: redactionFromWire(redaction!),
+    firstRevision,
+    row,
+    readAtIndex,
+    lastRevision,
     indexes: indexes.map(({ checkpoint, keys }) => ({ checkpoint: checkpoint ?? 0, keys: keys ?? [] })),
   };
 }

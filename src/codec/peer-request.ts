@@ -84,7 +84,11 @@ export function decodeIdentityAnswer(bytes: Uint8Array): IdentityAnswer {
   const { nodeId, clusterId, isBootstrapping, askerIsRemoved, gossipAddress, model } =
     messages.IdentityAnswer.decode(bytes);
   return {
-    ...{ nodeId, clusterId, isBootstrapping, askerIsRemoved, gossipAddress },
+    nodeId,
+    clusterId,
+    isBootstrapping,
+    askerIsRemoved,
+    gossipAddress,
     model: modelSummaryFromWire(model),
   };
 }

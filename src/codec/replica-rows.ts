@@ -185,9 +185,14 @@ export function decodeRange(value: Uint8Array): RangeRow {
   if (splitOff == null) return { start, end, index };
   const { child, term, leader, configuration, rangeEnd } = splitOff;
   return {
-    ...{ start, end, index },
+    start,
+    end,
+    index,
     splitOff: {
-      ...{ child: child ?? 0, term: term ?? 0, leader: leader ?? 0, rangeEnd: rangeEnd ?? 0 },
+      child: child ?? 0,
+      term: term ?? 0,
+      leader: leader ?? 0,
+      rangeEnd: rangeEnd ?? 0,
       configuration: configurationFromMessage(configuration ?? {}),
     },
   };

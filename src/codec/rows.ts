@@ -145,7 +145,9 @@ export function encodeTombstone(tombstone: Tombstone): Uint8Array {
     customerRemovedVersion: tombstone.customerRemovedVersion,
     cuts: tombstone.cuts as Tombstone['streams'][number][] | undefined,
     redactions: tombstone.redactions?.map(({ index, originIndex, ...redaction }) => ({
-      ...{ redaction: redactionToWire(redaction), index, originIndex },
+      redaction: redactionToWire(redaction),
+      index,
+      originIndex,
     })),
   }).finish();
 }

@@ -238,9 +238,14 @@ export interface ConfigOption extends Omit<OptionKind, 'schema'> {
 }
 
 export const CONFIG_OPTIONS: readonly ConfigOption[] = Object.entries(OPTIONS).map(([name, option]) => ({
-  ...{ name: name as OptionName, flag: flagOf(name), environment: environmentOf(name) },
-  ...{ kind: option.kind, placeholder: option.placeholder, range: option.range },
-  ...{ default: option.default, meaning: option.meaning },
+  name: name as OptionName,
+  flag: flagOf(name),
+  environment: environmentOf(name),
+  kind: option.kind,
+  placeholder: option.placeholder,
+  range: option.range,
+  default: option.default,
+  meaning: option.meaning,
 }));
 
 /** `--data-dir` for `dataDir` */

@@ -74,7 +74,10 @@ export function joinRedactions(one: Redaction, other: Redaction): Redaction {
   const [older, newer] = one.atMs <= other.atMs ? [one, other] : [other, one];
   const { aggregateType, revision, atMs, actor } = newer;
   return {
-    ...{ aggregateType, revision, atMs, actor },
+    aggregateType,
+    revision,
+    atMs,
+    actor,
     appendIds: [...new Set([...older.appendIds, ...newer.appendIds])],
     replacements: newer.replacements.reduce(withReplacement, older.replacements),
   };

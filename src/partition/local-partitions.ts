@@ -110,7 +110,12 @@ export class LocalPartitions {
     const range = foundedRange ?? this.map.ranges[number] ?? { start: 0, end: 0 };
     const partition: Partition = new Partition(number, { range, foundedRange }, slot, {
       ...this.environment,
-      ...{ storage, writes, splits, logErasure, logger: this.logger, sharedJobs: this.sharedJobs },
+      storage,
+      writes,
+      splits,
+      logErasure,
+      logger: this.logger,
+      sharedJobs: this.sharedJobs,
       sessionToken: (range, position) => this.sessionToken(range, position),
       featureLevel: () => catalog.featureLevel,
       onDamage: (_, error) => {

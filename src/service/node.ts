@@ -160,7 +160,10 @@ export class RingfoldNode {
     const local = new LocalPartitions(
       engine,
       {
-        ...{ model: parts.model, clock, random, digest },
+        model: parts.model,
+        clock,
+        random,
+        digest,
         jobs: this.jobs,
         erasureRounds: new ErasureRounds(clock, settings.eraseWithinMs),
         truncationIntervalMs: settings.truncationIntervalMs,
@@ -239,7 +242,10 @@ export class RingfoldNode {
     });
     const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
     this.admin = new NodeAdmin({
-      ...{ engine, model, clock, stopping },
+      engine,
+      model,
+      clock,
+      stopping,
       partitions: local,
       backups: new NodeBackups({ engine, moments, model, clock, random }),
       views: new ViewStatus(local, viewProblems, clashes),

@@ -28,7 +28,9 @@ class TestNode {
 
   constructor(options: StartNodeOptions) {
     this.options = {
-      ...{ listen: '127.0.0.1:0', partitions: PARTITIONS, gossipKey: [KEY] },
+      listen: '127.0.0.1:0',
+      partitions: PARTITIONS,
+      gossipKey: [KEY],
       ...options,
       logger: this.logger,
     };
@@ -232,7 +234,7 @@ describe('a node that other machines would reach', () => {
     'does not start without an address for them, and leaves no store behind: %j',
     async (advertise, message) => {
       const dataDir = join(await temporaryDirectory(), 'data');
-      const node = new TestNode({ ...{ dataDir, advertise }, listen: '0.0.0.0:0', insecure: true });
+      const node = new TestNode({ dataDir, advertise, listen: '0.0.0.0:0', insecure: true });
       const refusal = { code: 'INVALID_CONFIGURATION', message: expect.stringMatching(message) };
       await expect(node.start()).rejects.toMatchObject(refusal);
       expect(existsSync(dataDir)).toBe(false);

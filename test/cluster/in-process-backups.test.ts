@@ -275,8 +275,15 @@ describe('a backup of three nodes', () => {
 
   it('begins anew after a crash if there are consumers, also in a pipe', async () => {
     const request: TakeRequest = {
-      ...{ nodeId: node.nodeId, consumer: MAIL, start: { kind: 'beginning' }, sessionId: 'worker' },
-      ...{ capacity: 1, waitMs: 100, receivedId: 0, isLeaving: false, doneIds: [] },
+      nodeId: node.nodeId,
+      consumer: MAIL,
+      start: { kind: 'beginning' },
+      sessionId: 'worker',
+      capacity: 1,
+      waitMs: 100,
+      receivedId: 0,
+      isLeaving: false,
+      doneIds: [],
     };
     await cluster.until(
       async () => (await node.consumers.takeEvents(request, anyCall)).length > 0,

@@ -20,9 +20,15 @@ async function clusterWithConsumer(): Promise<MemoryCluster> {
   });
   const askAll = (isLeaving: boolean) => {
     const request = {
-      ...{ nodeId: '', consumer: { name: 'mail', aggregateTypes: ['customer'], eventTypes: [] } },
-      ...{ start: { kind: 'beginning' } as const, sessionId: 'one', capacity: 1, waitMs: 0 },
-      ...{ receivedId: 0, doneIds: [], isLeaving },
+      nodeId: '',
+      consumer: { name: 'mail', aggregateTypes: ['customer'], eventTypes: [] },
+      start: { kind: 'beginning' } as const,
+      sessionId: 'one',
+      capacity: 1,
+      waitMs: 0,
+      receivedId: 0,
+      doneIds: [],
+      isLeaving,
     };
     return Promise.all(cluster.nodes.map(({ node }) => node.consumers.takeEvents(request, anyCall)));
   };

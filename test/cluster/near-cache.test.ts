@@ -44,7 +44,11 @@ describe('a near cache of a cluster', () => {
       }
     });
     const readers = new NearCacheReaders({
-      ...{ client, customerIds, acknowledged, random, maxStalenessMs: MAX_STALENESS_MS },
+      client,
+      customerIds,
+      acknowledged,
+      random,
+      maxStalenessMs: MAX_STALENESS_MS,
     }).start(READERS);
     const startedAtMs = performance.now();
     let kills = 0;
@@ -82,7 +86,10 @@ describe('a near cache of a cluster', () => {
       const old = cluster.leaderOf(cluster.partitionOf(id))!;
       const client = await clientOf(old);
       const readers = new NearCacheReaders({
-        ...{ client, customerIds: [id], acknowledged, maxStalenessMs: MAX_STALENESS_MS },
+        client,
+        customerIds: [id],
+        acknowledged,
+        maxStalenessMs: MAX_STALENESS_MS,
         random: seededPrng(round),
       });
       await patiently(() => appendAt(old));

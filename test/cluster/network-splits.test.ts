@@ -119,8 +119,12 @@ class SplitCluster {
     // One through each node, and no other one.
     this.writers = cluster.nodes.map(({ client }) =>
       new AppendLoad({
-        ...{ clients: () => [client], customerIds: CUSTOMERS, workers: 1, history: this.history },
-        ...{ pauseMs: WRITER_PAUSE_MS, attemptDeadlineMs: WRITER_DEADLINE_MS },
+        clients: () => [client],
+        customerIds: CUSTOMERS,
+        workers: 1,
+        history: this.history,
+        pauseMs: WRITER_PAUSE_MS,
+        attemptDeadlineMs: WRITER_DEADLINE_MS,
       }).start(),
     );
     this.leaders = new LeaderWatch(cluster.nodes);

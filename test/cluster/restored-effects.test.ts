@@ -22,7 +22,9 @@ function startWorker(client: Client) {
   client.consume(
     'tills',
     {
-      ...{ from: 'beginning', eventTypes: ['tagged'], onError() {} },
+      from: 'beginning',
+      eventTypes: ['tagged'],
+      onError() {},
       onTimer({ name }) {
         calls.timers++;
         return { append: report(`timer ${name}`) };

@@ -37,8 +37,13 @@ it('upgrades a cluster of the first release under load, and back until the level
   const client = turnTakingClient(clients);
   const customerIds = Array.from({ length: CUSTOMERS }, (_, at) => `customer ${at}`);
   const load = new MixedLoad({
-    ...{ client, customerIds, callers: CALLERS, deadlineMs: DEADLINE_MS, seed: 1 },
-    ...{ removeProbability: 0.01, pauseMs: PAUSE_MS },
+    client,
+    customerIds,
+    callers: CALLERS,
+    deadlineMs: DEADLINE_MS,
+    seed: 1,
+    removeProbability: 0.01,
+    pauseMs: PAUSE_MS,
   });
   const { history } = load;
   const told = { client, history, customerIds: new Set(customerIds) };

@@ -35,8 +35,12 @@ it.for([1, 3])(
     const first = nodes[0]!;
     await using client = connect({ addresses: nodes.map(({ process }) => process.address) });
     const load = new MixedLoad({
-      ...{ client, customerIds: CUSTOMER_IDS, callers: CALLERS, deadlineMs: DEADLINE_MS },
-      ...{ seed: 2, pauseMs: 25 },
+      client,
+      customerIds: CUSTOMER_IDS,
+      callers: CALLERS,
+      deadlineMs: DEADLINE_MS,
+      seed: 2,
+      pauseMs: 25,
     });
     const serve = async () => {
       await cluster.settled();

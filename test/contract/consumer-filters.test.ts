@@ -160,7 +160,8 @@ describe('a filter that loses', () => {
     expect(taken.map(nameOf).sort()).toEqual(['ana 2', 'bob 1']);
     await mail.finish(taken, done());
     expect(await mail.view()).toMatchObject({
-      ...{ eventTypes: ['order-placed'], waitingCount: 0 },
+      eventTypes: ['order-placed'],
+      waitingCount: 0,
       events: [
         {
           revision: 0,
@@ -213,7 +214,9 @@ onEmbeddedEngine(() => {
           name: MAIL.name,
           demand: { filters: [{ ...consumer!, beganAtMs: 0 }], isSettled: false },
           start: { kind: 'beginning' },
-          ...{ write: async () => {}, notifyReady: () => {}, refuse: () => {} },
+          write: async () => {},
+          notifyReady: () => {},
+          refuse: () => {},
         }),
       );
       await expect.poll(recorded).toEqual([['order-placed'], ['tagged']]);

@@ -56,19 +56,18 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   {
     weight: 4,
     arbitrary: fc.record({
-      ...{
-        kind: fc.constant('append' as const),
-        customer,
-        aggregate,
-        events: fc.integer({ min: 1, max: 3 }),
-      },
+      kind: fc.constant('append' as const),
+      customer,
+      aggregate,
+      events: fc.integer({ min: 1, max: 3 }),
       occurredAtMs: fc.option(fc.nat(2_000_000), { nil: undefined }),
     }),
   },
   {
     weight: 1,
     arbitrary: fc.record({
-      ...{ kind: fc.constant('remove' as const), customer },
+      kind: fc.constant('remove' as const),
+      customer,
       aggregate: fc.option(aggregate, { nil: undefined }),
     }),
   },

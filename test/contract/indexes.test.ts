@@ -91,7 +91,9 @@ describe('an index', () => {
     await node.close();
     let nowMs = 0;
     const slow = defineIndex({
-      ...{ name: 'by-email', version: 1, of: customer },
+      name: 'by-email',
+      version: 1,
+      of: customer,
       keys: ({ profile }) => {
         nowMs += 70;
         return [profile.email];
@@ -112,7 +114,10 @@ describe('an index', () => {
 
   it('is named in the status with the keys that several customers have, if it is unique', async () => {
     const byLogin = defineIndex({
-      ...{ name: 'login', version: 1, of: customer, unique: true },
+      name: 'login',
+      version: 1,
+      of: customer,
+      unique: true,
       keys: ({ profile, tags }) => [profile.email, ...tags],
     });
     node = await openNode({ database, model: createModel([customer], [byLogin, byEmail]) });
@@ -134,7 +139,9 @@ describe('an index', () => {
 
   it('gets the state that a lookup returns, without fields that a fold set to undefined', async () => {
     const cart = defineAggregate({
-      ...{ type: 'cart', stateVersion: 1, initial: {} as Record<string, number | undefined> },
+      type: 'cart',
+      stateVersion: 1,
+      initial: {} as Record<string, number | undefined>,
       events: {
         counted: {
           schema: z.object({ sku: z.string(), count: z.int().optional() }),
@@ -185,7 +192,7 @@ describe('an index', () => {
     await register('ada', 'ada@example.com');
     await register('bob', 'bob@example.com');
     const [first, next] = [1, 2].map((version) =>
-      defineIndex({ ...{ name: 'by-email', version, of: customer }, keys: ({ profile }) => [profile.email] }),
+      defineIndex({ name: 'by-email', version, of: customer, keys: ({ profile }) => [profile.email] }),
     );
     const page = await node.queries.find({ ...all, index: 'by-email', keys: {}, limit: 1 }, anyCall);
     await node.close();
@@ -260,7 +267,9 @@ describe('a page', () => {
 });
 
 const broken = defineAggregate({
-  ...{ type: 'broken', stateVersion: 1, initial: { value: 0 } },
+  type: 'broken',
+  stateVersion: 1,
+  initial: { value: 0 },
   events: {
     set: {
       schema: z.strictObject({ value: z.number() }),
@@ -272,14 +281,19 @@ const broken = defineAggregate({
   },
 });
 const byValue = defineIndex({
-  ...{ name: 'by-value', version: 1, of: broken },
+  name: 'by-value',
+  version: 1,
+  of: broken,
   keys: ({ value }) => {
     if (value === 13) throw new Error('bad luck');
     return [value];
   },
 });
 const seenAfter = defineProjection({
-  ...{ name: 'seen-after', version: 1, initial: 0, from: { aggregate: broken } },
+  name: 'seen-after',
+  version: 1,
+  initial: 0,
+  from: { aggregate: broken },
   key: ({ state }) => state.value % 2,
   add: (total) => total + 1,
   merge: (a, b) => a + b,
@@ -313,7 +327,7 @@ it('a customer for whom a fold or a definition fails is left out, and hurts nobo
 it('an event that the model has no more hurts no index of another aggregate', async () => {
   const set = { schema: z.strictObject({}), fold: () => ({}) };
   const boxOf = (events: Record<string, typeof set>) =>
-    defineAggregate({ ...{ type: 'box', stateVersion: 1, initial: {} }, events });
+    defineAggregate({ type: 'box', stateVersion: 1, initial: {}, events });
   node = await openNode({ database, model: createModel([customer, boxOf({ set, old: set })], [byTag]) });
   await node.store.append({ ...anAppend('ada', [anEvent('old', {})]), aggregateType: 'box' }, anyCall);
   await node.store.append(anAppend('ada', [anEvent('tagged', { tag: 'vip' })]), anyCall);
@@ -406,7 +420,9 @@ onEmbeddedEngine(() => {
       expect(await find('by-email')).toEqual(['ada']);
       await node.close();
       const upperCase = defineIndex({
-        ...{ name: 'by-email', version: 2, of: customer },
+        name: 'by-email',
+        version: 2,
+        of: customer,
         keys: ({ profile }) => [profile.email?.toUpperCase()],
       });
       node = await openNode({ database, model: createModel([customer], [upperCase]) });
@@ -436,7 +452,12 @@ onEmbeddedEngine(() => {
     const newer = { id: 'index/by-email/2', counter: 0, aggregateType: 'customer', isByCustomer: false };
     const outcome = await log.propose(
       {
-        ...{ kind: 'set', space: '', customerId: '', actor: '', stampedAtMs: 0, derivedAtIndex },
+        kind: 'set',
+        space: '',
+        customerId: '',
+        actor: '',
+        stampedAtMs: 0,
+        derivedAtIndex,
         keepers: [{ ...newer, fingerprint: '', customers: [], totals: [] }],
         dropped: ['index/by-email/1'],
         cursor: encodeCursor({ fromIndex: derivedAtIndex, sentEvents: 0 }),

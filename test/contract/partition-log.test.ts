@@ -37,8 +37,15 @@ const stored = async () => (await valuesOf(node.store, 'ada')).count?.value;
 /** An entry that sets one value. Its outcome depends on the entries before it if it expects a version. */
 function anEntry(value: number, expectedVersion?: number): LogEntry {
   return {
-    ...{ kind: 'append', space: '', customerId: 'ada', actor: '', stampedAtMs: 1, isStamped: true },
-    ...{ appendId: NO_BYTES, requestDigest: NO_BYTES, streams: [] },
+    kind: 'append',
+    space: '',
+    customerId: 'ada',
+    actor: '',
+    stampedAtMs: 1,
+    isStamped: true,
+    appendId: NO_BYTES,
+    requestDigest: NO_BYTES,
+    streams: [],
     values: [{ name: 'count', value: utf8Bytes(`${value}`), expectedVersion, expiresAtMs: 0 }],
   };
 }

@@ -31,7 +31,10 @@ const totals = async () => {
 describe('a projection', () => {
   it('whose keys are lists is asked by their first member as well', async () => {
     const byDay = defineProjection({
-      ...{ name: 'by-day', version: 1, initial: 0, from: { aggregate: customer, events: ['order-placed'] } },
+      name: 'by-day',
+      version: 1,
+      initial: 0,
+      from: { aggregate: customer, events: ['order-placed'] },
       key: ({ data }) => [data.orderId, data.total.currency],
       add: (total) => total + 1,
       merge: (a, b) => a + b,
@@ -89,7 +92,10 @@ describe('a projection', () => {
 
     it('ends keys after their last event, and begins them anew', async () => {
       const lastTag = defineProjection({
-        ...{ name: 'last-tag', version: 1, initial: [] as string[], expiresAfterMs: 1000 },
+        name: 'last-tag',
+        version: 1,
+        initial: [] as string[],
+        expiresAfterMs: 1000,
         from: { aggregate: customer, events: ['tagged'] },
         add: (tags, { data }) => [...tags, data.tag],
       });
@@ -126,7 +132,10 @@ describe('a total with expiresAfterMs', () => {
   const EXPIRES_AFTER_MS = 3000;
   const countByTag = (version: number) =>
     defineProjection({
-      ...{ name: 'recent', version, initial: 0, expiresAfterMs: EXPIRES_AFTER_MS },
+      name: 'recent',
+      version,
+      initial: 0,
+      expiresAfterMs: EXPIRES_AFTER_MS,
       from: { aggregate: customer, events: ['tagged'] },
       key: ({ data }) => data.tag,
       add: (total) => total + 1,

@@ -27,7 +27,10 @@ import { waitUntil } from '../support/wait-until.js';
 import { type NodeOptions, newDatabase, openNode } from './engine.js';
 
 const visits = defineAggregate({
-  ...{ type: 'visits', stateVersion: 1, initial: {}, retain: { maxCount: 2 } },
+  type: 'visits',
+  stateVersion: 1,
+  initial: {},
+  retain: { maxCount: 2 },
   events: { noted: { schema: z.strictObject({ text: z.string() }), fold: (state) => state } },
 });
 const byVisit = defineIndex({ name: 'visit', version: 1, of: visits, eventKeys: ({ data }) => [data.text] });
@@ -212,14 +215,12 @@ describe('a redaction', () => {
     const common = { space: '', customerId: 'ana', stampedAtMs: 0, actor: '' };
     const state = utf8Bytes(JSON.stringify({ texts: [SECRET] }));
     const truncation = await scope.propose({
-      ...{
-        ...common,
-        ...NOTES,
-        firstRevision: 1,
-        expectedFirstRevision: 0,
-        countedIndex: 0,
-        foldedAtIndex: earlier,
-      },
+      ...common,
+      ...NOTES,
+      firstRevision: 1,
+      expectedFirstRevision: 0,
+      countedIndex: 0,
+      foldedAtIndex: earlier,
       kind: 'cut',
       nextAppendId: NO_BYTES,
       before: { revision: 0, stateVersion: 1, recordedAtMs: 0, state },
@@ -227,7 +228,10 @@ describe('a redaction', () => {
     const index = scope.checkpoints().keepers.find(({ id }) => id === 'index/first-note/1')!;
     const customers = [{ customerId: 'ana', keys: [encodeKey(SECRET)], areAdded: false }];
     const keys = await scope.propose({
-      ...{ ...common, cursor: index.cursor, derivedAtIndex: earlier, dropped: [] },
+      ...common,
+      cursor: index.cursor,
+      derivedAtIndex: earlier,
+      dropped: [],
       kind: 'set',
       keepers: [{ ...index, customers, totals: [] }],
     });

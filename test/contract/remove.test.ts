@@ -197,7 +197,9 @@ onEmbeddedEngine(() => {
         await remove('ada');
         expect(await jobs.erase(partition)).toBe(1);
         const changed = {
-          ...{ id: 'index/city/1', counter: 0, aggregateType: 'customer' },
+          id: 'index/city/1',
+          counter: 0,
+          aggregateType: 'customer',
           isByCustomer: false,
         };
         const customers = [{ customerId: 'ada', keys: [encodeKey('Paris')], areAdded: false }];
@@ -205,8 +207,14 @@ onEmbeddedEngine(() => {
           .groups.replicas.get(groupOf(partition.number))!
           .log!.propose(
             {
-              ...{ kind: 'set', space: '', customerId: '', actor: '', stampedAtMs: 0, dropped: [] },
-              ...{ cursor: encodeCursor({ fromIndex: derivedAtIndex, sentEvents: 0 }), derivedAtIndex },
+              kind: 'set',
+              space: '',
+              customerId: '',
+              actor: '',
+              stampedAtMs: 0,
+              dropped: [],
+              cursor: encodeCursor({ fromIndex: derivedAtIndex, sentEvents: 0 }),
+              derivedAtIndex,
               keepers: [{ ...changed, fingerprint: '', customers, totals: [] }],
             },
             anyCall,
@@ -234,7 +242,9 @@ onEmbeddedEngine(() => {
       const partition = node.partitions[0]!;
       let scans = 0;
       const scope = new PartitionScope(partition.copy, {
-        ...{ signal: partition.copy.signal, ignoresRestore: true, nextRound: async () => undefined },
+        signal: partition.copy.signal,
+        ignoresRestore: true,
+        nextRound: async () => undefined,
         observe: (operation) =>
           operation === 'scan' && ++scans > 20 ? Promise.reject(new Error('stopped')) : undefined,
       });

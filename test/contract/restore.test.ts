@@ -36,7 +36,9 @@ const restore = (history: CustomerHistory) => node.store.restore(history, anyCal
 describe('a restored history', () => {
   it('may begin later than at revision 0: what came before was removed where it comes from', async () => {
     expect(await restore(aHistory([anEvent(5, 1), anEvent(6, 1), anEvent(7, 2)]))).toMatchObject({
-      ...{ events: 3, repeatedEvents: 0, movedEvents: 0 },
+      events: 3,
+      repeatedEvents: 0,
+      movedEvents: 0,
     });
     const events = await eventsOf(node.store, CUSTOMER);
     expect(
@@ -182,7 +184,9 @@ describe('a restored history', () => {
 
 async function openTwoAggregates(): Promise<void> {
   const cart = defineAggregate({
-    ...{ type: 'cart', stateVersion: 1, initial: {} },
+    type: 'cart',
+    stateVersion: 1,
+    initial: {},
     events: { 'item-added': { schema: z.object({}), fold: (state) => state } },
   });
   await node.close();

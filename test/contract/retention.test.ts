@@ -105,7 +105,10 @@ describe('a stream that retains its latest events', () => {
     await meters.truncate();
     const { firstRevision, lastRevision, beganStream } = answer;
     expect(await meters.node.store.append(first, anyCall)).toMatchObject({
-      ...{ firstRevision, lastRevision, beganStream, repeated: true },
+      firstRevision,
+      lastRevision,
+      beganStream,
+      repeated: true,
     });
     expect(await meters.state('ada')).toMatchObject({ sum: 7 + sumTo(200) });
   });
@@ -183,7 +186,8 @@ onEmbeddedEngine(() => {
       await meters.retain();
       await meters.node.store.remove(aRemove('ada'), anyCall);
       expect((await stateOf(meters.node.store, 'ada', { aggregateType })).result).toMatchObject({
-        ...{ status: 'removed', revision: 149 },
+        status: 'removed',
+        revision: 149,
       });
       await meters.measure('ada', 2);
       expect(await meters.state('ada')).toMatchObject({ sum: 3 });
@@ -289,7 +293,11 @@ onEmbeddedEngine(() => {
   describe('a projection', () => {
     const total = (version: number) =>
       defineProjection({
-        ...{ name: 'total', version, from: { aggregate: meter() }, initial: 0, key: () => 'all' },
+        name: 'total',
+        version,
+        from: { aggregate: meter() },
+        initial: 0,
+        key: () => 'all',
         add: (sum: number, { data }) => sum + data.value,
         merge: (a: number, b: number) => a + b,
       });

@@ -20,7 +20,9 @@ const fields = { cents: z.int(), till: z.string().trim().default('main'), card: 
 const fold = (count: number) => count + 1;
 const tillWith = (more: z.ZodRawShape = {}) =>
   defineAggregate({
-    ...{ type: 'till', stateVersion: 1, initial: 0 },
+    type: 'till',
+    stateVersion: 1,
+    initial: 0,
     events: {
       sold: { schema: z.object({ ...fields, ...more }), fold },
       voided: { schema: z.object(fields), fold },

@@ -16,7 +16,9 @@ import { type Database, newDatabase, openNode } from './engine.js';
 
 const cartOf = (stateVersion: number, step: number) =>
   defineAggregate({
-    ...{ type: 'cart', stateVersion, initial: { items: 0 } },
+    type: 'cart',
+    stateVersion,
+    initial: { items: 0 },
     events: { added: { schema: z.strictObject({}), fold: ({ items }) => ({ items: items + step }) } },
   });
 const model = createModel([customer, activity, cartOf(1, 1)]);

@@ -76,7 +76,10 @@ async function open(intake: Stage[], options: NodeOptions = {}) {
 function heldStage(options: { concurrency?: number; timeoutMs?: number } = {}) {
   const calls: { signal: AbortSignal; end: () => void; fail: (error: Error) => void }[] = [];
   const stage = enrich({
-    ...{ name: 'held', of, timeoutMs: 60_000, ...options },
+    name: 'held',
+    of,
+    timeoutMs: 60_000,
+    ...options,
     add: (_, { signal }) =>
       new Promise<undefined>((resolve, fail) => calls.push({ signal, fail, end: () => resolve(undefined) })),
   });

@@ -97,7 +97,9 @@ const identify = (traits: Fields, fields: Fields = {}) => ({
   ...fields,
 });
 const order = (action: string, properties: Fields, fields: Fields = {}) => ({
-  ...{ type: 'track', userId: 'ana', event: `Order ${action}` },
+  type: 'track',
+  userId: 'ana',
+  event: `Order ${action}`,
   properties: { order_id: '1001', ...properties },
   ...fields,
 });
@@ -253,7 +255,9 @@ describe('messages', () => {
 
   it('pass the stages, and a replaced customer rejects what it does not know', async () => {
     const own = defineAggregate({
-      ...{ type: 'customer', stateVersion: 1, initial: null },
+      type: 'customer',
+      stateVersion: 1,
+      initial: null,
       events: { joined: { schema: z.object({}), fold: (state) => state } },
     });
     const noBots = filter({ name: 'no-bots', of: activity, keep: ({ type }) => type !== 'Bot Seen' });

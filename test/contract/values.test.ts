@@ -40,7 +40,8 @@ const remove = (...args: Parameters<typeof aRemove>) => node.store.remove(aRemov
 const values = (customerId = 'ada') => valuesOf(node.store, customerId);
 
 const orders = (...ids: string[]) => ({
-  ...{ aggregateType: 'customer', expected: { kind: 'any' as const } },
+  aggregateType: 'customer',
+  expected: { kind: 'any' as const },
   events: ids.map((id) => anOrder(id)),
 });
 
@@ -72,7 +73,8 @@ describe('values of a customer', () => {
   it('are put only at the version that is expected', async () => {
     const { valueVersion } = await write('ada', [{ name: 'cart', value: 1, expectedVersion: 0 }]);
     const conflict = (actualVersion: number | 'none') => ({
-      ...{ code: 'REVISION_CONFLICT', details: { value: 'cart', actualVersion } },
+      code: 'REVISION_CONFLICT',
+      details: { value: 'cart', actualVersion },
     });
     await expect(write('ada', [{ name: 'cart', value: 2, expectedVersion: 0 }])).rejects.toMatchObject(
       conflict(valueVersion),
@@ -210,7 +212,8 @@ describe('a removal', () => {
   it('takes the values of the customer, but not with one aggregate', async () => {
     await write('ada', [{ name: 'cart', value: 1 }], { streams: [orders('1')] });
     expect(await remove('ada', { aggregateType: 'customer' })).toMatchObject({
-      ...{ removedStreams: 1, removedValues: 0 },
+      removedStreams: 1,
+      removedValues: 0,
     });
     expect(await values()).toMatchObject({ cart: { value: 1 } });
     expect(await remove('ada')).toMatchObject({ removedStreams: 0, removedValues: 1 });

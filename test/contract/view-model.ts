@@ -7,12 +7,16 @@ import type { Database } from './engine.js';
 import { diskOf } from './engines/raft.js';
 
 export const byEmail = defineIndex({
-  ...{ name: 'by-email', version: 1, of: customer },
+  name: 'by-email',
+  version: 1,
+  of: customer,
   keys: ({ profile }) => [profile.email],
 });
 export const byTag = defineIndex({ name: 'by-tag', version: 1, of: customer, keys: ({ tags }) => tags });
 const pointsByParity = defineProjection({
-  ...{ name: 'points-by-parity', version: 1, initial: 0 },
+  name: 'points-by-parity',
+  version: 1,
+  initial: 0,
   from: { aggregate: customer, events: ['loyalty-points-earned'] },
   key: ({ data }) => (data.points % 2 === 0 ? 'even' : 'odd'),
   add: (total, { data }) => total + data.points,

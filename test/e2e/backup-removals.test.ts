@@ -25,7 +25,10 @@ const diary = defineAggregate({
 });
 const byText = defineIndex({ name: 'text', version: 1, of: diary, eventKeys: ({ data }) => [data.text] });
 const texts = defineProjection({
-  ...{ name: 'texts', version: 1, from: { aggregate: diary }, initial: '' },
+  name: 'texts',
+  version: 1,
+  from: { aggregate: diary },
+  initial: '',
   add: (total, { data }) => total + data.text,
 });
 
@@ -373,8 +376,14 @@ describe('a scrub', () => {
     // A backup holds the keys and totals of a truncated stream, since they cannot be rebuilt.
     const recordedAt = new Date(0).toISOString();
     const truncated = (id: string) => ({
-      ...{ customerId: `person-${id}`, aggregate: 'diary', revision: 9, version: 1, ...wrote('kept') },
-      ...{ occurredAt: recordedAt, recordedAt, appendId: '00000000-0000-4000-8000-000000000002' },
+      customerId: `person-${id}`,
+      aggregate: 'diary',
+      revision: 9,
+      version: 1,
+      ...wrote('kept'),
+      occurredAt: recordedAt,
+      recordedAt,
+      appendId: '00000000-0000-4000-8000-000000000002',
       stateBefore: { stateVersion: 1, recordedAt, state: { text: `secret of ${id}` } },
     });
     const lines = ['ana', 'ben', 'cid'].map((id) => `${JSON.stringify(truncated(id))}\n`);

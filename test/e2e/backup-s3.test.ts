@@ -301,8 +301,9 @@ describe.skipIf(MINIO_PATH === undefined)('S3', () => {
 
   it('takes AWS_ENDPOINT_URL_S3 before AWS_ENDPOINT_URL, and AWS_DEFAULT_REGION', async () => {
     setVariables({
-      ...{ AWS_ENDPOINT_URL_S3: `http://127.0.0.1:${minio.port}` },
-      ...{ AWS_REGION: undefined, AWS_DEFAULT_REGION: MINIO_REGION },
+      AWS_ENDPOINT_URL_S3: `http://127.0.0.1:${minio.port}`,
+      AWS_REGION: undefined,
+      AWS_DEFAULT_REGION: MINIO_REGION,
     });
     expect(await readText(`${repository}/none`)).toBeUndefined();
     expect(proxy.requests).toEqual([]);

@@ -15,7 +15,10 @@ import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const scale = defineAggregate({
-  ...{ type: 'scale', stateVersion: 1, initial: { count: 0 }, retain: { maxCount: 4 } },
+  type: 'scale',
+  stateVersion: 1,
+  initial: { count: 0 },
+  retain: { maxCount: 4 },
   events: {
     weighed: { schema: z.strictObject({ parcel: z.string() }), fold: ({ count }) => ({ count: count + 1 }) },
   },
@@ -27,7 +30,11 @@ const parcels = defineIndex({
   eventKeys: ({ data }) => [data.parcel],
 });
 const weighings = defineProjection({
-  ...{ name: 'weighings', version: 1, from: { aggregate: scale }, initial: 0, key: () => 'all' },
+  name: 'weighings',
+  version: 1,
+  from: { aggregate: scale },
+  initial: 0,
+  key: () => 'all',
   add: (count) => count + 1,
   merge: (one: number, other: number) => one + other,
 });

@@ -4,11 +4,15 @@ import type { RunningNode } from '../../src/embedded.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 
 const byPoints = defineIndex({
-  ...{ name: 'points', version: 1, of: customer },
+  name: 'points',
+  version: 1,
+  of: customer,
   keys: ({ points, tags }) => (tags.length > 0 ? [points, ['tags', tags.length]] : []),
 });
 const revenueByDay = defineProjection({
-  ...{ name: 'revenue-by-day', version: 1, initial: 0 },
+  name: 'revenue-by-day',
+  version: 1,
+  initial: 0,
   from: { aggregate: customer, events: ['payment-received'] },
   key: ({ occurredAtMs }) => new Date(occurredAtMs).toISOString().slice(0, 10),
   add: (total, { data }) => total + data.amount.amountMinor,
@@ -40,7 +44,8 @@ const ringfold = (...words: string[]) => runAt(node, words);
 describe('ringfold find', () => {
   it('finds customers by an index', async () => {
     expect(await ringfold('find', 'email', 'Ana@example.com')).toMatchObject({
-      ...{ exitCode: 0, stdout: 'customer  key\nana       ana@example.com\n' },
+      exitCode: 0,
+      stdout: 'customer  key\nana       ana@example.com\n',
     });
     expect((await ringfold('find', 'email', '--prefix', 'b', '--json')).stdout).toBe(
       '{"customerId":"ben","key":"ben@example.com"}\n',
@@ -68,16 +73,21 @@ describe('ringfold find', () => {
 
   it.each(['--prefix', '--from', '--to'])('takes a key or %s, not both', async (option) => {
     expect(await ringfold('find', 'email', 'ana@example.com', option, 'z')).toMatchObject({
-      ...{ exitCode: 2, stdout: '', stderr: expect.stringContaining('give a key or a range') },
+      exitCode: 2,
+      stdout: '',
+      stderr: expect.stringContaining('give a key or a range'),
     });
   });
 
   it('says when there is nobody, or no such index', async () => {
     expect(await ringfold('find', 'email', 'eve@example.com')).toMatchObject({
-      ...{ exitCode: 3, stdout: '', stderr: 'no customer was found\n' },
+      exitCode: 3,
+      stdout: '',
+      stderr: 'no customer was found\n',
     });
     expect(await ringfold('find', 'emails', 'x')).toMatchObject({
-      ...{ exitCode: 2, stderr: expect.stringContaining("Did you mean 'email'?") },
+      exitCode: 2,
+      stderr: expect.stringContaining("Did you mean 'email'?"),
     });
   });
 });

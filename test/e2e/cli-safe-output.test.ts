@@ -5,7 +5,10 @@ import type { RunningNode } from '../../src/embedded.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 
 const refunds = defineProjection({
-  ...{ name: 'refunds', version: 1, initial: 0, from: { aggregate: customer, events: ['tagged'] } },
+  name: 'refunds',
+  version: 1,
+  initial: 0,
+  from: { aggregate: customer, events: ['tagged'] },
   key: ({ data }) => (data.tag === '-7' ? -7 : undefined),
   add: (total) => total - 250,
   merge: (a, b) => a + b,

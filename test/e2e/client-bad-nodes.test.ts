@@ -55,7 +55,9 @@ describe.each(['tcp', 'unread', 'read'] as const)('a node that accepts and never
 
 /** What a node of this version answers to calls, with no customers. */
 const notFound = (id: number): ExchangeAnswer => ({
-  ...{ id, kind: 'get', result: { status: 'not_found', sessionToken: '' } },
+  id,
+  kind: 'get',
+  result: { status: 'not_found', sessionToken: '' },
 });
 const encoded = (...answers: ExchangeAnswer[]) => EXCHANGE.responseSerialize(answers);
 /** A field that this version does not know: number 1000, of any bytes. */

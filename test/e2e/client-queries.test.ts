@@ -20,18 +20,24 @@ import { silentLogger } from '../support/open-node.js';
 import { startRealNode } from '../support/real-node.js';
 
 const byCountry = defineIndex({
-  ...{ name: 'country', version: 1, of: customer },
+  name: 'country',
+  version: 1,
+  of: customer,
   keys: ({ profile: { address } }) => [address && [address.country, address.city]],
 });
 const numbers = defineAggregate({
-  ...{ type: 'numbers', stateVersion: 1, initial: 0 },
+  type: 'numbers',
+  stateVersion: 1,
+  initial: 0,
   events: {
     drawn: { schema: z.strictObject({ value: z.int() }), fold: (_, { data }) => data.value },
     reset: { schema: z.strictObject({}), fold: () => 0 },
   },
 });
 const sumByParity = defineProjection({
-  ...{ name: 'sum-by-parity', version: 1, initial: 0 },
+  name: 'sum-by-parity',
+  version: 1,
+  initial: 0,
   from: { aggregate: numbers, events: ['drawn'] },
   key: ({ data }) => (data.value % 2 === 0 ? 'even' : 'odd'),
   add: (total, { data }) => total + data.value,
@@ -39,7 +45,10 @@ const sumByParity = defineProjection({
 });
 /** By customer. */
 const drawnSinceReset = defineProjection({
-  ...{ name: 'drawn-since-reset', version: 1, initial: { count: 0 }, from: { aggregate: numbers } },
+  name: 'drawn-since-reset',
+  version: 1,
+  initial: { count: 0 },
+  from: { aggregate: numbers },
   add: (total, { type }) => (type === 'reset' ? undefined : { count: total.count + 1 }),
 });
 
@@ -193,8 +202,9 @@ it('a node that knows searches only as calls by themselves is asked so, and for 
     throw new RingfoldError('INVALID_ARGUMENT', 'the call is none that this node knows; upgrade the node');
   };
   const server = await startGrpcServer({
-    ...{ listen: '127.0.0.1:0' },
-    ...{ logger: silentLogger, clock: systemClock },
+    listen: '127.0.0.1:0',
+    logger: silentLogger,
+    clock: systemClock,
     dispatcher: dispatcherOf({
       find: async (_, context) => {
         await answer(context);

@@ -21,7 +21,10 @@ const codeOf = (call: Promise<unknown>): Promise<string> =>
     (thrown: unknown) => RingfoldError.from(thrown).code,
   );
 const getRequest = CUSTOMER_STORE_SERVICE.get.requestSerialize({
-  ...{ customerId: 'ada', aggregateType: 'customer', consistency: 'linearizable', sessionToken: '' },
+  customerId: 'ada',
+  aggregateType: 'customer',
+  consistency: 'linearizable',
+  sessionToken: '',
 });
 const lookup = { kind: 'get', customerId: 'ada', request: getRequest, passOn: false } as const;
 

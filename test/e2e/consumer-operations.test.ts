@@ -82,7 +82,8 @@ it('status and metrics show a consumer that is blocked, and one that is behind w
   await client.consumers.skip('desk');
   await client.append('bob', TAGGED);
   await expect.poll(findings).toContainEqual({
-    ...{ kind: 'consumer_lagging', severity: 'warning' },
+    kind: 'consumer_lagging',
+    severity: 'warning',
     message: expect.stringContaining('No process runs'),
   });
   expect(await metrics()).toMatch(/ringfold_consumer_lag_seconds\{consumer="desk"\} [\d.]*[1-9]/);

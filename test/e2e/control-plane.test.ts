@@ -38,7 +38,9 @@ describe('an admin client', () => {
       ['undrain', { nodeId: nodeIdOf(3) }],
     ]);
     await expect(client.drain('nobody')).rejects.toMatchObject({
-      ...{ name: 'RingfoldError', code: 'INVALID_ARGUMENT', message: 'there is no member nobody' },
+      name: 'RingfoldError',
+      code: 'INVALID_ARGUMENT',
+      message: 'there is no member nobody',
     });
     await expect(client.transferLeader(99, nodeIdOf(2))).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
   });
@@ -230,7 +232,8 @@ describe('few calls', () => {
     await expect(
       client.watchMembers({ deadlineMs: 500 })[Symbol.asyncIterator]().next(),
     ).rejects.toMatchObject({
-      ...{ code: 'RESOURCE_EXHAUSTED', details: { watchersMax: '1' } },
+      code: 'RESOURCE_EXHAUSTED',
+      details: { watchersMax: '1' },
     });
     await first.return?.();
     await waitUntil(() => admin.openWatches === 0);
@@ -246,7 +249,9 @@ describe('few calls', () => {
     const first = client.describeNode();
     await waitUntil(() => admin.calls.length === 1);
     await expect(client.listMembers({ deadlineMs: 300 })).rejects.toMatchObject({
-      ...{ code: 'RESOURCE_EXHAUSTED', retryAfterMs: 1_000, details: { callsAtOnceMax: '1' } },
+      code: 'RESOURCE_EXHAUSTED',
+      retryAfterMs: 1_000,
+      details: { callsAtOnceMax: '1' },
     });
     answer();
     await first;
@@ -300,7 +305,9 @@ describe('a client that knows nothing but reflection', () => {
     expect(await service.unary('Upgrade', { check_only: true })).toMatchObject({ feature_level: 2 });
     expect(await service.unary('SplitPartition', { partition: 1 })).toMatchObject({ child: 6 });
     await service.unary('MovePartition', {
-      ...{ partition: 1, from_node_id: nodeIdOf(1), to_node_id: nodeIdOf(2) },
+      partition: 1,
+      from_node_id: nodeIdOf(1),
+      to_node_id: nodeIdOf(2),
     });
     expect(await service.stream('Snapshot', { partition: 1 }, 1)).toEqual([]);
     expect((await service.unary('ListAccounts', {})).accounts ?? []).toEqual([]);

@@ -21,7 +21,10 @@ interface Store {
 async function aStore(partitions: number, aggregate: Aggregate): Promise<Store> {
   const listen = '127.0.0.1:0';
   const node = await startNode({
-    ...{ ephemeral: true, partitions, listen, logLevel: 'error' },
+    ephemeral: true,
+    partitions,
+    listen,
+    logLevel: 'error',
     aggregates: [aggregate],
   });
   const client = connect(node.address);

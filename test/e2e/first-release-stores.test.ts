@@ -91,7 +91,8 @@ describe.each([
       const founded = await partitions();
       // The refusal is final once the nodes have a leader that confirms their level.
       await expect(patiently(() => split(0))).rejects.toMatchObject({
-        ...{ code: 'INVALID_ARGUMENT', message: expect.stringContaining('run `ringfold upgrade`') },
+        code: 'INVALID_ARGUMENT',
+        message: expect.stringContaining('run `ringfold upgrade`'),
       });
       // The nodes have just been started, and may not have heard of each other.
       const isUpgraded = async () => {
@@ -168,8 +169,11 @@ async function open(root: string, count: number) {
   const nodes: RunningNode[] = [];
   for (let number = 1; number <= count; number++) {
     const options = {
-      ...{ dataDir: join(root, `node-${number}`), listen: '127.0.0.1:0', logger: silentLogger },
-      ...{ model: [join(FIXTURES, 'wishlist.ts')], join: nodes.slice(0, 1).map((one) => one.gossipAddress) },
+      dataDir: join(root, `node-${number}`),
+      listen: '127.0.0.1:0',
+      logger: silentLogger,
+      model: [join(FIXTURES, 'wishlist.ts')],
+      join: nodes.slice(0, 1).map((one) => one.gossipAddress),
     };
     nodes.push(await startNode(options));
   }

@@ -113,7 +113,9 @@ describe('client.consume', () => {
     await expect.poll(() => [...seen, ...failed]).toEqual(['mailed-bob good', 'no such address']);
     const mail = async () => (await client.consumers.list()).find(({ name }) => name === 'mail');
     expect(await mail()).toMatchObject({
-      ...{ processes: 1, waiting: 1, parked: 0 },
+      processes: 1,
+      waiting: 1,
+      parked: 0,
       events: [{ customerId: 'mailed-ana', revision: 0n, attempts: 1, message: 'no such address' }],
     });
     isBroken = false;

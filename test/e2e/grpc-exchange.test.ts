@@ -133,8 +133,11 @@ describe('bounds', () => {
     const bounds = { deadlineAtMs: Number.POSITIVE_INFINITY };
     const data = Buffer.from(JSON.stringify('x'.repeat(LIMITS.requestBytesMax)));
     const append = CUSTOMER_STORE_SERVICE.append.requestSerialize({
-      ...{ customerId: 'ada', aggregateType: 'customer', appendId: Buffer.alloc(16, 1) },
-      ...{ expected: { kind: 'any' }, events: [{ type: 'noted', data, metadata: Buffer.alloc(0) }] },
+      customerId: 'ada',
+      aggregateType: 'customer',
+      appendId: Buffer.alloc(16, 1),
+      expected: { kind: 'any' },
+      events: [{ type: 'noted', data, metadata: Buffer.alloc(0) }],
     });
     const big = { kind: 'append', customerId: 'ada', request: append, passOn: false } as const;
     const [large, small] = await Promise.allSettled([
@@ -189,7 +192,10 @@ function connectionTo(port: number): Connection {
 
 function getOf(customerId: string): ExchangeRequest<'get'> {
   const request = CUSTOMER_STORE_SERVICE.get.requestSerialize({
-    ...{ customerId, aggregateType: 'customer', consistency: 'linearizable', sessionToken: '' },
+    customerId,
+    aggregateType: 'customer',
+    consistency: 'linearizable',
+    sessionToken: '',
   });
   return { kind: 'get', customerId, request, passOn: false };
 }

@@ -69,8 +69,12 @@ describe('a later export of a shop', () => {
       'Closed Won',
       'Closed Lost',
       (stage: string) => ({
-        ...{ 'Record ID': no, 'Deal Name': 'Fleet', 'Deal Stage': stage, Amount: '90.00 EUR' },
-        ...{ 'Close Date': '2024-10-01 12:00', 'Associated Contact': email },
+        'Record ID': no,
+        'Deal Name': 'Fleet',
+        'Deal Stage': stage,
+        Amount: '90.00 EUR',
+        'Close Date': '2024-10-01 12:00',
+        'Associated Contact': email,
       }),
     ],
   ])('reports %s until it is cancelled', async (_, before, after, row) => {
@@ -107,7 +111,9 @@ describe('a later export of a shop', () => {
   ])('reports an order that is no longer %s', async (status, before) => {
     await shop.import(exported(90, before));
     expect(await shop.import(exported(90, UNPAID))).toMatchObject({
-      ...{ exitCode: 0, events: 0, output: expect.stringContaining(`the store has as ${status}`) },
+      exitCode: 0,
+      events: 0,
+      output: expect.stringContaining(`the store has as ${status}`),
     });
   });
 
@@ -179,7 +185,8 @@ describe('the items of an order', () => {
 
   it('are refused if they are not valid', async () => {
     expect(await shop.import(order([{ name: 'Pot' }]))).toMatchObject({
-      ...{ exitCode: 2, output: expect.stringContaining('items[0].quantity') },
+      exitCode: 2,
+      output: expect.stringContaining('items[0].quantity'),
     });
   });
 

@@ -52,20 +52,28 @@ describe.each([
 
   it('counts once, with its refunds, from the APIs of WooCommerce and Stripe', async () => {
     const order = {
-      ...{
-        id: no,
-        number: `${no}`,
-        status: 'completed',
-        currency: 'EUR',
-        total: '55.00',
-        billing: { email },
-      },
-      ...{ date_created_gmt: '2024-10-01T12:00:00', date_paid_gmt: '2024-10-01T12:00:05' },
-      ...{ transaction_id: `ch_${no}`, line_items: [{ quantity: 1 }], refunds: [{ id: 1, total: '-9.00' }] },
+      id: no,
+      number: `${no}`,
+      status: 'completed',
+      currency: 'EUR',
+      total: '55.00',
+      billing: { email },
+      date_created_gmt: '2024-10-01T12:00:00',
+      date_paid_gmt: '2024-10-01T12:00:05',
+      transaction_id: `ch_${no}`,
+      line_items: [{ quantity: 1 }],
+      refunds: [{ id: 1, total: '-9.00' }],
     };
     const charge = {
-      ...{ id: `ch_${no}`, object: 'charge', amount: 5500, amount_refunded: 900, currency: 'eur' },
-      ...{ created: 1727784005, receipt_email: email, paid: true, status: 'succeeded' },
+      id: `ch_${no}`,
+      object: 'charge',
+      amount: 5500,
+      amount_refunded: 900,
+      currency: 'eur',
+      created: 1727784005,
+      receipt_email: email,
+      paid: true,
+      status: 'succeeded',
     };
     const files = inTurn(JSON.stringify([order]), JSON.stringify({ object: 'list', data: [charge] }));
     expect(await importAll(files)).toMatchObject({ paid: 55, refunded: 9 });

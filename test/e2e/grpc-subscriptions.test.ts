@@ -303,8 +303,16 @@ describe('a subscriber that does not read', () => {
   function aLargeStep(number: number): SubscriptionStep {
     const data = Buffer.from(JSON.stringify('x'.repeat(100_000)));
     const event = {
-      ...{ customerId: 'ada', aggregateType: 'customer', revision: number, type: 'noted', version: 1 },
-      ...{ data, metadata: Buffer.alloc(0), occurredAtMs: 0, recordedAtMs: 0, appendId: Buffer.alloc(16) },
+      customerId: 'ada',
+      aggregateType: 'customer',
+      revision: number,
+      type: 'noted',
+      version: 1,
+      data,
+      metadata: Buffer.alloc(0),
+      occurredAtMs: 0,
+      recordedAtMs: 0,
+      appendId: Buffer.alloc(16),
     };
     const checkpoint = encodeCheckpoint({ clusterId: 'c', cursors: new Map() });
     return { events: [{ event, partition: 0, cursor: Buffer.alloc(0) }], checkpoint, caughtUp: false };

@@ -28,7 +28,10 @@ describe('client.values', () => {
   it('puts, gets, lists and deletes', async () => {
     const { version, sessionToken } = await client.values.put('ana', 'cart', { items: ['tea'] });
     expect(await client.values.get('ana', 'cart')).toMatchObject({
-      ...{ name: 'cart', value: { items: ['tea'] }, version, expiresAt: undefined },
+      name: 'cart',
+      value: { items: ['tea'] },
+      version,
+      expiresAt: undefined,
     });
     expect(await client.values.get('ana', 'cart', { sessionToken })).toMatchObject({ version });
     await client.values.put('ana', 'seen', 5, { ttlMs: 60_000 });
@@ -85,7 +88,8 @@ describe('client.values', () => {
 
   it('says what a change lacks that neither puts nor deletes', async () => {
     await expect(client.write('ana', { values: [{ name: 'cart' } as never] })).rejects.toMatchObject({
-      ...{ code: 'INVALID_ARGUMENT', message: 'values[0] must have a value, or delete: true' },
+      code: 'INVALID_ARGUMENT',
+      message: 'values[0] must have a value, or delete: true',
     });
   });
 

@@ -71,7 +71,9 @@ describe('files that commit 4faa682 has imported', () => {
       exitCode: 4,
     });
     expect(await again('visits.jsonl')).toMatchObject({
-      ...{ exitCode: 0, events: 0, changedEvents: 1 },
+      exitCode: 0,
+      events: 0,
+      changedEvents: 1,
       output: expect.stringContaining('An earlier version stored 1 event'),
     });
   });

@@ -6,7 +6,9 @@ import { startRealNode } from '../support/real-node.js';
 
 /** Its state is every event as the fold saw it, without the times that a node's clock sets. */
 const witness = defineAggregate({
-  ...{ type: 'witness', stateVersion: 1, initial: [] as unknown[] },
+  type: 'witness',
+  stateVersion: 1,
+  initial: [] as unknown[],
   events: {
     seen: {
       version: 2,

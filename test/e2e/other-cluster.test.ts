@@ -57,7 +57,9 @@ async function serve(node: RingfoldNode, updates: () => RouteUpdate[]): Promise<
         await new Promise<void>((resolve) => signal?.addEventListener('abort', () => resolve()));
       },
     }),
-    ...{ listen: '127.0.0.1:0', logger: silentLogger, clock: systemClock },
+    listen: '127.0.0.1:0',
+    logger: silentLogger,
+    clock: systemClock,
   });
   onTestFinished(() => server.close(0));
   return server;

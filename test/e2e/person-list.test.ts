@@ -81,7 +81,10 @@ describe('the list of persons', () => {
     const query = 'limit=2';
     expect((await page(query)).persons[1]).toMatchObject({ name: 'Name c1', email: 'secret@example.com' });
     expect((await page(query, token)).persons[1]).toEqual({
-      ...{ id: 'c1', customerIds: ['c1'], orders: 1, lastOrderAt: '2026-02-17T12:00:00.000Z' },
+      id: 'c1',
+      customerIds: ['c1'],
+      orders: 1,
+      lastOrderAt: '2026-02-17T12:00:00.000Z',
       spend: [{ currency: 'EUR', orderedMinor: 104, paidMinor: 18 }],
     });
   });

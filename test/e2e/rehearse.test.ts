@@ -101,9 +101,12 @@ describe('ringfold rehearse', () => {
     }
     expect(Math.min(kinds.same, kinds.different, kinds.failing)).toBeGreaterThan(3);
     expect(totals).toMatchObject({
-      ...{ states: CUSTOMERS, different: kinds.different, failing: kinds.failing },
+      states: CUSTOMERS,
+      different: kinds.different,
+      failing: kinds.failing,
       missingAggregates: [{ aggregate: 'basket', states: 1, events: 1 }],
-      ...{ newAggregates: ['wishlist'], sameStateVersion: ['customer'] },
+      newAggregates: ['wishlist'],
+      sameStateVersion: ['customer'],
     });
     expect(exitCode).toBe(1);
   });

@@ -179,7 +179,9 @@ it('a restore learns of its success when the answer is lost and its many account
       if (step.kind !== 'finish') return await take();
       const [account] = step.accounts;
       const others = Array.from({ length: 100 }, (_, at) => ({
-        ...{ name: `team-${at}`, commonName: `team-${at}`, tokens: [] },
+        name: `team-${at}`,
+        commonName: `team-${at}`,
+        tokens: [],
         rights: { ...account!.rights, values: ['v'.repeat(2000)] },
       }));
       const large = { ...step, accounts: [...step.accounts, ...others] };

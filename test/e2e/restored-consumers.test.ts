@@ -37,7 +37,8 @@ function worker(
     },
   );
   return {
-    ...{ calls, ids },
+    calls,
+    ids,
     /** Waits for so many calls, and until every position is saved. */
     async finish(count: number): Promise<string[]> {
       await waitUntil(

@@ -13,7 +13,10 @@ import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const scale = defineAggregate({
-  ...{ type: 'scale', stateVersion: 1, initial: { grams: 0 }, retain: { maxCount: 12 } },
+  type: 'scale',
+  stateVersion: 1,
+  initial: { grams: 0 },
+  retain: { maxCount: 12 },
   events: {
     weighed: {
       schema: z.strictObject({ parcel: z.string(), grams: z.int() }),

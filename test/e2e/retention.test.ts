@@ -10,7 +10,10 @@ import { waitUntil } from '../support/wait-until.js';
 
 const meter = (stateVersion: number) =>
   defineAggregate({
-    ...{ type: 'meter', stateVersion, initial: { sum: 0 }, retain: { maxCount: 20 } },
+    type: 'meter',
+    stateVersion,
+    initial: { sum: 0 },
+    retain: { maxCount: 20 },
     events: {
       read: {
         schema: z.strictObject({ value: z.int() }),

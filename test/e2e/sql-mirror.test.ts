@@ -37,13 +37,11 @@ function meter(options: { mask?: string[]; retain?: { maxCount: number }; fails?
     return { last: data.text };
   };
   return defineAggregate({
-    ...{
-      type: 'meter',
-      stateVersion: 1,
-      initial: { last: '' },
-      ...(retain && { retain }),
-      ...(mask && { mask }),
-    },
+    type: 'meter',
+    stateVersion: 1,
+    initial: { last: '' },
+    ...(retain && { retain }),
+    ...(mask && { mask }),
     events: { read: { schema: z.strictObject({ text: z.string() }), fold } },
   });
 }
@@ -157,7 +155,10 @@ it('loses the bytes of removed, redacted and truncated events, also behind a sym
 
 it('loses an order that retention drops by age, although its customer has no new event', async () => {
   const customer = defineAggregate({
-    ...{ type: 'customer', stateVersion: 1, initial: {}, retain: { maxAgeMs: 60_000 } },
+    type: 'customer',
+    stateVersion: 1,
+    initial: {},
+    retain: { maxAgeMs: 60_000 },
     events: { 'order-placed': { schema: z.looseObject({}), fold: (state) => state } },
   });
   const { client, rows } = await startSqlNode({ aggregates: [customer] });

@@ -10,7 +10,8 @@ import { orderEvent, sqlAt, startSqlNode } from '../support/sql.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const item = (sku: string, quantity: number, amountMinor: number) => ({
-  ...{ sku, quantity },
+  sku,
+  quantity,
   price: { amountMinor, currency: 'EUR' },
 });
 

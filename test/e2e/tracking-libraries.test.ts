@@ -14,7 +14,9 @@ import { waitUntil } from '../support/wait-until.js';
 
 const TRAITS = { name: 'Ana Lima', email: 'ana@example.com' };
 const ORDER = {
-  ...{ order_id: '1001', total: 19.99, currency: 'EUR' },
+  order_id: '1001',
+  total: 19.99,
+  currency: 'EUR',
   products: [{ sku: 'TEA', name: 'Green tea', price: 9.995, quantity: 2 }],
 };
 

@@ -38,7 +38,8 @@ describe('a node that is killed', () => {
     const customerIds = Array.from({ length: 400 }, (_, at) => `customer-${at}`);
     const results = await node.client.appendMany(
       customerIds.map((customerId) => ({
-        ...{ customerId, aggregate: 'activity' },
+        customerId,
+        aggregate: 'activity',
         events: [{ type: 'seen', data: { padding, customerId } }],
       })),
       { deadlineMs: 120_000 },

@@ -50,8 +50,14 @@ async function runProcess(trial: Trial): Promise<never> {
     try {
       const taken = await node.consumers.takeEvents(
         {
-          ...{ ...session, consumer: MAIL, start: { kind: 'beginning' }, capacity: 10, waitMs: 100 },
-          ...{ receivedId: receivedIds.get(id) ?? 0, isLeaving: false, doneIds: [] },
+          ...session,
+          consumer: MAIL,
+          start: { kind: 'beginning' },
+          capacity: 10,
+          waitMs: 100,
+          receivedId: receivedIds.get(id) ?? 0,
+          isLeaving: false,
+          doneIds: [],
         },
         anyCall,
       );

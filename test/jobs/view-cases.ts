@@ -9,7 +9,10 @@ import type { JobCase, Trial } from './trial.js';
 
 const counting = (name: string, expiresAfterMs?: number) =>
   defineProjection({
-    ...{ name, version: 1, initial: 0, expiresAfterMs },
+    name,
+    version: 1,
+    initial: 0,
+    expiresAfterMs,
     from: { aggregate: customer, events: ['registered'] },
     key: () => 'all',
     add: (total) => total + 1,

@@ -13,7 +13,10 @@ import { waitUntil } from '../support/wait-until.js';
 
 const notebook = <Type extends string>(type: Type, more: { retain?: { maxCount: number } } = {}) =>
   defineAggregate({
-    ...{ type, stateVersion: 1, initial: { last: null as unknown }, ...more },
+    type,
+    stateVersion: 1,
+    initial: { last: null as unknown },
+    ...more,
     events: { noted: { schema: z.unknown(), fold: (_, { data }) => ({ last: data }) } },
   });
 const notes = notebook('notes');
@@ -31,7 +34,11 @@ describe.runIf(hasTestDatabase())('the view `events`', () => {
   async function start(options: StartNodeOptions = {}) {
     const schema = newSchemaName();
     const { client, nodes } = await TestCluster.start({
-      ...{ postgres: database.url, postgresSchema: schema, partitions: 3, aggregates, ...options },
+      postgres: database.url,
+      postgresSchema: schema,
+      partitions: 3,
+      aggregates,
+      ...options,
     });
     const select = (columns: string, rest = '') =>
       sql(database.url, `select ${columns} from ${schema}.events ${rest}`);
@@ -66,8 +73,15 @@ describe.runIf(hasTestDatabase())('the view `events`', () => {
         for await (const event of client.read(customerId, { aggregate })) {
           const { type, version, data, metadata } = event;
           expected.push({
-            ...{ customer_id: customerId, aggregate, revision: String(event.revision), type, version },
-            ...{ data, metadata, occurred_at: event.occurredAt, recorded_at: event.recordedAt },
+            customer_id: customerId,
+            aggregate,
+            revision: String(event.revision),
+            type,
+            version,
+            data,
+            metadata,
+            occurred_at: event.occurredAt,
+            recorded_at: event.recordedAt,
           });
         }
       }
@@ -117,7 +131,10 @@ describe.runIf(hasTestDatabase())('the view `events`', () => {
     const firstMs = -210_866_803_200_000;
     const times = [0, -1, 1999, -1999, 2 ** 31, 253_402_300_799_999, 8.64e15 - 1001, 8.64e15, firstMs];
     const events = [...times, firstMs - 1, -8.64e15].map((occurredAtMs) => ({
-      ...{ type: 'noted', data: utf8Bytes('1'), metadata: NO_BYTES, occurredAtMs },
+      type: 'noted',
+      data: utf8Bytes('1'),
+      metadata: NO_BYTES,
+      occurredAtMs,
     }));
     await store.append(anAppend('ada', events, { aggregateType: 'notes' }), anyCall);
     const rows = await select('extract(epoch from occurred_at) * 1000 as ms', 'order by revision');
@@ -156,14 +173,18 @@ describe.runIf(hasTestDatabase())('the view `events`', () => {
     const views = [
       defineIndex({ name: 'text', version: 1, of: notes, eventKeys: ({ data }) => [String(data)] }),
       defineProjection({
-        ...{ name: 'latest', version: 1, from: { aggregate: notes }, initial: '' },
+        name: 'latest',
+        version: 1,
+        from: { aggregate: notes },
+        initial: '',
         add: (_, { data }) => String(data),
       }),
     ];
     const { client, schema } = await start({ eraseWithinMs: 1000, aggregates: [...aggregates, ...views] });
     for (const marker of ['MARKER', 'WITNESS']) await leaveTraces(client, marker);
     const consumer = client.consume('mail', { from: 'beginning', onTimer() {} }, ({ data }) => ({
-      ...{ state: data, later: [{ name: String(data), afterMs: 3_600_000 }] },
+      state: data,
+      later: [{ name: String(data), afterMs: 3_600_000 }],
     }));
     const hasCaughtUp = async () => (await client.consumers.list())[0]?.appendsBehind === 0;
     await waitUntil(hasCaughtUp, 'the consumer');

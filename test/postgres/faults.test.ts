@@ -128,7 +128,8 @@ function refusedWrites({ url }: PostgresServer): Fault {
 
 function databaseRestart(name: string, server: PostgresServer, signal: 'SIGINT' | 'SIGQUIT'): Fault {
   return {
-    ...{ name, isOfOneNode: false },
+    name,
+    isOfOneNode: false,
     inject: async () => {
       await server.halt(signal);
       return () => server.resume();

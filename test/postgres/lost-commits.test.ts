@@ -16,7 +16,10 @@ const PATIENCE_MS = 60_000;
 const CUSTOMERS = Array.from({ length: 12 }, (_, at) => `c${at}`);
 
 const perTag = defineProjection({
-  ...{ name: 'per-tag', version: 1, from: { aggregate: customer }, initial: 0 },
+  name: 'per-tag',
+  version: 1,
+  from: { aggregate: customer },
+  initial: 0,
   key: ({ data }) => (data as { tag: string }).tag,
   add: (count) => count + 1,
   merge: (a, b) => a + b,

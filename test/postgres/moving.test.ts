@@ -14,7 +14,10 @@ import { waitUntil } from '../support/wait-until.js';
 const HOUR_MS = 3_600_000;
 
 const wallet = defineAggregate({
-  ...{ type: 'wallet', stateVersion: 1, initial: { cents: 0 }, retain: { maxCount: 10 } },
+  type: 'wallet',
+  stateVersion: 1,
+  initial: { cents: 0 },
+  retain: { maxCount: 10 },
   events: {
     paid: {
       schema: z.strictObject({ receipt: z.string(), cents: z.int() }),
@@ -100,7 +103,10 @@ describe.runIf(hasTestDatabase())('moving between the engines', () => {
   afterAll(() => database.stop());
 
   const onPostgres = (partitions: number, postgresSchema = newSchemaName()) => ({
-    ...{ postgres: database.url, postgresSchema, partitions, aggregates },
+    postgres: database.url,
+    postgresSchema,
+    partitions,
+    aggregates,
   });
 
   it('keeps events, values, views, consumers, removals and truncations, there and back', async () => {

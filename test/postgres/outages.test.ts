@@ -49,7 +49,10 @@ describe.runIf(programs)('a node whose database fails', () => {
   afterAll(() => server.stop());
 
   const optionsWith = (postgres = server.url) => ({
-    ...{ postgres, postgresSchema: newSchemaName(), partitions: 2, logger: new RecordingLogger() },
+    postgres,
+    postgresSchema: newSchemaName(),
+    partitions: 2,
+    logger: new RecordingLogger(),
   });
 
   it.each([

@@ -36,7 +36,8 @@ function failover(
   heal: 'start' | 'thaw',
 ): Fault {
   return {
-    ...{ name, isOfOneNode: false },
+    name,
+    isOfOneNode: false,
     inject: async ({ acknowledged }) => {
       await acknowledged(APPENDS_AROUND_A_FAILOVER);
       const primary = await patroni.primaryWith(2);

@@ -24,7 +24,10 @@ const NO_SERVERS = { client: '127.0.0.1:1', control: '127.0.0.1:1' };
 const TABLES = ['partitions', 'commits', 'customers', 'rows'];
 
 const byState = defineProjection({
-  ...{ name: 'by-state', version: 1, initial: 0, from: { aggregate: customer } },
+  name: 'by-state',
+  version: 1,
+  initial: 0,
+  from: { aggregate: customer },
   key: ({ state }) => typeof state,
   add: (count) => count + 1,
   merge: (a, b) => a + b,
@@ -386,7 +389,11 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
 /** A node that runs no jobs and reaches no other node. The cluster has one partition. */
 async function openNode(options: Partial<PostgresNodeOptions> = {}, gates = new Gates()): Promise<GatedNode> {
   const node = await openPostgresNode({
-    ...{ ...options, url: database.url, schema, hasPeers: false, wrap: gates.wrap },
+    ...options,
+    url: database.url,
+    schema,
+    hasPeers: false,
+    wrap: gates.wrap,
     settings: { partitions: 1, ...options.settings },
   });
   onTestFinished(async () => {

@@ -51,8 +51,10 @@ const appendId = fc.tuple(fc.nat(9), fc.boolean()).map(([number, isTimed]) => {
 const revision = fc.nat(6);
 const timeMs = fc.nat(9);
 const event = fc.record({
-  ...{ type: fc.constant('tagged'), version: fc.constant(1) },
-  ...{ data: fc.nat(2).map((tag) => Buffer.from(`${tag}`)), metadata: fc.constant(Buffer.alloc(0)) },
+  type: fc.constant('tagged'),
+  version: fc.constant(1),
+  data: fc.nat(2).map((tag) => Buffer.from(`${tag}`)),
+  metadata: fc.constant(Buffer.alloc(0)),
 });
 const common = { space: fc.constant(''), customerId, stampedAtMs: timeMs, actor: fc.constant('') };
 
@@ -68,7 +70,9 @@ const value = fc.record({
 
 const append: fc.Arbitrary<LogEntry> = fc
   .record({
-    ...{ ...common, kind: fc.constant('append' as const), isStamped: fc.boolean() },
+    ...common,
+    kind: fc.constant('append' as const),
+    isStamped: fc.boolean(),
     appendId: fc.option(appendId, { nil: Buffer.alloc(0), freq: 9 }),
     requestDigest: fc.nat(1).map((digit) => Buffer.alloc(16, digit)),
     values: fc.uniqueArray(value, { maxLength: 2, selector: ({ name }) => name }),
@@ -81,11 +85,11 @@ const append: fc.Arbitrary<LogEntry> = fc
         ),
         events: fc.array(
           fc.record({
-            ...{ type: fc.constant('tagged'), version: fc.constant(1), data: fc.constant(Buffer.from('1')) },
-            ...{
-              metadata: fc.constant(Buffer.alloc(0)),
-              occurredAtMs: fc.option(timeMs, { nil: undefined }),
-            },
+            type: fc.constant('tagged'),
+            version: fc.constant(1),
+            data: fc.constant(Buffer.from('1')),
+            metadata: fc.constant(Buffer.alloc(0)),
+            occurredAtMs: fc.option(timeMs, { nil: undefined }),
           }),
           { minLength: 1, maxLength: 3 },
         ),
@@ -100,7 +104,9 @@ const append: fc.Arbitrary<LogEntry> = fc
   });
 
 const remove: fc.Arbitrary<LogEntry> = fc.record({
-  ...{ ...common, kind: fc.constant('remove' as const), expectedRevision: fc.constant(undefined) },
+  ...common,
+  kind: fc.constant('remove' as const),
+  expectedRevision: fc.constant(undefined),
   aggregateType: fc.option(aggregateType, { nil: undefined }),
   isOfCustomer: fc.boolean(),
 });
@@ -108,10 +114,14 @@ const remove: fc.Arbitrary<LogEntry> = fc.record({
 /** Of a customer by name, or by digest only. */
 function restoreOf(isNamed: boolean): fc.Arbitrary<LogEntry> {
   const commit = fc.record({
-    ...{ aggregateType, firstRevision: revision },
+    aggregateType,
+    firstRevision: revision,
     afterAppendId: fc.option(appendId, { nil: Buffer.alloc(0), freq: 2 }),
     commit: fc.record({
-      ...{ index: fc.constant(0), recordedAtMs: timeMs, appendId, actor: fc.constant('') },
+      index: fc.constant(0),
+      recordedAtMs: timeMs,
+      appendId,
+      actor: fc.constant(''),
       events: fc.array(
         event.chain((made) =>
           fc
@@ -132,14 +142,18 @@ function restoreOf(isNamed: boolean): fc.Arbitrary<LogEntry> {
       ),
       removedAppends: fc.array(
         fc.record({
-          ...{ appendId, firstRevision: revision, lastRevision: revision },
+          appendId,
+          firstRevision: revision,
+          lastRevision: revision,
           requestDigest: fc.constant(Buffer.alloc(16, 1)),
         }),
         { maxLength: 2 },
       ),
     })
     .map((entry) => ({
-      ...{ ...entry, kind: 'restore' as const, customerId: isNamed ? entry.customerId : '' },
+      ...entry,
+      kind: 'restore' as const,
+      customerId: isNamed ? entry.customerId : '',
       customerHash: customerHash('', entry.customerId),
       customerDigest: customerDigest(sha256Digest, '', entry.customerId),
     }));
@@ -154,8 +168,12 @@ const KEEPERS = [
 /** What a leader may have derived, now or a while ago; `countersRight` sees to it that most entries apply. */
 const set: fc.Arbitrary<SetEntry> = fc
   .record({
-    ...{ ...common, customerId: fc.constant(''), kind: fc.constant('set' as const) },
-    ...{ isLate: fc.boolean(), derivedAtIndex: fc.nat(25), fromIndex: fc.nat(25) },
+    ...common,
+    customerId: fc.constant(''),
+    kind: fc.constant('set' as const),
+    isLate: fc.boolean(),
+    derivedAtIndex: fc.nat(25),
+    fromIndex: fc.nat(25),
     customers: fc.uniqueArray(
       fc.record({
         customerId: fc.constantFrom('ada', 'bob', 'cid'),
@@ -172,7 +190,9 @@ const set: fc.Arbitrary<SetEntry> = fc
     ...entry,
     cursor: encodeCursor({ fromIndex, sentEvents: 0 }),
     keepers: keepers.map((at) => ({
-      ...{ ...KEEPERS[at]!, counter: isLate ? -1 : 0, fingerprint: `${at}` },
+      ...KEEPERS[at]!,
+      counter: isLate ? -1 : 0,
+      fingerprint: `${at}`,
       customers: at > 0 ? [] : customers.map((one) => ({ ...one, keys: one.keys.map(encodeKey) })),
       totals:
         at === 0
@@ -188,12 +208,16 @@ const set: fc.Arbitrary<SetEntry> = fc
 /** Of a stream that is there, or of a restored one. */
 const cut: fc.Arbitrary<LogEntry> = fc
   .record({
-    ...{ ...common, kind: fc.constant('cut' as const), aggregateType, countedIndex: fc.nat(25) },
+    ...common,
+    kind: fc.constant('cut' as const),
+    aggregateType,
+    countedIndex: fc.nat(25),
     firstRevision: fc.integer({ min: 1, max: 6 }),
     expectedFirstRevision: fc.option(fc.nat(2), { nil: undefined }),
     nextAppendId: appendId,
     before: fc.record({
-      ...{ stateVersion: fc.integer({ min: 1, max: 3 }), recordedAtMs: timeMs },
+      stateVersion: fc.integer({ min: 1, max: 3 }),
+      recordedAtMs: timeMs,
       state: fc.nat(2).map((tag) => Buffer.from(`${tag}`)),
     }),
   })
@@ -204,21 +228,24 @@ const restoredVersion = fc.integer({ min: 1, max: 60 });
 /** An imported value, or imported append ids. Both may raise the versions of later values. */
 const keptVersion: fc.Arbitrary<LogEntry> = fc.oneof(
   fc.record({
-    ...{
-      ...common,
-      kind: fc.constant('append' as const),
-      isStamped: fc.constant(true),
-      streams: fc.constant([]),
-    },
-    ...{ appendId, requestDigest: fc.constant(Buffer.alloc(0)), values: fc.tuple(value), restoredVersion },
+    ...common,
+    kind: fc.constant('append' as const),
+    isStamped: fc.constant(true),
+    streams: fc.constant([]),
+    appendId,
+    requestDigest: fc.constant(Buffer.alloc(0)),
+    values: fc.tuple(value),
+    restoredVersion,
   }),
   fc
     .tuple(
       fc.boolean().chain(restoreOf),
       fc.array(
         fc.record({
-          ...{ appendId, requestDigest: fc.constant(Buffer.alloc(16, 1)) },
-          ...{ valueVersion: restoredVersion, hasNoEvents: fc.boolean() },
+          appendId,
+          requestDigest: fc.constant(Buffer.alloc(16, 1)),
+          valueVersion: restoredVersion,
+          hasNoEvents: fc.boolean(),
         }),
         { maxLength: 2 },
       ),
@@ -290,7 +317,11 @@ async function replicaOf(
   const { storage } = await CheckedStorage.open(new MemoryStore(), { unmergedSizeBytesMax: 1024 * 1024 });
   const writes = { write: async () => undefined };
   const copy = new PartitionCopy(0, { start: 0, end: HASH_SPACE_SIZE }, 1, {
-    ...{ storage, writes, clock: new ManualClock(), digest: sha256Digest, tailSizeBytesMax: 1000 },
+    storage,
+    writes,
+    clock: new ManualClock(),
+    digest: sha256Digest,
+    tailSizeBytesMax: 1000,
     customerCache: new ByteBoundedCache(SMALL_CACHE_BYTES),
     logErasure: { dropApplied: async () => true },
     finishedRestoreId: () => undefined,
@@ -301,7 +332,10 @@ async function replicaOf(
   const noSplits = { splitOffAt: () => undefined, putReplica: () => false, open: async () => undefined };
   const splitting = new Splitting(copy, noSplits, interests);
   const machine = new PartitionStateMachine({
-    ...{ copy, splitting, interests, foldCache: new FoldCache(1000).of(1) },
+    copy,
+    splitting,
+    interests,
+    foldCache: new FoldCache(1000).of(1),
     expiry: new ExpiryJob(),
     retention: { isDue: () => false, queue: () => undefined },
     erasure: { eraser: new Eraser(sha256Digest, splitting, 0), leftovers: new Leftovers() },

@@ -40,25 +40,26 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   {
     weight: 5,
     arbitrary: fc.record({
-      ...{
-        kind: fc.constant('append' as const),
-        customer,
-        aggregate,
-        events: fc.integer({ min: 1, max: 3 }),
-      },
+      kind: fc.constant('append' as const),
+      customer,
+      aggregate,
+      events: fc.integer({ min: 1, max: 3 }),
     }),
   },
   {
     weight: 2,
     arbitrary: fc.record({
-      ...{ kind: fc.constant('remove' as const), customer },
+      kind: fc.constant('remove' as const),
+      customer,
       aggregate: fc.option(aggregate, { nil: undefined }),
     }),
   },
   {
     weight: 3,
     arbitrary: fc.record({
-      ...{ kind: fc.constant('value' as const), customer, name: fc.constantFrom('cart', 'note') },
+      kind: fc.constant('value' as const),
+      customer,
+      name: fc.constantFrom('cart', 'note'),
       value: fc.option(fc.constantFrom('tea', 'soap'), { nil: undefined }),
     }),
   },
@@ -122,7 +123,11 @@ async function backUp(
   const since = base === undefined ? undefined : await openBackup(base);
   const target = await DirectoryTarget.create(directory);
   await takeBackup({
-    ...{ admin, target, rate: new ByteRate(Number.POSITIVE_INFINITY), callOptions: {}, onProgress() {} },
+    admin,
+    target,
+    rate: new ByteRate(Number.POSITIVE_INFINITY),
+    callOptions: {},
+    onProgress() {},
     onNote: async () => undefined,
     since: since && { base: since, reference: sinceOf(since, directory) },
   });
@@ -257,8 +262,11 @@ describe('of streams that retain their latest events', () => {
   it('one customer comes back with each event counted once', async () => {
     const restoreAna = async (path: string) =>
       restoreCustomer({
-        ...{ client: clientOf(source), chain: await openChain(path), customerId: 'ana' },
-        ...{ untilMs: undefined, callOptions: {} },
+        client: clientOf(source),
+        chain: await openChain(path),
+        customerId: 'ana',
+        untilMs: undefined,
+        callOptions: {},
       });
     await visit(30);
     const whole = await backUp(source, join(directory, 'whole'), undefined);

@@ -50,7 +50,9 @@ function fill(storage: LoggedStorage, batch: RowBatch, oracle: Oracle, random: P
       const firstIndex =
         1 + random.between(random.chance(0.3) ? log.releasedTo : log.entries.length, log.entries.length);
       const entries = Array.from({ length: random.below(4) }, (_, offset) => ({
-        ...{ index: firstIndex + offset, term: random.below(2 ** 32), payload: bytes(version) },
+        index: firstIndex + offset,
+        term: random.below(2 ** 32),
+        payload: bytes(version),
         kind: random.pick(['command', 'configuration', 'empty'] as const),
       }));
       storage.append(batch, SLOTS[at]!, firstIndex, entries);

@@ -9,7 +9,9 @@ import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent, appendIdOf, eventsOf } from '../support/store-requests.js';
 
 const cart = defineAggregate({
-  ...{ type: 'cart', stateVersion: 1, initial: {} },
+  type: 'cart',
+  stateVersion: 1,
+  initial: {},
   events: { 'item-added': { schema: z.object({ sku: z.string() }), fold: (state) => state } },
 });
 const model = customerModel.withAggregates([cart]);

@@ -56,7 +56,9 @@ it('packed entries behave like an array, and rows that were read never change', 
             ? { index, removals: [] }
             : {
                 ...next.stream,
-                ...{ index, firstRevision: next.firstRevision, isHistory: next.isHistory },
+                index,
+                firstRevision: next.firstRevision,
+                isHistory: next.isHistory,
                 row: Buffer.alloc(next.rowSizeBytes, `row ${index} `),
               };
         packed.push(entry);

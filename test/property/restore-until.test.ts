@@ -24,7 +24,10 @@ import { times } from '../support/thorough.js';
 
 const counter = (type: string, more = {}) =>
   defineAggregate({
-    ...{ type, stateVersion: 1, initial: { steps: [] as number[] }, ...more },
+    type,
+    stateVersion: 1,
+    initial: { steps: [] as number[] },
+    ...more,
     events: {
       noted: {
         schema: z.strictObject({ step: z.int() }),

@@ -22,7 +22,10 @@ const fold = (state: { hash: number; count: number }, value: number) => ({
 const modelWith = (stateVersion: number, retain: { maxCount: number } | { maxAgeMs: number }) =>
   createModel([
     defineAggregate({
-      ...{ type: aggregateType, stateVersion, initial: { hash: 7, count: 0 }, retain },
+      type: aggregateType,
+      stateVersion,
+      initial: { hash: 7, count: 0 },
+      retain,
       events: {
         walked: {
           schema: z.strictObject({ value: z.int() }),
@@ -44,7 +47,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   {
     weight: 12,
     arbitrary: fc.record({
-      ...{ do: fc.constant('append' as const), customer },
+      do: fc.constant('append' as const),
+      customer,
       values: fc.array(fc.nat(999), { minLength: 1, maxLength: 12 }),
     }),
   },

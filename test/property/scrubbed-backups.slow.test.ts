@@ -116,7 +116,9 @@ class World {
     if (moment === undefined) return 0;
     let rewritten = 0;
     const { failures } = await scrubRepository({
-      ...{ location, removedUntilMs: moment.atMs, signal },
+      location,
+      removedUntilMs: moment.atMs,
+      signal,
       onWarning: (message) => expect.fail(message),
       onRewritten: () => rewritten++,
     });

@@ -16,8 +16,14 @@ test("a read that the disk refuses does not count as a failure of a consumer's h
   const { consumers } = a.node;
   const takeAfter = async (receivedId: number) => {
     const request = {
-      ...{ ...PROCESS, consumer: CONSUMER, start: { kind: 'beginning' } as const },
-      ...{ capacity: 1, waitMs: 100, receivedId, isLeaving: false, doneIds: [] },
+      ...PROCESS,
+      consumer: CONSUMER,
+      start: { kind: 'beginning' } as const,
+      capacity: 1,
+      waitMs: 100,
+      receivedId,
+      isLeaving: false,
+      doneIds: [],
     };
     const taken: Delivery[] = [];
     await cluster.eventually(

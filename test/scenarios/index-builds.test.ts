@@ -16,7 +16,10 @@ const NO_TAB: Tab = { sum: 0, billed: null };
 /** A bill depends on earlier events, which the index of bills does not list. */
 const defineTab = (type: string, retain?: { maxCount: number }) =>
   defineAggregate({
-    ...{ type, stateVersion: 1, initial: NO_TAB, ...(retain && { retain }) },
+    type,
+    stateVersion: 1,
+    initial: NO_TAB,
+    ...(retain && { retain }),
     events: {
       added: { schema: z.int(), fold: (tab, { data }) => ({ ...tab, sum: tab.sum + data }) },
       billed: { schema: z.null(), fold: (tab) => ({ ...tab, billed: tab.sum }) },
@@ -26,7 +29,10 @@ const tab = defineTab('tab');
 const shortTab = defineTab('short-tab', { maxCount: 2 });
 
 const byBill = defineIndex({
-  ...{ name: 'bill', version: 1, of: tab, events: ['billed'] },
+  name: 'bill',
+  version: 1,
+  of: tab,
+  events: ['billed'],
   keys: ({ billed }) => [billed ?? undefined],
 });
 const bySum = defineIndex({

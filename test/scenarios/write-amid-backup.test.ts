@@ -37,8 +37,14 @@ test("a backup keeps a consumer's write that ends after its target's moment and 
   // A handler's write is on its way to the till.
   await cluster.run(placeOrders(source, SHOPPER, 'tea'));
   const take = {
-    ...{ ...PROCESS, consumer: CONSUMER, start: { kind: 'beginning' } as const },
-    ...{ capacity: 1, waitMs: 100, receivedId: 0, isLeaving: false, doneIds: [] },
+    ...PROCESS,
+    consumer: CONSUMER,
+    start: { kind: 'beginning' } as const,
+    capacity: 1,
+    waitMs: 100,
+    receivedId: 0,
+    isLeaving: false,
+    doneIds: [],
   };
   const taken: Delivery[] = [];
   await cluster.eventually(

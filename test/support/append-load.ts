@@ -62,7 +62,8 @@ export class AppendLoad {
   ): AppendLoad {
     const { customerName, ...others } = options;
     return new AppendLoad({
-      ...{ clients, customerIds: customersByPartition(partitionCount, customerName) },
+      clients,
+      customerIds: customersByPartition(partitionCount, customerName),
       ...others,
     });
   }

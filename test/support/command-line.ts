@@ -54,7 +54,8 @@ export async function run(
     stdin: Object.assign(Readable.from([Buffer.from(options.stdin ?? '')]), {
       isTTY: options.columns !== undefined,
     }),
-    ...{ stdout, stderr },
+    stdout,
+    stderr,
     environment: options.environment ?? {},
     interrupted: options.interrupted ?? never,
     outputFailed: options.outputFailed ?? never,

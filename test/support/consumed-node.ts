@@ -92,8 +92,17 @@ export class ConsumedNode {
     const { sessionId = 'process' } = { ...this.request, ...more };
     const receivedId = this.receivedIds.get(sessionId) ?? 0;
     const request: TakeRequest = {
-      ...{ nodeId: '', consumer: MAIL, start: { kind: 'beginning' }, sessionId, capacity: 1000 },
-      ...{ waitMs: 0, receivedId, isLeaving: false, doneIds: [], ...this.request, ...more },
+      nodeId: '',
+      consumer: MAIL,
+      start: { kind: 'beginning' },
+      sessionId,
+      capacity: 1000,
+      waitMs: 0,
+      receivedId,
+      isLeaving: false,
+      doneIds: [],
+      ...this.request,
+      ...more,
     };
     const answer = this.consumers.takeEvents(request, anyCall);
     // No test should wait for the node's own poll.

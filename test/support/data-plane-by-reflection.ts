@@ -128,11 +128,14 @@ async function finds(service: DynamicService, customerId: string): Promise<void>
   const email = `${customerId}@example.com`;
   const changed = { type: 'email-changed', data: json({ email }) };
   await service.unary('Append', {
-    ...{ customer_id: customerId, append_id: uuidBytes(randomUUID()), events: [changed] },
+    customer_id: customerId,
+    append_id: uuidBytes(randomUUID()),
+    events: [changed],
   });
   const found = { customer_id: customerId, key: json(email) };
   expect(await service.unary('Find', { index: 'email', keys: { equals: json(email) } })).toEqual({
-    ...{ customers: [found], next_page_token: '' },
+    customers: [found],
+    next_page_token: '',
   });
   await expect(service.unary('ReadProjection', { projection: 'none' })).rejects.toThrow('no projection');
 }
@@ -142,7 +145,8 @@ async function consumes(service: DynamicService, customerId: string): Promise<vo
   const consumer = { name, aggregate_types: ['customer'], event_types: ['tagged'], beginning: {} };
   const session = { consumer, session_id: 'one' };
   await service.unary('Append', {
-    ...{ customer_id: customerId, append_id: uuidBytes(randomUUID()) },
+    customer_id: customerId,
+    append_id: uuidBytes(randomUUID()),
     events: [{ type: 'tagged', data: json({ tag: 'vip' }) }],
   });
   const take = () => service.unary('TakeEvents', { ...session, capacity: 1, wait_ms: 2000 });

@@ -202,8 +202,12 @@ export class FakeClient extends ClientWithoutCalls {
         this.#stream(customerId, event.aggregate).push(event);
       }
       const none = {
-        ...{ movedEvents: 0, removedEvents: 0, sessionToken: 's' },
-        ...{ values: 0, repeatedValues: 0, removedValues: 0 },
+        movedEvents: 0,
+        removedEvents: 0,
+        sessionToken: 's',
+        values: 0,
+        repeatedValues: 0,
+        removedValues: 0,
       };
       const [written, repeatedEvents] = known.length > 0 ? [0, events.length] : [events.length, 0];
       return { ...none, events: written, repeatedEvents, removals: removals.length };
@@ -276,7 +280,12 @@ class FakeSubscription implements Subscription {
 function storedEvent(event: RecordedEvent): domain.RecordedEvent {
   const { customerId, aggregate: aggregateType, type, version, data, metadata, isTimeGiven } = event;
   return {
-    ...{ customerId, aggregateType, type, version, isTimeGiven, revision: Number(event.revision) },
+    customerId,
+    aggregateType,
+    type,
+    version,
+    isTimeGiven,
+    revision: Number(event.revision),
     data: utf8Bytes(JSON.stringify(data)),
     metadata: Object.keys(metadata).length === 0 ? NO_BYTES : utf8Bytes(JSON.stringify(metadata)),
     occurredAtMs: event.occurredAt.getTime(),
@@ -292,7 +301,12 @@ function recorded(event: FakeEvent): RecordedEvent {
   const recordedAt = new Date(Date.UTC(2026, 0, 1 + event.revision));
   const { customerId, aggregate, appendId, type, data } = event;
   return {
-    ...{ customerId, aggregate, appendId, type, data, recordedAt },
+    customerId,
+    aggregate,
+    appendId,
+    type,
+    data,
+    recordedAt,
     revision: BigInt(event.revision),
     version: event.version ?? 1,
     metadata: event.metadata ?? {},

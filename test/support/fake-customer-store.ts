@@ -234,8 +234,16 @@ function recorded(
   const recordedAtMs = RECORDED_AT_MS + revision;
   const occurredAtMs = event.occurredAtMs ?? recordedAtMs;
   return {
-    ...{ customerId, aggregateType, appendId, revision, recordedAtMs },
-    ...{ type, version, data, metadata, occurredAtMs },
+    customerId,
+    aggregateType,
+    appendId,
+    revision,
+    recordedAtMs,
+    type,
+    version,
+    data,
+    metadata,
+    occurredAtMs,
   };
 }
 

@@ -33,15 +33,22 @@ export class FakeLauncher {
     });
     const host = `10.0.0.${number}`;
     const facts = {
-      ...{ address: `${host}:7400`, controlAddress: `${host}:7401`, gossipAddress: `${host}:7403` },
-      ...{ metricsAddress: `${host}:7404`, nodeId: nodeIdOf(number) },
+      address: `${host}:7400`,
+      controlAddress: `${host}:7401`,
+      gossipAddress: `${host}:7403`,
+      metricsAddress: `${host}:7404`,
+      nodeId: nodeIdOf(number),
     };
     if (this.broken.has(number)) {
       await appendFile(options.logFile, this.lastWords);
       finish({ exitCode: 5, signal: null });
     }
     const node: FakeNode = {
-      ...{ options, pid: 1000 + number, ended, end: finish, stops: () => stops },
+      options,
+      pid: 1000 + number,
+      ended,
+      end: finish,
+      stops: () => stops,
       ready: Promise.resolve(this.broken.has(number) ? undefined : facts),
       stop: () => {
         stops++;

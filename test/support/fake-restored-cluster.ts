@@ -120,7 +120,11 @@ export class FakeRestoredCluster {
   private get origin(): Origin {
     const { clusterId, indexBase, logs } = this;
     const parts = logs.map(({ range, index, restoredAtIndex }, partition) => ({
-      ...{ ...range, partition, index, restoredAtIndex, marks: [] },
+      ...range,
+      partition,
+      index,
+      restoredAtIndex,
+      marks: [],
     }));
     return { clusterId, indexBase, foundedPartitionCount: logs.length, takenAtMs: 0, restoredAtMs: 0, parts };
   }

@@ -16,8 +16,13 @@ export interface FeedRows extends Pick<FeedScope, 'keys' | 'scan' | 'tail' | 'ap
 export function feedOver(rows: FeedRows, filter: FeedFilter, cursor: Cursor): Feed {
   const { partition = 0, keys, scan, tail, encodeCursor = () => NO_BYTES, firstRevisionOf = () => 0 } = rows;
   const scope: FeedScope = {
-    ...{ partition, keys, scan, tail, feedStepEventsMax: Number.POSITIVE_INFINITY },
-    ...{ remote: undefined, restoredAtIndex: 0 },
+    partition,
+    keys,
+    scan,
+    tail,
+    feedStepEventsMax: Number.POSITIVE_INFINITY,
+    remote: undefined,
+    restoredAtIndex: 0,
     get appliedIndex() {
       return rows.appliedIndex;
     },

@@ -22,7 +22,11 @@ export async function startGuardedNode(options: StartNodeOptions = {}) {
   const rootToken = (await adminWith('').access.grant('root', rights)).token!;
   const { access } = adminWith(rootToken);
   return {
-    ...{ node, rootToken, access, clientWith, adminWith },
+    node,
+    rootToken,
+    access,
+    clientWith,
+    adminWith,
     root: clientWith(rootToken),
     grant: async (name: string, granted: Partial<Rights>) => (await access.grant(name, granted)).token!,
     command: (token: string, words: readonly string[], stdin?: string) =>

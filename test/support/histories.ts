@@ -12,8 +12,16 @@ export function aStoredEvent(
 ): RecordedEvent {
   const { type, data, metadata } = anOrder(`${revision}`);
   return {
-    ...{ customerId, aggregateType: 'customer', revision, type, version: 1, data, metadata },
-    ...{ appendId: appendIdOf(appendId), recordedAtMs: 5000 + appendId, occurredAtMs: 4000 },
+    customerId,
+    aggregateType: 'customer',
+    revision,
+    type,
+    version: 1,
+    data,
+    metadata,
+    appendId: appendIdOf(appendId),
+    recordedAtMs: 5000 + appendId,
+    occurredAtMs: 4000,
     isTimeGiven: true,
     ...more,
   };
@@ -21,8 +29,12 @@ export function aStoredEvent(
 
 export function aHistory(customerId: string, more: Partial<CustomerHistory>): CustomerHistory {
   return {
-    ...{ customerId, customerHash: customerHash('', customerId), customerDigest: NO_BYTES },
-    ...{ removals: [], removedAppends: [], events: [] },
+    customerId,
+    customerHash: customerHash('', customerId),
+    customerDigest: NO_BYTES,
+    removals: [],
+    removedAppends: [],
+    events: [],
     ...more,
   };
 }

@@ -157,7 +157,11 @@ export class HurtStore {
     });
     try {
       const report = await recoverStore({
-        ...{ storage, suspicion, signal, acceptsLoss, isNewCluster: this.isNewCluster },
+        storage,
+        suspicion,
+        signal,
+        acceptsLoss,
+        isNewCluster: this.isNewCluster,
         salvage: { line: async (text) => void lines.push(text) },
         damagedFiles: this.damagedFiles,
         log: new RecoveryLog(),

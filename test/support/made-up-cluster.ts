@@ -29,8 +29,13 @@ export function clusterView({
     replicas: partitions.filter(({ placement }) => placement.includes(member.nodeId)).length,
   }));
   return {
-    ...{ clusterId: 'c1u5te12', nodeId: nodeIdOf(1), version: 7, replicationFactor, featureLevel: 2 },
-    ...{ members: counted, partitions },
+    clusterId: 'c1u5te12',
+    nodeId: nodeIdOf(1),
+    version: 7,
+    replicationFactor,
+    featureLevel: 2,
+    members: counted,
+    partitions,
   };
 }
 
@@ -39,7 +44,11 @@ function memberView(number: number): MemberView {
   return {
     nodeId: nodeIdOf(number),
     addresses: { client: `${host}:7400`, control: `${host}:7401`, peer: `${host}:7402` },
-    ...{ zone: `zone-${number}`, status: 'active', health: 'alive', leaders: 0, replicas: 0 },
+    zone: `zone-${number}`,
+    status: 'active',
+    health: 'alive',
+    leaders: 0,
+    replicas: 0,
     featureLevelMax: 2,
   };
 }
@@ -55,7 +64,11 @@ function partitionView(
     nodeIdOf(((partition + at) % memberCount) + 1),
   );
   return {
-    ...{ partition, term: 2, configurationIndex: 1, placement, leaderNodeId: placement[0] },
+    partition,
+    term: 2,
+    configurationIndex: 1,
+    placement,
+    leaderNodeId: placement[0],
     start: Math.ceil((partition * 2 ** 32) / partitionCount),
     end: Math.ceil(((partition + 1) * 2 ** 32) / partitionCount),
     replicas: placement.map((nodeId, at) => ({ nodeId, replicaId: at + 1, role: 'voter' })),
@@ -65,14 +78,23 @@ function partitionView(
 /** What a member of it says of itself. */
 export function nodeView(cluster: ClusterView, nodeId: string): NodeView {
   return {
-    ...{ nodeId, clusterId: cluster.clusterId, softwareVersion: '1.2.3', movesInProgress: 0 },
+    nodeId,
+    clusterId: cluster.clusterId,
+    softwareVersion: '1.2.3',
+    movesInProgress: 0,
     model: summaryOf(builtInModel),
     derived: [],
     replicas: cluster.partitions
       .filter(({ replicas }) => replicas.some((replica) => replica.nodeId === nodeId))
       .map(({ partition, term, leaderNodeId, replicas }) => ({
-        ...{ partition, term, commitIndex: 20, appliedIndex: 20, lagEntries: 0, problem: '' },
-        ...{ sizeBytes: (partition + 1) * 2 ** 20, operations: 1000 },
+        partition,
+        term,
+        commitIndex: 20,
+        appliedIndex: 20,
+        lagEntries: 0,
+        problem: '',
+        sizeBytes: (partition + 1) * 2 ** 20,
+        operations: 1000,
         replicaId: replicas.find((replica) => replica.nodeId === nodeId)!.replicaId,
         role: leaderNodeId === nodeId ? 'leader' : 'follower',
       })),

@@ -52,15 +52,22 @@ export async function startMinio(): Promise<Minio> {
     stdio: 'ignore',
     env: {
       HOME: directory,
-      ...{ MINIO_ROOT_USER: ACCESS_KEY, MINIO_ROOT_PASSWORD: SECRET_KEY, MINIO_SITE_REGION: MINIO_REGION },
-      ...{ MINIO_UPDATE: 'off', MINIO_CALLHOME_ENABLE: 'off', MINIO_BROWSER: 'off' },
+      MINIO_ROOT_USER: ACCESS_KEY,
+      MINIO_ROOT_PASSWORD: SECRET_KEY,
+      MINIO_SITE_REGION: MINIO_REGION,
+      MINIO_UPDATE: 'off',
+      MINIO_CALLHOME_ENABLE: 'off',
+      MINIO_BROWSER: 'off',
     },
   });
   const exited = once(server, 'exit');
   const endpoint = `http://127.0.0.1:${port}`;
   process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED = 'true';
   const client = new S3Client({
-    ...{ endpoint, region: MINIO_REGION, forcePathStyle: true, defaultsMode: 'standard' },
+    endpoint,
+    region: MINIO_REGION,
+    forcePathStyle: true,
+    defaultsMode: 'standard',
     credentials: { accessKeyId: ACCESS_KEY, secretAccessKey: SECRET_KEY },
   });
   const stop = async () => {

@@ -88,9 +88,14 @@ export class MixedLoad {
   private async run(at: number): Promise<void> {
     const { client, callers, seed, pauseMs = PAUSE_MS } = this.options;
     const caller: Caller = {
-      ...{ name: `caller ${at}`, sessionName: `session ${at}`, session: client.session() },
-      ...{ chance: Prng.seeded(seed, at), removals: Prng.seeded(seed, at, 1) },
-      ...{ known: new Map(), lastAppends: new Map(), late: [] },
+      name: `caller ${at}`,
+      sessionName: `session ${at}`,
+      session: client.session(),
+      chance: Prng.seeded(seed, at),
+      removals: Prng.seeded(seed, at, 1),
+      known: new Map(),
+      lastAppends: new Map(),
+      late: [],
     };
     await pause((pauseMs * at) / callers);
     while (!this.isStopped) {

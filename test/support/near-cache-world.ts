@@ -163,13 +163,17 @@ class WorldConnection {
     const forward = this.world.pipe(() => isCut);
     const backward = this.world.pipe(() => isCut);
     const server = Object.assign(new EventEmitter(), {
-      ...{ cancelled: false, getDeadline: () => Number.POSITIVE_INFINITY, isPaused: () => false },
+      cancelled: false,
+      getDeadline: () => Number.POSITIVE_INFINITY,
+      isPaused: () => false,
       write: (answers: readonly ExchangeAnswer[], onTaken: () => void) => {
         const bytes = EXCHANGE.responseSerialize(answers);
         backward(() => client.emit('data', EXCHANGE.responseDeserialize(bytes)));
         onTaken();
       },
-      ...{ pause: () => {}, resume: () => {}, end: () => {} },
+      pause: () => {},
+      resume: () => {},
+      end: () => {},
     });
     const client = Object.assign(new EventEmitter(), {
       write: (frame: EncodedExchangeFrame, onTaken: () => void) => {
@@ -219,7 +223,9 @@ export class NearCacheWorld {
     const connections = {
       routeTo: () => ({ connection: this.route().connection, isPassedOn: false }),
       afterFailure: () => undefined,
-      ...{ recordFailure() {}, markUsed() {}, throwIfEnded() {} },
+      recordFailure() {},
+      markUsed() {},
+      throwIfEnded() {},
       pause: (delayMs: number) => new Promise<void>((resolve) => this.clock.schedule(delayMs, resolve)),
     };
     this.client = new NearCachedClient(

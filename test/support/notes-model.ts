@@ -18,7 +18,10 @@ export const NOTES_VIEWS = [
   defineIndex({ name: 'first-note', version: 1, of: notes, keys: ({ texts }) => [texts[0]] }),
   defineIndex({ name: 'any-note', version: 1, of: notes, eventKeys: ({ data }) => [data.text] }),
   defineProjection({
-    ...{ name: 'cents', version: 1, from: { aggregate: notes }, initial: 0 },
+    name: 'cents',
+    version: 1,
+    from: { aggregate: notes },
+    initial: 0,
     key: () => 'all',
     add: (total, { data }) => total + data.cents,
     merge: (a, b) => a + b,

@@ -10,8 +10,11 @@ const ANY_PORT = '127.0.0.1:0';
 export function startRealNode(options: StartNodeOptions = {}): Promise<RunningNode> {
   return startNode({
     ephemeral: options.postgres === undefined,
-    ...{ listen: ANY_PORT, controlListen: ANY_PORT, peerListen: ANY_PORT },
-    ...{ gossipListen: ANY_PORT, metricsListen: ANY_PORT },
+    listen: ANY_PORT,
+    controlListen: ANY_PORT,
+    peerListen: ANY_PORT,
+    gossipListen: ANY_PORT,
+    metricsListen: ANY_PORT,
     logger: silentLogger,
     ...options,
   });

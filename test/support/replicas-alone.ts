@@ -126,7 +126,10 @@ export class ReplicasAlone {
     this.writes = new BackgroundWriter(this.loop);
     this.slots = new SlotRegistry(shown, this.writes);
     const replicas = new Replicas({
-      ...{ cluster, open, frames, clock },
+      cluster,
+      open,
+      frames,
+      clock,
       rounds: new ReadRounds({
         clock,
         frames,

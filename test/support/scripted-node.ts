@@ -15,7 +15,9 @@ export async function scriptedNode(
 ): Promise<string> {
   const server = new Server({ 'grpc.max_send_message_length': -1 });
   const exchange = {
-    ...{ path: EXCHANGE.path, requestStream: true, responseStream: true },
+    path: EXCHANGE.path,
+    requestStream: true,
+    responseStream: true,
     requestSerialize: (bytes: Buffer) => bytes,
     requestDeserialize: EXCHANGE.requestDeserialize,
     responseSerialize: (bytes: Buffer) => bytes,

@@ -15,18 +15,34 @@ export function table(rows: readonly Row[]): string {
 /** A paid order with one item, as Shopify exports it. */
 export function shopifyOrder(email: string, number: number, total: number, more: Row = {}): Row {
   return {
-    ...{ Name: `#${number}`, Email: email, 'Financial Status': 'paid', Currency: 'EUR', Total: total },
-    ...{ 'Created at': '2024-10-01 12:00:00 +0000', 'Paid at': '2024-10-01 12:00:05 +0000' },
-    ...{ 'Lineitem quantity': 1, 'Lineitem name': 'Basket', 'Lineitem price': total },
-    ...{ 'Payment Method': 'Stripe', 'Refunded Amount': 0, 'Outstanding Balance': 0, ...more },
+    Name: `#${number}`,
+    Email: email,
+    'Financial Status': 'paid',
+    Currency: 'EUR',
+    Total: total,
+    'Created at': '2024-10-01 12:00:00 +0000',
+    'Paid at': '2024-10-01 12:00:05 +0000',
+    'Lineitem quantity': 1,
+    'Lineitem name': 'Basket',
+    'Lineitem price': total,
+    'Payment Method': 'Stripe',
+    'Refunded Amount': 0,
+    'Outstanding Balance': 0,
+    ...more,
   };
 }
 
 /** A payment as Stripe's dashboard exports it, at the time of `shopifyOrder`. */
 export function stripePayment(email: string, id: string, amount: number, more: Row = {}): Row {
   return {
-    ...{ id, 'Created date (UTC)': '2024-10-01 12:00:05', Amount: amount, 'Amount Refunded': 0 },
-    ...{ Currency: 'eur', Status: 'Paid', 'Customer Email': email, ...more },
+    id,
+    'Created date (UTC)': '2024-10-01 12:00:05',
+    Amount: amount,
+    'Amount Refunded': 0,
+    Currency: 'eur',
+    Status: 'Paid',
+    'Customer Email': email,
+    ...more,
   };
 }
 
@@ -55,9 +71,12 @@ export class ImportedShop {
     const { orders, spend } = lookup.state;
     const { placedMinor = 0, cancelledMinor = 0, paidMinor = 0, refundedMinor = 0 } = spend.EUR ?? {};
     return {
-      ...{ orders: orders.placed, items: orders.itemsPlaced - orders.itemsCancelled },
-      ...{ placed: placedMinor / 100, cancelled: cancelledMinor / 100 },
-      ...{ paid: paidMinor / 100, refunded: refundedMinor / 100 },
+      orders: orders.placed,
+      items: orders.itemsPlaced - orders.itemsCancelled,
+      placed: placedMinor / 100,
+      cancelled: cancelledMinor / 100,
+      paid: paidMinor / 100,
+      refunded: refundedMinor / 100,
     };
   }
 

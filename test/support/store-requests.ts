@@ -47,7 +47,8 @@ export function aWrite(
   more: Partial<WriteRequest> = {},
 ): WriteRequest {
   const changes = values.map(({ value, ttlMs = 0, ...change }) => ({
-    ...{ ...change, ttlMs },
+    ...change,
+    ttlMs,
     ...(value !== undefined && { value: utf8Bytes(JSON.stringify(value)) }),
   }));
   return { customerId, appendId: NO_BYTES, streams: [], values: changes, ...more };

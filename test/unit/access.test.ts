@@ -26,8 +26,12 @@ const rightsOf = (given: Partial<Rights>): Rights => ({
 });
 const tokenOf = (text: string) => ({ hash: hexText(sha256Digest(utf8Bytes(text))), validMs: 0 });
 const grant = (name: string, rights: Partial<Rights> = {}, commonName = ''): AccessChange => ({
-  ...{ kind: 'grant', name, commonName, unmasks: false },
-  ...{ rights: rightsOf(rights), token: tokenOf(name) },
+  kind: 'grant',
+  name,
+  commonName,
+  unmasks: false,
+  rights: rightsOf(rights),
+  token: tokenOf(name),
 });
 const revoke = (name: string, rights?: Partial<Rights>): AccessChange => ({
   kind: 'revoke',

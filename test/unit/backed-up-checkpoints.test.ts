@@ -46,7 +46,11 @@ function mail(
   filter = ORDERS,
 ): BackedUpCheckpoint[] {
   return filter.aggregateTypes.map((aggregateType) => ({
-    ...{ id: `consumer/mail/${aggregateType}`, aggregateType, isByCustomer: true, hasRows: true, cursor },
+    id: `consumer/mail/${aggregateType}`,
+    aggregateType,
+    isByCustomer: true,
+    hasRows: true,
+    cursor,
     fingerprint: fingerprintOf(filter, beginning),
   }));
 }
@@ -111,15 +115,22 @@ describe('the plan of a restore', () => {
 
 describe('a section of views and consumers', () => {
   const write = (customerId: string, ...aggregateTypes: string[]): WriteRequest => ({
-    ...{ customerId, appendId: new Uint8Array(16), values: [] },
+    customerId,
+    appendId: new Uint8Array(16),
+    values: [],
     streams: aggregateTypes.map((aggregateType) => ({
-      ...{ aggregateType, expected: { kind: 'any' } },
+      aggregateType,
+      expected: { kind: 'any' },
       events: [{ type: 'noted', data: utf8Bytes(`"for ${customerId}"`), metadata: NO_BYTES }],
     })),
   });
   const total = (key: string, value = utf8Bytes('1')) => ({ key: encodeKey(key), value, expiresAtMs: 0 });
   const rows = (keeperId: string, more: Partial<DerivedRowsChunk>): CheckpointsChunk => ({
-    ...{ kind: 'rows', keeperId, customers: [], totals: [], ...more },
+    kind: 'rows',
+    keeperId,
+    customers: [],
+    totals: [],
+    ...more,
   });
   const scanning = at(ALL, 3, {
     scan: { toIndex: 9, last: { customerId: 'LEAVER', aggregateType: 'shop', revision: 0 } },

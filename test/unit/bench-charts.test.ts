@@ -34,9 +34,18 @@ describe('charts of a benchmark', () => {
   it('of latency have a line for each who and load', () => {
     const latencies = ['get', 'getMany'].flatMap((how) =>
       [0.25, 0.75].map((share) => ({
-        ...{ scenario: 'lookups', system: 'Ringfold', how, share, calls: 10 },
-        ...{ ratePerSecond: 4000 * share, answeredPerSecond: 4000 * share },
-        ...{ p50Ms: 0.3, p90Ms: 0.6, p99Ms: 1.5, p999Ms: 4, maxMs: 12 },
+        scenario: 'lookups',
+        system: 'Ringfold',
+        how,
+        share,
+        calls: 10,
+        ratePerSecond: 4000 * share,
+        answeredPerSecond: 4000 * share,
+        p50Ms: 0.3,
+        p90Ms: 0.6,
+        p99Ms: 1.5,
+        p999Ms: 4,
+        maxMs: 12,
       })),
     );
     const [chart] = drawCharts({ ...nothing, latencies });

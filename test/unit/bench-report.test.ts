@@ -112,7 +112,11 @@ describe('the report of a benchmark', () => {
       perSecond: number,
       ratio?: number,
     ) => ({
-      ...{ scenario, callers, system, how, perSecond: spreadOf([perSecond]) },
+      scenario,
+      callers,
+      system,
+      how,
+      perSecond: spreadOf([perSecond]),
       ratio: ratio === undefined ? undefined : spreadOf([ratio]),
     });
     const figures = [

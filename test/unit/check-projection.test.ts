@@ -3,7 +3,9 @@ import { checkProjection, defineAggregate, defineProjection, z } from '../../src
 import { thrownBy } from '../support/thrown-by.js';
 
 const counter = defineAggregate({
-  ...{ type: 'counter', stateVersion: 1, initial: 0 },
+  type: 'counter',
+  stateVersion: 1,
+  initial: 0,
   events: {
     counted: { schema: z.int(), fold: (state, event) => state + event.data },
     reset: { schema: z.null(), fold: () => 0 },
@@ -12,7 +14,10 @@ const counter = defineAggregate({
 type Definition = Parameters<typeof defineProjection<typeof counter, unknown, 'counted' | 'reset'>>[0];
 
 const sums = {
-  ...{ name: 'sums', version: 1, from: { aggregate: counter }, initial: 0 },
+  name: 'sums',
+  version: 1,
+  from: { aggregate: counter },
+  initial: 0,
   key: (event: { data: unknown }) => (event.data === null ? undefined : Math.abs(Number(event.data)) % 2),
   add: (total: number, event: { data: unknown }): unknown => total + Number(event.data),
   merge: (a: number, b: number): unknown => a + b,
@@ -29,7 +34,9 @@ it('counts the events of a test by key, in the order of the keys', () => {
 
 it('counts by customer, with the state after each event, and begins again after a drop', () => {
   const totals = define({
-    ...{ key: undefined, merge: undefined, initial: [] },
+    key: undefined,
+    merge: undefined,
+    initial: [],
     add: (total: unknown[], event: { type: string; state: unknown }) =>
       event.type === 'reset' ? undefined : [...total, event.state],
   });
@@ -62,7 +69,9 @@ it('takes the time of an event as a client does, or in milliseconds', () => {
 
 it('takes any data that the schema accepts, even if it is not JSON', () => {
   const visits = defineAggregate({
-    ...{ type: 'visits', stateVersion: 1, initial: 0 },
+    type: 'visits',
+    stateVersion: 1,
+    initial: 0,
     events: { seen: { schema: z.coerce.string().default('never'), fold: (state) => state + 1 } },
   });
   const events = [undefined, new Date(0)].map((data) => ({ type: 'seen', data }));

@@ -25,7 +25,9 @@ function counting(partitions: readonly (readonly KeyRow[])[], pageRows: number) 
   const map = new PartitionMap(equalKeyRanges(partitions.length));
   let pages = 0;
   const count = new ClashCount({
-    ...{ indexes: [older, login], clock, ownership: { map, owns: () => true } },
+    indexes: [older, login],
+    clock,
+    ownership: { map, owns: () => true },
     queries: {
       keysOf: async (index, { start }, after) => {
         expect(index).toBe(login);
@@ -49,7 +51,9 @@ it('finds the keys that several customers have, in whichever partitions these ar
       async (places, pageRows) => {
         const unique = [...new Map(places.map((one) => [`${one.key} ${one.customer}`, one])).values()];
         const rows = unique.map(({ key, customer }) => ({
-          ...{ key: encodeKey(key), who: Uint8Array.of(customer), value: new Uint8Array(0) },
+          key: encodeKey(key),
+          who: Uint8Array.of(customer),
+          value: new Uint8Array(0),
         }));
         const partitions = [0, 1, 2].map((at) =>
           rows.filter(({ who }) => who[0]! % 3 === at).sort(comparePlaces),

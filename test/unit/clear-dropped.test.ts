@@ -16,7 +16,7 @@ it('rows of a dropped view are cleared, but not those of a view that has just be
     for (const checkpoint of [1, 2, 3])
       batch.put(keys.ofCheckpoint('total', checkpoint, Buffer.of(7)), NO_BYTES);
   });
-  const second = { ...{ id: 'projection/a/2', number: 2, counter: 1, cursor: NO_BYTES }, fingerprint: '' };
+  const second = { id: 'projection/a/2', number: 2, counter: 1, cursor: NO_BYTES, fingerprint: '' };
   const known: Checkpoints = {
     keepers: [{ ...second, aggregateType: 'customer', isByCustomer: false }],
     // The third is on disk, and not published yet.

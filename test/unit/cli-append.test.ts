@@ -40,7 +40,11 @@ describe('ringfold append', () => {
     );
     expect(await run(words, { client })).toMatchObject({ exitCode: 0 });
     expect(client.log[1]).toMatchObject({
-      ...{ aggregate: 'cart', revision: 1n, data: [1], version: 3, metadata: { by: 'web' } },
+      aggregate: 'cart',
+      revision: 1n,
+      data: [1],
+      version: 3,
+      metadata: { by: 'web' },
       occurredAt: new Date('2026-01-31T08:00:00Z'),
     });
   });
@@ -49,8 +53,13 @@ describe('ringfold append', () => {
     const { stdout, client } = await run(['append', 'alice', 'tagged', '--json']);
     const result = JSON.parse(stdout);
     expect(result).toEqual({
-      ...{ customerId: 'alice', aggregate: 'customer', firstRevision: 0, lastRevision: 0, repeated: false },
-      ...{ appendId: expect.stringMatching(/^[0-9a-f-]{36}$/), sessionToken: 's' },
+      customerId: 'alice',
+      aggregate: 'customer',
+      firstRevision: 0,
+      lastRevision: 0,
+      repeated: false,
+      appendId: expect.stringMatching(/^[0-9a-f-]{36}$/),
+      sessionToken: 's',
     });
     const again = await run(['append', 'alice', 'tagged', '--append-id', result.appendId], { client });
     expect(again.stdout).toContain('already appended  alice revision 0');

@@ -125,7 +125,8 @@ it('ringfold removals goes on when a partition is split meanwhile', async () => 
   const piece = (...hashes: number[]): SnapshotPiece => ({
     ...nothing,
     histories: CUSTOMER_STORE_SERVICE.export.responseSerialize({
-      ...{ customers: hashes.map(removed), cursor: NO_BYTES },
+      customers: hashes.map(removed),
+      cursor: NO_BYTES,
     }),
   });
   let isSplit = false;
@@ -153,12 +154,25 @@ describe('regular backups', () => {
     const startedAt = new Date(Date.UTC(2026, 0, 1) + hour * HOUR_MS).toISOString();
     const path = join(directory, startedAt.replace(/:/g, '-'));
     const manifest: Manifest = {
-      ...{ format: HISTORY_FORMAT, id: `b${hour}`, clusterId: 'c', startedAt, finishedAt: startedAt },
+      format: HISTORY_FORMAT,
+      id: `b${hour}`,
+      clusterId: 'c',
+      startedAt,
+      finishedAt: startedAt,
       ...(since !== undefined && { since: { id: `b${since}`, directory: 'x' } }),
       parts: [
         {
-          ...{ partition: 0, start: 0, end: 2 ** 32, index: 1, mark: 1, takenAt: startedAt },
-          ...{ file: 'range-00000000.backup', sizeBytes: 0, events: 0, values: 0, removals: 0 },
+          partition: 0,
+          start: 0,
+          end: 2 ** 32,
+          index: 1,
+          mark: 1,
+          takenAt: startedAt,
+          file: 'range-00000000.backup',
+          sizeBytes: 0,
+          events: 0,
+          values: 0,
+          removals: 0,
         },
       ],
     };

@@ -18,7 +18,8 @@ describe('ringfold drain', () => {
     const members = new FakeMembers();
     const result = await run(['drain', nodeIdOf(2)], { adminAt: members.at });
     expect(result).toMatchObject({
-      ...{ exitCode: 0, stderr: '' },
+      exitCode: 0,
+      stderr: '',
       stdout:
         `${nodeIdOf(2)} (10.0.0.2:7400) is draining. Its 6 replicas move to other nodes, then it is removed and stops.\n` +
         'To watch, run `ringfold status --watch`. To cancel, run `ringfold undrain`.\n',

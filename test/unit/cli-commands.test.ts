@@ -26,7 +26,11 @@ describe('ringfold remove', () => {
       client,
     });
     expect(JSON.parse(result.stdout)).toEqual({
-      ...{ customerId: 'alice', aggregate: 'cart', removedStreams: 1, removedValues: 0, sessionToken: 's' },
+      customerId: 'alice',
+      aggregate: 'cart',
+      removedStreams: 1,
+      removedValues: 0,
+      sessionToken: 's',
     });
     expect(client.log).toMatchObject([{ aggregate: 'customer' }]);
   });
@@ -118,9 +122,15 @@ describe('ringfold generate', () => {
 describe('ringfold start', () => {
   const node = (more: Partial<RunningNode> = {}): RunningNode & { stops: number } => ({
     stops: 0,
-    ...{ address: '127.0.0.1:7500', controlAddress: '127.0.0.1:7501', peerAddress: '127.0.0.1:7502' },
-    ...{ gossipAddress: '127.0.0.1:7503', metricsAddress: '127.0.0.1:7504' },
-    ...{ nodeId: 'n1', clusterId: 'c1', dataDirectory: './ringfold-data', partitionCount: 64 },
+    address: '127.0.0.1:7500',
+    controlAddress: '127.0.0.1:7501',
+    peerAddress: '127.0.0.1:7502',
+    gossipAddress: '127.0.0.1:7503',
+    metricsAddress: '127.0.0.1:7504',
+    nodeId: 'n1',
+    clusterId: 'c1',
+    dataDirectory: './ringfold-data',
+    partitionCount: 64,
     quarantined: [],
     isUpgradeWaiting: false,
     stopped: new Promise(() => {}),
@@ -191,7 +201,8 @@ Ctrl-C stops it.
     async (npmCommand) => {
       const running = node({ address: '127.0.0.1:7400', controlAddress: '127.0.0.1:7401' });
       const { stdout } = await run(['start'], {
-        ...{ startNode: async () => running, interrupted: AbortSignal.abort() },
+        startNode: async () => running,
+        interrupted: AbortSignal.abort(),
         environment: { npm_command: npmCommand },
       });
       expect(stdout).toContain('\n  npx ringfold get alice\n');
@@ -218,7 +229,8 @@ Ctrl-C stops it.
   it('suggests another one with the same model, as a shell takes it', async () => {
     const models = ['--model', './cart.ts', '--model', "./Ana's models/visits.ts"];
     const { stdout } = await run(['start', ...models], {
-      ...{ startNode: async () => node(), interrupted: AbortSignal.abort() },
+      startNode: async () => node(),
+      interrupted: AbortSignal.abort(),
     });
     expect(stdout).toContain(`
   ringfold start --data-dir ./ringfold-data-7510 --listen 127.0.0.1:7510 \\
@@ -230,7 +242,8 @@ Ctrl-C stops it.
   it('suggests another one only where it could listen', async () => {
     const suggested = async (free: readonly number[]) => {
       const { stdout } = await run(['start'], {
-        ...{ startNode: async () => node(), interrupted: AbortSignal.abort() },
+        startNode: async () => node(),
+        interrupted: AbortSignal.abort(),
         areFree: async ({ port }, portCount) => portCount === 5 && free.includes(port),
       });
       return /start --data-dir (\S+) --listen (\S+)/.exec(stdout)?.slice(1);
@@ -275,19 +288,17 @@ Ctrl-C stops it.
     const options = { startNode: async () => running, interrupted: AbortSignal.abort() };
     const result = await run(['start', '--json'], options);
     expect(JSON.parse(result.stdout)).toEqual({
-      ...{
-        address: '127.0.0.1:7500',
-        controlAddress: '127.0.0.1:7501',
-        peerAddress: '127.0.0.1:7502',
-        gossipAddress: '127.0.0.1:7503',
-        metricsAddress: '127.0.0.1:7504',
-        nodeId: 'n1',
-        clusterId: 'c1',
-        dataDirectory: null,
-        partitionCount: 64,
-        quarantined: [],
-        pid: process.pid,
-      },
+      address: '127.0.0.1:7500',
+      controlAddress: '127.0.0.1:7501',
+      peerAddress: '127.0.0.1:7502',
+      gossipAddress: '127.0.0.1:7503',
+      metricsAddress: '127.0.0.1:7504',
+      nodeId: 'n1',
+      clusterId: 'c1',
+      dataDirectory: null,
+      partitionCount: 64,
+      quarantined: [],
+      pid: process.pid,
     });
   });
 
@@ -312,7 +323,10 @@ Ctrl-C stops it.
       },
     });
     expect(config).toMatchObject({
-      ...{ partitions: 8, foldCacheBytes: 2 * 1024 * 1024, listen: '127.0.0.1:0', ephemeral: true },
+      partitions: 8,
+      foldCacheBytes: 2 * 1024 * 1024,
+      listen: '127.0.0.1:0',
+      ephemeral: true,
       model: ['./a.ts', './b.ts'],
     });
   });

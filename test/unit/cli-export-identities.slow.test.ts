@@ -168,7 +168,8 @@ describe('with access control', () => {
     const { exitCode, stderr } = await run(
       ['access', 'grant', 'billing', '--masked', '--control', node.controlAddress],
       {
-        ...{ connectAdmin, environment: { RINGFOLD_TOKEN: ops } },
+        connectAdmin,
+        environment: { RINGFOLD_TOKEN: ops },
         connectError: new RingfoldError('UNAVAILABLE', 'the data port is closed'),
       },
     );

@@ -10,7 +10,9 @@ import { runAt, startRealNode } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const of = defineAggregate({
-  ...{ type: 'door', stateVersion: 1, initial: 0 },
+  type: 'door',
+  stateVersion: 1,
+  initial: 0,
   events: {
     opened: { schema: z.object({ by: z.string(), floor: z.int().optional() }), fold: (count) => count + 1 },
   },

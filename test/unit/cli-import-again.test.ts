@@ -8,7 +8,8 @@ interface Line {
 }
 
 const order = (totalMinor: number, more: Line = {}): Line => ({
-  ...{ customerId: 'mia', type: 'order-placed' },
+  customerId: 'mia',
+  type: 'order-placed',
   data: { orderId: 'B-7', itemCount: 2, total: { amountMinor: totalMinor, currency: 'EUR' } },
   ...more,
 });
@@ -55,7 +56,8 @@ describe('an order that is imported again', () => {
     const note = (text: string) => ({ customerId: 'mia', key: 'note-3', type: 'note-added', data: { text } });
     await importing(client, [note('hello')]);
     expect(await importing(client, [note('hello'), { ...note('hello'), key: 'note-4' }])).toMatchObject({
-      ...{ events: 1, repeatedEvents: 1 },
+      events: 1,
+      repeatedEvents: 1,
     });
     expect(
       await importing(client, [{ ...note('hello'), appendId: '7c0e6a3e-52a1-4f7e-9a39-0f6d5c1e2b11' }]),
@@ -79,7 +81,9 @@ describe('an order that has changed since it was imported', () => {
     const client = new FakeClient();
     await importing(client, [order(100)]);
     expect(await importing(client, [order(250)], '--on-change', 'skip')).toMatchObject({
-      ...{ exitCode: 0, events: 0, changedEvents: 1 },
+      exitCode: 0,
+      events: 0,
+      changedEvents: 1,
     });
     expect(client.log).toHaveLength(1);
   });

@@ -7,7 +7,9 @@ import { runAt, startRealNode } from '../support/real-node.js';
 
 const order = (customerId: string, orderId: string, amountMinor: number) =>
   JSON.stringify({
-    ...{ customerId, type: 'order-placed', occurredAt: '2025-02-03T10:00:00Z' },
+    customerId,
+    type: 'order-placed',
+    occurredAt: '2025-02-03T10:00:00Z',
     data: { orderId, itemCount: 1, total: { amountMinor, currency: 'EUR' } },
   });
 const tag = (customerId: string, more = {}) =>
@@ -47,7 +49,10 @@ describe('import --dry-run', () => {
   it('counts new and stored events apart, and shows the new ones', async () => {
     await foreseen([order('ute', 'U-1', 100)]);
     expect(await foreseen([order('ute', 'U-1', 100), order('ute', 'U-2', 250)])).toMatchObject({
-      ...{ exitCode: 0, events: 1, repeatedEvents: 1, sums: { 'order-placed EUR': 250 } },
+      exitCode: 0,
+      events: 1,
+      repeatedEvents: 1,
+      sums: { 'order-placed EUR': 250 },
       firstEvents: [{ data: { orderId: 'U-2' } }],
     });
   });

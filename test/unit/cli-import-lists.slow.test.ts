@@ -215,7 +215,9 @@ describe('lists of other sources', () => {
     await importing(list('k@lists.test', { phone: '+44 20 5550 0102', tags: 'gold' }));
     await importing(stripe('cus_k,k@lists.test,Nia Okafor,,2024-02-02 08:00,1.00'));
     expect(await files.state('k@lists.test')).toMatchObject({
-      ...{ profile: { phone: '+44 20 5550 0102' }, tags: ['gold'], registeredAtMs: Date.UTC(2024, 1, 2, 8) },
+      profile: { phone: '+44 20 5550 0102' },
+      tags: ['gold'],
+      registeredAtMs: Date.UTC(2024, 1, 2, 8),
     });
   });
 
@@ -267,7 +269,8 @@ describe('lists of other sources', () => {
       'Europe/Riga',
     );
     expect(await files.state('o@lists.test')).toMatchObject({
-      ...{ profile: { name: 'Oda', address: { city: 'Riga' } }, registeredAtMs: Date.UTC(2024, 0) },
+      profile: { name: 'Oda', address: { city: 'Riga' } },
+      registeredAtMs: Date.UTC(2024, 0),
     });
   });
 

@@ -20,7 +20,11 @@ async function importing(mapping: object, lines: readonly string[], ...words: st
 }
 
 const bills = (data: object, event: object = {}) => ({
-  ...{ customerId: 'Guest', rowsOf: 'Bill', aggregate: 'stay', currency: 'CHF', timeZone: 'UTC' },
+  customerId: 'Guest',
+  rowsOf: 'Bill',
+  aggregate: 'stay',
+  currency: 'CHF',
+  timeZone: 'UTC',
   events: [{ type: 'billed', key: 'bill-{Bill}', data, ...event }],
 });
 const amountIn = (column: string, more = {}) => bills({ total: { amount: column, ...more } });
@@ -157,7 +161,9 @@ describe('rows that are not adjacent', () => {
 
 describe('a JSON record', () => {
   const visits = (data: object) => ({
-    ...{ customerId: 'user.id', aggregate: 'activity', currency: 'EUR' },
+    customerId: 'user.id',
+    aggregate: 'activity',
+    currency: 'EUR',
     events: [{ type: 'visited', key: '{id}', data }],
   });
   const visit =

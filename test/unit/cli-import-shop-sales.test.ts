@@ -26,8 +26,12 @@ describe('orders of Shopify', () => {
     `${name},${email},2024-04-01 10:00:00 +0200,EUR,50.00,${facts},2,Kite,K-1,20.00`;
   const secondItem = '#9,kim@example.org,,,,,,,1,Line,,10.00';
   const order = {
-    ...{ name: '#9', email: 'kim@example.org', created_at: '2024-04-01T10:00:00+02:00', currency: 'EUR' },
-    ...{ total_price: '50.00', financial_status: 'partially_refunded' },
+    name: '#9',
+    email: 'kim@example.org',
+    created_at: '2024-04-01T10:00:00+02:00',
+    currency: 'EUR',
+    total_price: '50.00',
+    financial_status: 'partially_refunded',
     line_items: [
       {
         quantity: 2,
@@ -79,13 +83,12 @@ describe('orders of Shopify', () => {
     ];
     const set = (amount: string) => ({ shopMoney: { amount, currencyCode: 'EUR' } });
     const node = {
-      ...{
-        name: '#9',
-        email: order.email,
-        createdAt: order.created_at,
-        displayFinancialStatus: 'PARTIALLY_REFUNDED',
-      },
-      ...{ totalPriceSet: set('50.0'), totalRefundedSet: set('7.0') },
+      name: '#9',
+      email: order.email,
+      createdAt: order.created_at,
+      displayFinancialStatus: 'PARTIALLY_REFUNDED',
+      totalPriceSet: set('50.0'),
+      totalRefundedSet: set('7.0'),
       lineItems: {
         edges: order.line_items.map(({ quantity, name, sku, price }) => ({
           node: { quantity, name, sku, originalUnitPriceSet: set(price) },
@@ -220,15 +223,14 @@ describe('orders of WooCommerce', () => {
 
   it('come from the API with equal refunds, times in UTC, and guests', async () => {
     const order = (number: string, customer_id: number) => ({
-      ...{
-        number,
-        customer_id,
-        status: 'completed',
-        currency: 'EUR',
-        total: '30.00',
-        billing: { email: '' },
-      },
-      ...{ date_created: '2024-04-01T19:00:00', date_created_gmt: '2024-04-01T10:00:00' },
+      number,
+      customer_id,
+      status: 'completed',
+      currency: 'EUR',
+      total: '30.00',
+      billing: { email: '' },
+      date_created: '2024-04-01T19:00:00',
+      date_created_gmt: '2024-04-01T10:00:00',
       line_items: [{ name: 'Tea', quantity: 3, price: 3.3333333333333335 }],
       refunds: [{ total: '-2.00' }, { total: '-2.00' }],
     });
@@ -267,12 +269,20 @@ describe('orders of WooCommerce', () => {
 
 describe('payments from the API of Stripe', () => {
   const charge = (more = {}) => ({
-    ...{ id: 'ch_1', object: 'charge', amount: 1200, currency: 'eur', created: 1_711_965_600 },
-    ...{ status: 'succeeded', captured: true, billing_details: { email: 'max@example.org' }, ...more },
+    id: 'ch_1',
+    object: 'charge',
+    amount: 1200,
+    currency: 'eur',
+    created: 1_711_965_600,
+    status: 'succeeded',
+    captured: true,
+    billing_details: { email: 'max@example.org' },
+    ...more,
   });
   const intent = (latest_charge: unknown) => ({
     ...charge({ id: 'pi_1', object: 'payment_intent', receipt_email: 'max@example.org' }),
-    ...{ amount_received: 1200, latest_charge },
+    amount_received: 1200,
+    latest_charge,
   });
   const list = (...data: object[]) => ({ object: 'list', data });
 

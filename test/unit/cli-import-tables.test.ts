@@ -374,14 +374,14 @@ describe('exports of shops and CRMs', () => {
 
   it('of an API, whose orders are those of the table', async () => {
     const order = {
-      ...{
-        id: 9,
-        name: '#77',
-        email: 'Ugo@example.org',
-        created_at: '2024-02-03T10:00:00+01:00',
-        currency: 'EUR',
-      },
-      ...{ total_price: '2310.40', line_items: [{ quantity: 1 }, { quantity: 4 }], customer: { id: 5 } },
+      id: 9,
+      name: '#77',
+      email: 'Ugo@example.org',
+      created_at: '2024-02-03T10:00:00+01:00',
+      currency: 'EUR',
+      total_price: '2310.40',
+      line_items: [{ quantity: 1 }, { quantity: 4 }],
+      customer: { id: 5 },
     };
     const { client } = await importing(table());
     const { stdout } = await importing(JSON.stringify({ orders: [order] }), [], client);
@@ -416,12 +416,10 @@ describe('a mapping of one’s own', () => {
     const { client } = await withMapping({}, ['--currency', 'NOK']);
     expect(client.log).toMatchObject([
       {
-        ...{
-          customerId: '007',
-          aggregate: 'loan',
-          type: 'lent',
-          occurredAt: new Date('2024-01-02T07:00:00Z'),
-        },
+        customerId: '007',
+        aggregate: 'loan',
+        type: 'lent',
+        occurredAt: new Date('2024-01-02T07:00:00Z'),
         data: { title: 'Dune', days: 14, fee: { amountMinor: 150, currency: 'NOK' } },
       },
     ]);

@@ -26,8 +26,13 @@ describe('ringfold import', () => {
     const first = await importing(stdin, client);
     expect(first).toMatchObject({ exitCode: 0, stderr: '' });
     expect(JSON.parse(first.stdout)).toEqual({
-      ...{ file: 'stdin', lines: 4, events: 3, repeatedEvents: 0, failed: 0 },
-      ...{ seconds: expect.any(Number), eventsPerSecond: expect.any(Number) },
+      file: 'stdin',
+      lines: 4,
+      events: 3,
+      repeatedEvents: 0,
+      failed: 0,
+      seconds: expect.any(Number),
+      eventsPerSecond: expect.any(Number),
       reconciliation: expect.objectContaining({
         mapping: null,
         rows: { read: 3, used: 3, leftOut: 0, bad: 0 },
@@ -152,8 +157,11 @@ describe('ringfold import', () => {
     const json = await importing(stdin, client, '--keep-going', '--format', 'jsonl');
     expect(JSON.parse(json.stderr.split('\n')[0]!)).toEqual({
       badLine: {
-        ...{ file: 'stdin', line: 2, code: 'INVALID_ARGUMENT' },
-        ...{ message: 'it is not JSON', text: 'garbage 0 \u001b' },
+        file: 'stdin',
+        line: 2,
+        code: 'INVALID_ARGUMENT',
+        message: 'it is not JSON',
+        text: 'garbage 0 \u001b',
       },
     });
   });

@@ -41,7 +41,10 @@ describe('a line of jsonl', () => {
       expected: 4,
       events: [
         {
-          ...{ type: 'item-added', data: 1, version: 2, metadata: { by: 'web' } },
+          type: 'item-added',
+          data: 1,
+          version: 2,
+          metadata: { by: 'web' },
           occurredAt: new Date('2026-01-31T08:00:00Z'),
         },
         { type: 'item-added', data: null },
@@ -120,9 +123,17 @@ describe('a line of jsonl', () => {
 describe('the lines of an export', () => {
   const line = (revision: number, more: object = {}, number = revision + 1): NumberedAppend => {
     const value = {
-      ...{ customerId: 'alice', aggregate: 'customer', revision, type: 'tagged', version: 1 },
-      ...{ data: { tag: `t${revision}` }, metadata: {}, appendId: APPEND_ID },
-      ...{ occurredAt: '2026-01-01T00:00:00.000Z', recordedAt: '2026-01-01T00:00:00.000Z', ...more },
+      customerId: 'alice',
+      aggregate: 'customer',
+      revision,
+      type: 'tagged',
+      version: 1,
+      data: { tag: `t${revision}` },
+      metadata: {},
+      appendId: APPEND_ID,
+      occurredAt: '2026-01-01T00:00:00.000Z',
+      recordedAt: '2026-01-01T00:00:00.000Z',
+      ...more,
     };
     return { ...parse(value), lineNumber: number, text: '' };
   };

@@ -21,7 +21,9 @@ async function localCluster(words: readonly string[] = [], more: CommandLineOpti
       looks++;
       return members.at(address);
     },
-    ...{ launchNode: launcher.launch, interrupted: interrupt.signal, ...more },
+    launchNode: launcher.launch,
+    interrupted: interrupt.signal,
+    ...more,
   };
   const start = () => run(['cluster', '--data-dir', directory, ...words], options);
   const looked = async () => {

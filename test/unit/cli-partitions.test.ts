@@ -44,11 +44,13 @@ describe('ringfold partitions', () => {
     expect(rows).toHaveLength(2);
     expect(rows[0]).toMatchObject({ partition: 0, leaderNodeId: null, sizeBytes: null });
     expect(rows[1]).toMatchObject({
-      ...{ partition: 1, start: 2 ** 31, end: 2 ** 32, sizeBytes: 2 ** 21, operationsPerSecond: 0 },
-      ...{
-        leaderNodeId: nodeIdOf(2),
-        replicas: expect.arrayContaining([{ nodeId: nodeIdOf(3), role: 'voter' }]),
-      },
+      partition: 1,
+      start: 2 ** 31,
+      end: 2 ** 32,
+      sizeBytes: 2 ** 21,
+      operationsPerSecond: 0,
+      leaderNodeId: nodeIdOf(2),
+      replicas: expect.arrayContaining([{ nodeId: nodeIdOf(3), role: 'voter' }]),
     });
   });
 });

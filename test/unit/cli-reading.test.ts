@@ -46,8 +46,13 @@ describe('ringfold get', () => {
     );
     expect(client.callOptions.at(-1)).toMatchObject({ aggregate: 'cart', atRevision: 0n });
     expect(JSON.parse(stdout)).toEqual({
-      ...{ status: 'found', customerId: 'alice', aggregate: 'cart', revision: 0, stateVersion: 1 },
-      ...{ recordedAt: '2026-01-01T00:00:00.000Z', sessionToken: 's' },
+      status: 'found',
+      customerId: 'alice',
+      aggregate: 'cart',
+      revision: 0,
+      stateVersion: 1,
+      recordedAt: '2026-01-01T00:00:00.000Z',
+      sessionToken: 's',
       state: { lastEvent: 'item-added', eventCount: 1 },
     });
   });
@@ -114,9 +119,16 @@ describe('ringfold events', () => {
     ).toMatchObject([{ revision: 1 }]);
     const cart = await run(['events', 'alice', '--aggregate', 'cart', '--json'], { client });
     expect(JSON.parse(cart.stdout)).toEqual({
-      ...{ customerId: 'alice', aggregate: 'cart', revision: 0, type: 'item-added', version: 1, data: 1 },
-      ...{ metadata: {}, appendId: 'c' },
-      ...{ occurredAt: '2026-01-01T00:00:00.000Z', recordedAt: '2026-01-01T00:00:00.000Z' },
+      customerId: 'alice',
+      aggregate: 'cart',
+      revision: 0,
+      type: 'item-added',
+      version: 1,
+      data: 1,
+      metadata: {},
+      appendId: 'c',
+      occurredAt: '2026-01-01T00:00:00.000Z',
+      recordedAt: '2026-01-01T00:00:00.000Z',
     });
   });
 

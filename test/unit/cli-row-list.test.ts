@@ -8,7 +8,9 @@ async function printed(
 ): Promise<string[]> {
   const lines: string[] = [];
   const session = {
-    ...{ settings: { json }, columnsMax, colours: { bold: (text: string) => text } },
+    settings: { json },
+    columnsMax,
+    colours: { bold: (text: string) => text },
     out: { line: async (text: string) => void lines.push(...text.split('\n')) },
   } as unknown as Session;
   const list = new RowList(session, ['key', 'total'], csv);

@@ -24,7 +24,8 @@ describe('ringfold status', () => {
   it('of a healthy cluster shows members, and partitions in groups', async () => {
     const { at } = new FakeMembers();
     expect(await run(['status'], { adminAt: at })).toMatchObject({
-      ...{ exitCode: 0, stderr: '' },
+      exitCode: 0,
+      stderr: '',
       stdout: `cluster c1u5te12  healthy  3 nodes · 6 partitions
 
 node      state    zone        clients        leads  replicas  moves
@@ -68,7 +69,9 @@ partitions  count  leader    voters                      learners  lag
     });
     expect(status.members[1]).toMatchObject({
       ...members.cluster.members[1],
-      ...{ answered: true, softwareVersion: '1.2.3', movesInProgress: 0 },
+      answered: true,
+      softwareVersion: '1.2.3',
+      movesInProgress: 0,
       replicaStatus: expect.arrayContaining([expect.objectContaining({ partition: 1, role: 'leader' })]),
     });
     expect(status.partitions).toEqual(members.cluster.partitions.map((row) => ({ ...row, lagEntries: 0 })));
@@ -229,7 +232,11 @@ describe('a cluster that is degraded', () => {
   it('has nodes with different models', async () => {
     const members = new FakeMembers();
     const cart = (version: number) => ({
-      ...{ type: 'cart', stateVersion: 1, indexes: [], projections: [], stages: [] },
+      type: 'cart',
+      stateVersion: 1,
+      indexes: [],
+      projections: [],
+      stages: [],
       events: [{ type: 'opened', version }],
     });
     const add = (number: number, aggregate: AggregateSummary) =>
@@ -253,7 +260,7 @@ describe('a cluster that is degraded', () => {
 
   it('has definitions that are being built, changed or failing', async () => {
     const members = new FakeMembers();
-    const whole = { ...{ kind: 'index' as const, partitions: 2, countedPercent: 100 }, lastFailure: '' };
+    const whole = { kind: 'index' as const, partitions: 2, countedPercent: 100, lastFailure: '' };
     const say = (number: number, ...derived: DerivedStatus[]) =>
       members.says.set(nodeIdOf(number), (node) => ({ ...node, derived }));
     const email = {
@@ -263,7 +270,8 @@ describe('a cluster that is degraded', () => {
       failures: 0,
       isChanged: false,
       slowestMs: 0,
-      ...{ clashes: 0, clashingKey: '' },
+      clashes: 0,
+      clashingKey: '',
     };
     say(1, { ...email, countedPercent: 10 }, { ...email, name: 'city', version: 2, isChanged: true });
     say(
@@ -400,7 +408,9 @@ describe('ringfold status --watch', () => {
       if (count === looks) interrupt.abort();
     };
     const result = await run(['status', '--watch', '--interval', '1ms', ...words], {
-      ...{ adminAt: members.at, interrupted: interrupt.signal, columns },
+      adminAt: members.at,
+      interrupted: interrupt.signal,
+      columns,
     });
     expect(result.exitCode).toBe(EXIT.interrupted);
     if (!words.includes('--json')) expect(result.stderr).toBe('interrupted\n');

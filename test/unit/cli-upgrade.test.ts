@@ -28,7 +28,8 @@ describe('ringfold upgrade', () => {
     const members = upgradable();
     const result = await run(['upgrade'], { adminAt: members.at });
     expect(result).toMatchObject({
-      ...{ exitCode: EXIT.ok, stderr: OUTDATED_NOTE },
+      exitCode: EXIT.ok,
+      stderr: OUTDATED_NOTE,
       stdout: 'The cluster uses feature level 2. Older versions cannot open its data.\n',
     });
     expect(members.cluster.featureLevel).toBe(2);
@@ -69,7 +70,8 @@ again.
       expect(members.cluster.featureLevel).toBe(1);
       const { stdout } = await run([...words, '--json'], { adminAt: members.at });
       expect(JSON.parse(stdout)).toEqual({
-        ...{ featureLevel: 1, featureLevelMax: 2 },
+        featureLevel: 1,
+        featureLevelMax: 2,
         inTheWay: [{ nodeId: nodeIdOf(3), address: '10.0.0.3:7400', featureLevelMax: 1 }],
       });
     },

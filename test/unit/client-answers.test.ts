@@ -9,23 +9,32 @@ const at = Date.UTC(2023, 4, 6);
 const time = new Date(at);
 const appended = appendResult({ firstRevision: 3, lastRevision: 4, sessionToken: 's', repeated: false });
 const found = lookup({
-  ...{ status: 'found', state: utf8Bytes('{"tags":["new"]}'), revision: 4, stateVersion: 2 },
-  ...{ recordedAtMs: at, sessionToken: 's' },
+  status: 'found',
+  state: utf8Bytes('{"tags":["new"]}'),
+  revision: 4,
+  stateVersion: 2,
+  recordedAtMs: at,
+  sessionToken: 's',
 });
 const stored = {
-  ...{ customerId: 'eva', aggregateType: 'cart', revision: 7, type: 'emptied', version: 1 },
-  ...{ data: utf8Bytes('{"by":"timer"}'), metadata: utf8Bytes(''), occurredAtMs: at, recordedAtMs: at },
+  customerId: 'eva',
+  aggregateType: 'cart',
+  revision: 7,
+  type: 'emptied',
+  version: 1,
+  data: utf8Bytes('{"by":"timer"}'),
+  metadata: utf8Bytes(''),
+  occurredAtMs: at,
+  recordedAtMs: at,
   appendId: new Uint8Array(16),
 };
 const event = {
-  ...{
-    customerId: 'eva',
-    aggregate: 'cart',
-    type: 'emptied',
-    version: 1,
-    data: { by: 'timer' },
-    metadata: {},
-  },
+  customerId: 'eva',
+  aggregate: 'cart',
+  type: 'emptied',
+  version: 1,
+  data: { by: 'timer' },
+  metadata: {},
   appendId: '00000000-0000-0000-0000-000000000000',
 };
 
@@ -34,29 +43,44 @@ describe('answers of the client', () => {
     const roundTrip = (answer: unknown) => JSON.parse(JSON.stringify(answer));
     const iso = '2023-05-06T00:00:00.000Z';
     expect(roundTrip(appended)).toMatchObject({
-      ...{ firstRevision: '3', lastRevision: '4', sessionToken: 's', repeated: false },
+      firstRevision: '3',
+      lastRevision: '4',
+      sessionToken: 's',
+      repeated: false,
     });
     expect(roundTrip([found])).toEqual([
       {
-        ...{ status: 'found', state: { tags: ['new'] }, revision: '4', stateVersion: 2 },
-        ...{ recordedAt: iso, sessionToken: 's' },
+        status: 'found',
+        state: { tags: ['new'] },
+        revision: '4',
+        stateVersion: 2,
+        recordedAt: iso,
+        sessionToken: 's',
       },
     ]);
     expect(roundTrip(lookup({ status: 'removed', revision: 5, sessionToken: 's' }))).toEqual({
-      ...{ status: 'removed', revision: '5', sessionToken: 's' },
+      status: 'removed',
+      revision: '5',
+      sessionToken: 's',
     });
     expect(roundTrip(recordedEvent(stored))).toMatchObject({
-      ...{ ...event, revision: '7', occurredAt: iso, recordedAt: iso },
+      ...event,
+      revision: '7',
+      occurredAt: iso,
+      recordedAt: iso,
     });
     const place = { partition: 1, cursor: new Uint8Array(1) };
     const removal = {
-      ...{ customerId: 'udo', customerDigest: new Uint8Array(2) },
+      customerId: 'udo',
+      customerDigest: new Uint8Array(2),
       aggregateType: 'customer',
     };
     const removed = { ...removal, lastRevision: 6, lastRecordedAtMs: at };
     const step = {
-      ...{ events: [{ ...place, event: stored }], removals: [{ ...place, removal: removed }] },
-      ...{ caughtUp: true, checkpoint: 'c' },
+      events: [{ ...place, event: stored }],
+      removals: [{ ...place, removal: removed }],
+      caughtUp: true,
+      checkpoint: 'c',
     } as unknown as SubscriptionStep;
     const items = [...itemsOf(step, '')].slice(1);
     expect(roundTrip(items)).toEqual([
@@ -68,7 +92,8 @@ describe('answers of the client', () => {
       '',
     );
     expect(roundTrip(removalItem)).toMatchObject({
-      ...{ kind: 'removed', removal: { customerId: 'udo', lastRevision: '6', lastRecordedAt: iso } },
+      kind: 'removed',
+      removal: { customerId: 'udo', lastRevision: '6', lastRecordedAt: iso },
     });
   });
 
@@ -79,16 +104,24 @@ describe('answers of the client', () => {
     expect(JSON.parse(JSON.stringify({ ok: false, error }))).toEqual({
       ok: false,
       error: {
-        ...{ name: 'RingfoldError', code: 'REVISION_CONFLICT', message: 'eva is at revision 4' },
-        ...{ retryable: false, retryAfterMs: 0, details: { actualRevision: 4 } },
+        name: 'RingfoldError',
+        code: 'REVISION_CONFLICT',
+        message: 'eva is at revision 4',
+        retryable: false,
+        retryAfterMs: 0,
+        details: { actualRevision: 4 },
       },
     });
   });
 
   it('are otherwise what literals with their members are', () => {
     const literal = {
-      ...{ status: 'found', state: { tags: ['new'] }, revision: 4n, stateVersion: 2 },
-      ...{ recordedAt: time, sessionToken: 's' },
+      status: 'found',
+      state: { tags: ['new'] },
+      revision: 4n,
+      stateVersion: 2,
+      recordedAt: time,
+      sessionToken: 's',
     };
     expect(found).toStrictEqual(literal);
     expect({ ...found }).toStrictEqual(literal);

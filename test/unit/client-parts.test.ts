@@ -118,8 +118,12 @@ describe('appends to send again', () => {
 
 describe('what is left to read', () => {
   const whole: ReadRequest = {
-    ...{ customerId: 'a', aggregateType: 'customer', consistency: 'linearizable', sessionToken: '' },
-    ...{ direction: 'forwards', limit: Number.POSITIVE_INFINITY },
+    customerId: 'a',
+    aggregateType: 'customer',
+    consistency: 'linearizable',
+    sessionToken: '',
+    direction: 'forwards',
+    limit: Number.POSITIVE_INFINITY,
   };
 
   it('begins after the last event', () => {

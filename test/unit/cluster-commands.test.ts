@@ -64,8 +64,10 @@ describe('a split', () => {
 
 describe('a move', () => {
   const move = (fromNodeId: string, toNodeId: string, partition = 2): ClusterCommand => ({
-    ...{ kind: 'move_replica', partition },
-    ...{ fromNodeId, toNodeId },
+    kind: 'move_replica',
+    partition,
+    fromNodeId,
+    toNodeId,
   });
   const nodes = [FOUND, join('b'), join('c'), join('d')];
 
@@ -348,8 +350,10 @@ describe('any commands in any order', () => {
     }),
     fc.record({ kind: fc.constant('finish_split' as const), child: fc.integer({ min: 0, max: 9 }) }),
     fc.record({
-      ...{ kind: fc.constant('move_replica' as const), partition: fc.integer({ min: 0, max: 5 }) },
-      ...{ fromNodeId: nodeId, toNodeId: nodeId },
+      kind: fc.constant('move_replica' as const),
+      partition: fc.integer({ min: 0, max: 5 }),
+      fromNodeId: nodeId,
+      toNodeId: nodeId,
     }),
   );
 

@@ -22,7 +22,10 @@ const split = fc.oneof(fc.record({ partition }), fc.record({ partition, atHash: 
 const position = fc.record({ index: fc.maxSafeNat(), mark: fc.nat(2 ** 48 - 1) });
 const counts = { events: hash, values: hash, removals: hash, firstHash: hash, lastHash: hash };
 const moment = fc.record({
-  ...{ start: hash, end: fc.nat(2 ** 32), index: fc.maxSafeNat(), mark: fc.nat(2 ** 48 - 1) },
+  start: hash,
+  end: fc.nat(2 ** 32),
+  index: fc.maxSafeNat(),
+  mark: fc.nat(2 ** 48 - 1),
   takenAtMs: fc.nat(2 ** 45),
 });
 const bytes = fc.uint8Array().map((some) => Buffer.from(some));
@@ -145,7 +148,9 @@ describe('the service table of the control plane', () => {
 
   it('is understood by another implementation of the .proto', () => {
     const { TransferLeader, Undrain, ListPartitions, WatchMembers } = declared({
-      ...{ keepCase: true, longs: Number, enums: String },
+      keepCase: true,
+      longs: Number,
+      enums: String,
     });
     const transferred = service.transferLeader.requestSerialize({ partition: 7, toNodeId: 'n-2' });
     expect(TransferLeader?.requestDeserialize(transferred)).toEqual({ partition: 7, to_node_id: 'n-2' });
@@ -153,27 +158,35 @@ describe('the service table of the control plane', () => {
       node_id: 'n-2',
     });
     const listed = service.listPartitions.responseSerialize({
-      ...{ clusterId: 'c', nodeId: 'n-1', version: 3, replicationFactor: 3 },
+      clusterId: 'c',
+      nodeId: 'n-1',
+      version: 3,
+      replicationFactor: 3,
       partitions: [
         {
-          ...{
-            partition: 1,
-            start: 2 ** 31,
-            end: 2 ** 32,
-            leaderNodeId: 'n-1',
-            term: 4,
-            configurationIndex: 9,
-          },
+          partition: 1,
+          start: 2 ** 31,
+          end: 2 ** 32,
+          leaderNodeId: 'n-1',
+          term: 4,
+          configurationIndex: 9,
           replicas: [{ nodeId: 'n-1', replicaId: 1, role: 'learner' }],
           placement: ['n-1'],
         },
       ],
     });
     expect(ListPartitions?.responseDeserialize(listed)).toEqual({
-      ...{ cluster_id: 'c', node_id: 'n-1', version: 3, replication_factor: 3 },
+      cluster_id: 'c',
+      node_id: 'n-1',
+      version: 3,
+      replication_factor: 3,
       partitions: [
         {
-          ...{ partition: 1, start: 2 ** 31, end: 2 ** 32, leader_node_id: 'n-1', term: 4 },
+          partition: 1,
+          start: 2 ** 31,
+          end: 2 ** 32,
+          leader_node_id: 'n-1',
+          term: 4,
           configuration_index: 9,
           replicas: [{ node_id: 'n-1', replica_id: 1, role: 'REPLICA_ROLE_LEARNER' }],
           placement: ['n-1'],
@@ -184,7 +197,13 @@ describe('the service table of the control plane', () => {
     const told = service.watchMembers.responseSerialize({
       kind: 'failed',
       member: {
-        ...{ nodeId: 'n', addresses, zone: 'z', status: 'dead', health: 'failed', leaders: 1, replicas: 2 },
+        nodeId: 'n',
+        addresses,
+        zone: 'z',
+        status: 'dead',
+        health: 'failed',
+        leaders: 1,
+        replicas: 2,
         featureLevelMax: 2,
       },
     });

@@ -32,7 +32,9 @@ const entry = fc.oneof(
 const body = fc.oneof(
   fc.record({
     kind: fc.constant('vote_request' as const),
-    ...{ isPreVote: fc.boolean(), isTransfer: fc.boolean(), last: position },
+    isPreVote: fc.boolean(),
+    isTransfer: fc.boolean(),
+    last: position,
   }),
   fc.record({
     kind: fc.constant('vote_response' as const),
@@ -41,7 +43,9 @@ const body = fc.oneof(
   }),
   fc.record({
     kind: fc.constant('append_request' as const),
-    ...{ previous: position, commit: number, entries: fc.array(entry, { maxLength: 3 }) },
+    previous: position,
+    commit: number,
+    entries: fc.array(entry, { maxLength: 3 }),
     replicated: fc.option(id.filter(Boolean), { nil: undefined }),
   }),
   fc.record({
@@ -51,7 +55,9 @@ const body = fc.oneof(
   }),
   fc.record({
     kind: fc.constant('append_response' as const),
-    ...{ isRejected: fc.constant(true as const), rejectedIndex: number, hint: position },
+    isRejected: fc.constant(true as const),
+    rejectedIndex: number,
+    hint: position,
   }),
   fc.record({ kind: fc.constant('heartbeat' as const), commit: number }),
   fc.record({ kind: fc.constant('heartbeat_response' as const) }),
@@ -183,13 +189,22 @@ const expected = fc.oneof(
 const base = { space: fc.string(), customerId: fc.string(), stampedAtMs: number, actor: fc.string() };
 /** Its events occurred at times of their own. */
 const restoredCommit = fc.record({
-  ...{ aggregateType: fc.string(), firstRevision: number, afterAppendId: bytes },
+  aggregateType: fc.string(),
+  firstRevision: number,
+  afterAppendId: bytes,
   commit: fc.record({
-    ...{ index: number, recordedAtMs: fc.nat(1000), appendId: bytes, actor: fc.string() },
+    index: number,
+    recordedAtMs: fc.nat(1000),
+    appendId: bytes,
+    actor: fc.string(),
     events: fc.array(
       fc.record({
-        ...{ type: fc.string(), version: fc.nat(1000), data: bytes, metadata: bytes },
-        ...{ occurredAtMs: fc.integer({ min: 1001, max: 2000 }), isTimeGiven: fc.boolean() },
+        type: fc.string(),
+        version: fc.nat(1000),
+        data: bytes,
+        metadata: bytes,
+        occurredAtMs: fc.integer({ min: 1001, max: 2000 }),
+        isTimeGiven: fc.boolean(),
       }),
       { maxLength: 3 },
     ),
@@ -200,14 +215,17 @@ const logEntry: fc.Arbitrary<LogEntry> = fc.oneof(
     .record({
       ...base,
       kind: fc.constant('append' as const),
-      ...{ appendId: bytes, requestDigest: bytes },
+      appendId: bytes,
+      requestDigest: bytes,
       streams: fc.array(
         fc.record({ aggregateType: fc.string(), expected, events: fc.array(event, { maxLength: 3 }) }),
         { maxLength: 2 },
       ),
       values: fc.array(
         fc.record({
-          ...{ name: fc.string(), value: fc.option(bytes, { nil: undefined }), expiresAtMs: number },
+          name: fc.string(),
+          value: fc.option(bytes, { nil: undefined }),
+          expiresAtMs: number,
           expectedVersion: fc.option(number, { nil: undefined }),
         }),
         { maxLength: 2 },
@@ -221,7 +239,9 @@ const logEntry: fc.Arbitrary<LogEntry> = fc.oneof(
     }),
   fc.record({
     ...base,
-    ...{ kind: fc.constant('restore' as const), customerHash: fc.nat(2 ** 32 - 1), customerDigest: bytes },
+    kind: fc.constant('restore' as const),
+    customerHash: fc.nat(2 ** 32 - 1),
+    customerDigest: bytes,
     commit: fc.option(restoredCommit, { nil: undefined }),
     removals: fc.array(
       fc.record({ aggregateType: fc.string(), lastRevision: number, lastRecordedAtMs: number }),

@@ -26,7 +26,9 @@ function remove(message: ringfold.v1.IRemoveRequest) {
 describe('what is left out of a request', () => {
   it('has its default', () => {
     expect(append({ customerId: 'ada', events: [noted] })).toEqual({
-      ...{ customerId: 'ada', aggregateType: 'customer', expected: { kind: 'any' } },
+      customerId: 'ada',
+      aggregateType: 'customer',
+      expected: { kind: 'any' },
       appendId: Buffer.alloc(0),
       events: [{ ...noted, version: undefined, metadata: Buffer.alloc(0), occurredAtMs: undefined }],
     });
@@ -34,7 +36,10 @@ describe('what is left out of a request', () => {
     const customer = { customerId: 'ada', aggregateType: 'customer' };
     expect(get({ customerId: 'ada' })).toEqual({ ...customer, ...fresh });
     expect(read({ customerId: 'ada' })).toEqual({
-      ...{ ...customer, ...fresh, direction: 'forwards', limit: Number.POSITIVE_INFINITY },
+      ...customer,
+      ...fresh,
+      direction: 'forwards',
+      limit: Number.POSITIVE_INFINITY,
       asStored: false,
     });
     expect(subscribe({})).toEqual({

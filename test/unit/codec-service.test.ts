@@ -23,10 +23,17 @@ const expected: fc.Arbitrary<domain.ExpectedRevision> = fc.oneof(
   number.map((revision) => ({ kind: 'exact' as const, revision })),
 );
 const proposedEvent = fc.record({
-  ...{ type: name, version: maybe(version), data: bytes, metadata: bytes, occurredAtMs: maybe(time) },
+  type: name,
+  version: maybe(version),
+  data: bytes,
+  metadata: bytes,
+  occurredAtMs: maybe(time),
 });
 const appendRequest: fc.Arbitrary<domain.AppendRequest> = fc.record({
-  ...{ customerId, aggregateType: name, appendId: fc.oneof(uuid, fc.constant(Buffer.alloc(0))), expected },
+  customerId,
+  aggregateType: name,
+  appendId: fc.oneof(uuid, fc.constant(Buffer.alloc(0))),
+  expected,
   events: fc.array(proposedEvent, { minLength: 1, maxLength: 5 }),
 });
 const freshness = fc.oneof(
@@ -40,7 +47,9 @@ const asOf = fc.oneof(
 const getRequest: fc.Arbitrary<domain.GetRequest> = fc
   .tuple(
     fc.record({
-      ...{ customerId, aggregateType: name, asOf: maybe(asOf) },
+      customerId,
+      aggregateType: name,
+      asOf: maybe(asOf),
       notModifiedSince: maybe(
         fc.record({ revision: number, stateVersion: version, sessionToken: fc.string() }),
       ),
@@ -51,7 +60,10 @@ const getRequest: fc.Arbitrary<domain.GetRequest> = fc
 const readRequest: fc.Arbitrary<domain.ReadRequest> = fc
   .tuple(
     fc.record({
-      ...{ customerId, aggregateType: name, fromRevision: maybe(number), toRevision: maybe(number) },
+      customerId,
+      aggregateType: name,
+      fromRevision: maybe(number),
+      toRevision: maybe(number),
       asStored: fc.boolean(),
       direction: fc.constantFrom('forwards' as const, 'backwards' as const),
       limit: fc.oneof(fc.constant(Number.POSITIVE_INFINITY), fc.integer({ min: 1, max: 10 ** 9 })),
@@ -71,7 +83,10 @@ const subscribeRequest: fc.Arbitrary<domain.SubscribeRequest> = fc.record({
   removals: fc.boolean(),
 });
 const explainRequest: fc.Arbitrary<domain.ExplainRequest> = fc.record({
-  ...{ customerId, aggregateType: name, path: fc.array(fc.string()), atRevision: maybe(number) },
+  customerId,
+  aggregateType: name,
+  path: fc.array(fc.string()),
+  atRevision: maybe(number),
 });
 const exportRequest: fc.Arbitrary<domain.ExportRequest> = fc.oneof(
   fc.record({ partition: maybe(fc.nat(4095)), after: bytes }),
@@ -83,7 +98,8 @@ const removeRequest: fc.Arbitrary<domain.RemoveRequest> = fc.oneof(
 );
 
 const writeRequest: fc.Arbitrary<domain.WriteRequest> = fc.record({
-  ...{ customerId, appendId: fc.oneof(uuid, fc.constant(Buffer.alloc(0))) },
+  customerId,
+  appendId: fc.oneof(uuid, fc.constant(Buffer.alloc(0))),
   streams: fc.array(
     fc.record({ aggregateType: name, expected, events: fc.array(proposedEvent, { maxLength: 3 }) }),
     { maxLength: 3 },
@@ -103,14 +119,19 @@ const getValuesRequest: fc.Arbitrary<domain.GetValuesRequest> = fc
 const sessionToken = fc.string();
 const writeResult: fc.Arbitrary<domain.WriteResult> = fc.record({
   streams: fc.array(fc.record({ firstRevision: number, lastRevision: number, beganStream: fc.boolean() })),
-  ...{ valueVersion: number, sessionToken, repeated: fc.boolean() },
+  valueVersion: number,
+  sessionToken,
+  repeated: fc.boolean(),
 });
 const getValuesResult: fc.Arbitrary<domain.GetValuesResult> = fc.record({
   values: fc.array(fc.record({ name, value: bytes, version: number, expiresAtMs: number })),
   sessionToken,
 });
 const appendResult = fc.record({
-  ...{ firstRevision: number, lastRevision: number, sessionToken, repeated: fc.boolean() },
+  firstRevision: number,
+  lastRevision: number,
+  sessionToken,
+  repeated: fc.boolean(),
   beganStream: fc.boolean(),
 });
 const found = { revision: number, stateVersion: version, recordedAtMs: time, sessionToken };
@@ -121,32 +142,57 @@ const getResult: fc.Arbitrary<domain.GetResult> = fc.oneof(
   fc.record({ status: fc.constant('found' as const), state: bytes, ...found }),
 );
 const recordedEvent: fc.Arbitrary<domain.RecordedEvent> = fc.record({
-  ...{ customerId, aggregateType: name, revision: number, type: name, version, data: bytes, metadata: bytes },
-  ...{ occurredAtMs: time, recordedAtMs: time, appendId: uuid, isTimeGiven: fc.boolean() },
+  customerId,
+  aggregateType: name,
+  revision: number,
+  type: name,
+  version,
+  data: bytes,
+  metadata: bytes,
+  occurredAtMs: time,
+  recordedAtMs: time,
+  appendId: uuid,
+  isTimeGiven: fc.boolean(),
 });
 const hash = fc.nat(2 ** 32 - 1);
 const storedValue = fc.record({ name, value: bytes, version: number, expiresAtMs: number });
 const removal: fc.Arbitrary<domain.StreamRemoval> = fc.record({
-  ...{ customerId: fc.string(), customerHash: hash, customerDigest: uuid },
-  ...{ aggregateType: name, lastRevision: number, lastRecordedAtMs: time },
+  customerId: fc.string(),
+  customerHash: hash,
+  customerDigest: uuid,
+  aggregateType: name,
+  lastRevision: number,
+  lastRecordedAtMs: time,
 });
 const removedAppend: fc.Arbitrary<domain.RemovedAppend> = fc.record({
-  ...{ appendId: uuid, firstRevision: number, lastRevision: number, requestDigest: uuid },
+  appendId: uuid,
+  firstRevision: number,
+  lastRevision: number,
+  requestDigest: uuid,
 });
 const history: fc.Arbitrary<domain.CustomerHistory> = fc
   .record({
-    ...{ customerId, customerDigest: uuid, removals: fc.array(removal, { maxLength: 2 }) },
+    customerId,
+    customerDigest: uuid,
+    removals: fc.array(removal, { maxLength: 2 }),
     removedAppends: fc.array(removedAppend, { maxLength: 2 }),
     events: fc.array(recordedEvent, { maxLength: 2 }),
     values: fc.array(storedValue, { maxLength: 2 }),
   })
   .map(({ values, ...made }) => ({
-    ...{ ...made, customerHash: customerHash('', made.customerId) },
+    ...made,
+    customerHash: customerHash('', made.customerId),
     ...(values.length > 0 && { values }),
   }));
 const restored: fc.Arbitrary<domain.RestoreResult> = fc.record({
-  ...{ events: hash, repeatedEvents: hash, movedEvents: hash, removedEvents: hash, removals: hash },
-  ...{ values: hash, repeatedValues: hash, removedValues: hash },
+  events: hash,
+  repeatedEvents: hash,
+  movedEvents: hash,
+  removedEvents: hash,
+  removals: hash,
+  values: hash,
+  repeatedValues: hash,
+  removedValues: hash,
   sessionToken,
 });
 const step: fc.Arbitrary<domain.SubscriptionStep> = fc.record({
@@ -285,14 +331,18 @@ describe('the service table', () => {
     const declared = loaded[CUSTOMER_STORE_SERVICE_NAME] as ServiceDefinition;
     const { append, get } = CUSTOMER_STORE_SERVICE;
     const request = append.requestSerialize({
-      ...{ customerId: 'ada', aggregateType: 'cart', appendId: Buffer.alloc(16, 7) },
+      customerId: 'ada',
+      aggregateType: 'cart',
+      appendId: Buffer.alloc(16, 7),
       expected: { kind: 'exact', revision: 5 },
       events: [
         { type: 'noted', version: 2, data: Buffer.from('{}'), metadata: Buffer.alloc(0), occurredAtMs: -9 },
       ],
     });
     expect(declared.Append?.requestDeserialize(request)).toMatchObject({
-      ...{ customer_id: 'ada', aggregate_type: 'cart', append_id: Buffer.alloc(16, 7) },
+      customer_id: 'ada',
+      aggregate_type: 'cart',
+      append_id: Buffer.alloc(16, 7),
       expected_revision: { exact: 5 },
       events: [{ type: 'noted', version: 2, data: Buffer.from('{}'), occurred_at_ms: -9 }],
     });

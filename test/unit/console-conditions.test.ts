@@ -59,11 +59,9 @@ describe("the console's builder", () => {
       tip: z.object({ amountMinor }),
     });
     const own = defineAggregate({
-      ...{
-        type: 'customer',
-        stateVersion: 1,
-        initial: { owed: { amountMinor: 0 }, renewsAtMs: null, plan: {} },
-      },
+      type: 'customer',
+      stateVersion: 1,
+      initial: { owed: { amountMinor: 0 }, renewsAtMs: null, plan: {} },
       events: { renewed: { schema, fold: (state) => state } },
     });
     const { aggregates, purposes } = choicesOf([describeAggregate(own)], [{ plan: { isTrial: true } }]);

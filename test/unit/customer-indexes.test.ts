@@ -29,7 +29,9 @@ it.each<[string, Key[], Key, Key]>([
 
 it('indexes of the built-in customer go when a model replaces it', () => {
   const own = defineAggregate({
-    ...{ type: 'customer', stateVersion: 1, initial: 0 },
+    type: 'customer',
+    stateVersion: 1,
+    initial: 0,
     events: { seen: { schema: z.null(), fold: (state) => state + 1 } },
   });
   expect(builtInModel.withAggregates([own]).indexes).toEqual([]);

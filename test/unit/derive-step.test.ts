@@ -12,7 +12,10 @@ import { openTestNode, silentLogger } from '../support/open-node.js';
 it('an event that fails at once for an index and later for a projection leaves no failure to nobody', async () => {
   const byTag = defineIndex({ name: 'by-tag', version: 1, of: customer, keys: ({ tags }) => tags });
   const byName = defineProjection({
-    ...{ name: 'by-name', version: 1, initial: 0, from: { aggregate: customer } },
+    name: 'by-name',
+    version: 1,
+    initial: 0,
+    from: { aggregate: customer },
     key: ({ state }) => state.profile.name,
     add: (total) => total + 1,
     merge: (a, b) => a + b,
@@ -29,13 +32,12 @@ it('an event that fails at once for an index and later for a projection leaves n
     findInPassing: () => expect.unreachable('no view is being built'),
   };
   const environment = {
-    ...{
-      model: customerModel,
-      featureLevel: () => FEATURE_LEVEL,
-      deriveIntervalMs: 100,
-      scanSteps: new Semaphore(1),
-    },
-    ...{ timeSlice: new SharedTimeSlice(systemClock), viewProblems: new ViewProblems(silentLogger) },
+    model: customerModel,
+    featureLevel: () => FEATURE_LEVEL,
+    deriveIntervalMs: 100,
+    scanSteps: new Semaphore(1),
+    timeSlice: new SharedTimeSlice(systemClock),
+    viewProblems: new ViewProblems(silentLogger),
   };
   const step = new DeriveStep(
     { scope: node.partitions[0]!.scope(), lookups, environment },
@@ -46,9 +48,17 @@ it('an event that fails at once for an index and later for a projection leaves n
     'fill',
   );
   const event = {
-    ...{ customerId: 'ada', aggregateType: 'customer', revision: 0, type: 'tagged', version: 1 },
-    ...{ data: Buffer.from('{"tag":"vip"}'), metadata: Buffer.alloc(0), appendId: Buffer.alloc(16) },
-    ...{ occurredAtMs: 0, recordedAtMs: 0, isTimeGiven: false },
+    customerId: 'ada',
+    aggregateType: 'customer',
+    revision: 0,
+    type: 'tagged',
+    version: 1,
+    data: Buffer.from('{"tag":"vip"}'),
+    metadata: Buffer.alloc(0),
+    appendId: Buffer.alloc(16),
+    occurredAtMs: 0,
+    recordedAtMs: 0,
+    isTimeGiven: false,
   };
   // The test runner fails for a rejection that nobody hears of.
   await expect((async () => await step.add(event, []))()).rejects.toBe(outdated);

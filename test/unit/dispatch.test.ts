@@ -26,18 +26,20 @@ function guarded(service: object, rights: Rights, state: Partial<Gate> = {}) {
 describe('every call of the table', () => {
   /** It has the fields that any right reads. */
   const request = {
-    ...{
-      customerId: 'ana',
-      aggregateType: 'customer',
-      aggregateTypes: [],
-      names: [],
-      streams: [],
-      values: [],
-      replacement: [],
-    },
-    ...{ index: 'email', projection: 'count', restoreId: 'r', deliveries: [] },
+    customerId: 'ana',
+    aggregateType: 'customer',
+    aggregateTypes: [],
+    names: [],
+    streams: [],
+    values: [],
+    replacement: [],
+    index: 'email',
+    projection: 'count',
+    restoreId: 'r',
+    deliveries: [],
     consumer: { name: 'mail', aggregateTypes: [] },
-    ...{ who: 'ana', identifier: { kind: 'email' } },
+    who: 'ana',
+    identifier: { kind: 'email' },
   };
   const projections = [{ name: 'count', aggregateType: 'customer' }];
   const REACHED = new Error('the handler ran');

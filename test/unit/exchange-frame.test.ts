@@ -25,7 +25,10 @@ describe('a frame of calls', () => {
           const read = EncodedExchangeRequest.decode(EXCHANGE.requestSerialize({ calls, cancelled }));
           expect(read.cancelled).toEqual(cancelled);
           const expected = calls.map(({ id, deadlineMs, kind, request, passOn, watch }) => ({
-            ...{ id, deadlineMs, passOn, watch },
+            id,
+            deadlineMs,
+            passOn,
+            watch,
             [kind === 'watch' ? 'get' : kind]: Buffer.from(request),
           }));
           expect(
@@ -44,11 +47,13 @@ describe('a frame of answers', () => {
   it('has pages of searches', () => {
     const answers: ExchangeAnswer[] = [
       {
-        ...{ id: 1, kind: 'find' },
+        id: 1,
+        kind: 'find',
         result: { customers: [{ customerId: 'ana', key: ['FR', 1] }], nextPageToken: 't' },
       },
       {
-        ...{ id: 2, kind: 'readProjection' },
+        id: 2,
+        kind: 'readProjection',
         result: { entries: [{ key: 'even', value: Buffer.from('7') }], nextPageToken: '' },
       },
     ];

@@ -15,7 +15,12 @@ import { aGet } from '../support/store-requests.js';
 
 const found: GetResult = { status: 'not_found', sessionToken: '' };
 const watchCall = (id: number): ExchangeCall => ({
-  ...{ id, deadlineMs: 0, passOn: false, kind: 'watch', request: aGet('ada'), watch: 10 + id },
+  id,
+  deadlineMs: 0,
+  passOn: false,
+  kind: 'watch',
+  request: aGet('ada'),
+  watch: 10 + id,
 });
 
 /** A stream whose watches and lookups say what is done, in order. */
@@ -35,7 +40,9 @@ function aStream(get: CustomerStore['get']) {
   };
   const frames: (readonly ExchangeAnswer[])[] = [];
   const stream = Object.assign(new EventEmitter(), {
-    ...{ cancelled: false, getDeadline: () => Number.POSITIVE_INFINITY, isPaused: () => false },
+    cancelled: false,
+    getDeadline: () => Number.POSITIVE_INFINITY,
+    isPaused: () => false,
     write: (answers: readonly ExchangeAnswer[], onTaken: () => void) => {
       frames.push(answers);
       queueMicrotask(onTaken);

@@ -23,14 +23,25 @@ const BATCH_EVENTS = 500;
 /** A store with one stream, of so many events that each count by their revision and one. */
 function storeOf(count: number, metadata: Uint8Array = new Uint8Array(0)): ExplainedStore {
   const eventAt = (revision: number): RecordedEvent => ({
-    ...{ customerId: 'ada', aggregateType: 'counter', revision, type: 'counted', version: 1 },
+    customerId: 'ada',
+    aggregateType: 'counter',
+    revision,
+    type: 'counted',
+    version: 1,
     data: utf8Bytes(JSON.stringify({ by: revision + 1 })),
-    ...{ metadata, occurredAtMs: revision, recordedAtMs: revision, appendId: new Uint8Array(16) },
+    metadata,
+    occurredAtMs: revision,
+    recordedAtMs: revision,
+    appendId: new Uint8Array(16),
   });
   return {
     get: () => ({
-      ...{ status: 'found', state: utf8Bytes('{}'), stateVersion: 1 },
-      ...{ revision: count - 1, recordedAtMs: 0, sessionToken: '' },
+      status: 'found',
+      state: utf8Bytes('{}'),
+      stateVersion: 1,
+      revision: count - 1,
+      recordedAtMs: 0,
+      sessionToken: '',
     }),
     async *read() {
       for (let from = 0; from < count; from += BATCH_EVENTS) {

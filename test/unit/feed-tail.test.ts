@@ -143,8 +143,12 @@ it.each([0, 30_000])(
 
 describe('the removals in a tail', () => {
   const removalOf = (customerId: string, aggregateType: string, lastRevision: number): StreamRemoval => ({
-    ...{ customerId, aggregateType, lastRevision },
-    ...{ customerHash: 1, customerDigest: Buffer.from('d'), lastRecordedAtMs: 0 },
+    customerId,
+    aggregateType,
+    lastRevision,
+    customerHash: 1,
+    customerDigest: Buffer.from('d'),
+    lastRecordedAtMs: 0,
   });
 
   it('stand in for the events and for earlier removals of their streams', () => {

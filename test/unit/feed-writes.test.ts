@@ -7,7 +7,8 @@ import { anAppend, anOrder, aWrite } from '../support/store-requests.js';
 
 const ALL = { aggregateTypes: new Set<string>(), eventTypes: new Set<string>() };
 const STREAMS = ['customer', 'activity'].map((aggregateType) => ({
-  ...{ aggregateType, expected: { kind: 'any' } as const },
+  aggregateType,
+  expected: { kind: 'any' } as const,
   events: [anOrder('1'), anOrder('2')],
 }));
 

@@ -134,7 +134,9 @@ describe('events', () => {
       .when(old)
       .thenHas({ items: { POT: 1 } });
     const counts = defineAggregate({
-      ...{ type: 'counts', stateVersion: 1, initial: [] as (number | string)[] },
+      type: 'counts',
+      stateVersion: 1,
+      initial: [] as (number | string)[],
       events: {
         added: {
           version: 2,
@@ -165,8 +167,14 @@ describe('events', () => {
     )
       .when({ ...anything, version: 7, metadata: { by: 'web' }, occurredAt: '1970-01-01T02:00:00+02:00' })
       .then({
-        ...{ ...anything, version: 7, metadata: { by: 'web' }, customerId: 'customer', revision: 1 },
-        ...{ occurredAtMs: 0, isTimeGiven: true, recordedAtMs: Date.parse('2026-01-01T00:00:01Z') },
+        ...anything,
+        version: 7,
+        metadata: { by: 'web' },
+        customerId: 'customer',
+        revision: 1,
+        occurredAtMs: 0,
+        isTimeGiven: true,
+        recordedAtMs: Date.parse('2026-01-01T00:00:01Z'),
       });
   });
 });

@@ -11,12 +11,23 @@ const named = { customerId: 'ana "x"', customerHash: customerHash('', 'ana "x"')
 function aHistory(event: Partial<RecordedEvent> = {}): CustomerHistory {
   const { customerId } = named;
   return {
-    ...{ ...named, removals: [], removedAppends: [] },
+    ...named,
+    removals: [],
+    removedAppends: [],
     events: [
       {
-        ...{ customerId, aggregateType: 'customer', revision: 3, type: 'tagged', version: 1, appendId },
-        ...{ data: utf8Bytes('{"tag":"a"}'), metadata: NO_BYTES, recordedAtMs: 2000, occurredAtMs: 1000 },
-        ...{ isTimeGiven: true, ...event },
+        customerId,
+        aggregateType: 'customer',
+        revision: 3,
+        type: 'tagged',
+        version: 1,
+        appendId,
+        data: utf8Bytes('{"tag":"a"}'),
+        metadata: NO_BYTES,
+        recordedAtMs: 2000,
+        occurredAtMs: 1000,
+        isTimeGiven: true,
+        ...event,
       },
     ],
   };
@@ -52,7 +63,9 @@ describe('lines of histories', () => {
     const customerDigest = Buffer.alloc(16, 9);
     const removed = { customerId: '', customerHash: 5, customerDigest };
     const removedAppends = Array.from({ length: 2500 }, (_, at) => ({
-      ...{ appendId: Buffer.alloc(16, at % 250), firstRevision: at, lastRevision: at },
+      appendId: Buffer.alloc(16, at % 250),
+      firstRevision: at,
+      lastRevision: at,
       requestDigest: at % 2 === 0 ? Buffer.alloc(16, 1) : Buffer.alloc(0),
     }));
     const removals = [{ ...removed, aggregateType: 'cart', lastRevision: 7, lastRecordedAtMs: 3000 }];

@@ -137,7 +137,11 @@ const MARKS = [1, 40, 80].map((firstIndex) => ({ firstIndex, mark: 1000 + firstI
 /** Each partition of the cluster `old` ended at index 100. */
 function restored(from: number, into: number, changes: Partial<Origin> = {}, marks = MARKS) {
   const parts = equalKeyRanges(from).map((range, partition) => ({
-    ...{ ...range, partition, index: 100, restoredAtIndex: 0, marks },
+    ...range,
+    partition,
+    index: 100,
+    restoredAtIndex: 0,
+    marks,
   }));
   const times = { takenAtMs: Date.UTC(2026, 4, 1), restoredAtMs: 0 };
   const origin = { clusterId: 'old', foundedPartitionCount: from, indexBase: 0, parts, ...times, ...changes };

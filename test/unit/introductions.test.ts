@@ -18,7 +18,9 @@ import { RecordingLogger } from '../support/recording-logger.js';
 
 const aggregate = (type: string, stateVersion = 1) =>
   defineAggregate({
-    ...{ type, stateVersion, initial: {} },
+    type,
+    stateVersion,
+    initial: {},
     events: { happened: { schema: z.strictObject({}), fold: (state) => state } },
   });
 const modelWith = (...aggregates: ReturnType<typeof aggregate>[]) =>
@@ -61,7 +63,10 @@ it('a node says which indexes and projections it lacks, but no old version of it
   const index = (version: number) =>
     defineIndex({ name: 'tags', version, of: customer, keys: ({ tags }) => tags });
   const sales = defineProjection({
-    ...{ name: 'sales', version: 1, from: { aggregate: customer }, initial: 0 },
+    name: 'sales',
+    version: 1,
+    from: { aggregate: customer },
+    initial: 0,
     add: (total) => total + 1,
   });
   const summary = (...derived: (Index | Projection)[]) => summaryOf(builtInModel.withAggregates([], derived));

@@ -30,7 +30,9 @@ beforeEach(() => {
     seek: (addresses: readonly string[]) => sought.push(...addresses),
   } as unknown as Membership;
   search = new MemberSearch({
-    ...{ clock, logger, membership },
+    clock,
+    logger,
+    membership,
     cluster: knownCluster('own', () => members && recordOf([member('own'), ...members])),
     introductions: {
       get profile() {

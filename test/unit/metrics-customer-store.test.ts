@@ -22,12 +22,19 @@ function appending(eventCount: number): AppendRequest {
 }
 
 const getting = (customerId: string): GetRequest => ({
-  ...{ customerId, aggregateType: 'customer', consistency: 'linearizable', sessionToken: '' },
+  customerId,
+  aggregateType: 'customer',
+  consistency: 'linearizable',
+  sessionToken: '',
 });
 
 const reading: ReadRequest = {
-  ...{ customerId: 'ada', aggregateType: 'customer', direction: 'forwards', limit: Number.POSITIVE_INFINITY },
-  ...{ consistency: 'linearizable', sessionToken: '' },
+  customerId: 'ada',
+  aggregateType: 'customer',
+  direction: 'forwards',
+  limit: Number.POSITIVE_INFINITY,
+  consistency: 'linearizable',
+  sessionToken: '',
 };
 
 function open() {
@@ -73,8 +80,12 @@ describe('appends', () => {
 
 describe('lookups', () => {
   const found: GetResult = {
-    ...{ status: 'found', state: utf8Bytes('{}'), revision: 0, stateVersion: 1 },
-    ...{ recordedAtMs: 0, sessionToken: '' },
+    status: 'found',
+    state: utf8Bytes('{}'),
+    revision: 0,
+    stateVersion: 1,
+    recordedAtMs: 0,
+    sessionToken: '',
   };
 
   it('that are answered at once stay so, and are the same answer', async () => {

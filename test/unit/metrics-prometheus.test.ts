@@ -5,14 +5,25 @@ import type { MetricDefinition } from '../../src/ports/metrics.js';
 import { parseExposition, sampleOf } from '../support/exposition.js';
 
 const requests: MetricDefinition<'counter', 'result' | 'who'> = {
-  ...{ kind: 'counter', name: 'requests_total', help: 'Requests\nby "result".', buckets: [] },
+  kind: 'counter',
+  name: 'requests_total',
+  help: 'Requests\nby "result".',
+  buckets: [],
   labels: { result: 'any', who: 'any' },
 };
 const depth: MetricDefinition<'gauge', never> = {
-  ...{ kind: 'gauge', name: 'depth', help: 'How deep.', labels: {}, buckets: [] },
+  kind: 'gauge',
+  name: 'depth',
+  help: 'How deep.',
+  labels: {},
+  buckets: [],
 };
 const seconds: MetricDefinition<'histogram', never> = {
-  ...{ kind: 'histogram', name: 'wait_seconds', help: 'How long.', labels: {}, buckets: [0.1, 1, 10] },
+  kind: 'histogram',
+  name: 'wait_seconds',
+  help: 'How long.',
+  labels: {},
+  buckets: [0.1, 1, 10],
 };
 const definitions = [requests, depth, seconds];
 const open = () => new PrometheusMetrics({ definitions, ofProcess: false });

@@ -170,10 +170,8 @@ describe('an aggregate of a program that starts a node', () => {
 
   it('must be one', async () => {
     await expect(loadModel([], [{ type: 'cart' } as Aggregate])).rejects.toMatchObject({
-      ...{
-        code: 'INVALID_MODEL',
-        message: 'aggregates must be a list of what defineAggregate, defineIndex and defineProjection return',
-      },
+      code: 'INVALID_MODEL',
+      message: 'aggregates must be a list of what defineAggregate, defineIndex and defineProjection return',
     });
   });
 });

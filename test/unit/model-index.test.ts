@@ -9,7 +9,9 @@ interface Cart {
   readonly skus: readonly string[];
 }
 const cart = defineAggregate({
-  ...{ type: 'cart', stateVersion: 1, initial: { skus: [] } as Cart },
+  type: 'cart',
+  stateVersion: 1,
+  initial: { skus: [] } as Cart,
   events: { opened: { schema: z.strictObject({}), fold: (state) => state } },
 });
 const indexOf = (keys: (state: Cart) => unknown) =>
@@ -18,7 +20,9 @@ const indexOf = (keys: (state: Cart) => unknown) =>
 describe('an index', () => {
   it('knows the type of the states and what it is of', () => {
     const byCity = defineIndex({
-      ...{ name: 'city', version: 1, of: customer },
+      name: 'city',
+      version: 1,
+      of: customer,
       keys: (state) => {
         expectTypeOf(state).toEqualTypeOf<CustomerState>();
         return [state.profile.address?.city];
@@ -79,7 +83,9 @@ describe('an index', () => {
 
 describe('an index with a form for its texts', () => {
   const index = defineIndex({
-    ...{ name: 'word', version: 1, of: cart },
+    name: 'word',
+    version: 1,
+    of: cart,
     keys: (state) => ['B', 7, ['Ü', 1], ...state.skus],
     normalize: (text) => {
       if (text === '!') throw new Error('say more');

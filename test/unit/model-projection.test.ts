@@ -15,7 +15,9 @@ const paid = (amountMinor: number, state: unknown = customer.initial) =>
   );
 
 const right = {
-  ...{ name: 'revenue', version: 2, from: { aggregate: customer, events: ['payment-received'] } },
+  name: 'revenue',
+  version: 2,
+  from: { aggregate: customer, events: ['payment-received'] },
   key: (event: { data: { amount: { currency: string } } }): unknown => event.data.amount.currency,
   initial: { sum: 0 } as unknown,
   add: (total: { sum: number }, event: { data: { amount: { amountMinor: number } } }): unknown => ({
@@ -32,7 +34,9 @@ const define = (change: object) =>
 describe('a projection', () => {
   it('knows the types of its events, of states and of totals', () => {
     const revenue = defineProjection({
-      ...{ name: 'revenue', version: 1, initial: 0 },
+      name: 'revenue',
+      version: 1,
+      initial: 0,
       from: { aggregate: customer, events: ['payment-received', 'payment-refunded'] },
       key: (event) => {
         expectTypeOf(event.type).toEqualTypeOf<'payment-received' | 'payment-refunded'>();
@@ -47,7 +51,10 @@ describe('a projection', () => {
     });
     expectTypeOf(revenue.initial).toEqualTypeOf<number>();
     defineProjection({
-      ...{ name: 'seen', version: 1, initial: { count: 0 }, from: { aggregate: activity } },
+      name: 'seen',
+      version: 1,
+      initial: { count: 0 },
+      from: { aggregate: activity },
       add: (total, event) => {
         expectTypeOf(event.data).toEqualTypeOf<unknown>();
         return { count: total.count + 1 };

@@ -71,7 +71,10 @@ describe('indexes and projections of a model', () => {
     defineIndex({ name, version, of, keys: () => [] });
   const projection = (name: string) =>
     defineProjection({
-      ...{ name, version: 1, from: { aggregate: define('cart') }, initial: 0 },
+      name,
+      version: 1,
+      from: { aggregate: define('cart') },
+      initial: 0,
       add: (total) => total + 1,
     });
   const named = ({ indexes, projections }: Model) =>

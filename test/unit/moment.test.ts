@@ -144,7 +144,9 @@ describe('parseMoment with a zone', () => {
   it('finds the instant again from what its clocks show, or says that there are two', () => {
     const zone = timeZone('Australia/Lord_Howe')!;
     const clocks = new Intl.DateTimeFormat('sv-SE', {
-      ...{ timeZone: 'Australia/Lord_Howe', dateStyle: 'short', timeStyle: 'medium' },
+      timeZone: 'Australia/Lord_Howe',
+      dateStyle: 'short',
+      timeStyle: 'medium',
     });
     const seconds = fc.integer({ min: Date.UTC(1990, 0) / 1000, max: Date.UTC(2030, 0) / 1000 });
     fc.assert(

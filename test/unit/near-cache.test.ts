@@ -13,8 +13,12 @@ import { AgeOrder } from '../../src/lib/age-order.js';
 const MAX_STALENESS_MS = 900;
 
 const at = (revision: number): Lookup<unknown> => ({
-  ...{ status: 'found', state: { revision }, revision: BigInt(revision), stateVersion: 1 },
-  ...{ recordedAt: new Date(0), sessionToken: '' },
+  status: 'found',
+  state: { revision },
+  revision: BigInt(revision),
+  stateVersion: 1,
+  recordedAt: new Date(0),
+  sessionToken: '',
 });
 
 /** A node that answers confirmations when told. */
@@ -37,7 +41,9 @@ function aCache(options: Partial<NearCacheSettings> = {}) {
   const time = { nowMs: 1_000 };
   const node = new FakeNode();
   const cache = new NearCache({
-    ...{ maxStalenessMs: MAX_STALENESS_MS, sizeBytesMax: 1e6, nowMs: () => time.nowMs },
+    maxStalenessMs: MAX_STALENESS_MS,
+    sizeBytesMax: 1e6,
+    nowMs: () => time.nowMs,
     ...options,
   });
   const begin = (id: string, connection = node.connection) => cache.begin(connection, 'customer', id);

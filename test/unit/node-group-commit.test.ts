@@ -125,7 +125,9 @@ describe('a batch of several members', () => {
     const commit = async () => void told.push('write begun');
     loop = new GroupCommit({
       storage: { batch: () => storage!.batch(), commit, handleFailure: () => undefined },
-      ...{ clock, batchSizeBytesMax: 1000, frames: { flush, hold: () => undefined } },
+      clock,
+      batchSizeBytesMax: 1000,
+      frames: { flush, hold: () => undefined },
     });
     new Writer(0, 1);
     await turn();

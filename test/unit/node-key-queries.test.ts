@@ -66,7 +66,9 @@ describe('a built-in index before the upgrade', () => {
   /** A leader that answers for version 1, and fails like this for version 2. */
   const findWith = (errorOf: (definition: string) => RingfoldError) =>
     find({
-      ...{ partitions: 4, others: true, featureLevel: FEATURE_LEVELS.normalKeys - 1 },
+      partitions: 4,
+      others: true,
+      featureLevel: FEATURE_LEVELS.normalKeys - 1,
       ask: async (_nodeId, _method, query) => {
         const { definition } = decodeKeyQuery(query);
         if (definition !== 'index/email/1000000001') throw errorOf(definition);

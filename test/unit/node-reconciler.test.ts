@@ -16,8 +16,13 @@ function ledGroup(group: number, replicas: readonly Replica[]) {
     .filter(({ nodeId }) => nodeId !== 'a')
     .map((replica) => ({ replica, matchIndex: 0, isActive: false, state: 'probing' }));
   const raft = {
-    ...{ role: 'leader', replicaId: 1, commit: 9, hasCommittedInTerm: true },
-    ...{ isConfigurationPending: false, isTransferring: false, progress: () => progress },
+    role: 'leader',
+    replicaId: 1,
+    commit: 9,
+    hasCommittedInTerm: true,
+    isConfigurationPending: false,
+    isTransferring: false,
+    progress: () => progress,
     configuration: { replicas, nextReplicaId: 9 },
   };
   const log = { raft, proposeChange: (change: ConfigurationChange) => changes.push(change) };

@@ -33,18 +33,26 @@ import { storageOn } from '../support/test-storage.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const byEmail = defineIndex({
-  ...{ name: 'by-email', version: 1, of: customer },
+  name: 'by-email',
+  version: 1,
+  of: customer,
   keys: ({ profile }) => [profile.email],
 });
 const orders = { aggregate: customer, events: ['order-placed'] } as const;
 const orderCount = defineProjection({
-  ...{ name: 'order-count', version: 1, initial: 0, from: orders },
+  name: 'order-count',
+  version: 1,
+  initial: 0,
+  from: orders,
   key: () => 'all',
   add: (total) => total + 1,
   merge: (a, b) => a + b,
 });
 const ordersByCustomer = defineProjection({
-  ...{ name: 'orders-by-customer', version: 1, initial: 0, from: orders },
+  name: 'orders-by-customer',
+  version: 1,
+  initial: 0,
+  from: orders,
   add: (total) => total + 1,
 });
 const model = createModel([customer], [byEmail, orderCount, ordersByCustomer]);
@@ -280,7 +288,9 @@ describe('what is derived of a split partition', () => {
     };
     // The first customer uses up the step's time slice, and the next slice begins after the split.
     const slow = defineIndex({
-      ...{ name: 'slow', version: 1, of: customer },
+      name: 'slow',
+      version: 1,
+      of: customer,
       keys: ({ profile }) => {
         if (aheadMs === 0) [aheadMs, isPausing] = [10, true];
         return [profile.email];

@@ -123,7 +123,11 @@ describe('the outbox', () => {
     group,
     message: {
       kind: 'append_request' as const,
-      ...{ from: 1, to: 2, term: 1, commit: 0, previous: { index: 0, term: 0 } },
+      from: 1,
+      to: 2,
+      term: 1,
+      commit: 0,
+      previous: { index: 0, term: 0 },
       entries: [
         {
           kind: 'command' as const,

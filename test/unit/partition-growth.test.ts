@@ -20,7 +20,9 @@ const member = (nodeId: string, status = 'active') => ({ nodeId, status });
 const OTHERS = Array.from({ length: 3 }, (_, at) => ({ start: at, end: at + 1 }));
 const record = {
   // As many as two nodes need; the others are in nobody's way.
-  ...{ featureLevel: 4, partitions: [{ start: 0, end: HASH_SPACE_SIZE }, ...OTHERS], splits: [] },
+  featureLevel: 4,
+  partitions: [{ start: 0, end: HASH_SPACE_SIZE }, ...OTHERS],
+  splits: [],
   members: [member('a'), member('b'), member('gone', 'removed')],
 };
 const recordWith = (more: object) => ({ record: { ...record, ...more } });
@@ -47,7 +49,9 @@ async function splitsOf(customers: Record<number, number>, more: Overrides = {})
   };
   const split: number[] = [];
   const growth = new PartitionGrowth({
-    ...{ storage: { sizeBytes } as never, logger: silentLogger, splitSizeBytes: SIZE },
+    storage: { sizeBytes } as never,
+    logger: silentLogger,
+    splitSizeBytes: SIZE,
     ...gossip('alive'),
     cluster: { nodeId: 'a', record, ...replicasOn({ a: 'voter', b: 'learner' }), ...more } as never,
     groups: { leads: () => true },

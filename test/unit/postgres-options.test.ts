@@ -35,15 +35,26 @@ describe('the URL of --postgres', () => {
 
   it("takes precedence over libpq's variables, which fill its gaps", () => {
     const environment = {
-      ...{ PGHOST: 'other', PGPORT: '6432', PGUSER: 'ops', PGPASSWORD: 'theirs' },
-      ...{ PGCONNECT_TIMEOUT: '9', PGPASSFILE: '/secrets/passwords' },
+      PGHOST: 'other',
+      PGPORT: '6432',
+      PGUSER: 'ops',
+      PGPASSWORD: 'theirs',
+      PGCONNECT_TIMEOUT: '9',
+      PGPASSFILE: '/secrets/passwords',
     };
     expect(connectionSettings(SHOP, environment)).toMatchObject({
-      ...{ servers: [{ host: 'db', port: 6432 }], user: 'shop', password: 'hunter2', database: 'orders' },
-      ...{ connectTimeoutMs: 9000, passwordFile: '/secrets/passwords' },
+      servers: [{ host: 'db', port: 6432 }],
+      user: 'shop',
+      password: 'hunter2',
+      database: 'orders',
+      connectTimeoutMs: 9000,
+      passwordFile: '/secrets/passwords',
     });
     expect(connectionSettings('postgres://', environment)).toMatchObject({
-      ...{ servers: [{ host: 'other', port: 6432 }], user: 'ops', password: 'theirs', database: 'ops' },
+      servers: [{ host: 'other', port: 6432 }],
+      user: 'ops',
+      password: 'theirs',
+      database: 'ops',
     });
   });
 

@@ -9,7 +9,10 @@ import { anAppend, anEvent } from '../support/store-requests.js';
 
 const byTag = defineIndex({ name: 'by-tag', version: 1, of: customer, keys: ({ tags }) => tags });
 const tagged = defineProjection({
-  ...{ name: 'tagged', version: 1, initial: 0, from: { aggregate: customer, events: ['tagged'] } },
+  name: 'tagged',
+  version: 1,
+  initial: 0,
+  from: { aggregate: customer, events: ['tagged'] },
   key: ({ data }) => data.tag,
   add: (total) => total + 1,
   merge: (a, b) => a + b,

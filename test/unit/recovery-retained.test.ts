@@ -11,7 +11,10 @@ import { anAppend, anEvent, appendIdOf, eventsOf, stateOf } from '../support/sto
 
 const aggregateType = 'meter';
 const meter = defineAggregate({
-  ...{ type: aggregateType, stateVersion: 1, initial: { count: 0 }, retain: { maxCount: 20 } },
+  type: aggregateType,
+  stateVersion: 1,
+  initial: { count: 0 },
+  retain: { maxCount: 20 },
   events: { measured: { schema: z.strictObject({}), fold: ({ count }) => ({ count: count + 1 }) } },
 });
 const ada = keysOf('ada');

@@ -165,8 +165,15 @@ it('a split that is still in a log is done anew: what it would have gone by is g
   const keys = await slotOf(1);
   const { index, term } = decodeApplied(storedValue((await hurt.row(keys.applied()))!));
   const payload = encodeLogEntry({
-    ...{ kind: 'split', space: '', customerId: '', stampedAtMs: 1, actor: '' },
-    ...{ child: FIRST, atHash: 1.5 * PART, ready: [1], leader: 1 },
+    kind: 'split',
+    space: '',
+    customerId: '',
+    stampedAtMs: 1,
+    actor: '',
+    child: FIRST,
+    atHash: 1.5 * PART,
+    ready: [1],
+    leader: 1,
   });
   await hurt.put(keys.entry(index + 1), encodeEntryRow({ term, kind: 'command', payload }));
   await hurt.damage(SLOTS_KEY);

@@ -8,8 +8,14 @@ import { aHistory, aStoredEvent } from '../support/histories.js';
 import { anyCall, silentLogger } from '../support/open-node.js';
 
 const RESTORED: RestoreResult = {
-  ...{ events: 1, repeatedEvents: 0, movedEvents: 0, removedEvents: 0, removals: 0 },
-  ...{ values: 0, repeatedValues: 0, removedValues: 0 },
+  events: 1,
+  repeatedEvents: 0,
+  movedEvents: 0,
+  removedEvents: 0,
+  removals: 0,
+  values: 0,
+  repeatedValues: 0,
+  removedValues: 0,
   sessionToken: '',
 };
 

@@ -9,26 +9,33 @@ import { routeUpdates } from '../../src/service/routing/route-updates.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 const member = (nodeId: string, more: Partial<MemberView> = {}): MemberView => ({
-  ...{ nodeId, zone: '', status: 'active', health: 'alive', leaders: 0, replicas: 0 },
+  nodeId,
+  zone: '',
+  status: 'active',
+  health: 'alive',
+  leaders: 0,
+  replicas: 0,
   featureLevelMax: 2,
   addresses: { client: `${nodeId}:1`, control: `${nodeId}:2`, peer: `${nodeId}:3` },
   ...more,
 });
 const ONE = new PartitionMap(equalKeyRanges(1));
 const row = (leaderNodeId: string | undefined, term: number): PartitionView => ({
-  ...{
-    partition: 0,
-    start: 0,
-    end: 2 ** 32,
-    leaderNodeId,
-    term,
-    configurationIndex: 1,
-    placement: ['a', 'b'],
-  },
+  partition: 0,
+  start: 0,
+  end: 2 ** 32,
+  leaderNodeId,
+  term,
+  configurationIndex: 1,
+  placement: ['a', 'b'],
   replicas: [{ nodeId: 'a', replicaId: 1, role: 'voter' }],
 });
 const update = (version: number, more: Partial<TopologyUpdate>): TopologyUpdate => ({
-  ...{ clusterId: 'c', version, isComplete: false, members: [], partitions: [] },
+  clusterId: 'c',
+  version,
+  isComplete: false,
+  members: [],
+  partitions: [],
   ...more,
 });
 
@@ -52,7 +59,10 @@ it('clients are told who owns what, and where, when that changes and not when an
   const partition = { partition: 0, start: 0, end: 2 ** 32, replicaNodeIds: ['a'] };
   expect(told).toEqual([
     {
-      ...{ clusterId: 'c', version: 1, isComplete: true, nodes: [{ nodeId: 'a', address: 'a:1', zone: '' }] },
+      clusterId: 'c',
+      version: 1,
+      isComplete: true,
+      nodes: [{ nodeId: 'a', address: 'a:1', zone: '' }],
       featureLevel: 0,
       partitions: [{ ...partition, leaderNodeId: 'a' }],
     },
@@ -94,8 +104,11 @@ it('a beat comes when nothing changes, and no timer is left when it ends', async
     const next = told.next();
     await clock.advance(1000);
     expect((await next).value).toEqual({
-      ...{ clusterId: 'c', version: 7, isComplete: false },
-      ...{ nodes: [], partitions: [] },
+      clusterId: 'c',
+      version: 7,
+      isComplete: false,
+      nodes: [],
+      partitions: [],
     });
   }
   const next = told.next();
@@ -108,7 +121,9 @@ describe('of a cluster that was founded with two partitions', () => {
   const HALF = 2 ** 31;
   const part = (partition: number, start: number, end: number, leader: string): PartitionView => ({
     ...row(leader, 1),
-    ...{ partition, start, end },
+    partition,
+    start,
+    end,
   });
   /** Partition 1 is split, then 0, then what was split off of 1 gets another leader. */
   const updates = [

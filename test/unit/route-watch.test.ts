@@ -33,7 +33,9 @@ it('a watch that begins anew before the last one has quite ended is counted as o
   const watch = new RouteWatch({
     next: () => node as unknown as Connection,
     pauses: new CallsUnderWay(),
-    ...{ onUpdate: () => {}, onFailure: () => {}, onSilence: () => {} },
+    onUpdate: () => {},
+    onFailure: () => {},
+    onSilence: () => {},
   });
   watch.start();
   expect(watch.isWatching).toBe(true);

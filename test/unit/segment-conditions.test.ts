@@ -103,14 +103,13 @@ describe('a condition is refused', () => {
 function factsOf(state: object, ...orders: [daysAgo: number, data?: object][]): Facts {
   const recorded = orders.map(
     ([daysAgo, data], revision): FactEvent => ({
-      ...{
-        customerId: 'ana',
-        aggregateType: 'customer',
-        type: 'order-placed',
-        revision,
-        parsedData: () => data,
-      },
-      ...{ occurredAtMs: NOW_MS - daysAgo * DAY_MS, recordedAtMs: NOW_MS },
+      customerId: 'ana',
+      aggregateType: 'customer',
+      type: 'order-placed',
+      revision,
+      parsedData: () => data,
+      occurredAtMs: NOW_MS - daysAgo * DAY_MS,
+      recordedAtMs: NOW_MS,
     }),
   );
   return {

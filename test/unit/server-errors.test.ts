@@ -21,7 +21,10 @@ describe.each(CODES)('%s', (code) => {
     const received = errorFromStatus(errorToStatus(sent), ADDRESS);
     expect(received).toBeInstanceOf(RingfoldError);
     expect(received).toMatchObject({
-      ...{ code, message: 'what was wrong', retryAfterMs: 70, retryable: sent.retryable },
+      code,
+      message: 'what was wrong',
+      retryAfterMs: 70,
+      retryable: sent.retryable,
       details: { actualRevision: '5' },
     });
   });

@@ -23,7 +23,8 @@ const CUSTOMER = ['ada', 'bob', 'cleo', 'dora', 'eve', 'finn'].find((id) => cust
 async function asked(map: PartitionMap, token: Partial<SessionToken>): Promise<PlacedRead<object>> {
   let request: PlacedRead<object> | undefined;
   const partition = (number: number) => ({
-    ...{ number, range: map.ranges[number]! },
+    number,
+    range: map.ranges[number]!,
     reads: {
       get: (placed: PlacedRead<object>) => {
         request = placed;
@@ -34,7 +35,10 @@ async function asked(map: PartitionMap, token: Partial<SessionToken>): Promise<P
   const store = new NodeCustomerStore({
     directory: { clusterId, map, partition } as never,
     logger: silentLogger,
-    ...{ clock: new ManualClock(), model: builtInModel, scans: new Semaphore(1), appendBytesMax: 1 },
+    clock: new ManualClock(),
+    model: builtInModel,
+    scans: new Semaphore(1),
+    appendBytesMax: 1,
   });
   const sessionToken = encodeSessionToken({ clusterId, partition: 0, generation: 0, index: 7, ...token });
   await store.get(aGet(CUSTOMER, { consistency: 'session', sessionToken }), anyCall);

@@ -30,8 +30,10 @@ it.each([1, 2])(
     const members = ['self', 'new', 'old', 'away'].map((nodeId) => member(nodeId, { featureLevelMax }));
     const options = { ownNodeId: 'self', clock: new ManualClock(), peers };
     expect(Object.fromEntries(await softwareLevels(members, options, ANYBODY))).toEqual({
-      ...{ self: FEATURE_LEVEL, new: FEATURE_LEVEL },
-      ...{ old: FEATURE_LEVEL_MIN, away: featureLevelMax },
+      self: FEATURE_LEVEL,
+      new: FEATURE_LEVEL,
+      old: FEATURE_LEVEL_MIN,
+      away: featureLevelMax,
     });
   },
 );

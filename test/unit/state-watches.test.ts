@@ -216,7 +216,8 @@ describe('watched states', () => {
     await appendTo(young, 'ada');
     expect(one.takeEnded()).toEqual([2]);
     expect(await one.confirm({ epochs: [before, after], waitMs: LONG_MS })).toEqual({
-      ...{ confirmed: [after], lost: [before] },
+      confirmed: [after],
+      lost: [before],
     });
   });
 

@@ -48,8 +48,11 @@ async function subscribeToFollower(cursor: Cursor, readIndex: () => Promise<numb
 }
 
 const fakeFeed = (cursor: Cursor) => ({
-  ...{ cursor, encodedCursor: encodeCursor(cursor), isBehind: false },
-  ...{ close: () => undefined, checkRange: () => undefined },
+  cursor,
+  encodedCursor: encodeCursor(cursor),
+  isBehind: false,
+  close: () => undefined,
+  checkRange: () => undefined,
 });
 
 const follower = async () => {

@@ -39,7 +39,10 @@ export async function loadPerson(customerId: string, session: Session): Promise<
   const state = merged ?? (may(session, 'read', 'customer') ? await loadOwnState(customerId) : undefined);
   const ids = linked?.customers.map((customer) => customer.customerId) ?? [];
   return {
-    ...{ customerId, linked, state, problem },
+    customerId,
+    linked,
+    state,
+    problem,
     shownIds: [...new Set([customerId, ...ids])].slice(0, SHOWN_CUSTOMERS_MAX),
     builtIn: hasBuiltInCustomer(session) ? (state as CustomerState | undefined) : undefined,
     isMerged: merged !== undefined,

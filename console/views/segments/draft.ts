@@ -215,7 +215,13 @@ function eventDraft(condition: Condition, choices: Choices): EventDraft {
   const implied = currencyPaths({ filters, sum, tests });
   const [, text, unit] = /^([\d.]+) ?(\w*)$/.exec(String(condition.within ?? '').trim()) ?? [];
   return {
-    ...{ kind: 'did', isNegated: false, aggregate, type, sum, tests, currency },
+    kind: 'did',
+    isNegated: false,
+    aggregate,
+    type,
+    sum,
+    tests,
+    currency,
     within: text === undefined ? undefined : { text, unit: unit || 'ms' },
     filters: filters.filter(({ path }) => !implied.includes(path)),
   };

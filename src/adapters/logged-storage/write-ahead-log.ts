@@ -61,8 +61,14 @@ export class WriteAheadLog {
   /** Starts a log for a store that has none. The store's mark makes it valid. */
   static async begin(options: WriteAheadLogOptions, logId: number): Promise<WriteAheadLog> {
     const log = new WriteAheadLog(options, {
-      ...{ logId, generation: 0, nextSequence: 1, position: 0, usedSizeBytes: [0, 0] },
-      ...{ table: new RowTable(), unflushed: undefined, entries: new KeptEntries() },
+      logId,
+      generation: 0,
+      nextSequence: 1,
+      position: 0,
+      usedSizeBytes: [0, 0],
+      table: new RowTable(),
+      unflushed: undefined,
+      entries: new KeptEntries(),
     });
     await log.nextGeneration();
     await log.whenSpareIsFree();

@@ -113,7 +113,9 @@ function parametersOf(url: string): Parameters {
   if (servers.includes(null)) throw malformed();
   const ports = servers.map((server) => server![3] ?? '');
   const parameters: Parameters = {
-    ...{ user: decoded(user), password: decoded(password), dbname: decoded(dbname) },
+    user: decoded(user),
+    password: decoded(password),
+    dbname: decoded(dbname),
     host: servers.map((server) => decoded(server![1] ?? server![2]!)).join(','),
     port: ports.join('') && ports.join(','),
   };

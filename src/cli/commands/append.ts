@@ -95,7 +95,10 @@ async function eventsToAppend(
   const data = dataArgument ?? options.data;
   if (options.events !== undefined) {
     refuseBeside('--events', {
-      ...{ eventType, data, '--metadata': options.metadata, '--occurred-at': options.occurredAt },
+      eventType,
+      data,
+      '--metadata': options.metadata,
+      '--occurred-at': options.occurredAt,
       '--event-version': options.eventVersion,
     });
     return readEventsFile(options.events, terminal.stdin);

@@ -81,7 +81,9 @@ async function runCluster(
   const display = new ClusterDisplay(session);
   const logsBegin = new Map(plans.map(({ logFile }) => [logFile, endOf(logFile)]));
   const cluster = new LocalCluster({
-    ...{ plans, extra, launch: parts.launchNode },
+    plans,
+    extra,
+    launch: parts.launchNode,
     environment: environmentOfNodes(session.terminal.environment),
     hasStore: ({ dataDirectory }: NodePlan) => existsSync(join(dataDirectory, STORE_MARK)),
     reasonOf: ({ logFile }) => lastErrorIn(logFile, logsBegin.get(logFile)!),

@@ -154,7 +154,12 @@ function keyOf(partition: number, nodeId = ''): string {
 function rowJson({ partition, start, end, ...row }: PartitionRow): string {
   const { sizeBytes = null, operationsPerSecond, leaderNodeId = null, replicas } = row;
   return JSON.stringify({
-    ...{ partition, start, end, sizeBytes, operationsPerSecond, leaderNodeId },
+    partition,
+    start,
+    end,
+    sizeBytes,
+    operationsPerSecond,
+    leaderNodeId,
     replicas: replicas.map(({ nodeId, role }) => ({ nodeId, role })),
   });
 }

@@ -104,7 +104,11 @@ async function restoreOne(
   const totals = await session.withClient(async (client) => {
     const restored = await restoreCustomer({
       client: restoreTarget(client, session),
-      ...{ chain, customerId, redactions, untilMs: until?.getTime(), callOptions },
+      chain,
+      customerId,
+      redactions,
+      untilMs: until?.getTime(),
+      callOptions,
     });
     if (restored !== undefined) await reclaimIdentifiers(session, client, customerId);
     return restored;

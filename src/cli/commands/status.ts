@@ -123,7 +123,12 @@ function statusJson(status: ClusterStatus, findings: readonly Finding[]): object
   const lags = lagByPartition(status.members);
   const { clusterId, nodeId, replicationFactor, featureLevel } = status;
   return {
-    ...{ clusterId, nodeId, replicationFactor, featureLevel, healthy: !isDegraded(findings), findings },
+    clusterId,
+    nodeId,
+    replicationFactor,
+    featureLevel,
+    healthy: !isDegraded(findings),
+    findings,
     lastBackup: status.lastBackup ?? null,
     members: status.members.map((view) => ({
       ...view.member,

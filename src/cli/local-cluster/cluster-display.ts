@@ -80,7 +80,12 @@ function statusChangeJson({ status, findings, isReady }: ClusterReport): object 
   const { clusterId } = status;
   const memberCount = status.members.filter(({ member }) => member.status !== 'removed').length;
   return {
-    ...{ change: 'status', answered: true, healthy: !isDegraded(findings), ready: isReady },
-    ...{ clusterId, memberCount, findings },
+    change: 'status',
+    answered: true,
+    healthy: !isDegraded(findings),
+    ready: isReady,
+    clusterId,
+    memberCount,
+    findings,
   };
 }

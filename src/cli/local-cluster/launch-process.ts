@@ -14,7 +14,9 @@ export function processLauncher(main: string): LaunchNode {
     try {
       // Each node gets its own process group, so that Ctrl-C reaches only the parent, which then stops the nodes.
       const child = spawn(process.execPath, [main, ...words, '--json', '--until-stdin-ends'], {
-        ...{ env: environment, detached: true, stdio: ['pipe', 'pipe', log.fd] },
+        env: environment,
+        detached: true,
+        stdio: ['pipe', 'pipe', log.fd],
       });
       await once(child, 'spawn');
       return launched(child);

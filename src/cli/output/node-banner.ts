@@ -20,12 +20,22 @@ export function nodeJson(node: RunningNode): string {
   const { address, controlAddress, peerAddress, gossipAddress, metricsAddress } = node;
   const { nodeId, clusterId, dataDirectory, partitionCount, quarantined } = node;
   return JSON.stringify({
-    ...{ address, controlAddress, peerAddress, gossipAddress, metricsAddress },
-    ...{ httpUrl: node.httpUrl, controlHttpUrl: node.controlHttpUrl, trackingUrl: node.trackingUrl },
-    ...{ nodeId, clusterId: clusterId || null, dataDirectory: dataDirectory ?? null },
+    address,
+    controlAddress,
+    peerAddress,
+    gossipAddress,
+    metricsAddress,
+    httpUrl: node.httpUrl,
+    controlHttpUrl: node.controlHttpUrl,
+    trackingUrl: node.trackingUrl,
+    nodeId,
+    clusterId: clusterId || null,
+    dataDirectory: dataDirectory ?? null,
     // A node that is still joining does not know the cluster's count.
     partitionCount: clusterId === '' ? null : partitionCount,
-    ...{ database: node.database, quarantined, pid: process.pid },
+    database: node.database,
+    quarantined,
+    pid: process.pid,
   });
 }
 

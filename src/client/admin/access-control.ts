@@ -37,7 +37,9 @@ export function accessControl({ list, change }: AccessCalls): AccessControl {
         checkText(name, 'name');
         checkText(commonName, 'commonName');
         return {
-          ...{ kind: 'grant', name, commonName },
+          kind: 'grant',
+          name,
+          commonName,
           rights: checkedRights(rights, [...REVOCABLE, 'masked']),
           unmasks: rights.masked === false,
           token: commonName === '' ? announced(token, validMs) : undefined,

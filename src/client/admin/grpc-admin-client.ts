@@ -223,7 +223,9 @@ export class GrpcAdminClient implements AdminClient {
   ): PreparedCall<Response> {
     const { connection, deadlineMs } = this;
     return prepareCall({
-      ...{ options, known, deadlineMs },
+      options,
+      known,
+      deadlineMs,
       request: () => method.requestSerialize(request()),
       send: (encoded, within) => connection.unary(method, encoded, within),
     });

@@ -158,7 +158,9 @@ export class NearCachedClient extends RingfoldClient {
   ): Promise<Lookup<State>> {
     const { nodes, deadlineMs } = this;
     const { bounds, attempt } = prepareCall({
-      ...{ options, known: KEPT_OPTIONS, deadlineMs },
+      options,
+      known: KEPT_OPTIONS,
+      deadlineMs,
       request: () => CUSTOMER_STORE_SERVICE.get.requestSerialize(getRequest(customerId, options)),
       send: (request, within) => this.askOwner(customerId, aggregate, request, within),
     });

@@ -46,7 +46,10 @@ export async function appendMany(
     else outcomes[at] = Object.assign(appendResult(result, items[at]?.appendId), SUCCEEDED);
   };
   const call = {
-    ...{ nodes, bounds, settle, toSendAgain: appendsToSendAgain },
+    nodes,
+    bounds,
+    settle,
+    toSendAgain: appendsToSendAgain,
     method: CUSTOMER_STORE_SERVICE.appendBatch,
   };
   const sendLane = async (lane: readonly number[]) => {

@@ -99,7 +99,8 @@ export class CustomerValues implements Values {
         }),
       ),
       valueVersion: valueVersion === 0 ? undefined : BigInt(valueVersion),
-      ...{ sessionToken, repeated },
+      sessionToken,
+      repeated,
     });
   }
 

@@ -25,7 +25,9 @@ export async function explain<Value>(
 ): Promise<Explanation<Value>> {
   const method = CUSTOMER_STORE_SERVICE.explain;
   const { bounds, attempt } = prepareCall({
-    ...{ options, known: EXPLAIN_OPTIONS, deadlineMs },
+    options,
+    known: EXPLAIN_OPTIONS,
+    deadlineMs,
     request: () => method.requestSerialize(explainRequest(customerId, path, options)),
     send: (request, within) =>
       callAt(nodes, nodes.routeTo(customerId).connection, method, request, within, customerId),

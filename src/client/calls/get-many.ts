@@ -40,7 +40,10 @@ export async function getMany<State>(
     }
   };
   const call = {
-    ...{ nodes, bounds, settle, toSendAgain: transientItems<GetResult> },
+    nodes,
+    bounds,
+    settle,
+    toSendAgain: transientItems<GetResult>,
     method: CUSTOMER_STORE_SERVICE.batchGet,
   };
   const lookUp = async (places: readonly number[]) => {

@@ -78,7 +78,11 @@ export class PeopleClient implements Persons, IdentifierControl {
         occurredAt,
       } = options;
       return CALLS.identify.requestSerialize({
-        ...{ customerId, isGuest, isPassive, isDryRun, isImported },
+        customerId,
+        isGuest,
+        isPassive,
+        isDryRun,
+        isImported,
         identifiers: given.filter(({ kind }) => kind !== 'customerId'),
         occurredAtMs: occurredAt === undefined ? undefined : timeMs(occurredAt, 'occurredAt'),
       });

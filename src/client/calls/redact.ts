@@ -22,7 +22,9 @@ export async function redact(
   const method = CUSTOMER_STORE_SERVICE.redact;
   const placeOf = ({ aggregate }: RedactOptions) => explainRequest(customerId, path, { aggregate });
   const { bounds, attempt } = prepareCall({
-    ...{ options, known: REDACT_OPTIONS, deadlineMs },
+    options,
+    known: REDACT_OPTIONS,
+    deadlineMs,
     request: () =>
       method.requestSerialize({
         ...placeOf(options),

@@ -143,8 +143,13 @@ function publicSegment({
   ...progress
 }: domain.Segment): Segment {
   return {
-    ...{ name, version, condition: JSON.parse(condition), definedAt: new Date(definedAtMs) },
-    ...{ ...progress, asOf: new Date(asOfMs), ...(problem && { problem }) },
+    name,
+    version,
+    condition: JSON.parse(condition),
+    definedAt: new Date(definedAtMs),
+    ...progress,
+    asOf: new Date(asOfMs),
+    ...(problem && { problem }),
   };
 }
 
@@ -153,7 +158,11 @@ function publicReason({ value, events, parts, ...found }: domain.Reason): Segmen
     ...found,
     ...(value !== undefined && { value }),
     events: events.map(({ customerId, aggregateType: aggregate, revision, type, occurredAtMs }) => ({
-      ...{ customerId, aggregate, revision, type, occurredAt: new Date(occurredAtMs) },
+      customerId,
+      aggregate,
+      revision,
+      type,
+      occurredAt: new Date(occurredAtMs),
     })),
     parts: parts.map(publicReason),
   };

@@ -118,7 +118,9 @@ export function* itemsOf(
 function redactionOf(notice: domain.StreamRemoval): RedactionItem['redaction'] {
   const { customerId, aggregateType, lastRevision, lastRecordedAtMs, audit } = notice;
   return answer({
-    ...{ customerId, aggregate: aggregateType, revision: BigInt(lastRevision) },
+    customerId,
+    aggregate: aggregateType,
+    revision: BigInt(lastRevision),
     redactedAt: new Date(lastRecordedAtMs),
     ...(audit && { actor: audit.actor }),
   });

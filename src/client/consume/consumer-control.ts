@@ -33,14 +33,21 @@ export class ConsumerControl implements Consumers {
     const views = await this.views(options, () => ({ consumer: undefined, limit: EVENTS_MAX }));
     return views.map((view) =>
       answer({
-        ...{ name: view.name, aggregates: view.aggregateTypes, eventTypes: view.eventTypes },
+        name: view.name,
+        aggregates: view.aggregateTypes,
+        eventTypes: view.eventTypes,
         ...(view.skipsImported && { imported: false }),
-        ...{ processes: view.sessions, appendsBehind: view.appendsBehind, behindMs: view.behindMs },
-        ...{ waiting: view.waitingCount, parked: view.parkedCount },
+        processes: view.sessions,
+        appendsBehind: view.appendsBehind,
+        behindMs: view.behindMs,
+        waiting: view.waitingCount,
+        parked: view.parkedCount,
         events: view.events.map(({ aggregateType, revision, timer, retryAtMs, ...event }) =>
           answer({
             ...event,
-            ...{ aggregate: aggregateType, revision: BigInt(revision), timer: timer || undefined },
+            aggregate: aggregateType,
+            revision: BigInt(revision),
+            timer: timer || undefined,
             retryAt: retryAtMs === 0 ? undefined : new Date(retryAtMs),
           }),
         ),
@@ -76,7 +83,9 @@ export class ConsumerControl implements Consumers {
     const { nodes, deadlineMs } = this;
     const { listConsumers } = CUSTOMER_STORE_SERVICE;
     const { bounds, attempt } = prepareCall({
-      ...{ options, known: CALL_OPTIONS, deadlineMs },
+      options,
+      known: CALL_OPTIONS,
+      deadlineMs,
       request: () => listConsumers.requestSerialize({ nodeId: undefined, ...asked() }),
       send: (request, within) => callAt(nodes, nodes.any(), listConsumers, request, within),
     });
@@ -91,7 +100,9 @@ export class ConsumerControl implements Consumers {
     const { nodes, deadlineMs } = this;
     const { changeConsumer } = CUSTOMER_STORE_SERVICE;
     const { bounds, attempt } = prepareCall({
-      ...{ options, known: action === 'forget' ? CALL_OPTIONS : CHANGE_OPTIONS, deadlineMs },
+      options,
+      known: action === 'forget' ? CALL_OPTIONS : CHANGE_OPTIONS,
+      deadlineMs,
       request: () => {
         checkedName(consumer);
         const { customerId } = options;

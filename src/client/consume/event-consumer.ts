@@ -169,7 +169,8 @@ export class EventConsumer implements Consumer {
 
   private sourceAt(nodeId: string): EventSource {
     const source: EventSource = new EventSource({
-      ...{ nodes: this.nodes, nodeId },
+      nodes: this.nodes,
+      nodeId,
       request: () => ({
         consumer: this.consumer,
         capacity: this.closing.signal.aborted ? 0 : this.numbers.concurrency,
@@ -347,7 +348,10 @@ function eventOrTimerOf({ subject }: Delivery): RecordedEvent | TimerCall {
   if (subject.kind === 'event') return recordedEvent(subject.event);
   const { customerId, aggregateType: aggregate, name, data, dueAtMs } = subject.timer;
   return answer({
-    ...{ customerId, aggregate, name, dueAt: new Date(dueAtMs) },
+    customerId,
+    aggregate,
+    name,
+    dueAt: new Date(dueAtMs),
     data: data.length === 0 ? undefined : parsedJson(data, 'the data of a timer'),
   });
 }

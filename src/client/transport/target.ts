@@ -60,7 +60,9 @@ export function targetOf(
     checkOneOf(discover, [true, false], 'discover');
     const seeds = addressesOf(options as ConnectOptions).map((address) => nodeAt(address, usualPort));
     return {
-      ...{ seeds, discover, deadlineMs },
+      seeds,
+      discover,
+      deadlineMs,
       credentials: channelCredentials(tls),
       headers: headersWith(options.token ?? process.env.RINGFOLD_TOKEN ?? ''),
       nearCache: nearCache === undefined ? undefined : nearCacheBounds(nearCache),

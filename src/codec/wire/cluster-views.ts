@@ -73,7 +73,9 @@ function partitionListFromWire(message: ringfold.v1.ListPartitionsResponse): Par
 function topologyUpdateToWire(update: TopologyUpdate): ringfold.v1.IWatchTopologyResponse {
   const { clusterId, version, isComplete } = update;
   return {
-    ...{ clusterId, version, isComplete },
+    clusterId,
+    version,
+    isComplete,
     members: update.members.map(memberToWire),
     partitions: update.partitions.map(partitionToWire),
   };
@@ -82,7 +84,9 @@ function topologyUpdateToWire(update: TopologyUpdate): ringfold.v1.IWatchTopolog
 function topologyUpdateFromWire(message: ringfold.v1.WatchTopologyResponse): TopologyUpdate {
   const { clusterId, version, isComplete } = message;
   return {
-    ...{ clusterId, version, isComplete },
+    clusterId,
+    version,
+    isComplete,
     members: message.members.map(memberFromWire),
     partitions: message.partitions.map(partitionFromWire),
   };
@@ -118,7 +122,11 @@ function memberToWire(member: MemberView): ringfold.v1.IMember {
   const { nodeId, addresses, zone, leaders, replicas, featureLevelMax } = member;
   const { client, control, peer } = addresses;
   return {
-    ...{ nodeId, zone, leaders, replicas, featureLevelMax },
+    nodeId,
+    zone,
+    leaders,
+    replicas,
+    featureLevelMax,
     addresses: { client, control, peer },
     status: statuses.toWire(member.status),
     health: healths.toWire(member.health),
@@ -130,7 +138,11 @@ function memberFromWire(message: ringfold.v1.Member): MemberView {
   const { nodeId, zone, leaders, replicas, featureLevelMax } = message;
   const { client = '', control = '', peer = '' } = message.addresses ?? {};
   return {
-    ...{ nodeId, zone, leaders, replicas, featureLevelMax },
+    nodeId,
+    zone,
+    leaders,
+    replicas,
+    featureLevelMax,
     addresses: { client, control, peer },
     status: statuses.fromWire(message.status),
     health: healths.fromWire(message.health),
@@ -140,7 +152,12 @@ function memberFromWire(message: ringfold.v1.Member): MemberView {
 function partitionToWire(view: PartitionView): ringfold.v1.IPartition {
   const { partition, start, end, leaderNodeId, term, configurationIndex } = view;
   return {
-    ...{ partition, start, end, leaderNodeId, term, configurationIndex },
+    partition,
+    start,
+    end,
+    leaderNodeId,
+    term,
+    configurationIndex,
     replicas: view.replicas.map(replicaToWire),
     placement: [...view.placement],
   };
@@ -150,7 +167,12 @@ function partitionToWire(view: PartitionView): ringfold.v1.IPartition {
 function partitionFromWire(message: ringfold.v1.Partition): PartitionView {
   const { partition, start, end, leaderNodeId, term, configurationIndex, placement } = message;
   return {
-    ...{ partition, start, end, term, configurationIndex, placement },
+    partition,
+    start,
+    end,
+    term,
+    configurationIndex,
+    placement,
     leaderNodeId: leaderNodeId ?? undefined,
     replicas: message.replicas.map(replicaFromWire),
   };

@@ -35,7 +35,13 @@ function takeRequestFromWire(message: Message<'TakeEventsRequest'>): TakeRequest
   const consumer = (message.consumer ?? new ringfold.v1.Consumer()) as Message<'Consumer'>;
   if (sessionId === '') throw new RingfoldError('INVALID_ARGUMENT', 'session_id is empty');
   return {
-    ...{ nodeId, sessionId, capacity, waitMs, receivedId, isLeaving, doneIds },
+    nodeId,
+    sessionId,
+    capacity,
+    waitMs,
+    receivedId,
+    isLeaving,
+    doneIds,
     consumer: settingsFromWire(consumer),
     start: startFromWire(consumer),
   };
@@ -123,7 +129,9 @@ function finishRequestFromWire(message: Message<'FinishEventsRequest'>): FinishR
   checkConsumerName(consumer);
   checkItemCount(deliveries.length, 'deliveries');
   return {
-    ...{ nodeId, consumer, sessionId },
+    nodeId,
+    consumer,
+    sessionId,
     deliveries: (deliveries as Message<'FinishedDelivery'>[]).map(finishedFromWire),
   };
 }
@@ -142,7 +150,9 @@ function finishedFromWire({ id, done, failed }: Message<'FinishedDelivery'>): Fi
       state: state ?? undefined,
       writes: (writes ?? []).map((write) => writeRequestFromWire(write as Message<'WriteRequest'>)),
       later: (later ?? []).map(({ name, afterMs, data }) => ({
-        ...{ name: name ?? '', afterMs: afterMs ?? 0, data: data ?? NO_BYTES },
+        name: name ?? '',
+        afterMs: afterMs ?? 0,
+        data: data ?? NO_BYTES,
       })),
       cancelled: cancelled ?? [],
     },
@@ -203,7 +213,14 @@ function consumerViewsFromWire({ consumers }: Message<'ListConsumersResponse'>):
     const { name, aggregateTypes, eventTypes, sessions, appendsBehind, behindMs } = view;
     const { waitingCount, parkedCount, skipsImported, inventory } = view;
     return {
-      ...{ name, aggregateTypes, eventTypes, sessions, appendsBehind, behindMs, waitingCount, parkedCount },
+      name,
+      aggregateTypes,
+      eventTypes,
+      sessions,
+      appendsBehind,
+      behindMs,
+      waitingCount,
+      parkedCount,
       ...(skipsImported && { skipsImported }),
       ...(inventory != null && { inventory: inventoryFromWire(inventory) }),
       events: (view.events as Message<'TroubledEvent'>[]).map(
@@ -217,7 +234,14 @@ function consumerViewsFromWire({ consumers }: Message<'ListConsumersResponse'>):
           message,
           retryAtMs,
         }): TroubledEvent => ({
-          ...{ customerId, aggregateType, revision, timer, isParked, attempts, message, retryAtMs },
+          customerId,
+          aggregateType,
+          revision,
+          timer,
+          isParked,
+          attempts,
+          message,
+          retryAtMs,
         }),
       ),
     };
@@ -240,7 +264,9 @@ function changeConsumerRequestFromWire(message: Message<'ChangeConsumerRequest'>
   if (named === undefined)
     throw new RingfoldError('INVALID_ARGUMENT', 'the action must be to retry, to skip or to forget');
   return {
-    ...{ nodeId: nodeId || undefined, consumer, customerId: customerId || undefined },
+    nodeId: nodeId || undefined,
+    consumer,
+    customerId: customerId || undefined,
     action: named as ChangeConsumerRequest['action'],
   };
 }

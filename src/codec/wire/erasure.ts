@@ -29,7 +29,12 @@ export const awaitErasureCodec = {
       formerNodeIds: [...report.formerNodeIds],
     }),
     ({ isComplete, clusterId, checkedAtMs, nodes, unconfirmedPartitions, formerNodeIds, database }) => ({
-      ...{ isComplete, clusterId, checkedAtMs, unconfirmedPartitions, formerNodeIds, database },
+      isComplete,
+      clusterId,
+      checkedAtMs,
+      unconfirmedPartitions,
+      formerNodeIds,
+      database,
       nodes: nodes.map(({ nodeId, address, copies, obstacle }) => ({ nodeId, address, copies, obstacle })),
     }),
   ),

@@ -13,7 +13,8 @@ export function modelSummaryToWire(model: ModelSummary): ringfold.v1.IAggregateM
 
 export function modelSummaryFromWire(aggregates: readonly ringfold.v1.AggregateModel[]): ModelSummary {
   return aggregates.map(({ type, stateVersion, events, indexes, projections, stages }) => ({
-    ...{ type, stateVersion },
+    type,
+    stateVersion,
     events: events.map(({ type, version }) => ({ type, version })),
     indexes: indexes.map(derivedFromWire),
     projections: projections.map(derivedFromWire),

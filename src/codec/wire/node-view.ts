@@ -24,7 +24,10 @@ const roles = enumCoding<ReplicaStatus['role']>('role of a replica', {
 function nodeViewToWire(view: NodeView): ringfold.v1.IDescribeNodeResponse {
   const { nodeId, clusterId, softwareVersion, movesInProgress } = view;
   return {
-    ...{ nodeId, clusterId, softwareVersion, movesInProgress },
+    nodeId,
+    clusterId,
+    softwareVersion,
+    movesInProgress,
     replicas: view.replicas.map((replica) => ({ ...replica, role: roles.toWire(replica.role) })),
     model: modelSummaryToWire(view.model),
     derived: view.derived as DerivedStatus[],
@@ -38,7 +41,10 @@ function nodeViewToWire(view: NodeView): ringfold.v1.IDescribeNodeResponse {
 function nodeViewFromWire(message: ringfold.v1.DescribeNodeResponse): NodeView {
   const { nodeId, clusterId, softwareVersion, movesInProgress } = message;
   return {
-    ...{ nodeId, clusterId, softwareVersion, movesInProgress },
+    nodeId,
+    clusterId,
+    softwareVersion,
+    movesInProgress,
     replicas: message.replicas.map(replicaStatusFromWire),
     model: modelSummaryFromWire(message.model),
     derived: message.derived.map(derivedStatusFromWire),
@@ -79,7 +85,15 @@ function replicaStatusFromWire(message: ringfold.v1.ReplicaStatus): ReplicaStatu
   const { partition, replicaId, term, commitIndex, appliedIndex, lagEntries, problem } = message;
   const { sizeBytes, operations } = message;
   return {
-    ...{ partition, replicaId, term, commitIndex, appliedIndex, lagEntries, problem, sizeBytes, operations },
+    partition,
+    replicaId,
+    term,
+    commitIndex,
+    appliedIndex,
+    lagEntries,
+    problem,
+    sizeBytes,
+    operations,
     role: roles.fromWire(message.role),
     ...(message.isBeingRestored && { isBeingRestored: true }),
   };

@@ -137,8 +137,12 @@ function personFromWire(message: ringfold.v1.GetPersonResponse): Person {
       state: state ?? NO_BYTES,
     })),
     links: message.links.map(({ customerId, otherId, actor, atMs, by, evidence }) => ({
-      ...{ customerId: customerId ?? '', otherId: otherId ?? '', actor: actor ?? '' },
-      ...{ atMs: atMs ?? 0, by: by ?? '', evidence: evidence ?? '' },
+      customerId: customerId ?? '',
+      otherId: otherId ?? '',
+      actor: actor ?? '',
+      atMs: atMs ?? 0,
+      by: by ?? '',
+      evidence: evidence ?? '',
     })),
     conflicts: message.conflicts,
     state: message.state,
@@ -181,7 +185,9 @@ export const listRefusalsCodec = {
     ({ refusals }) =>
       refusals.map((one) => ({
         ...refusalFromWire(one),
-        ...{ customerId: one.customerId ?? '', holderId: one.holderId ?? '', atMs: one.atMs ?? 0 },
+        customerId: one.customerId ?? '',
+        holderId: one.holderId ?? '',
+        atMs: one.atMs ?? 0,
       })),
   ),
 };

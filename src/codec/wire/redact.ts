@@ -35,7 +35,11 @@ export function redactionToWire(redaction: Redaction): ringfold.v1.IRedaction {
 export function redactionFromWire(message: ringfold.v1.IRedaction): Redaction {
   const { aggregateType, revision, appendIds, replacements, atMs, actor } = message as ringfold.v1.Redaction;
   return {
-    ...{ aggregateType, revision, appendIds, atMs, actor },
+    aggregateType,
+    revision,
+    appendIds,
+    atMs,
+    actor,
     replacements: replacements.map(({ path, json }) => ({ path: path ?? [], json: json ?? '' })),
   };
 }

@@ -103,7 +103,10 @@ export const listSegmentMembersCodec = {
     ({ members, nextPageToken }) => ({
       members: (members as ringfold.v1.ListSegmentMembersResponse.Member[]).map(
         ({ personId, customerIds, name, email }) => ({
-          ...{ personId, customerIds, name, email },
+          personId,
+          customerIds,
+          name,
+          email,
         }),
       ),
       nextPageToken,
@@ -145,7 +148,10 @@ function reasonToWire({
 function reasonFromWire(message: ringfold.v1.ExplainSegmentResponse.IReason): Reason {
   const { kind, text, holds, value, events, parts } = message as ringfold.v1.ExplainSegmentResponse.Reason;
   return {
-    ...{ kind: kind as Reason['kind'], text, holds, value: value === '' ? undefined : JSON.parse(value) },
+    kind: kind as Reason['kind'],
+    text,
+    holds,
+    value: value === '' ? undefined : JSON.parse(value),
     events: (events as ringfold.v1.ExplainSegmentResponse.Event[]).map(
       ({ customerId, aggregateType, revision, type, occurredAtMs }) => ({
         customerId,

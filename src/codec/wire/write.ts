@@ -79,7 +79,10 @@ function getValuesRequestFromWire(message: ringfold.v1.GetValuesRequest): GetVal
   checkCustomerId(customerId);
   for (const name of names) checkValueName(name);
   return {
-    ...{ customerId, names, namesOnly, sessionToken },
+    customerId,
+    names,
+    namesOnly,
+    sessionToken,
     consistency: consistencyFromWire(consistency, sessionToken),
   };
 }
@@ -87,7 +90,9 @@ function getValuesRequestFromWire(message: ringfold.v1.GetValuesRequest): GetVal
 function getValuesRequestToWire(request: GetValuesRequest): ringfold.v1.IGetValuesRequest {
   const { customerId, names, namesOnly, consistency, sessionToken } = request;
   return {
-    ...{ customerId, names: names as string[], namesOnly: namesOnly || undefined },
+    customerId,
+    names: names as string[],
+    namesOnly: namesOnly || undefined,
     consistency: consistencyToWire(consistency) || undefined,
     sessionToken: sessionToken || undefined,
   };

@@ -76,8 +76,14 @@ function projectedEvents(aggregate: Aggregate, events: readonly GivenEvent[]): N
     };
     const checked = aggregate.check(given.type, given.version, given.data);
     const event = {
-      ...{ type: given.type, ...checked, metadata, customerId, revision },
-      ...{ occurredAtMs, isTimeGiven: givenMs !== undefined, recordedAtMs: occurredAtMs },
+      type: given.type,
+      ...checked,
+      metadata,
+      customerId,
+      revision,
+      occurredAtMs,
+      isTimeGiven: givenMs !== undefined,
+      recordedAtMs: occurredAtMs,
     };
     const state = aggregate.fold(before, event);
     customers.set(customerId, { state, revision: revision + 1 });

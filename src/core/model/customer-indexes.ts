@@ -14,35 +14,48 @@ type Versions = (version: number, normalize: (text: string) => string) => Index;
 
 const emailIndex: Versions = (version, normalize) =>
   defineBuiltInIndex({
-    ...{ name: 'email', version, of: customer, normalize },
+    name: 'email',
+    version,
+    of: customer,
+    normalize,
     keys: (state) => [state.profile.email],
     events: ['registered', 'email-changed'],
   });
 
 const phoneIndex: Versions = (version, normalize) =>
   defineBuiltInIndex({
-    ...{ name: 'phone', version, of: customer, normalize },
+    name: 'phone',
+    version,
+    of: customer,
+    normalize,
     keys: (state) => [state.profile.phone],
     events: ['registered', 'phone-changed'],
   });
 
 const orderIndex: Versions = (version, normalize) =>
   defineBuiltInIndex({
-    ...{ name: 'order', version, of: customer, normalize },
+    name: 'order',
+    version,
+    of: customer,
+    normalize,
     eventKeys: (event) => (event.type === 'order-placed' ? [event.data.orderId] : []),
     events: ['order-placed'],
   });
 
 function tagIndex(version: number, keysOf: (tags: readonly string[]) => readonly string[]): Index {
   return defineBuiltInIndex({
-    ...{ name: 'tag', version, of: customer },
+    name: 'tag',
+    version,
+    of: customer,
     keys: (state) => keysOf(state.tags),
     events: ['tagged', 'untagged'],
   });
 }
 
 const lastOrderIndex = defineBuiltInIndex({
-  ...{ name: 'last-order', version: 1, of: customer },
+  name: 'last-order',
+  version: 1,
+  of: customer,
   keys: ({ orders: { lastAtMs } }) => [lastAtMs === null ? undefined : momentText(lastAtMs)],
   events: ['order-placed'],
 });
@@ -50,7 +63,9 @@ const lastOrderIndex = defineBuiltInIndex({
 /** A model's own index of this name replaces it, so the search compares with this object. */
 export const nameIndex: Index = {
   ...defineBuiltInIndex({
-    ...{ name: 'name', version: 1, of: customer },
+    name: 'name',
+    version: 1,
+    of: customer,
     keys: (state) => nameKeys(state.profile.name),
     events: ['registered', 'name-changed'],
   }),

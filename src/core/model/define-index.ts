@@ -129,7 +129,10 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
     }
   };
   return {
-    ...{ ...identity, version, aggregateType, isUnique: unique },
+    ...identity,
+    version,
+    aggregateType,
+    isUnique: unique,
     eventTypes: chosenEvents(where, 'events', aggregate, events),
     // Built-in functions are left out, because their source text depends on how a release is built.
     fingerprint: fingerprintOf(

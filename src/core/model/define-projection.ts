@@ -127,15 +127,13 @@ function define(definition: unknown): DefinedProjection<unknown> {
       : integer(where, 'expiresAfterMs', fields.expiresAfterMs, EXPIRES_AFTER_MS_MAX);
   const initial = frozenJson(where, 'initial', fields.initial);
   return {
-    ...{
-      ...identity,
-      version,
-      aggregateType: aggregate.type,
-      aggregate,
-      eventTypes,
-      expiresAfterMs,
-      initial,
-    },
+    ...identity,
+    version,
+    aggregateType: aggregate.type,
+    aggregate,
+    eventTypes,
+    expiresAfterMs,
+    initial,
     fingerprint: fingerprintOf(
       ...[
         aggregate.type,

@@ -46,7 +46,10 @@ export function summaryOf({ aggregates, indexes, projections, intake }: Model): 
         .filter(({ aggregateType }) => aggregateType === type)
         .map(({ name, version }) => ({ name, version }));
     return {
-      ...{ type, stateVersion, indexes: derived(indexes), projections: derived(projections) },
+      type,
+      stateVersion,
+      indexes: derived(indexes),
+      projections: derived(projections),
       stages: intake
         .filter(({ aggregateType }) => aggregateType === type)
         .map(({ name, fingerprint }) => ({ name, fingerprint })),
@@ -82,7 +85,9 @@ function derivedGaps(ours: AggregateSummary | undefined, theirs: AggregateSummar
       version,
     })),
     ...lacking(ours?.projections, theirs.projections).map(({ name: projection, version }) => ({
-      ...{ aggregate, projection, version },
+      aggregate,
+      projection,
+      version,
     })),
   ];
 }

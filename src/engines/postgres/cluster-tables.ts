@@ -232,7 +232,12 @@ export class ClusterTables {
       [nodeId, column('partition'), column('seenMark'), column('mark'), column('markRow')],
     );
     return rows.map(([partition, term, mark, batchCount, head, appendIdsUntilMs]) => ({
-      ...{ partition, term, mark, batchCount, head, appendIdsUntilMs },
+      partition,
+      term,
+      mark,
+      batchCount,
+      head,
+      appendIdsUntilMs,
     }));
   }
 

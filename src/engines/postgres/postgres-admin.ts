@@ -80,14 +80,12 @@ export class PostgresAdmin implements EngineAdmin {
     return ownership.map.ranges.map(({ start, end }, partition) => {
       const owner = ownership.ownerOf(partition);
       return {
-        ...{
-          partition,
-          start,
-          end,
-          leaderNodeId: owner,
-          term: ownership.termOf(partition),
-          configurationIndex: 0,
-        },
+        partition,
+        start,
+        end,
+        leaderNodeId: owner,
+        term: ownership.termOf(partition),
+        configurationIndex: 0,
         replicas: owner === undefined ? [] : [{ nodeId: owner, replicaId: REPLICA_ID, role: 'voter' }],
         placement: placement()[partition] ?? [],
       };
@@ -102,12 +100,15 @@ export class PostgresAdmin implements EngineAdmin {
       const { number, term, appliedIndex } = tenure;
       const { quarantine, operations, restoration } = partition;
       return {
-        ...{
-          partition: number,
-          replicaId: REPLICA_ID,
-          role: quarantine === undefined ? 'leader' : 'quarantined',
-        },
-        ...{ term, commitIndex: appliedIndex, appliedIndex, lagEntries: 0, sizeBytes, operations },
+        partition: number,
+        replicaId: REPLICA_ID,
+        role: quarantine === undefined ? 'leader' : 'quarantined',
+        term,
+        commitIndex: appliedIndex,
+        appliedIndex,
+        lagEntries: 0,
+        sizeBytes,
+        operations,
         problem: quarantine?.message ?? '',
         ...(restoration.isClosed && { isBeingRestored: true }),
       };

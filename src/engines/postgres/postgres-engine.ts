@@ -127,27 +127,33 @@ export class PostgresEngine implements Engine<LocalPartitions> {
     this.peers = members;
     this.storage = storage;
     this.writes = new BatchWriter({
-      ...{ database, schema, storage, clock, batchBytesMax: settings.batchBytesMax },
+      database,
+      schema,
+      storage,
+      clock,
+      batchBytesMax: settings.batchBytesMax,
       onLost: (tenure, reason) => this.started.lose(tenure, reason),
       onFatal: (error) => this.fail(error),
     });
     this.catalog = new PostgresCatalog(stored, {
-      ...{ tables, random },
+      tables,
+      random,
       refresh: () => this.started.refresh(),
       nudge: () => members.nudge(),
     });
     this.ownership = new PostgresOwnership({
-      ...{ nodeId, members, failure, map: new PartitionMap(partitions, foundedPartitionCount) },
+      nodeId,
+      members,
+      failure,
+      map: new PartitionMap(partitions, foundedPartitionCount),
       owned: (partition) => this.owned?.byNumber.get(partition),
     });
     this.admin = new PostgresAdmin({
-      ...{
-        database,
-        schemaName: settings.postgresSchema,
-        members,
-        catalog: this.catalog,
-        ownership: this.ownership,
-      },
+      database,
+      schemaName: settings.postgresSchema,
+      members,
+      catalog: this.catalog,
+      ownership: this.ownership,
       failure: () => failure() ?? this.writes.failure,
       owned: () => this.allOwned,
       placement: () => this.coordinator?.placement ?? [],
@@ -199,9 +205,15 @@ export class PostgresEngine implements Engine<LocalPartitions> {
     const { storage, writes, settings } = this;
     const { database, clock } = this.parts;
     this.owned = new OwnedPartitions({
-      ...{ database, schema: quoted(settings.postgresSchema), storage, writes, partitions },
+      database,
+      schema: quoted(settings.postgresSchema),
+      storage,
+      writes,
+      partitions,
       host: {
-        ...{ clock, waitingMax: settings.mailboxRequestsMax, rows: storage.remote },
+        clock,
+        waitingMax: settings.mailboxRequestsMax,
+        rows: storage.remote,
         awaitLease: () => this.started.awaitLease(),
         wake: (tenure) => writes.wake(tenure),
         onLost: (tenure, reason) => this.started.lose(tenure, reason),
@@ -216,7 +228,12 @@ export class PostgresEngine implements Engine<LocalPartitions> {
     await transport.start(members.receiver);
     const addresses = { client, control, peer: parts.advertised(transport.address) };
     this.coordinator = new Coordinator({
-      ...{ ...parts, tables, members, catalog, ownership, owned },
+      ...parts,
+      tables,
+      members,
+      catalog,
+      ownership,
+      owned,
       profile: { nodeId, addresses, zone: settings.zone, featureLevelMax: FEATURE_LEVEL },
       confirmEveryRead: settings.confirmEveryRead === true,
       onFatal: (error) => this.fail(error),

@@ -105,8 +105,11 @@ export async function readRanges(
   reads: readonly RangeRead[],
 ): Promise<Page[]> {
   const given = new SqlRows({
-    ...{ partition: 'integer', start: 'bytea', stop: 'bytea' },
-    ...{ rows_max: 'integer', after_index: 'bigint' },
+    partition: 'integer',
+    start: 'bytea',
+    stop: 'bytea',
+    rows_max: 'integer',
+    after_index: 'bigint',
   } as const);
   for (const { partition, range, rowsMax, afterIndex } of reads) {
     given.columns.partition.addNumber(partition);

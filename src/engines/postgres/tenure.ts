@@ -237,7 +237,10 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
     this.sealed = next;
     this.next = new OpenBatch();
     return {
-      ...{ partition: this.number, mark: this.mark, batchCount: this.batchCount, rows: next.rows },
+      partition: this.number,
+      mark: this.mark,
+      batchCount: this.batchCount,
+      rows: next.rows,
       head: this.appliedIndex + next.decided.length,
       appendIdsUntilMs: machine?.appendIdsUntilMs ?? this.appendIdsUntilMs,
     };

@@ -35,8 +35,11 @@ export function writeStatement(
   batches: readonly PartitionBatch[],
 ): { text: string; values: unknown[] } {
   const fences = new SqlRows({
-    ...{ partition: 'integer', mark: 'bigint', batch: 'bigint' },
-    ...{ head: 'bigint', append_ids_until_ms: 'bigint' },
+    partition: 'integer',
+    mark: 'bigint',
+    batch: 'bigint',
+    head: 'bigint',
+    append_ids_until_ms: 'bigint',
   } as const);
   const changes = new TableChanges();
   for (const { partition, mark, batchCount, head, appendIdsUntilMs, rows } of batches) {

@@ -119,7 +119,9 @@ export class RaftEngine implements Engine<LocalPartitions> {
     const groups = new GroupRuntime({
       ...settings,
       ...common,
-      ...{ frames, random, observer: parts.observer },
+      frames,
+      random,
+      observer: parts.observer,
       seed: Buffer.from(random.uuid()).readUInt32BE(),
       logTailBytesPerGroup: settings.logTailBytesPerPartition,
       machineOf: (group, slot) => this.machineOf(group, slot),
@@ -149,15 +151,28 @@ export class RaftEngine implements Engine<LocalPartitions> {
     this.watch = new ClusterWatch({ ...common, groups, ownership, proposals, replaceAfterMs });
     this.readiness = new RaftReadiness({ ...common, groups, ownership, isNew: identity.clusterId === '' });
     this.admin = new RaftAdmin({
-      ...{ nodeId, clock, commands, catalog, ownership, groups, placement, reconciler, slots },
-      ...{ gossip: membership, transport: peers, stopping: this.stopping.signal },
+      nodeId,
+      clock,
+      commands,
+      catalog,
+      ownership,
+      groups,
+      placement,
+      reconciler,
+      slots,
+      gossip: membership,
+      transport: peers,
+      stopping: this.stopping.signal,
     });
 
     // Splits.
     const growth = new PartitionGrowth({ ...common, groups, placement, commands, splitSizeBytes });
     this.splitter = new PartitionSplitter({
       ...common,
-      ...{ replicas, snapshots, proposals, ownership },
+      replicas,
+      snapshots,
+      proposals,
+      ownership,
       partitions: () => this.partitions.all(),
       bytesPerSecond: settings.snapshotBytesPerSecond,
     });

@@ -156,7 +156,9 @@ export class CheckpointsPlan {
     const fingerprint = fingerprintOf(joinFilters(settings), { recordedFromMs, beganAtIndex });
     const common = { isByCustomer: true, fingerprint, cursor: cursorOf(inherited, range), hasRows: true };
     return [...new Set(known.map(({ aggregateType }) => aggregateType))].map((aggregateType) => ({
-      ...{ id: checkpointIdOf(name, aggregateType), aggregateType, ...common },
+      id: checkpointIdOf(name, aggregateType),
+      aggregateType,
+      ...common,
     }));
   }
 }

@@ -68,9 +68,13 @@ export function effectsOf(
     timers: [...new Map(later.map((timer) => [timer.name, timer])).values()].map(
       ({ name, afterMs, data }) => ({
         // A timer may ask for the next one, for ever.
-        ...{ name, data, dueAtMs: nowMs + afterMs },
+        name,
+        data,
+        dueAtMs: nowMs + afterMs,
         key: `${consumer}/${hexText(digest(utf8Bytes(`${key}/${name}`)))}`,
-        ...{ chain, attempts: 0, message: '' },
+        chain,
+        attempts: 0,
+        message: '',
       }),
     ),
   };

@@ -33,7 +33,11 @@ export function redactionNotice(
   customer: Pick<StreamRemoval, 'customerId' | 'customerHash' | 'customerDigest'>,
 ): StreamRemoval {
   return {
-    ...{ ...customer, aggregateType, lastRevision: revision, lastRecordedAtMs: atMs, isRedaction: true },
+    ...customer,
+    aggregateType,
+    lastRevision: revision,
+    lastRecordedAtMs: atMs,
+    isRedaction: true,
     ...(actor !== '' && { audit: { actor, atMs } }),
   };
 }

@@ -72,13 +72,11 @@ export async function* exportHistories(
   const hash = customerId === undefined ? undefined : customerHash('', customerId);
   const rangeOf = (kind: RowKind) => (hash === undefined ? keys.all(kind) : keys.ofHash(kind, hash));
   const position = start ?? {
-    ...{
-      partition: source.partition,
-      commit: NO_BYTES,
-      tombstone: NO_BYTES,
-      value: NO_BYTES,
-      appendId: NO_BYTES,
-    },
+    partition: source.partition,
+    commit: NO_BYTES,
+    tombstone: NO_BYTES,
+    value: NO_BYTES,
+    appendId: NO_BYTES,
   };
   const open = (
     kind: Exclude<keyof ExportCursor, 'partition'>,
@@ -202,7 +200,9 @@ export function removalsOf(row: Row): StreamRemoval[] {
   const { hash, customerDigest: digest } = parseDigestKey(row.key);
   const removals = decodeTombstone(row.value).streams.map(
     ({ index: _, ...stream }): StreamRemoval => ({
-      ...{ customerId: '', customerHash: hash, customerDigest: digest },
+      customerId: '',
+      customerHash: hash,
+      customerDigest: digest,
       ...stream,
     }),
   );
@@ -339,7 +339,8 @@ export class ChunkBuilder {
 
   private nameOf(customerId: string) {
     return {
-      ...{ customerId, customerHash: customerHash('', customerId) },
+      customerId,
+      customerHash: customerHash('', customerId),
       customerDigest: customerDigest(this.digest, '', customerId),
     };
   }

@@ -82,9 +82,16 @@ function entryOf(
     ? NO_BYTES
     : copy.customers.furtherAppendId(value, `restored ${version} ${name}`);
   return {
-    ...{ kind: 'append', space, customerId, stampedAtMs, actor: principal, isStamped: true, streams: [] },
+    kind: 'append',
+    space,
+    customerId,
+    stampedAtMs,
+    actor: principal,
+    isStamped: true,
+    streams: [],
     // What the caller had sent is not known.
-    ...{ appendId, requestDigest: NO_BYTES },
+    appendId,
+    requestDigest: NO_BYTES,
     values: [{ name, value, expectedVersion: 0, expiresAtMs }],
     ...(featureLevel >= FEATURE_LEVELS.keptVersions && version > 0 && { restoredVersion: version }),
   };

@@ -271,8 +271,12 @@ function removedCustomer(
   return {
     row,
     history: {
-      ...{ customerId: alive?.address.customerId ?? '', customerHash: hash, customerDigest: digest },
-      ...{ removals: removalsOf(row), removedAppends: [], events: [] },
+      customerId: alive?.address.customerId ?? '',
+      customerHash: hash,
+      customerDigest: digest,
+      removals: removalsOf(row),
+      removedAppends: [],
+      events: [],
       removedValueVersion:
         Math.min(removedValueVersion(decodeTombstone(row.value)), ...belowLiving) || undefined,
     },
@@ -283,8 +287,12 @@ function removedCustomer(
 function nameOf({ digest }: HistorySource, { address }: PlacedRecord): CustomerHistory {
   const { space, customerId, hash } = address;
   return {
-    ...{ customerId, customerHash: hash, customerDigest: customerDigest(digest, space, customerId) },
-    ...{ removals: [], removedAppends: [], events: [] },
+    customerId,
+    customerHash: hash,
+    customerDigest: customerDigest(digest, space, customerId),
+    removals: [],
+    removedAppends: [],
+    events: [],
   };
 }
 

@@ -108,7 +108,9 @@ async function history(
   slices: TimeSlice,
 ): Promise<{ events: RecordedEvent[]; folded: FoldedEvent[] }> {
   const request: ReadRequest = {
-    ...{ customerId, aggregateType, toRevision },
+    customerId,
+    aggregateType,
+    toRevision,
     direction: 'forwards',
     limit: Number.POSITIVE_INFINITY,
     asStored: true,

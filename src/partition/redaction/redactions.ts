@@ -100,7 +100,9 @@ export class Redactions {
     const [earlier] = redactionsAt(all, place);
     const stampedAtMs = scope.clock.nowMs();
     const added: Redaction = {
-      ...{ aggregateType, revision, replacements: [replacement] },
+      aggregateType,
+      revision,
+      replacements: [replacement],
       appendIds: await this.appendIdsOf(scope, address, appendId),
       atMs: Math.max(stampedAtMs, (earlier?.atMs ?? 0) + 1),
       actor: isActor(principal) ? principal : '',
@@ -113,8 +115,15 @@ export class Redactions {
       return 'repeated';
     checkRoom([...all.filter((one) => one !== earlier), redaction], customerId);
     return {
-      ...{ kind: 'redact', space: '', customerId, stampedAtMs, actor: redaction.actor },
-      ...{ redaction, firstRevision, readAtIndex, lastRevision: head.lastRevision },
+      kind: 'redact',
+      space: '',
+      customerId,
+      stampedAtMs,
+      actor: redaction.actor,
+      redaction,
+      firstRevision,
+      readAtIndex,
+      lastRevision: head.lastRevision,
       row: redactedCommit(row.value, { aggregateType, firstRevision }, [redaction]),
       indexes: await redactedKeys(scope, this.environment, { address, head }, redaction),
     };

@@ -108,9 +108,16 @@ export async function restoreStatesBefore(
     if (before === undefined || firstRevision === 0) continue;
     const outcome = await copy.log.propose(
       {
-        ...{ kind: 'cut', space: '', customerId, aggregateType, firstRevision, nextAppendId: appendId },
-        ...{ stampedAtMs, actor: context.principal },
-        ...{ expectedFirstRevision: undefined, countedIndex: 0 },
+        kind: 'cut',
+        space: '',
+        customerId,
+        aggregateType,
+        firstRevision,
+        nextAppendId: appendId,
+        stampedAtMs,
+        actor: context.principal,
+        expectedFirstRevision: undefined,
+        countedIndex: 0,
         before: { ...before, revision: firstRevision - 1 },
         notRemovedAfter,
       },

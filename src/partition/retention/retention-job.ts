@@ -236,15 +236,18 @@ export class RetentionJob implements Job {
     if (before.state.length > LIMITS.requestBytesMax) throw tooLarge(aggregateType, before.state.length);
     const { space, customerId } = address;
     await propose(scope, {
-      ...{ kind: 'cut', space, customerId, stampedAtMs: nowMs, actor: '', aggregateType },
-      ...{
-        firstRevision,
-        expectedFirstRevision: head.firstRevision,
-        countedIndex,
-        nextAppendId: NO_BYTES,
-        before,
-        foldedAtIndex,
-      },
+      kind: 'cut',
+      space,
+      customerId,
+      stampedAtMs: nowMs,
+      actor: '',
+      aggregateType,
+      firstRevision,
+      expectedFirstRevision: head.firstRevision,
+      countedIndex,
+      nextAppendId: NO_BYTES,
+      before,
+      foldedAtIndex,
     });
     return true;
   }
@@ -334,8 +337,14 @@ export class RetentionJob implements Job {
     if (!isAbandoned) return false;
     // If the model gets them back, they begin anew with what is left.
     await propose(scope, {
-      ...{ kind: 'set', space: '', customerId: '', actor: '', stampedAtMs: nowMs, keepers: [] },
-      ...{ derivedAtIndex: 0, dropped: behind.map(({ id }) => id) },
+      kind: 'set',
+      space: '',
+      customerId: '',
+      actor: '',
+      stampedAtMs: nowMs,
+      keepers: [],
+      derivedAtIndex: 0,
+      dropped: behind.map(({ id }) => id),
       cursor: encodeCursor({ fromIndex: 0, sentEvents: 0 }),
     });
     return true;

@@ -73,8 +73,15 @@ function deletionOf(
   const head = record?.values.find((value) => value.name === name);
   if (head?.expiresAtMs !== expiresAtMs) return undefined;
   return {
-    ...{ kind: 'append', space, customerId, stampedAtMs, actor: '', isStamped: true, streams: [] },
-    ...{ appendId: NO_BYTES, requestDigest: NO_BYTES },
+    kind: 'append',
+    space,
+    customerId,
+    stampedAtMs,
+    actor: '',
+    isStamped: true,
+    streams: [],
+    appendId: NO_BYTES,
+    requestDigest: NO_BYTES,
     values: [{ name, value: undefined, expectedVersion: head.version, expiresAtMs: 0 }],
   };
 }

@@ -14,8 +14,13 @@ export async function saveCheckpoints(
   changes: Pick<SetEntry, 'keepers' | 'derivedAtIndex' | 'dropped' | 'isRedefining'>,
 ): Promise<boolean> {
   const outcome = await scope.propose({
-    ...{ kind: 'set', space: '', customerId: '', actor: '', stampedAtMs: scope.clock.nowMs() },
-    ...{ ...changes, cursor: encodeCursor(cursor) },
+    kind: 'set',
+    space: '',
+    customerId: '',
+    actor: '',
+    stampedAtMs: scope.clock.nowMs(),
+    ...changes,
+    cursor: encodeCursor(cursor),
   });
   if (outcome.kind === 'refused') throw outcome.error;
   assert(outcome.kind === 'set', 'a set entry becomes a change of checkpoints');

@@ -131,7 +131,10 @@ function changeIdentifier(
   summary: string,
 ): Operation {
   return operation({
-    ...{ id: `${action}Identifier`, method, path, summary },
+    id: `${action}Identifier`,
+    method,
+    path,
+    summary,
     rights: '`--append customer` and `--read customer`',
     parameters: {
       kind: z.string().describe('`email`, `phone`, `anonymous`, or a kind of your own.'),

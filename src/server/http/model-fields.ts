@@ -25,7 +25,9 @@ export function describeAggregate(aggregate: Aggregate): ModelNames['aggregates'
     listed(fieldsOfShape(shapeOf(aggregate.schemaOf?.(type)), [])),
   ]);
   return {
-    ...{ name, builtIn: isBuiltIn(aggregate), eventTypes },
+    name,
+    builtIn: isBuiltIn(aggregate),
+    eventTypes,
     stateFields: listed(fieldsOfValue(initial, [])),
     eventFields: Object.fromEntries(eventFields),
   };

@@ -48,7 +48,9 @@ function getPerson({ calls }: HttpEnvironment): Operation {
         links: person.links.map(({ customerId, otherId, atMs, actor, by, evidence }) => ({
           customerIds: [customerId, otherId],
           linkedAt: momentText(atMs),
-          ...{ actor: actor || undefined, by: by || undefined, evidence: evidence || undefined },
+          actor: actor || undefined,
+          by: by || undefined,
+          evidence: evidence || undefined,
         })),
         conflicts: person.conflicts,
       };

@@ -150,16 +150,25 @@ export async function orNotFound<Answer>(answer: Promise<Answer>): Promise<Answe
 
 function segmentJson({ definedAtMs, asOfMs, ...segment }: domain.Segment): Segment {
   return {
-    ...{ ...segment, condition: JSON.parse(segment.condition), problem: segment.problem || undefined },
-    ...{ definedAt: new Date(definedAtMs).toISOString(), asOf: new Date(asOfMs).toISOString() },
+    ...segment,
+    condition: JSON.parse(segment.condition),
+    problem: segment.problem || undefined,
+    definedAt: new Date(definedAtMs).toISOString(),
+    asOf: new Date(asOfMs).toISOString(),
   };
 }
 
 function reasonJson({ kind, text, holds, value, events, parts }: domain.Reason): SegmentReason {
   return {
-    ...{ kind, text, holds, value, parts: parts.map(reasonJson) },
+    kind,
+    text,
+    holds,
+    value,
+    parts: parts.map(reasonJson),
     events: events.map(({ aggregateType: aggregate, occurredAtMs, ...event }) => ({
-      ...{ ...event, aggregate, occurredAt: new Date(occurredAtMs).toISOString() },
+      ...event,
+      aggregate,
+      occurredAt: new Date(occurredAtMs).toISOString(),
     })),
   };
 }

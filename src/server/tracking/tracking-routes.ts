@@ -105,7 +105,8 @@ class TrackingRoutes {
     const key = await this.#keyOf(inHeader ?? body.writeKey, isFromPage);
     const rejections = await tracker.track(key, route === 'batch' ? undefined : route, body);
     const rejected = [...rejections].map(([index, { reason, detail }]) => ({
-      ...{ index, reason },
+      index,
+      reason,
       detail: key.isBrowser && !PUBLIC_REASONS.includes(reason) ? undefined : detail,
     }));
     const [first] = rejected;

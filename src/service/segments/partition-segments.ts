@@ -149,7 +149,9 @@ export class PartitionSegments {
     const { start, end } = this.scope.range;
     const { built, building, asOfMs } = this.progress;
     return {
-      ...{ start, end, asOfMs: Math.min(asOfMs, this.nextDueMs, this.duePass?.sinceMs ?? NEVER) },
+      start,
+      end,
+      asOfMs: Math.min(asOfMs, this.nextDueMs, this.duePass?.sinceMs ?? NEVER),
       builtRevision: built.modelFingerprint === this.environment.modelFingerprint ? built.revision : -1,
       nextHash: Math.min(end, Math.max(start, building?.nextHash ?? 0)),
     };

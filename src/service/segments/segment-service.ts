@@ -68,7 +68,9 @@ export class SegmentService {
     ]);
     this.job = new SegmentsJob(
       {
-        ...{ ...shared, pace: new EvaluationPace(clock), pages: new Semaphore(PAGES_AT_ONCE_MAX) },
+        ...shared,
+        pace: new EvaluationPace(clock),
+        pages: new Semaphore(PAGES_AT_ONCE_MAX),
         modelFingerprint: fingerprintOf(versions.sort()),
       },
       partitions,

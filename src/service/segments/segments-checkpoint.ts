@@ -42,12 +42,13 @@ export async function saveCheckpoint(
   progress: Progress,
 ): Promise<Cursor> {
   const change = {
-    ...{
-      id: SEGMENTS_CHECKPOINT_ID,
-      counter: recordOf(scope)?.counter ?? 0,
-      fingerprint: JSON.stringify(progress),
-    },
-    ...{ aggregateType: segmentEvents.type, isByCustomer: true, customers: [], totals: [] },
+    id: SEGMENTS_CHECKPOINT_ID,
+    counter: recordOf(scope)?.counter ?? 0,
+    fingerprint: JSON.stringify(progress),
+    aggregateType: segmentEvents.type,
+    isByCustomer: true,
+    customers: [],
+    totals: [],
   };
   const changes = { keepers: [change], dropped: [], derivedAtIndex: scope.appliedIndex, isRedefining: true };
   if (await saveCheckpoints(scope, cursor, changes)) return decodeCursor(recordOf(scope)!.cursor);

@@ -93,9 +93,12 @@ function removalLine(
 ): string {
   const removed = {
     ...(customerId !== '' && { customerId }),
-    ...{ hash, digest: hexText(customerDigest) },
+    hash,
+    digest: hexText(customerDigest),
     streams: removals.map(({ aggregateType, lastRevision, lastRecordedAtMs, audit }) => ({
-      ...{ aggregate: aggregateType, lastRevision, lastRecordedAt: textOf(lastRecordedAtMs) },
+      aggregate: aggregateType,
+      lastRevision,
+      lastRecordedAt: textOf(lastRecordedAtMs),
       audit: audit && { actor: audit.actor, at: textOf(audit.atMs) },
     })),
     appends: removedAppends.map(({ appendId, firstRevision, lastRevision, requestDigest }) => [
@@ -112,8 +115,10 @@ function appendsLine(
   knownAppends: readonly KnownAppend[],
 ): string {
   const ids = knownAppends.map(({ appendId, requestDigest, valueVersion, hasNoEvents }) => ({
-    ...{ appendId: uuidText(appendId), request: hexText(requestDigest) },
-    ...{ valueVersion: valueVersion || undefined, noEvents: hasNoEvents || undefined },
+    appendId: uuidText(appendId),
+    request: hexText(requestDigest),
+    valueVersion: valueVersion || undefined,
+    noEvents: hasNoEvents || undefined,
   }));
   const named = { ...(customerId !== '' && { customerId }), hash, digest: hexText(customerDigest) };
   return JSON.stringify({ appends: { ...named, ids } });
@@ -151,8 +156,14 @@ const uuid = z.string().transform((text, context) => {
 
 const EVENT = z.compile(
   z.strictObject({
-    ...{ customerId: z.string().min(1), aggregate: z.string(), revision, type: z.string() },
-    ...{ version: z.int().min(1), occurredAt: time, recordedAt: time, appendId: uuid },
+    customerId: z.string().min(1),
+    aggregate: z.string(),
+    revision,
+    type: z.string(),
+    version: z.int().min(1),
+    occurredAt: time,
+    recordedAt: time,
+    appendId: uuid,
     actor: z.string().optional(),
     imported: z.boolean().optional(),
     isTimeGiven: z.literal(false).optional(),
@@ -162,7 +173,9 @@ const STATE_BEFORE = z.strictObject({ stateVersion: z.int().min(1), recordedAt: 
 const AUDIT = z.strictObject({ actor: z.string(), at: time });
 const REMOVED = z.strictObject({
   removed: z.strictObject({
-    ...{ customerId: z.string().default(''), hash: z.int().min(0), digest: hex },
+    customerId: z.string().default(''),
+    hash: z.int().min(0),
+    digest: hex,
     streams: z.array(
       z.strictObject({
         aggregate: z.string(),
@@ -176,23 +189,31 @@ const REMOVED = z.strictObject({
     redactions: z.array(REDACTION).optional(),
   }),
   /** The marks on the first and last line of `ringfold removals`. */
-  ...{ begin: z.unknown().optional(), end: z.unknown().optional() },
+  begin: z.unknown().optional(),
+  end: z.unknown().optional(),
 });
 
 const APPENDS = z.strictObject({
   appends: z.strictObject({
-    ...{ customerId: z.string().default(''), hash: z.int().min(0), digest: hex },
+    customerId: z.string().default(''),
+    hash: z.int().min(0),
+    digest: hex,
     ids: z.array(
       z.strictObject({
-        ...{ appendId: uuid, request: hex },
-        ...{ valueVersion: version.default(0), noEvents: z.boolean().default(false) },
+        appendId: uuid,
+        request: hex,
+        valueVersion: version.default(0),
+        noEvents: z.boolean().default(false),
       }),
     ),
   }),
 });
 
 const VALUE = z.strictObject({
-  ...{ customerId: z.string().min(1), name: z.string(), version, expiresAt: time.optional() },
+  customerId: z.string().min(1),
+  name: z.string(),
+  version,
+  expiresAt: time.optional(),
   base64: z.base64().optional(),
 });
 
@@ -292,16 +313,17 @@ function parseAppends(fields: ReadonlyMap<string, string>): ParsedHistory | unde
   if (!parsed.success) return undefined;
   const { customerId, hash, digest, ids } = parsed.data.appends;
   return {
-    ...{
-      customerId,
-      customerHash: hash,
-      customerDigest: digest,
-      removals: [],
-      removedAppends: [],
-      events: [],
-    },
+    customerId,
+    customerHash: hash,
+    customerDigest: digest,
+    removals: [],
+    removedAppends: [],
+    events: [],
     knownAppends: ids.map(({ appendId, request, valueVersion, noEvents }) => ({
-      ...{ appendId, requestDigest: request, valueVersion, hasNoEvents: noEvents },
+      appendId,
+      requestDigest: request,
+      valueVersion,
+      hasNoEvents: noEvents,
     })),
   };
 }
@@ -321,11 +343,16 @@ function parseRemoval(text: string): ParsedHistory | undefined {
     ...named,
     removals: streams.map(({ aggregate, lastRevision, lastRecordedAt, audit }) => ({
       ...named,
-      ...{ aggregateType: aggregate, lastRevision, lastRecordedAtMs: lastRecordedAt },
+      aggregateType: aggregate,
+      lastRevision,
+      lastRecordedAtMs: lastRecordedAt,
       ...(audit && { audit: { actor: audit.actor, atMs: audit.at } }),
     })),
     removedAppends: appends.map(([appendId, firstRevision, lastRevision, requestDigest]) => ({
-      ...{ appendId, firstRevision, lastRevision, requestDigest },
+      appendId,
+      firstRevision,
+      lastRevision,
+      requestDigest,
     })),
     events: [],
     ...(valuesUpTo !== undefined && { removedValueVersion: valuesUpTo }),

@@ -72,7 +72,10 @@ export function totalsJson(tally: RehearsalTally): object {
   const { states, events, different, failing, gone, added, sameStateVersion, seconds } = tally;
   return {
     totals: {
-      ...{ states, events, different, failing },
+      states,
+      events,
+      different,
+      failing,
       missingAggregates: [...gone].map(([aggregate, counts]) => ({ aggregate, ...counts })),
       newAggregates: [...added],
       sameStateVersion: [...sameStateVersion.keys()],

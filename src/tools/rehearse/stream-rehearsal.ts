@@ -81,7 +81,13 @@ export class StreamRehearsal {
 function foldedEvent(event: RecordedEvent): FoldedEvent {
   const { type, version, metadata, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs } = event;
   return {
-    ...{ type, version, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs },
+    type,
+    version,
+    customerId,
+    revision,
+    occurredAtMs,
+    isTimeGiven,
+    recordedAtMs,
     data: parseJsonBytes(event.data),
     metadata: metadata.length === 0 ? {} : parseJsonBytes(metadata),
   };

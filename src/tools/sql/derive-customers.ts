@@ -2,11 +2,16 @@ import type { Workspace } from './workspace.js';
 
 const STATE = JSON.stringify({
   profile: {
-    ...{ name: 'VARCHAR', email: 'VARCHAR', phone: 'VARCHAR' },
+    name: 'VARCHAR',
+    email: 'VARCHAR',
+    phone: 'VARCHAR',
     address: { city: 'VARCHAR', postalCode: 'VARCHAR', country: 'VARCHAR' },
   },
-  ...{ registeredAtMs: 'BIGINT', closed: { atMs: 'BIGINT' } },
-  ...{ consents: 'JSON', tags: ['VARCHAR'], points: 'BIGINT' },
+  registeredAtMs: 'BIGINT',
+  closed: { atMs: 'BIGINT' },
+  consents: 'JSON',
+  tags: ['VARCHAR'],
+  points: 'BIGINT',
 });
 const CONSENTS = '"MAP(VARCHAR, STRUCT(withdrawnAtMs DOUBLE))"';
 

@@ -22,7 +22,9 @@ const listOf = (texts: readonly string[]) => `(${texts.map(quoted).join(', ')})`
 const MONEY = { amountMinor: 'BIGINT', currency: 'VARCHAR' };
 const SALE = { orderId: 'VARCHAR', itemCount: 'BIGINT', method: 'VARCHAR', total: MONEY, amount: MONEY };
 const ITEM = {
-  ...{ sku: 'VARCHAR', name: 'VARCHAR', quantity: QUANTITY },
+  sku: 'VARCHAR',
+  name: 'VARCHAR',
+  quantity: QUANTITY,
   price: { amountMinor: 'DECIMAL(22,6)', currency: 'VARCHAR' },
 };
 
@@ -75,9 +77,14 @@ async function dropCopies(work: Workspace): Promise<void> {
       if (person !== personId) endPerson();
       personId = person;
       events.push({
-        ...{ customerId, type, revision: Number(revision), version: 0 },
-        ...{ data: JSON.parse(data), metadata: Object(JSON.parse(metadata)) },
-        ...{ occurredAtMs: Number(occurredAtMs), recordedAtMs: Number(recordedAtMs) },
+        customerId,
+        type,
+        revision: Number(revision),
+        version: 0,
+        data: JSON.parse(data),
+        metadata: Object(JSON.parse(metadata)),
+        occurredAtMs: Number(occurredAtMs),
+        recordedAtMs: Number(recordedAtMs),
       });
     }
     await work.insert('copies', copies.splice(0));

@@ -18,7 +18,10 @@ class PostgresSchema implements Database {
     const url = process.env.RINGFOLD_TEST_POSTGRES;
     if (url === undefined) throw new Error('set RINGFOLD_TEST_POSTGRES to the URL of a database');
     return await openPostgresNode({
-      ...{ ...options, url, schema: this.name, hasPeers: false },
+      ...options,
+      url,
+      schema: this.name,
+      hasPeers: false,
       settings: { storeCacheBytes: CACHE_BYTES, customerCacheBytes: CACHE_BYTES, ...settings },
       logger: failingOnUnloadedRows(logger),
       wrap: (database) => this.holding(database),
@@ -57,7 +60,10 @@ class PostgresSchema implements Database {
     };
     const { location, leases, reads } = database;
     return {
-      ...{ location, leases, reads, writes: { query } },
+      location,
+      leases,
+      reads,
+      writes: { query },
       reconnect: () => database.reconnect(),
       openSnapshot: () => database.openSnapshot(),
       close: () => database.close(),

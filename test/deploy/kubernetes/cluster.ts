@@ -100,8 +100,12 @@ export class Cluster {
       undefined,
       ['minio', 'server', '--quiet', '--address', address, join(this.directory, 's3')],
       {
-        ...{ HOME: this.directory, MINIO_ROOT_USER: user, MINIO_ROOT_PASSWORD: password },
-        ...{ MINIO_UPDATE: 'off', MINIO_CALLHOME_ENABLE: 'off', MINIO_BROWSER: 'off' },
+        HOME: this.directory,
+        MINIO_ROOT_USER: user,
+        MINIO_ROOT_PASSWORD: password,
+        MINIO_UPDATE: 'off',
+        MINIO_CALLHOME_ENABLE: 'off',
+        MINIO_BROWSER: 'off',
       },
     );
     void finished(server);

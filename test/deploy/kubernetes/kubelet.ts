@@ -105,7 +105,11 @@ export class Kubelet {
     const host = this.freeHosts.shift()!;
     await this.setLink(host, 'up');
     const running: RunningPod = new RunningPod({
-      ...{ pod, network: this.network, host, root: join(this.directory, uid), mounts },
+      pod,
+      network: this.network,
+      host,
+      root: join(this.directory, uid),
+      mounts,
       environment: await this.environmentOf(pod, this.network.addressOf(host)),
       reach: (port) => this.published.get(`${this.network.addressOf(host)}:${port}`)!,
       onChange: () => this.report(running),

@@ -57,7 +57,9 @@ export function crashFaults(hosts: OrderedHosts): Fault[] {
 /** A node that begins with nothing crashes while it is sent what it needs. */
 function whileReplaced(hosts: OrderedHosts, crashAt: string): Fault {
   return {
-    ...{ name: `crash: ${crashAt}`, kind: 'crash around snapshot', isOfOneNode: true },
+    name: `crash: ${crashAt}`,
+    kind: 'crash around snapshot',
+    isOfOneNode: true,
     inject: async (scene) => {
       const node = await aFollower(scene);
       scene.strike();
@@ -80,7 +82,9 @@ function whileReplaced(hosts: OrderedHosts, crashAt: string): Fault {
 /** The leader of most crashes while it puts another node in place of one that is lost. */
 function whileChanged(hosts: OrderedHosts, crashAt: string): Fault {
   return {
-    ...{ name: `crash: ${crashAt}`, kind: 'crash around configuration change', isOfOneNode: false },
+    name: `crash: ${crashAt}`,
+    kind: 'crash around configuration change',
+    isOfOneNode: false,
     inject: async (scene) => {
       const node = await aFollower(scene);
       await node.kill('SIGKILL');

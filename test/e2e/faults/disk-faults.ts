@@ -50,7 +50,8 @@ export function diskFull(number: number): Fault {
 
 function whileDown(name: string, damage: (store: string, scene: Scene) => Promise<string>): Fault {
   return {
-    ...{ name, isOfOneNode: true },
+    name,
+    isOfOneNode: true,
     inject: async (scene) => {
       const node = scene.random.pick(scene.cluster.running);
       scene.strike();

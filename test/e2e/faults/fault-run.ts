@@ -91,13 +91,21 @@ export class FaultRun {
     this.told = told;
     // To each partition, through each node in turn: it tells when all of them accept writes.
     this.probe = new AppendLoad({
-      ...{ clients: cluster.clients, customerIds: customers.probed },
-      ...{ history: new AppendHistory(history), hedgeAfterMs: PROBE_HEDGE_MS },
+      clients: cluster.clients,
+      customerIds: customers.probed,
+      history: new AppendHistory(history),
+      hedgeAfterMs: PROBE_HEDGE_MS,
       ...options.probe,
     }).start();
     this.mixed = new MixedLoad({
-      ...{ client, customerIds: customers.mixed, seed, history, removeProbability },
-      ...{ callers: CALLERS, deadlineMs: CALL_DEADLINE_MS, pauseMs: PAUSE_MS },
+      client,
+      customerIds: customers.mixed,
+      seed,
+      history,
+      removeProbability,
+      callers: CALLERS,
+      deadlineMs: CALL_DEADLINE_MS,
+      pauseMs: PAUSE_MS,
     });
     this.leaders = new LeaderWatch(cluster.nodes, LEADERS_ASKED_EVERY_MS);
   }

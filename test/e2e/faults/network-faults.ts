@@ -20,14 +20,16 @@ const isolated: Links = (leader, others) => bothWays([leader], others);
 /** Faults of the network between nodes; clients reach each of them. @param canLose whether packets can be lost by chance */
 export function networkFaults(hosts: NamespaceHosts, canLose: boolean): Fault[] {
   const fault = (name: string, isOfOneNode: boolean, links: Links, how: Partial<Traffic> = {}): Fault => ({
-    ...{ name, isOfOneNode },
+    name,
+    isOfOneNode,
     inject: async (scene) => {
       const { cluster } = scene;
       const leader = await cluster.busiest();
       const others = cluster.nodes.filter((node) => node !== leader);
       const host = ({ number }: LocalNode) => hosts.hostOf(number);
       const traffic = links(leader, others, scene).map(([from, to]) => ({
-        ...{ from: host(from), to: host(to) },
+        from: host(from),
+        to: host(to),
         ...how,
       }));
       scene.strike();

@@ -29,7 +29,9 @@ it('a bug that is planted in a real process is caught: a leader that takes its o
   const load = new AppendLoad({
     clients: () => [leader.isRunning ? leader.client : others[0]!.client],
     customerIds: customersByPartition(PARTITIONS),
-    ...{ history: new AppendHistory(history), attemptDeadlineMs: ATTEMPT_DEADLINE_MS, pauseMs: PAUSE_MS },
+    history: new AppendHistory(history),
+    attemptDeadlineMs: ATTEMPT_DEADLINE_MS,
+    pauseMs: PAUSE_MS,
   }).start();
   const acknowledged = async () => {
     const wanted = load.acknowledged.length + APPENDS;
@@ -59,8 +61,13 @@ it('a bug that is planted in a real process is caught: a node that forgets what 
   const [node] = cluster.running;
   await hosts.order(node!, { bug: 'forgets removals' });
   const load = new MixedLoad({
-    ...{ client: node!.client, customerIds: customersByPartition(PARTITIONS), callers: PARTITIONS },
-    ...{ deadlineMs: WITHIN_MS, pauseMs: 0, seed: 1, removeProbability: REMOVE_PROBABILITY },
+    client: node!.client,
+    customerIds: customersByPartition(PARTITIONS),
+    callers: PARTITIONS,
+    deadlineMs: WITHIN_MS,
+    pauseMs: 0,
+    seed: 1,
+    removeProbability: REMOVE_PROBABILITY,
   });
   const retries = load.latenciesMs.get('late retry')!;
   await waitUntil(() => retries.length >= LATE_RETRIES, 'late retries of what was removed', WITHIN_MS);

@@ -18,7 +18,8 @@ export const PROCESS_FAULTS: readonly Fault[] = [
 
 function killed(name: string, choose: Choose, isOfOneNode: boolean): Fault {
   return {
-    ...{ name, isOfOneNode },
+    name,
+    isOfOneNode,
     inject: async (scene) => {
       const victims = await choose(scene);
       scene.strike();
@@ -30,7 +31,8 @@ function killed(name: string, choose: Choose, isOfOneNode: boolean): Fault {
 
 function stopped(name: string, choose: Choose, isOfOneNode: boolean): Fault {
   return {
-    ...{ name, isOfOneNode },
+    name,
+    isOfOneNode,
     inject: async (scene) => {
       const victims = await choose(scene);
       scene.strike();

@@ -9,7 +9,8 @@ const WHOLE_MS_MAX = 400;
 /** Of the connections between clients and nodes and between nodes, which all go through proxies. */
 export function wireFaults(hosts: ProxiedHosts): Fault[] {
   const fault = (name: string, worsen: (proxy: TcpProxy, scene: Scene) => void): Fault => ({
-    ...{ name, isOfOneNode: false },
+    name,
+    isOfOneNode: false,
     inject: async (scene) => {
       const proxies = scene.cluster.nodes.flatMap(({ number }): TcpProxy[] => {
         const { clients, peers } = hosts.toNode(number);

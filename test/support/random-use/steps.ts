@@ -130,7 +130,8 @@ const importHistory: Step = async ({ client }, { random, customerIds }) => {
   const customerId = `copy-${customerIds.length}`;
   const histories = await collect(client.histories({ customerId: random.pick(customerIds) }));
   const name = {
-    ...{ customerId, customerHash: customerHash('', customerId) },
+    customerId,
+    customerHash: customerHash('', customerId),
     customerDigest: Buffer.from(customerDigest(customerId), 'hex'),
   };
   const outcomes = await client.restore(

@@ -239,16 +239,18 @@ class CustomersOfHash {
     const known = this.byDigest.get(text);
     if (known !== undefined) return known;
     const evidence: CustomerEvidence = {
-      ...{ hash: this.hash, digest, name: undefined, record: undefined },
-      ...{ tombstone: undefined, tombstoneIsDamaged: false },
-      ...{
-        commits: new Map(),
-        appends: [],
-        erasures: new Map(),
-        cuts: new Map(),
-        values: new Map(),
-        valuesErasedTo: 0,
-      },
+      hash: this.hash,
+      digest,
+      name: undefined,
+      record: undefined,
+      tombstone: undefined,
+      tombstoneIsDamaged: false,
+      commits: new Map(),
+      appends: [],
+      erasures: new Map(),
+      cuts: new Map(),
+      values: new Map(),
+      valuesErasedTo: 0,
     };
     this.byDigest.set(text, evidence);
     return evidence;

@@ -244,8 +244,10 @@ function judgeStream(
     lost.push({ firstRevision: next, lastRevision: known.lastRevision });
   const last = kept.at(-1);
   const head = last && {
-    ...{ aggregateType, firstRevision },
-    ...{ lastRevision: last.lastRevision, lastRecordedAtMs: last.recordedAtMs },
+    aggregateType,
+    firstRevision,
+    lastRevision: last.lastRevision,
+    lastRecordedAtMs: last.recordedAtMs,
   };
   return { ...verdict, head, kept, lost, stranded: standing.slice(kept.length), strandedBy: 'gap' };
 }

@@ -74,8 +74,11 @@ export class ReplicaRows {
     const range = this.storage.getSync(this.keys.rangeRow());
     const beginIndex = range === undefined ? 0 : decodeRange(range).index;
     return {
-      ...{ hardState: state.hardState, applied: { ...applied, configuration } },
-      ...{ logStart, entries, beginIndex },
+      hardState: state.hardState,
+      applied: { ...applied, configuration },
+      logStart,
+      entries,
+      beginIndex,
     };
   }
 

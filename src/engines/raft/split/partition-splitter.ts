@@ -207,8 +207,10 @@ export class PartitionSplitter implements PartitionSplits {
     const request = Buffer.alloc(4);
     request.writeUInt32BE(child);
     const question = encodePeerRequest({
-      ...{ kind: 'customer_call', method: COPY_QUESTION },
-      ...{ request, principal: '' },
+      kind: 'customer_call',
+      method: COPY_QUESTION,
+      request,
+      principal: '',
     });
     try {
       const answer = await peers.call({ nodeId }, question, {

@@ -104,8 +104,11 @@ export class Lock {
     this.name = `.lock-${request.kind}-${randomUUID()}`;
     this.#file = join(request.directory, this.name);
     const holder: Holder = {
-      ...{ command: request.command, host: hostname(), pid: process.pid },
-      ...{ pidSpace: pidSpace(), since: momentText(Date.now()) },
+      command: request.command,
+      host: hostname(),
+      pid: process.pid,
+      pidSpace: pidSpace(),
+      since: momentText(Date.now()),
     };
     this.#text = `${JSON.stringify(holder)}\n`;
   }

@@ -73,11 +73,17 @@ const PART = z.object({
   /** The partition's number at the time of the backup. Only the range identifies its customers. */
   partition: count,
   /** Half-open range of customer hashes. */
-  ...{ start: count, end: count },
+  start: count,
+  end: count,
   /** The moment of the snapshot, as a log position and as a time. */
-  ...{ index: count, mark: count, takenAt: time },
+  index: count,
+  mark: count,
+  takenAt: time,
   file: z.string().regex(/^[\w.-]+$/),
-  ...{ sizeBytes: count, events: count, values: count, removals: count },
+  sizeBytes: count,
+  events: count,
+  values: count,
+  removals: count,
   /** The part has only the changes after this index of the earlier backup. */
   sinceIndex: count.optional(),
   /** Format 2: digests of all rows that were live at the moment, even in an incremental part. */
@@ -96,7 +102,8 @@ const MANIFEST = z.object({
   format: z.literal([HISTORY_FORMAT, ROW_FORMAT]),
   id: z.string(),
   clusterId: z.string(),
-  ...{ startedAt: time, finishedAt: time },
+  startedAt: time,
+  finishedAt: time,
   /** The backup that this one continues. */
   since: z
     .object({

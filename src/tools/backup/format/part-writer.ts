@@ -86,8 +86,15 @@ export class PartWriter {
     await this.#target.keep();
     const { start, end, index, mark, takenAtMs } = this.#moment;
     return {
-      ...{ partition, start, end, index, mark, takenAt: momentText(takenAtMs) },
-      ...{ file: partFile(start), sizeBytes: this.#sizeBytes, ...this.counts },
+      partition,
+      start,
+      end,
+      index,
+      mark,
+      takenAt: momentText(takenAtMs),
+      file: partFile(start),
+      sizeBytes: this.#sizeBytes,
+      ...this.counts,
       ...(since !== undefined && { sinceIndex: since.index }),
     };
   }

@@ -28,8 +28,12 @@ export class CustomerInRows {
     this.#untilMs = untilMs;
     this.#digest = customerDigest(customerId);
     this.#empty = {
-      ...{ customerId, customerHash: customerHash('', customerId) },
-      ...{ customerDigest: Buffer.from(this.#digest, 'hex'), removals: [], removedAppends: [], events: [] },
+      customerId,
+      customerHash: customerHash('', customerId),
+      customerDigest: Buffer.from(this.#digest, 'hex'),
+      removals: [],
+      removedAppends: [],
+      events: [],
     };
   }
 
@@ -65,7 +69,10 @@ export class CustomerInRows {
       const removedAppends = appends
         .filter(({ appendId, hasNoEvents }) => !hasNoEvents && !living.has(latin1Text(appendId)))
         .map(({ appendId, firstRevision, lastRevision, requestDigest }) => ({
-          ...{ appendId, firstRevision, lastRevision, requestDigest },
+          appendId,
+          firstRevision,
+          lastRevision,
+          requestDigest,
         }));
       const knownAppends = appends.flatMap((append) => knownAppend(append.appendId, append) ?? []);
       if (removedAppends.length > 0) yield { ...this.#empty, removedAppends };

@@ -60,7 +60,9 @@ export class Ledgers {
         const customers = await scratch.keep(union(result.customers, removalsIn(backup, signal)));
         result.customers.drop();
         result = {
-          ...{ ...result, customers, backupIds: [...result.backupIds, id] },
+          ...result,
+          customers,
+          backupIds: [...result.backupIds, id],
           origins: origins.length === 0 ? result.origins : origins.map(linkOf),
           backedUpAtMs: Math.max(result.backedUpAtMs, momentOf(backup)),
         };

@@ -219,11 +219,17 @@ export function historyOf({ hash, digest, streams, values, redactions }: Removed
   const byRevision = streams.toSorted((one, other) => one.lastRevision - other.lastRevision);
   const latest = new Map(byRevision.map((stream) => [stream.aggregate, stream]));
   const removals = [...latest.values()].map(({ aggregate, lastRevision, lastRecordedAtMs, audit }) => ({
-    ...{ ...named, aggregateType: aggregate, lastRevision, lastRecordedAtMs },
+    ...named,
+    aggregateType: aggregate,
+    lastRevision,
+    lastRecordedAtMs,
     ...(audit && { audit }),
   }));
   return {
-    ...{ ...named, removals, removedAppends: [], events: [] },
+    ...named,
+    removals,
+    removedAppends: [],
+    events: [],
     ...(values.length > 0 && { removedValueVersion: Math.max(...values.map((one) => one.lastVersion)) }),
     ...(redactions && { redactions: redactions.map(bare) }),
   };

@@ -66,7 +66,9 @@ async function* unmarkedLines(
       const { partition } = partitions.find((row) => row.start <= start && start < row.end)!;
       let end = start;
       for await (const { moment, histories } of admin.snapshot({
-        ...{ ...callOptions, partition, removalsOnly: true },
+        ...callOptions,
+        partition,
+        removalsOnly: true,
       })) {
         // A partition that was split since ends earlier.
         if (moment !== undefined) end = moment.end;

@@ -72,8 +72,12 @@ export function removalsOfRow(row: BackupRow, part: BackupPart): RemovedCustomer
   const seenAtMs = Date.parse(part.takenAt);
   const named = tombstone.streams.filter(({ aggregateType }) => aggregateType !== UNKNOWN_TYPE);
   const streams = named.map(({ aggregateType, lastRevision, lastRecordedAtMs, audit }) => ({
-    ...{ aggregate: aggregateType, lastRevision, lastRecordedAtMs, ...(audit && { audit }) },
-    ...{ removedAtMs: audit?.atMs ?? seenAtMs, seenAtMs },
+    aggregate: aggregateType,
+    lastRevision,
+    lastRecordedAtMs,
+    ...(audit && { audit }),
+    removedAtMs: audit?.atMs ?? seenAtMs,
+    seenAtMs,
   }));
   const lastVersion = removedValueVersion(tombstone);
   const isInherited = tombstone.customerRemovedIndex === part.restoredAtIndex;

@@ -78,7 +78,12 @@ function describer(
     const { directory, manifest } = backup;
     const { id, clusterId, startedAt, since } = manifest;
     const listed: ListedBackup = {
-      ...{ directory, state: 'damaged', id, clusterId, startedAt, incremental: since !== undefined },
+      directory,
+      state: 'damaged',
+      id,
+      clusterId,
+      startedAt,
+      incremental: since !== undefined,
       ...(since !== undefined && { continues: nameOf(resolve(directory, since.directory)) }),
       ...contentsOf(backup),
     };

@@ -33,8 +33,14 @@ export interface RestoredTotals {
 
 export function noTotals(): RestoredTotals {
   return {
-    ...{ events: 0, repeatedEvents: 0, movedEvents: 0, removedEvents: 0 },
-    ...{ values: 0, repeatedValues: 0, removedValues: 0, removals: 0 },
+    events: 0,
+    repeatedEvents: 0,
+    movedEvents: 0,
+    removedEvents: 0,
+    values: 0,
+    repeatedValues: 0,
+    removedValues: 0,
+    removals: 0,
   };
 }
 

@@ -93,7 +93,10 @@ export function takeStep(
 export function originOf(manifest: Manifest, untilMs: number | undefined): Origin {
   const { clusterId, foundedPartitionCount = 0, startedAt, parts } = manifest;
   return {
-    ...{ clusterId, foundedPartitionCount, takenAtMs: Date.parse(startedAt), restoredAtMs: 0 },
+    clusterId,
+    foundedPartitionCount,
+    takenAtMs: Date.parse(startedAt),
+    restoredAtMs: 0,
     ...(untilMs !== undefined && { untilMs }),
     indexBase: Math.max(...parts.map(({ indexBase = 0 }) => indexBase)),
     parts: parts.map(({ restoredAtIndex = 0, marks = [], ...part }) => ({ ...part, restoredAtIndex, marks })),

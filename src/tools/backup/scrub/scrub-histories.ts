@@ -78,11 +78,9 @@ async function* contentsWithout(
     const sum = (count: (history: CustomerHistory) => number) =>
       left.reduce((all, one) => all + count(one), 0);
     yield {
-      ...{
-        bytes: encodeHistories(left),
-        firstHash: left[0]!.customerHash,
-        lastHash: left.at(-1)!.customerHash,
-      },
+      bytes: encodeHistories(left),
+      firstHash: left[0]!.customerHash,
+      lastHash: left.at(-1)!.customerHash,
       events: sum(({ events }) => events.length),
       values: sum(({ values = [] }) => values.length),
       removals: sum(({ removals }) => removals.length),

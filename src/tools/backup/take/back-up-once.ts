@@ -54,7 +54,10 @@ async function attempt(options: BackUpOptions): Promise<Backup> {
   const startMs = performance.now();
   try {
     const manifest = await takeBackup({
-      ...{ admin, target, rate, callOptions },
+      admin,
+      target,
+      rate,
+      callOptions,
       since: base && { base, reference: sinceOf(base, directory) },
       onProgress: (share, events) => progress.update(100 * share, counted(events, 'event')),
       onNote: (text) => session.notes.line(text),

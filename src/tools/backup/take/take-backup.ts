@@ -37,7 +37,10 @@ export async function takeBackup({ since, ...options }: BackupOptions): Promise<
   const contents = format === ROW_FORMAT ? await takeRows(run) : { parts: await takeHistories(run) };
   const manifest: Manifest = {
     format,
-    ...{ id, clusterId, startedAt, finishedAt: momentText(Date.now()) },
+    id,
+    clusterId,
+    startedAt,
+    finishedAt: momentText(Date.now()),
     ...(continued !== undefined && { since: continued.reference }),
     ...contents,
   };

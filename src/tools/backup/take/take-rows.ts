@@ -78,7 +78,12 @@ async function takePart(
   const keepersOffset = await writer.endCustomers();
   return {
     ...(await writer.finish(part.partition, since)),
-    ...{ keepersOffset, restoredAtIndex, indexBase, versionsUntil, digests, marks },
+    keepersOffset,
+    restoredAtIndex,
+    indexBase,
+    versionsUntil,
+    digests,
+    marks,
     ...(firstEventAtMs !== undefined && { firstEventAt: momentText(firstEventAtMs) }),
   };
 }

@@ -73,7 +73,12 @@ async function restoreFormat1(
   onProgress: (share: number, events: number) => void,
 ): Promise<void> {
   await restoreHistories({
-    ...{ client, chain, callOptions, onProgress, removals: undefined, untilMs: undefined },
+    client,
+    chain,
+    callOptions,
+    onProgress,
+    removals: undefined,
+    untilMs: undefined,
     progress: new RestoreProgress(directory, 'scratch', { untilMs: null, removalsDigest: null }),
     rate: new ByteRate(Number.POSITIVE_INFINITY),
     onResume: async () => undefined,

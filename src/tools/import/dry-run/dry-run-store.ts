@@ -25,8 +25,15 @@ import { asRecorded, type StoredStream, StoredStreams } from '../known/stored-st
 import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
 
 const NOTHING = {
-  ...{ events: 0, repeatedEvents: 0, movedEvents: 0, removedEvents: 0, removals: 0 },
-  ...{ values: 0, repeatedValues: 0, removedValues: 0, sessionToken: '' },
+  events: 0,
+  repeatedEvents: 0,
+  movedEvents: 0,
+  removedEvents: 0,
+  removals: 0,
+  values: 0,
+  repeatedValues: 0,
+  removedValues: 0,
+  sessionToken: '',
 };
 
 /** @limit import Memory for the events that `--dry-run` would write. The reported counts can be too high. */

@@ -66,7 +66,9 @@ export class RecordedStatements {
     const correctedTo = append.events.map(({ type, data }) => withoutItems({ type, data }));
     const { customerId, aggregate } = append;
     const item: AppendItem = {
-      ...{ customerId, aggregate, appendId: correctionId(append, corrections + 1) },
+      customerId,
+      aggregate,
+      appendId: correctionId(append, corrections + 1),
       events: events.map((event) => ({ ...event, metadata: { [CORRECTED_TO_FIELD]: correctedTo } })),
     };
     const [outcome] = await this.#writes.append([append], [item]);

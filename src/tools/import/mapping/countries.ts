@@ -3,8 +3,17 @@ import { plainWord } from './words.js';
 /** Languages in which shops write the names of countries. */
 const LANGUAGES = ['en', 'de', 'fr', 'es', 'it', 'nl', 'pt', 'sv', 'da', 'pl'];
 const OTHER_NAMES: Readonly<Record<string, string>> = {
-  ...{ usa: 'US', unitedstatesofamerica: 'US', uk: 'GB', greatbritain: 'GB', england: 'GB', holland: 'NL' },
-  ...{ czechrepublic: 'CZ', turkey: 'TR', southkorea: 'KR', russia: 'RU', vietnam: 'VN' },
+  usa: 'US',
+  unitedstatesofamerica: 'US',
+  uk: 'GB',
+  greatbritain: 'GB',
+  england: 'GB',
+  holland: 'NL',
+  czechrepublic: 'CZ',
+  turkey: 'TR',
+  southkorea: 'KR',
+  russia: 'RU',
+  vietnam: 'VN',
 };
 
 let codes: Map<string, string> | undefined;

@@ -101,7 +101,9 @@ export class EvidenceFinder {
       // Older versions stored the phone number of an order only as the customer id.
       const phoneIds = phone === '' ? [] : [...(phones.get(phone) ?? []), phone, record.person.writtenPhone];
       return {
-        ...{ order: others(orders.get(order)), email: others(emails.get(email)), phone: others(phoneIds) },
+        order: others(orders.get(order)),
+        email: others(emails.get(email)),
+        phone: others(phoneIds),
         number: others([this.#numbers?.customerIds.get(number) ?? number]),
         doubles: others([this.#numbers?.customerIds.get(ownNumber), this.#numbers?.doubles.get(ownNumber)]),
       };

@@ -81,7 +81,10 @@ export class RecordNames {
       const isNameless = holderId === undefined && madeId === undefined;
       const failure = ofId instanceof RingfoldError ? ofId : refusal;
       return {
-        ...{ person, fileId, removedAtMs: removedAtMs(ofId), isProvisional: madeId !== undefined },
+        person,
+        fileId,
+        removedAtMs: removedAtMs(ofId),
+        isProvisional: madeId !== undefined,
         appends: customerId === fileId ? appends : appends.map((append) => ({ ...append, customerId })),
         phoneHolderId: provisionalIdOf(byPhone) ?? byPhone,
         failure: isNameless && (isAddress(fileId, person) || failure === ofId) ? failure : undefined,

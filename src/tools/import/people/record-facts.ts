@@ -37,8 +37,14 @@ export function personOf(appends: readonly NumberedAppend[], source: string): Pe
     .map(({ data }) => Object(data).email);
   const email = [customerId, ...inProfile].find((text) => typeof text === 'string' && isEmail(text));
   return {
-    ...{ email: normalEmail(email ?? ''), phone: '', writtenPhone: '', name: '', number: '' },
-    ...{ vendor: undefined, source, isIdChosen: true },
+    email: normalEmail(email ?? ''),
+    phone: '',
+    writtenPhone: '',
+    name: '',
+    number: '',
+    vendor: undefined,
+    source,
+    isIdChosen: true,
   };
 }
 

@@ -52,13 +52,19 @@ export function reconciliationJson({ notes, account, remarks }: Reconciliation):
         bad: account.rowsBad,
       },
       leftOut: [...account.leftOut].map(([reason, { rowCount, firstLine, sums }]) => ({
-        ...{ reason, rows: rowCount, firstLine, sums: sumsJson(sums) },
+        reason,
+        rows: rowCount,
+        firstLine,
+        sums: sumsJson(sums),
       })),
       sums: sumsJson(account.sums),
       unusedColumns: notes.columns.unused,
     }),
     remarks: remarks.map(({ remark, count, firstLine, sums }) => ({
-      ...{ code: remark.code, count, firstLine, sums: sumsJson(sums) },
+      code: remark.code,
+      count,
+      firstLine,
+      sums: sumsJson(sums),
     })),
   };
 }

@@ -32,7 +32,8 @@ export function differenceEvent(
   return {
     type: isRefund && amount.amountMinor < 0 ? 'refund-corrected' : 'payment-corrected',
     data: { amount, ...(orderId !== undefined && { orderId }), reason },
-    ...{ metadata, occurredAt },
+    metadata,
+    occurredAt,
   };
 }
 

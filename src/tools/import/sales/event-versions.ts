@@ -59,8 +59,10 @@ export class EventVersions {
   ): NumberedAppend {
     return this.add({
       ...append,
-      ...{ appendId: correctionId(appendId, appends.length), isNamed: false },
-      ...{ contentAppendId: undefined, expected: undefined },
+      appendId: correctionId(appendId, appends.length),
+      isNamed: false,
+      contentAppendId: undefined,
+      expected: undefined,
       events: events.map((event) => quoting(event, statement)),
     });
   }

@@ -54,12 +54,15 @@ export function reportOf(id: string, event: NewEvent, statement: Statement = eve
   if (amount === undefined || (type !== 'payment-received' && type !== 'payment-refunded')) return undefined;
   const { orderId, method } = Object(statement.data);
   const report: MoneyReport = {
-    ...{ id, type, amount, source: sourceOf(event), counted: new Map(), sameAs: new Set() },
-    ...{
-      orderId: textOf(orderId),
-      method: textOf(method),
-      separateFrom: new Set(idsIn(event.metadata?.[SEPARATE_FROM])),
-    },
+    id,
+    type,
+    amount,
+    source: sourceOf(event),
+    counted: new Map(),
+    sameAs: new Set(),
+    orderId: textOf(orderId),
+    method: textOf(method),
+    separateFrom: new Set(idsIn(event.metadata?.[SEPARATE_FROM])),
     atMs: event.occurredAt === undefined ? undefined : new Date(event.occurredAt).getTime(),
     orderNumbers: new Set(typeof orderId === 'string' ? [orderNumber(orderId)] : []),
     references: new Set(),

@@ -55,7 +55,8 @@ export class S3Connection {
       expectContinueHeader: false,
       maxAttempts: 1,
       requestHandler: {
-        ...{ connectionTimeout: silenceMsMax, socketTimeout: silenceMsMax },
+        connectionTimeout: silenceMsMax,
+        socketTimeout: silenceMsMax,
         // The callers bound their requests. A request that waited for a socket would count as unanswered.
         httpAgent: { maxSockets: Number.POSITIVE_INFINITY },
         httpsAgent: { maxSockets: Number.POSITIVE_INFINITY },

@@ -57,7 +57,9 @@ const NOT_IN_CUSTOMER_LISTS = [
 
 export function readyMappings(): readonly NamedMapping[] {
   parsed ??= Object.entries(READY).map(([name, { recognisedBy, sales, ...mapping }]) => ({
-    ...{ name, needs: recognisedBy, sales },
+    name,
+    needs: recognisedBy,
+    sales,
     mapping: READY_MAPPING.parse(mapping),
   }));
   return parsed;

@@ -57,7 +57,9 @@ export function orderEvents(
     ' ',
   );
   const event = (type: string, key: string, at: Date | undefined, data: object): KeyedEvent => ({
-    ...{ type, key: `${key}-${orderId}`, data: { orderId, ...data } },
+    type,
+    key: `${key}-${orderId}`,
+    data: { orderId, ...data },
     ...(at && { occurredAt: at }),
     ...(type.startsWith('payment') && paymentReference !== '' && { metadata: { paymentReference } }),
   });

@@ -118,7 +118,10 @@ function eventsOf(record: MappedRecord): KeyedEvent[] {
   };
   const metadata = Object.fromEntries(Object.entries(facts).filter(([, text]) => text !== ''));
   const event = (type: string, key: string, at: Date | undefined, data: object): KeyedEvent => ({
-    ...{ type, key: `${key}-${id}`, data, metadata },
+    type,
+    key: `${key}-${id}`,
+    data,
+    metadata,
     ...(at && { occurredAt: at }),
   });
   const payment = event('payment-received', 'payment', paidAt, {
