@@ -15,7 +15,8 @@ function simulatePeople(seed: number) {
 }
 
 it('tracking, links, erasure and segments keep their laws under all faults', async () => {
-  const totals = new SeedTotals();
+  // The features need the newest level, so no cluster is upgraded.
+  const totals = new SeedTotals({ needsAllFaults: false });
   for (let seed = 1; seed <= times(8, 300); seed++) {
     const result = await simulatePeople(seed);
     expect(result.failure && failureText(result)).toBeUndefined();

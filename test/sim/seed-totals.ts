@@ -27,6 +27,12 @@ export class SeedTotals {
   readonly faults = Object.fromEntries(FAULT_KINDS.map((kind) => [kind, 0])) as Record<FaultKind, number>;
   /** Seeds that were below a floor of their own, in words. */
   readonly poor: string[] = [];
+  readonly #needsAllFaults: boolean;
+
+  /** @param needsAllFaults false for a world that turns some kinds of faults off */
+  constructor({ needsAllFaults = true } = {}) {
+    this.#needsAllFaults = needsAllFaults;
+  }
 
   add(result: SimulationResult): void {
     this.seeds += 1;
@@ -48,7 +54,7 @@ export class SeedTotals {
     if (poor.length > 0) return poor.join('; ');
     if (operationsUnderFaults < FLOORS.operationsUnderFaultsAverage * seeds)
       return `${operationsUnderFaults} operations that began under faults in ${seeds} seeds`;
-    if (seeds >= SEEDS_WITH_ALL && this.missing.length > 0)
+    if (this.#needsAllFaults && seeds >= SEEDS_WITH_ALL && this.missing.length > 0)
       return `in ${seeds} seeds there was never: ${this.missing.join('; ')}`;
     return undefined;
   }

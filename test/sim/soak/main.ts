@@ -57,7 +57,7 @@ const fromSeed = integerOf('from-seed', values['from-seed'], 0);
 const { world } = values;
 if (world !== undefined && worldNamed(world) === undefined)
   refuse(`there is no world '${world}'; npm run sim -- --help lists the names`);
-const totals = new SeedTotals();
+const totals = new SeedTotals({ needsAllFaults: world === undefined });
 const failing = openFailingSeeds(values.directory);
 const startedMs = performance.now();
 let cpuMs = 0;
