@@ -206,9 +206,11 @@ function verdictOf(
 ): JoinOutcome | undefined {
   const isDevice = !isKnown(other[0]!);
   const isOnePerson = other.some(({ customerId }) => customerId === one[0]!.customerId);
-  if (isOnePerson) return by === '' && !isDevice ? undefined : 'unchanged';
+  const meetsUnlink = (by !== '' || yieldsToUnlink) && areKeptApart(one, other);
+  // A second path may join two customers that were unlinked. A new link would outlast the unlink of that path.
+  if (isOnePerson) return by === '' && !isDevice && !meetsUnlink ? undefined : 'unchanged';
   if (isDevice && other.length > 1) return 'shared-device';
-  if ((by !== '' || yieldsToUnlink) && areKeptApart(one, other)) return 'unlinked';
+  if (meetsUnlink) return 'unlinked';
   if (by !== '' && haveRivalAccounts(one, other)) return 'shared-identifier';
   return passedLimit(one, other);
 }

@@ -10,6 +10,11 @@ const COPY_BEGUN_AFTER_SPLIT: Patch = {
 
 export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
   {
+    name: 'an alias undoes an unlink while another path joins the customers',
+    scenario: 'test/scenarios/alias-between-two-unlinks.test.ts',
+    patches: [{ file: 'src/features/identity/links.ts', find: '&& !meetsUnlink', replace: '' }],
+  },
+  {
     name: 'identify takes back a customer that has events',
     scenario: 'test/scenarios/identify-overtaken-by-removal.test.ts',
     patches: [
