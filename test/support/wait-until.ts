@@ -11,6 +11,8 @@ const SIMULATED_WAIT_MS_MAX = 20_000;
 /** Most conditions come true within a few turns of the event loop. Spinning longer takes a processor from the nodes. */
 const SPIN_MS = 5;
 const POLL_INTERVAL_MS = 1;
+/** Simulated time is free and a poll is not, so the interval grows by this share of the wait. */
+const SIMULATED_POLL_SHARE = 0.05;
 
 type Condition = () => boolean | Promise<boolean>;
 type Description = string | (() => string);
@@ -33,7 +35,7 @@ export class Waiter {
   }
 
   static onSimulated(clock: Clock): Waiter {
-    const rest = () => sleep(clock, POLL_INTERVAL_MS);
+    const rest = (waitedMs: number) => sleep(clock, POLL_INTERVAL_MS + waitedMs * SIMULATED_POLL_SHARE);
     return new Waiter(() => clock.monotonicMs(), rest, SIMULATED_WAIT_MS_MAX);
   }
 
