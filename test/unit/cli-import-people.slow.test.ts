@@ -189,7 +189,7 @@ describe('a changed email address', () => {
     expect(await files.import(moved, '--dry-run')).toMatchObject({ exitCode: 4 });
     expect(await files.import(moved)).toMatchObject({
       exitCode: 4,
-      printed: expect.stringContaining('merged-into'),
+      printed: expect.stringContaining('ringfold link'),
     });
     await files.client.append('new@p.test', { type: 'merged-into', data: { customerId: 'old@p.test' } });
     await importAll([moved]);

@@ -34,7 +34,8 @@ const STORED_TWICE: Remark = {
   code: 'stored-twice',
   text: (count) =>
     `The customer of ${counted(count, 'record')} seems to be stored twice: another one has the same order, customer ` +
-    'number, or phone number and name. To make them one, remove either and import its files with --on-removed restore.',
+    'number, or phone number and name. To link them into one person, import the file with --identify. To make them ' +
+    'one customer, remove either and import its files with --on-removed restore.',
 };
 const SHARED_ID: Remark = {
   code: 'shared-id',
@@ -224,26 +225,23 @@ export class PersonResolver {
       ({ customerId, mergedInto }) => mergedInto === undefined && (isAnyId || customerId.includes('@')),
     );
     if (owners.length <= 1) return owners[0]?.customerId;
-    const remedy =
-      this.#link === undefined
-        ? 'append merged-into to all but one of them'
-        : 'join them with `ringfold link`';
     const error = conflict(
-      `its email address is that of several customers: ${idsOf(owners)}. If they are one person, ${remedy}; ` +
+      `its email address is that of several customers: ${idsOf(owners)}. If they are one person, ${this.#remedy}; ` +
         'otherwise name the column with the customer id with --customer-id',
     );
     this.#rivals.set(error, owners.map(({ customerId }) => customerId).sort());
     return error;
   }
 
+  /** Only an import with `--identify` follows links. */
+  get #remedy(): string {
+    const link = 'join them with `ringfold link`';
+    return this.#link === undefined ? `${link} and import with --identify` : link;
+  }
+
   #bothExist(fact: string, customerId: string, other: KnownCustomer): RingfoldError {
-    const data = JSON.stringify({ customerId: other.customerId });
-    const remedy =
-      this.#link === undefined
-        ? `append merged-into with ${data} to ${customerId}`
-        : 'join them with `ringfold link`';
     const error = conflict(
-      `${fact}, and both customers exist. If they are one person, ${remedy}; ` +
+      `${fact}, and both customers exist. If they are one person, ${this.#remedy}; ` +
         'if the file is from another shop, name that with --source',
     );
     this.#rivals.set(error, [other.customerId, customerId]);
