@@ -40,7 +40,7 @@ export function AppendEvent({ stream, onDone }: ChangeProps) {
         Data, as JSON
         <textarea name="data" rows={5} spellcheck={false} placeholder='{"text": "Called about a refund"}' />
       </label>
-      <p class="muted">An event cannot be changed later, and consumers may react to it.</p>
+      <p class="muted">You cannot undo an event, only redact it. Consumers may react to it.</p>
     </Change>
   );
 }
