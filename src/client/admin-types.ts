@@ -133,7 +133,7 @@ export interface AdminClient {
   snapshot(options: SnapshotOptions): AsyncIterable<SnapshotPiece>;
   /**
    * Records a backup as the cluster's last good one, which `listMembers` then reports. `ringfold backup` calls it.
-   * @throws INVALID_ARGUMENT: another cluster, or one below feature level 7
+   * @throws INVALID_ARGUMENT: another cluster, or one that needs `ringfold upgrade`
    */
   recordBackup(options: RecordBackupOptions): Promise<void>;
   /** Closes the connection. Calls in flight fail with CLOSED. Idempotent. */

@@ -122,11 +122,11 @@ export interface AppendItem {
   aggregate?: string | undefined;
   appendId?: string | undefined;
   expected?: Expected | undefined;
-  /** Marks the events as imported, so that consumers can leave them out. Has no effect below feature level 7. */
+  /** Marks the events as imported, so that consumers can leave them out. */
   imported?: boolean | undefined;
   /**
    * Fails the append with CUSTOMER_REMOVED if the customer was removed after this position. Begin with 0; the error's
-   * `details.removalPosition` is the value for the next attempt. Needs feature level 8. See docs/reference/people.md.
+   * `details.removalPosition` is the value for the next attempt. See docs/reference/people.md.
    */
   notRemovedAfter?: number | undefined;
 }

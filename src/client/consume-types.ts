@@ -9,7 +9,7 @@ export interface ConsumeOptions {
   aggregates?: readonly string[] | undefined;
   /** Default: all. */
   eventTypes?: readonly string[] | undefined;
-  /** False skips imported events, which needs feature level 7. Default true. */
+  /** False skips imported events. Default true. */
   imported?: boolean | undefined;
   /** The most customers whose events this process handles at once. 1 to 1,000; default 16. */
   concurrency?: number | undefined;
