@@ -20,7 +20,8 @@ import { WriteAheadLog, type WriteAheadLogOptions } from './logged-storage/write
 
 /**
  * A larger batch gets a segment to itself.
- * @limit node Size of each of the two segments of the write-ahead log, and of the rows that wait in memory for each. Writes wait until LevelDB has the older one.
+ * @limit node Size of each of the write-ahead log's two segments, and of each segment's rows in memory. Writes wait
+ * until the older segment has been flushed to LevelDB.
  */
 export const SEGMENT_SIZE_BYTES = 16 * 1024 * 1024;
 

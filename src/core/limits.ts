@@ -65,7 +65,8 @@ export const LIMITS = {
   replacementBytesMax: 16 * 1024,
   /**
    * They are in the customer's tombstone, which is read and written whole.
-   * @limit write Size of the paths and replacements of a customer's redactions, about 1,000 short ones. `REQUEST_TOO_LARGE`.
+   * @limit write Total size of the paths and replacements in a customer's redactions (enough for about 1,000 short
+   * ones). `REQUEST_TOO_LARGE`.
    */
   redactionsBytesMax: 256 * 1024,
   /** @limit write Customers in one `awaitErasure`. `REQUEST_TOO_LARGE`. Ask for several receipts. */
@@ -113,7 +114,9 @@ export const LIMITS = {
    * `STAGE_FAILED`.
    */
   enrichedBytesMax: 16 * 1024,
-  /** @limit write Events in a node's stages or waiting behind them. `RESOURCE_EXHAUSTED`. */
+  /**
+   * @limit write Events per node that are passing through stages, or waiting for events that are. `RESOURCE_EXHAUSTED`.
+   */
   intakeEventsMax: 10_000,
   /**
    * @limit read Customers, or totals of a projection, in one page. The Node.js client and the command line fetch

@@ -17,7 +17,10 @@ import type { Logger } from '../ports/logger.js';
  * half of what the others leave.
  */
 export const CALLER_BYTES_MAX = 96 * 1024 * 1024;
-/** @limit node Part of that memory for connections with several large messages. `RESOURCE_EXHAUSTED`. */
+/**
+ * @limit node Share of the memory for requests that connections with several large messages may use.
+ * `RESOURCE_EXHAUSTED`.
+ */
 const SHARED_BYTES_MAX = 64 * 1024 * 1024;
 /** Subscriptions stop here. One that is paused may wait for a read or a search on its connection, which needs room. */
 const SUBSCRIBED_BYTES_MAX = 48 * 1024 * 1024;

@@ -14,7 +14,10 @@ TYPES.setTypeParser(pg.types.builtins.INT8, Number);
 
 /** A single stalled login may be the fault of its connection, so it does not stop the next one. */
 const STALLED_LOGINS_MAX = 2;
-/** @limit postgres Time that two unfinished logins keep a node from trying a server again. They are given up. */
+/**
+ * @limit postgres Time that a node waits for two stalled logins before it tries that server again. The node abandons
+ * the logins.
+ */
 const STALLED_LOGIN_MS_MAX = 60_000;
 
 /** Logs in to one server, with TLS if it can. */

@@ -2,7 +2,10 @@ import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 
 const INTERVAL_MS = 60_000;
-/** @limit postgres Lines about database failures that a node logs in a minute. Further ones, and repeats, are logged at level debug. */
+/**
+ * @limit postgres Lines about database failures that a node logs in a minute. Further lines and repeated ones are
+ * logged at the level `debug`.
+ */
 const LINES_MAX = 10;
 
 /** Logs each message at most once a minute, however many polls and partitions an outage hits. */

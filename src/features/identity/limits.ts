@@ -1,11 +1,13 @@
 export const IDENTITY_LIMITS = {
-  /** @limit people Known customers in a person. The link is refused, and `identify` lists that for review. */
+  /** @limit people Known customers in a person. The link is refused, and `identify` lists the refusal for review. */
   knownCustomersMax: 100,
-  /** @limit people Anonymous customers in a person. The link is refused, and `identify` lists that for review. */
+  /**
+   * @limit people Anonymous customers in a person. The link is refused, and `identify` lists the refusal for review.
+   */
   anonymousCustomersMax: 1000,
   /**
    * Concurrent links can pass the two limits above, but hardly this one.
-   * @limit people Customers that a call follows links to. `REQUEST_TOO_LARGE`. Unlink some.
+   * @limit people Linked customers that one call visits. `REQUEST_TOO_LARGE`. Unlink some.
    */
   walkedCustomersMax: 4000,
   /** @limit people Identifiers of a customer. Further ones are refused, and listed for review. */
@@ -18,10 +20,16 @@ export const IDENTITY_LIMITS = {
   evidenceLengthMax: 500,
   /** @limit people Refusals listed for one customer. Further ones are only returned to the caller. */
   refusalsMax: 100,
-  /** @limit people Unlinked customers that a customer is kept apart from. `identify` may link the oldest one again. */
+  /**
+   * @limit people Unlinks that Ringfold remembers for one customer. `identify` may link the customer of the oldest
+   * unlink again.
+   */
   keptApartMax: 2000,
   /** @limit people Events of one aggregate in a person with several customers. `REQUEST_TOO_LARGE`. Read each customer. */
   mergedEventsMax: 200_000,
-  /** @limit people Size of those events. `REQUEST_TOO_LARGE`. Read each customer. */
+  /**
+   * @limit people Size of the events of one aggregate in a person with several customers. `REQUEST_TOO_LARGE`. Read
+   * each customer.
+   */
   mergedBytesMax: 48 * 1024 * 1024,
 } as const;

@@ -6,7 +6,10 @@ import { IDENTITY_LIMITS } from './limits.js';
 import { mergedOrder } from './merge-events.js';
 import type { IdentityParts } from './parts.js';
 
-/** @limit people Events of a person that a call holds at a time. A longer history is read in pages, and merged by one call at a time per node. */
+/**
+ * @limit people Events of a person that one call holds in memory. A longer history is read in pages, and a node merges
+ * only one such history at a time.
+ */
 const PAGE_EVENTS_MAX = 2048;
 const PAGE_BYTES_MAX = 1024 * 1024;
 const STREAMS_AT_ONCE_MAX = 16;

@@ -28,7 +28,7 @@ import { isKnown } from './person-graph.js';
 const CACHE_BYTES_MAX = 32 * 1024 * 1024;
 /** Roughly the memory of one customer's entry in a cached state. */
 const VERSION_BYTES = 250;
-/** @limit people Shorter histories of persons that are merged at once, per node. Further calls wait. */
+/** @limit people Histories that fit into one page and that a node merges at the same time. Further calls wait. */
 const HISTORIES_AT_ONCE_MAX = 4;
 /** Roughly the memory that an explanation takes for each event, for each stored byte, and for each object or list. */
 const EXPLAINED_BYTES = { event: 400, byte: 2, container: 64 };

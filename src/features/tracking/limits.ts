@@ -16,15 +16,28 @@ export const TRACKING_LIMITS = {
    * @limit tracking Time to store the messages of a request. Status 503, and the library sends them again.
    */
   storingMsMax: 8000,
-  /** @limit tracking Time by which a message may lie in the future. The message is rejected as `bad-time`. */
+  /**
+   * @limit tracking Time by which a message's timestamp may be in the future. The message is rejected as `bad-time`.
+   */
   aheadMsMax: 24 * 60 * 60_000,
-  /** @limit tracking A customer's latest events, in which tracking looks for an order. An older order is not recognised. */
+  /**
+   * @limit tracking Recent events of a customer that tracking searches for an order. An older order is not recognised.
+   */
   orderHistoryEventsMax: 5000,
-  /** @limit tracking Time for which a node remembers the customer of a `userId` and `anonymousId`. It asks again. */
+  /**
+   * @limit tracking Time for which a node caches the customer of a `userId` and `anonymousId`. The node looks the
+   * customer up again.
+   */
   senderMsMax: 60_000,
-  /** @limit tracking Memory for those customers. The least recently used are forgotten. */
+  /**
+   * @limit tracking Memory for the cache of customers by `userId` and `anonymousId`. The least recently used entries
+   * are dropped.
+   */
   sendersBytesMax: 32 * 1024 * 1024,
-  /** @limit tracking A device's latest anonymous events, among which a retry after a login is recognised. The retry is stored again. */
+  /**
+   * @limit tracking Recent anonymous events of a device that tracking searches to recognise a retry after a login. The
+   * retried message is stored a second time.
+   */
   deviceEventsMax: 100,
   /** @limit tracking Write keys. `INVALID_ARGUMENT`. Revoke one first. */
   keysMax: 100,
@@ -34,6 +47,6 @@ export const TRACKING_LIMITS = {
   rejectedMessagesMax: 50,
   /** @limit tracking Time for which a node shows a rejected message. The message is dropped. */
   rejectedMsMax: 60 * 60_000,
-  /** @limit tracking Characters that a node keeps of a rejected message. The rest is dropped. */
+  /** @limit tracking Length of the excerpt that a node keeps of a rejected message. The rest is dropped. */
   excerptLengthMax: 2000,
 } as const;

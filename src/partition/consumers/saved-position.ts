@@ -23,8 +23,8 @@ const SAVE_INTERVAL_MS = 100;
 /** The interval while no event passes the consumer's filter. */
 const IDLE_SAVE_INTERVAL_MS = 60_000;
 /**
- * @limit consumer Lag of a leader's clock behind the start of a consumer that began `now`. Events with an earlier time
- * count as restored history and are not delivered.
+ * @limit consumer Time by which a leader's clock may be behind the start of a consumer with `from: 'now'`. Events with
+ * an earlier time count as restored history and are not delivered.
  */
 const CLOCK_BEHIND_MS_MAX = 24 * 3_600_000;
 /** A process gives up a call after this time. A larger difference between its clock and ours is no time in transit. */

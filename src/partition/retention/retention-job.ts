@@ -42,8 +42,8 @@ interface Views {
 /** The share by which a stream may exceed its limit before it is truncated. Each truncation costs an entry with the state. */
 const SLACK = 0.25;
 /**
- * @limit model Least excess over `retain: { maxCount }` before a stream is truncated. The stream is truncated once the
- * excess is also 25 % of `maxCount`.
+ * @limit model Events beyond `retain: { maxCount }` that a stream must have before it is truncated. The stream is
+ * truncated once it also exceeds `maxCount` by 25 %.
  */
 const SLACK_EVENTS_MIN = 16;
 /** @limit node Streams queued for truncation, per partition. Further streams are found by a later scan. */

@@ -4,8 +4,8 @@ const FIRST_LAYER_KEYS = 4096;
 /** Each layer holds this many times the keys of the layer before. */
 const GROWTH = 4;
 /**
- * @limit node Keys of a searched index that a leader filters in memory, per partition; at most 2.7 MiB. With more keys,
- * each search reads the store in that partition.
+ * @limit node Keys per index and partition in a leader's search filter, which takes up to 2.7 MiB of memory. With more
+ * keys, each search reads the store in that partition.
  */
 const FILTERED_KEYS_MAX = 1_300_000;
 /** Two keys share a word of 32 bits on average. A full layer then passes about one absent key in a hundred. */

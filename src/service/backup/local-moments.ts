@@ -22,7 +22,7 @@ export interface LocalMomentsOptions {
 const MOMENTS_MAX = 8;
 /**
  * While a moment is open, the store keeps everything deleted since, including the rows of removed customers.
- * @limit backup Silence of a running backup. The node ends the backup.
+ * @limit backup Time that a node waits to hear from a running backup. The node ends the backup.
  */
 const SILENCE_MS_MAX = 60_000;
 /** @limit backup Time for which a starting backup holds back the writes of consumers. The writes continue. */

@@ -34,7 +34,9 @@ export interface ConsumerGroupOptions {
   store: Pick<CustomerStore, 'write'>;
 }
 
-/** @limit consumer Silence of a consumer's process. Its events go to other processes. */
+/**
+ * @limit consumer Time that a node waits to hear from a consumer's process. The process's events go to other processes.
+ */
 const SILENCE_MS_MAX = 4_000;
 /** The limit after a call was aborted, since the process may have ended. */
 const SILENCE_AFTER_ABORT_MS_MAX = 1_000;

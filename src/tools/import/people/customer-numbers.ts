@@ -7,8 +7,8 @@ import type { KnownCustomer } from './known-customer.js';
 import type { Person } from './person.js';
 
 /**
- * @limit import Stored customer numbers per shop that an import loads. A customer with a further number is not
- * recognised by it after a change of email address.
+ * @limit import Stored customer numbers per shop that an import loads. The remaining customers are not recognised by
+ * their number after a change of email address.
  */
 const NUMBERS_MAX = 2_000_000;
 

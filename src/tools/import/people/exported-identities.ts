@@ -9,8 +9,8 @@ import { type Identities, isUsable } from './identities.js';
 import { LINKED, refusedIdentifier } from './identity-remarks.js';
 
 /**
- * @limit import Customers with identifiers in an export, if the cluster has identifiers already or the export is not
- * complete. The identifiers of further ones are not claimed, and the import says so. Split the file.
+ * @limit import Customers with identifiers in an export, if the export is partial or the cluster already has
+ * identifiers. The remaining customers do not get their identifiers, and the import says so. Split the file.
  */
 const CUSTOMERS_MAX = 2_000_000;
 const CUSTOMERS_AT_ONCE_MAX = 1000;

@@ -8,7 +8,7 @@ import { type S3Server, s3Error, type Transience, transienceOf } from './s3-fail
  * changes the number.
  */
 const S3_ATTEMPTS_MAX = 12;
-/** @limit backup Silence on a connection to S3. The request is retried. */
+/** @limit backup Time without traffic on a connection to S3. The request is retried. */
 const S3_SILENCE_MS_MAX = 20_000;
 /** For a server that is silent, or that has never answered: a wrong address is reported soon. */
 const FEW_ATTEMPTS_MAX = 3;

@@ -15,7 +15,7 @@ import { storeError } from './s3-failure.js';
 
 /** Cloudflare R2 requires all parts but the last to have the same size, and a file's size is unknown until its end. */
 export const S3_PART_BYTES = 32 * 1024 * 1024;
-/** @limit backup Parts of 32 MiB in one partition's file in S3, which is 312 GiB. The backup fails. */
+/** @limit backup Parts of one partition's file in S3, at 32 MiB each (312 GiB in total). The backup fails. */
 const S3_PARTS_MAX = 10_000;
 
 /** Parts that are uploaded while the next one fills. */
