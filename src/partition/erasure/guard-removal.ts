@@ -18,7 +18,7 @@ export function guardFailure(
 }
 
 /**
- * Refuses a write early if the removal is already applied, so that the person's data does not enter the log. The entry
+ * Refuses a write early if reads already show the removal, so that the person's data does not enter the log. The entry
  * is checked again when it is applied.
  * @throws CUSTOMER_REMOVED; INVALID_ARGUMENT if some replicas would ignore the guard
  */
@@ -34,5 +34,6 @@ export function checkGuard(
   if (copy.remote !== undefined) return;
   const address = customerAddress('', request.customerId, hash);
   const failure = copy.guard(() => guardFailure(request, address, copy.customers));
-  if (failure !== undefined) throw failure;
+  // The writer would identify the customer again, miss the removal, and then pass the guard with its position.
+  if (failure !== undefined && !copy.customers.hasUnpublishedTombstone(address)) throw failure;
 }

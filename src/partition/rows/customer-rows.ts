@@ -164,6 +164,12 @@ export class CustomerRows {
     return row === undefined ? undefined : decodeTombstone(row);
   }
 
+  /** Whether an applied entry has changed the tombstone, and reads do not show that yet. */
+  hasUnpublishedTombstone(address: CustomerAddress): boolean {
+    const key = this.digestTextOf(address);
+    return this.staged.tombstones.has(key) || this.sealed.tombstones.has(key);
+  }
+
   /** Whether `latest` and `published` can read the customer now. */
   isLoaded(address: CustomerAddress): boolean {
     const { remote } = this.storage;

@@ -10,6 +10,17 @@ const COPY_BEGUN_AFTER_SPLIT: Patch = {
 
 export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
   {
+    name: 'a guard names a removal that reads do not show yet',
+    scenario: 'test/scenarios/guard-ahead-of-reads.test.ts',
+    patches: [
+      {
+        file: 'src/partition/erasure/guard-removal.ts',
+        find: '&& !copy.customers.hasUnpublishedTombstone(address)',
+        replace: '',
+      },
+    ],
+  },
+  {
     name: 'an alias undoes an unlink while another path joins the customers',
     scenario: 'test/scenarios/alias-between-two-unlinks.test.ts',
     patches: [{ file: 'src/features/identity/links.ts', find: '&& !meetsUnlink', replace: '' }],
