@@ -23,6 +23,7 @@ import { customerAddress } from '../../partition/rows/keys.js';
 import { withRows } from '../../partition/rows/with-rows.js';
 import { sleep } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
+import { damagedCopyError } from '../damaged-copy.js';
 import { EvaluationPace } from './evaluations.js';
 import { SegmentsJob } from './segments-job.js';
 
@@ -184,7 +185,7 @@ export class SegmentService {
   }
 
   private async countedPart(
-    { views }: Partition,
+    { number, views }: Partition,
     part: PartProgress,
     keys: readonly string[],
     context: CallContext,
@@ -197,7 +198,8 @@ export class SegmentService {
       }));
       return { parts: [part], counts: pairs };
     } catch (thrown) {
-      if (RingfoldError.from(thrown).details.isBeingBuilt === undefined) throw thrown;
+      const error = damagedCopyError(thrown, () => this.engine.ownership.hasOtherCopies(number));
+      if (error.details.isBeingBuilt === undefined) throw error;
       return { parts: [{ ...part, builtRevision: -1 }], counts: [] };
     }
   }

@@ -10,6 +10,17 @@ const COPY_BEGUN_AFTER_SPLIT: Patch = {
 
 export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
   {
+    name: 'a failed read while members are counted is a final error',
+    scenario: 'test/scenarios/failed-read-of-segment-count.test.ts',
+    patches: [
+      {
+        file: 'src/service/segments/segment-service.ts',
+        find: 'this.engine.ownership.hasOtherCopies(number)',
+        replace: 'false',
+      },
+    ],
+  },
+  {
     name: 'a guard names a removal that reads do not show yet',
     scenario: 'test/scenarios/guard-ahead-of-reads.test.ts',
     patches: [
