@@ -173,7 +173,7 @@ describe.runIf(release)('of the third release', () => {
     await expectRestored();
 
     await succeed(backUp(await startRingfold(released.directory)));
-    expect(await succeed(['backup', 'list', repository])).toContain('incremental');
+    expect(await succeed(['backup', 'list', repository, '--json'])).toContain('"incremental":true');
     await expectRestored();
   });
 
