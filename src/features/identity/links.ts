@@ -114,6 +114,10 @@ export class Links {
           await this.drop(first, secondId, unchanged({ revision: offeredAt }), context);
         return verdict;
       }
+      if (!isKnown(second) && halfOf(second, firstId) !== undefined) {
+        await this.dropStaleHalf(second, firstId, context);
+        return undefined;
+      }
       const record = {
         isImported: grounds.isImported,
         by: grounds.by,
@@ -128,6 +132,16 @@ export class Links {
         ? 'linked'
         : undefined;
     });
+  }
+
+  /**
+   * A device may still have its half of a link that has ended. The first write of a new link would complete it, and the
+   * device's revision could not refuse a rival link.
+   */
+  private async dropStaleHalf(device: Member, otherId: string, context: CallContext): Promise<void> {
+    // A device gets its half last, so a read after the device's own tells a stale half from a concurrent link.
+    if (!areLinked(device, await this.members.read(otherId, context)))
+      await this.drop(device, otherId, unchanged(device), context);
   }
 
   /**

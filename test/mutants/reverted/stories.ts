@@ -10,6 +10,17 @@ const COPY_BEGUN_AFTER_SPLIT: Patch = {
 
 export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
   {
+    name: "a new link uses a device's stale half",
+    scenario: 'test/scenarios/stale-half-of-device.test.ts',
+    patches: [
+      {
+        file: 'src/features/identity/links.ts',
+        find: '!isKnown(second) && halfOf(second, firstId) !== undefined',
+        replace: 'false',
+      },
+    ],
+  },
+  {
     name: 'a failed read while members are counted is a final error',
     scenario: 'test/scenarios/failed-read-of-segment-count.test.ts',
     patches: [
