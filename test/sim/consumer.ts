@@ -138,7 +138,13 @@ export class SimConsumer {
     const request = takeEvents.requestSerialize({
       consumer: { name: 'copies', aggregateTypes: ['customer'], eventTypes: [] },
       start: { kind: 'beginning' },
-      ...{ nodeId, sessionId, receivedId, doneIds, capacity: 8, waitMs: WAIT_MS, isLeaving: false },
+      nodeId,
+      sessionId,
+      receivedId,
+      doneIds,
+      capacity: 8,
+      waitMs: WAIT_MS,
+      isLeaving: false,
     });
     const answer = await this.call(nodeId, 'takeEvents', request);
     return answer && takeEvents.responseDeserialize(answer);
@@ -147,7 +153,10 @@ export class SimConsumer {
   private async tell(nodeId: string, sessionId: string, finished: FinishedDelivery[]): Promise<void> {
     for (let left = finished; left.length > 0; ) {
       const request = finishEvents.requestSerialize({
-        ...{ nodeId, consumer: 'copies', sessionId, deliveries: left },
+        nodeId,
+        consumer: 'copies',
+        sessionId,
+        deliveries: left,
       });
       const answer = await this.call(nodeId, 'finishEvents', request);
       if (answer === undefined) {

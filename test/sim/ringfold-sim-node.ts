@@ -359,12 +359,10 @@ function modelFor({ isAsked, tuning }: SimNodePorts): Model {
 function retainingModel(maxCount: number): Model {
   if (maxCount === 0) return customerModel;
   const customer = defineAggregate({
-    ...{
-      type: 'customer',
-      stateVersion: 1,
-      initial: { tags: [] as readonly string[] },
-      retain: { maxCount },
-    },
+    type: 'customer',
+    stateVersion: 1,
+    initial: { tags: [] as readonly string[] },
+    retain: { maxCount },
     events: {
       tagged: {
         schema: z.strictObject({ tag: z.string() }),

@@ -37,7 +37,9 @@ const compiledAnywhere = { fingerprint: '00000000' };
  */
 const byParity = {
   ...defineProjection({
-    ...{ name: 'parity', version: 1, initial: '' },
+    name: 'parity',
+    version: 1,
+    initial: '',
     from: { aggregate: customer, events: ['tagged'] },
     key: ({ revision }) => parityOf(revision),
     add: (total: string, { data }: Tagged) => `${total} ${data.tag}`,
@@ -48,7 +50,9 @@ const byParity = {
 
 const byCustomer = {
   ...defineProjection({
-    ...{ name: 'customer', version: 1, initial: [] as readonly string[] },
+    name: 'customer',
+    version: 1,
+    initial: [] as readonly string[],
     from: { aggregate: customer, events: ['tagged'] },
     add: (total, { data }: Tagged) => [...total, data.tag],
   }),
@@ -56,7 +60,7 @@ const byCustomer = {
 };
 
 const byTag = {
-  ...defineIndex({ ...{ name: 'tag', version: 1, of: customer }, keys: ({ tags }) => tags }),
+  ...defineIndex({ name: 'tag', version: 1, of: customer, keys: ({ tags }) => tags }),
   ...compiledAnywhere,
 };
 

@@ -45,8 +45,14 @@ export class ValueHistory {
     const invokedAt = this.steps++;
     const completedAt = Number.POSITIVE_INFINITY;
     const record: PutRecord = {
-      ...{ client, key, id, hasEnd, invokedAt, completedAt },
-      ...{ outcome: 'pending', version: undefined },
+      client,
+      key,
+      id,
+      hasEnd,
+      invokedAt,
+      completedAt,
+      outcome: 'pending',
+      version: undefined,
     };
     this.puts.push(record);
     return record;

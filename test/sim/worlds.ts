@@ -268,7 +268,10 @@ export function manySnapshots(profile: FaultProfile): FaultProfile {
 export function manyRemovals(profile: FaultProfile): FaultProfile {
   return {
     ...profile,
-    ...{ clientRemoveProbability: 0.05, subscriberCount: 0, valueClientCount: 0, askerCount: 0 },
+    clientRemoveProbability: 0.05,
+    subscriberCount: 0,
+    valueClientCount: 0,
+    askerCount: 0,
   };
 }
 
@@ -286,7 +289,11 @@ export function removalsBeforeUpgrade(profile: FaultProfile): FaultProfile {
 export function manyCuts(profile: FaultProfile): FaultProfile {
   return {
     ...profile,
-    ...{ subscriberCount: 0, valueClientCount: 0, askerCount: 0, keyCount: 2, clientThinkMsMean: 10 },
+    subscriberCount: 0,
+    valueClientCount: 0,
+    askerCount: 0,
+    keyCount: 2,
+    clientThinkMsMean: 10,
     tuning: { ...profile.tuning, retainedEvents: 1 },
   };
 }

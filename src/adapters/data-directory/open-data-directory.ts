@@ -77,8 +77,13 @@ async function open(root: string, storeCacheBytes: number): Promise<OpenDataDire
     const freeBytes = () => freeBytesOf(layout.root);
     const keepOlderSoftwareOut = (featureLevel: number) => raiseFormat(layout, featureLevel);
     return {
-      ...{ storage: await openStore(), reopen: openStore, hasRoom, freeBytes, markSuspect },
-      ...{ keepOlderSoftwareOut, release },
+      storage: await openStore(),
+      reopen: openStore,
+      hasRoom,
+      freeBytes,
+      markSuspect,
+      keepOlderSoftwareOut,
+      release,
     };
   } catch (error) {
     await release();

@@ -45,8 +45,14 @@ export interface IdentityState {
 }
 
 const NO_IDENTITY: IdentityState = {
-  ...{ kind: 'account', sinceMs: 0, removedAtMs: 0, isIdentified: false },
-  ...{ identifiers: [], links: [], apart: [], refusals: [] },
+  kind: 'account',
+  sinceMs: 0,
+  removedAtMs: 0,
+  isIdentified: false,
+  identifiers: [],
+  links: [],
+  apart: [],
+  refusals: [],
 };
 
 /** In a customer: its identifiers, and its halves of links. */

@@ -49,7 +49,9 @@ export const failureKey = (segment: string) => `failed/${segment}`;
 /** Its texts list the members of each segment. Its numbers are the times at which persons are evaluated again. */
 export const membersIndex = reservedIndex(
   defineBuiltInIndex({
-    ...{ name: 'members', version: 1, of: segmentEvents },
+    name: 'members',
+    version: 1,
+    of: segmentEvents,
     keys: ({ own, failed, dueAtMs }) => [
       ...own.map(memberKey),
       ...failed.map(failureKey),

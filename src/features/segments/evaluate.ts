@@ -138,6 +138,10 @@ function latest(events: readonly EventReference[]): readonly EventReference[] {
     .toSorted((one, other) => other.occurredAtMs - one.occurredAtMs || other.revision - one.revision)
     .slice(0, SEGMENT_LIMITS.listedEventsMax)
     .map(({ customerId, aggregateType, revision, type, occurredAtMs }) => ({
-      ...{ customerId, aggregateType, revision, type, occurredAtMs },
+      customerId,
+      aggregateType,
+      revision,
+      type,
+      occurredAtMs,
     }));
 }

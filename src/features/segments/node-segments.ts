@@ -80,7 +80,9 @@ export class NodeSegments implements Segments {
         const hashesLeft = unbuilt.reduce((sum, { end, nextHash }) => sum + end - nextHash, 0);
         const isFailed = rule instanceof RingfoldError;
         return {
-          ...{ ...definition, count: members, asOfMs },
+          ...definition,
+          count: members,
+          asOfMs,
           status: isFailed ? 'failed' : unbuilt.length > 0 ? 'building' : 'live',
           builtPercent:
             unbuilt.length === 0 ? 100 : Math.min(99, Math.floor(100 - (100 * hashesLeft) / HASH_SPACE_SIZE)),

@@ -47,7 +47,10 @@ export type Rule = GroupRule | StateRule | EventRule;
 
 const OPERATOR_NAMES = Object.keys(OPERATORS);
 const FIELDS: Record<Rule['kind'], readonly string[]> = {
-  ...{ all: [], any: [], not: [], consent: [] },
+  all: [],
+  any: [],
+  not: [],
+  consent: [],
   state: ['aggregate', ...OPERATOR_NAMES],
   did: ['aggregate', 'within', 'where', 'sum', ...OPERATOR_NAMES],
 };

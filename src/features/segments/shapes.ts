@@ -144,8 +144,11 @@ function shapesOfField(
 }
 
 const TYPE_NAMES: Record<string, string> = {
-  ...{ string: 'a text', number: 'a number', integer: 'a number' },
-  ...{ boolean: 'true or false', object: 'an object' },
+  string: 'a text',
+  number: 'a number',
+  integer: 'a number',
+  boolean: 'true or false',
+  object: 'an object',
 };
 
 function checkOperands(
