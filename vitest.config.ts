@@ -5,11 +5,14 @@ import { applyMutants } from './test/mutants/vite-plugin.js';
 import { isThorough } from './test/support/thorough.js';
 import { WAIT_MS_MAX } from './test/support/wait-until.js';
 
-/** These tests need Node.js alone, and a file takes a few seconds at most. */
-const QUICK = ['test/{unit,property,conformance,contract,scenarios,mutants}/**/!(*.slow).test.ts'];
+/** In-process tests that take more than a few seconds, or use sockets. */
+const SLOW = ['test/**/*.slow.test.ts'];
 
-/** They wait for nothing and no clock judges them, so CI runs them at low priority beside the other steps. */
-const SIMULATED = ['test/sim/**/!(*.slow).test.ts'];
+/** Tests that start processes. */
+const PROCESS = ['test/**/*.process.test.ts'];
+
+/** They wait for nothing and no clock judges them, so CI runs them at low priority beside the other parts. */
+const SIMULATED = ['test/sim/**/*.test.ts'];
 
 const LONG_TIMEOUT_MS = 1_200_000;
 
@@ -22,14 +25,28 @@ export default defineConfig({
   plugins: [applyMutants(process.cwd(), mutantsNamed(process.env.RINGFOLD_MUTANTS))],
   test: {
     projects: [
-      // Quick tests share a worker's modules, because most would take longer to load than to run. The others get a
-      // process each, so that a socket or timer which one file leaves behind cannot disturb the next.
-      { extends: true, test: { name: 'quick', include: QUICK, isolate: false } },
+      // In-process files share a worker's modules, because most would take longer to load than to run.
       {
         extends: true,
-        test: { name: 'slow', include: ['test/**/*.test.ts'], exclude: [...QUICK, ...SIMULATED] },
+        test: {
+          name: 'quick',
+          include: ['test/**/*.test.ts'],
+          exclude: [...SLOW, ...PROCESS, ...SIMULATED],
+          isolate: false,
+        },
       },
-      { extends: true, test: { name: 'simulated', include: SIMULATED, testTimeout: LONG_TIMEOUT_MS } },
+      { extends: true, test: { name: 'slow', include: SLOW, isolate: false } },
+      // Each file gets a new worker, so that a process which one leaves behind cannot disturb the next.
+      { extends: true, test: { name: 'process', include: PROCESS } },
+      {
+        extends: true,
+        test: {
+          name: 'simulated',
+          include: SIMULATED,
+          exclude: [...SLOW, ...PROCESS],
+          testTimeout: LONG_TIMEOUT_MS,
+        },
+      },
     ],
     // With RINGFOLD_THOROUGH=1 tests with chance in them try many more times.
     // Only what hangs should meet it: how fast tests run is the benchmarks' business.

@@ -2,7 +2,7 @@
  * Append entries ↔ bytes: `CustomerCommand` in proto/ringfold/internal/log.proto.
  *
  * Nearly all entries are appends, so they are written and read field by field, without a copy as messages in between.
- * test/property/written-fields.test.ts compares both directions with the generated code.
+ * test/codec/written-fields.test.ts compares both directions with the generated code.
  */
 import type { ExpectedRevision, StreamGuard } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';

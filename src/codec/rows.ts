@@ -2,7 +2,7 @@
  * Row values ↔ domain records: proto/ringfold/internal/storage.proto. Decoding throws on invalid bytes.
  *
  * The three rows of every append are written field by field, which spares each replica a copy of them as messages.
- * test/property/written-fields.test.ts compares the bytes with those of the generated code.
+ * test/codec/written-fields.test.ts compares the bytes with those of the generated code.
  */
 
 import { auditOf } from '../core/access/actor.js';

@@ -7,7 +7,7 @@ import type { Logger } from '../ports/logger.js';
 import type { PartitionCopy } from './copy.js';
 import { PartitionScope, type ScopeOperation } from './scope.js';
 
-/** Every job, with the words that log its failure. Each needs a case in test/jobs. */
+/** Every job, with the words that log its failure. Each needs a case in test/partition/jobs. */
 export const JOBS = {
   expiry: 'values could not be expired yet',
   foldedStates: 'folded states could not be stored',

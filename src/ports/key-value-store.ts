@@ -1,7 +1,7 @@
 /**
  * An ordered store of bytes with atomic, durable batches: the least that a backend must give. It knows nothing
  * of checksums or Ringfold's rows; `Storage` is built on top of it.
- * The contract is test/conformance/key-value-store.ts, run against every backend.
+ * The contract is test/ports/key-value-store.ts, run against every backend.
  */
 export interface KeyValueStore {
   /** Opens, creating an empty store where there is none. */

@@ -11,7 +11,7 @@ export const SPARE_BYTES = 32;
  * The files of the write-ahead log: the least that a disk must give. Each file has one call in flight at a time.
  *
  * A crash may keep any of the sectors of a call in flight, and leaves all other bytes as they were. Errors are
- * `StoreError`. The contract is test/conformance/log-files.ts.
+ * `StoreError`. The contract is test/ports/log-files.ts.
  */
 export interface LogFiles {
   /** The whole file, or no bytes if there is none. What it returns is durable. */

@@ -1,6 +1,6 @@
 /**
  * A failure detector. Its view of which nodes are alive is a hint, and may be wrong. Nodes are known by their ids,
- * because addresses may change. The contract is test/conformance/membership.ts.
+ * because addresses may change. The contract is test/ports/membership.ts.
  */
 export interface Membership {
   /** Begins to gossip. @throws ADDRESS_IN_USE, INVALID_CONFIGURATION */

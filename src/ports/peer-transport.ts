@@ -1,7 +1,7 @@
 /**
  * Messages between nodes: authenticated, in order while they arrive at all, and possibly lost. Frames are bytes,
  * so that simulations and the wire carry the same thing.
- * The contract is test/conformance/peer-transport.ts, run against every transport.
+ * The contract is test/ports/peer-transport.ts, run against every transport.
  */
 export interface PeerTransport {
   /** Starts to receive from other nodes. Handlers must not throw. Resolves when others can connect. */

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach } from 'vitest';
 import { Prng } from '../../src/lib/prng.js';
 import type { Membership } from '../../src/ports/membership.js';
-import { keyValueStoreConformance } from '../conformance/key-value-store.js';
-import { membershipConformance } from '../conformance/membership.js';
-import { peerTransportConformance } from '../conformance/peer-transport.js';
+import { keyValueStoreConformance } from '../ports/key-value-store.js';
+import { membershipConformance } from '../ports/membership.js';
+import { peerTransportConformance } from '../ports/peer-transport.js';
 import { freeRunning } from './free-running.js';
 import { CALM_NETWORK } from './network-options.js';
 import { ProcessGate } from './process-gate.js';

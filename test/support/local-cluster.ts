@@ -16,6 +16,7 @@ import {
 } from './ringfold-process.js';
 import { temporaryDirectory } from './temporary-directory.js';
 import { times } from './thorough.js';
+import { WAIT_MS_MAX } from './wait-until.js';
 
 export interface SettledOptions {
   /** Leaders are where they should be as well: they go there after some seconds of quiet. */
@@ -50,8 +51,6 @@ const MOVES_AT_ONCE = 64;
 const LAG_ENTRIES_MAX = 20;
 const STATUS_DEADLINE_MS = 2000;
 const LOG_TAIL_LENGTH = 3000;
-/** On a machine that does other things as well. */
-export const SETTLE_WITHIN_MS = 60_000;
 /** Between a SIGKILL and the kernel's giving back the ports. */
 const PORTS_FREE_WITHIN_MS = 5000;
 
@@ -249,7 +248,7 @@ export class LocalCluster {
    * @throws Error with what is wrong when that takes too long
    */
   async settled(options: SettledOptions = {}): Promise<ClusterStatus> {
-    const { withinMs = SETTLE_WITHIN_MS } = options;
+    const { withinMs = WAIT_MS_MAX } = options;
     return await poll(withinMs, async () => {
       let result: ClusterStatus | undefined;
       for (const node of this.running) {
@@ -284,7 +283,7 @@ export class LocalCluster {
   }
 
   /** Waits until the cluster has let nodes go. */
-  async removed(nodeIds: readonly string[], withinMs = SETTLE_WITHIN_MS): Promise<void> {
+  async removed(nodeIds: readonly string[], withinMs = WAIT_MS_MAX): Promise<void> {
     const staying = this.running.find(({ nodeId }) => !nodeIds.includes(nodeId))!;
     await poll(withinMs, async () => {
       const { members } = await staying.admin.listMembers();

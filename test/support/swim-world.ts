@@ -8,7 +8,7 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { systemRandom } from '../../src/adapters/system-random.js';
 import { parseHostPort } from '../../src/lib/host-port.js';
 import type { GossipProfile, Membership } from '../../src/ports/membership.js';
-import type { MembershipWorld } from '../conformance/membership.js';
+import type { MembershipWorld } from '../ports/membership.js';
 import { RecordingLogger } from './recording-logger.js';
 import { UdpNetwork } from './udp-network.js';
 

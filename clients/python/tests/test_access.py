@@ -1,4 +1,4 @@
-"""With a node that has accounts; test/clients/python.test.ts starts it."""
+"""With a node that has accounts; test/clients/python.process.test.ts starts it."""
 
 import asyncio
 import json

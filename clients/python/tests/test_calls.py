@@ -1,4 +1,4 @@
-"""Every call, with the node that test/clients/python.test.ts starts."""
+"""Every call, with the node that test/clients/python.process.test.ts starts."""
 
 import asyncio
 import os

@@ -1,4 +1,4 @@
-"""Redaction and receipts, with the node that test/clients/python.test.ts starts."""
+"""Redaction and receipts, with the node that test/clients/python.process.test.ts starts."""
 
 import os
 from datetime import UTC, datetime, timedelta

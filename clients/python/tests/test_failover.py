@@ -1,4 +1,4 @@
-"""Nodes fail under load, in the cluster that test/clients/python.test.ts starts."""
+"""Nodes fail under load, in the cluster that test/clients/python.process.test.ts starts."""
 
 import asyncio
 import json

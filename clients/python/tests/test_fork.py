@@ -1,4 +1,4 @@
-"""Forked processes, with the node that test/clients/python.test.ts starts."""
+"""Forked processes, with the node that test/clients/python.process.test.ts starts."""
 
 import asyncio
 import multiprocessing

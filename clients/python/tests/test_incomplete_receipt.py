@@ -1,4 +1,4 @@
-"""With a cluster that has lost one of its three nodes; test/clients/python.test.ts starts it."""
+"""With a cluster that has lost one of its three nodes; test/clients/python.process.test.ts starts it."""
 
 import os
 from time import monotonic

@@ -1,4 +1,4 @@
-"""Identifiers and persons, with the node that test/clients/python.test.ts starts."""
+"""Identifiers and persons, with the node that test/clients/python.process.test.ts starts."""
 
 import asyncio
 import os

@@ -1,4 +1,4 @@
-"""Calls go straight to owners, in the cluster that test/clients/python.test.ts starts."""
+"""Calls go straight to owners, in the cluster that test/clients/python.process.test.ts starts."""
 
 import asyncio
 import json

@@ -1,4 +1,4 @@
-"""Segments, with the node that test/clients/python.test.ts starts."""
+"""Segments, with the node that test/clients/python.process.test.ts starts."""
 
 import asyncio
 import os

@@ -1,4 +1,4 @@
-"""With a node that asks for client certificates; test/clients/python.test.ts starts it."""
+"""With a node that asks for client certificates; test/clients/python.process.test.ts starts it."""
 
 import os
 from dataclasses import replace

@@ -16,7 +16,7 @@ const SAFE_FREE_BYTES_MIN = 256 * 1024 * 1024;
  * and so can a write. So compactions run one at a time, and writes wait for them while the disk is nearly full.
  *
  * Other failures, such as EMFILE and EIO, cannot be foreseen, and waiting always would stall writes behind each erasure.
- * Such a crash loses nothing, and the next start finishes the erasure (test/e2e/failed-flush.test.ts).
+ * Such a crash loses nothing, and the next start finishes the erasure (test/adapters/storage/failed-flush.process.test.ts).
  */
 export class Compactions {
   readonly #database: ClassicLevel<Uint8Array, Uint8Array>;

@@ -3,9 +3,9 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ROOT } from '../../docs/markdown.js';
-import { readDockerfile } from '../../support/compose-file.js';
 import type { NamespaceNetwork } from '../../support/network-namespaces.js';
 import { type FinishedCommand, finished } from '../../support/ringfold-process.js';
+import { readDockerfile } from '../compose-file.js';
 import type { Container, Pod, Probe } from './objects.js';
 
 /** The length of a second in the periods of probes and in pauses. Timeouts keep their real length. */

@@ -1,0 +1,193 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { expect, it, onTestFinished } from 'vitest';
+import { type Client, connect } from '../../src/client/index.js';
+import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
+import { AppendLoad } from '../support/append-load.js';
+import { finalStreams, judge, judgeThrough } from '../support/judge-history.js';
+import { LocalCluster } from '../support/local-cluster.js';
+import { MixedLoad } from '../support/mixed-load.js';
+import { Release, ReleasedHosts } from '../support/releases.js';
+import { runRingfold } from '../support/ringfold-process.js';
+import { times } from '../support/thorough.js';
+import { ToldEvents } from '../support/told-events.js';
+import { WAIT_MS_MAX, waitUntil } from '../support/wait-until.js';
+import { turnTakingClient } from './turn-taking-client.js';
+
+const CUSTOMERS = 40;
+const CALLERS = 8;
+const DEADLINE_MS = 10_000;
+/** Between the calls of each caller: it is about what fails, not about how fast it goes. */
+const PAUSE_MS = 25;
+/** After each restart, before the next one. */
+const CALLS_BETWEEN = times(100, 3000);
+const WAYS_BACK = times(1, 3);
+/** A removal has no id to be known by, so no client repeats it when its node stops before the answer. */
+const UNREPEATABLE = /^remove .* whether the removal was done is unknown/;
+const TIMEOUT_MS = times(600_000, 1_800_000);
+
+it('upgrades a cluster of the first release under load, and back until the level is raised, without a failed request', {
+  timeout: TIMEOUT_MS,
+}, async (test) => {
+  const release = await Release.build('first');
+  if (release === undefined) return test.skip();
+  const hosts = new ReleasedHosts(release);
+  const cluster = await LocalCluster.start(3, { hosts });
+  const addresses = cluster.nodes.map(({ process }) => process.address);
+  const clients = [(await release.client()).connect({ addresses }), connect({ addresses })];
+  const client = turnTakingClient(clients);
+  const customerIds = Array.from({ length: CUSTOMERS }, (_, at) => `customer ${at}`);
+  const load = new MixedLoad({
+    client,
+    customerIds,
+    callers: CALLERS,
+    deadlineMs: DEADLINE_MS,
+    seed: 1,
+    removeProbability: 0.01,
+    pauseMs: PAUSE_MS,
+  });
+  const { history } = load;
+  const told = { client, history, customerIds: new Set(customerIds) };
+  const subscriber = await ToldEvents.begin({ ...told, from: 'beginning' });
+  const reader = new Reader(client, customerIds);
+
+  const roll = async (build: 'released' | 'new', nodes = cluster.nodes) => {
+    for (const node of nodes) {
+      await hosts.replace(cluster, node, build);
+      const enough = load.callCount + CALLS_BETWEEN;
+      await waitUntil(() => load.callCount >= enough, `${CALLS_BETWEEN} calls`);
+      subscriber.moveOn();
+    }
+  };
+  const upgrade = (...words: string[]) =>
+    runRingfold('upgrade', '--json', '--control', cluster.nodes[0]!.process.controlAddress, ...words);
+
+  for (let way = 0; way < WAYS_BACK; way++) {
+    await roll('new');
+    await roll('released');
+  }
+  // The record has heard of new software everywhere; the nodes say what they run.
+  const [first, ...others] = cluster.nodes;
+  await roll('new', [first!]);
+  const refused = await upgrade();
+  expect(refused).toMatchObject({ exitCode: 7, stderr: '' });
+  expect(JSON.parse(refused.stdout)).toMatchObject({
+    featureLevel: 1,
+    inTheWay: expect.arrayContaining(others.map(({ nodeId }) => expect.objectContaining({ nodeId }))),
+  });
+  await roll('new', others);
+  expect(JSON.parse((await upgrade('--check')).stdout)).toMatchObject({ featureLevel: 1, inTheWay: [] });
+  expect(await upgrade()).toMatchObject({ exitCode: 0, stderr: '' });
+  await roll('new');
+
+  await load.stop();
+  await reader.stop();
+  const failures = load.failures.filter((failure) => !UNREPEATABLE.test(failure));
+  expect(failures).toEqual([]);
+  expect(reader.failures).toEqual([]);
+  expect(load.nonsense).toEqual([]);
+  const final = await finalStreams(history, clients[1]!);
+  await subscriber.end(final);
+  expect(judge(history, final)).toEqual([]);
+  expect(await judgeThrough(history, clients)).toEqual([]);
+  console.log(
+    `rolling upgrade, back, and upgrade: ${load.callCount} calls, 0 failed, ` +
+      `${load.failures.length} removals not answered`,
+  );
+
+  // The first release cannot come back, and says why.
+  hosts.choose(first!.number, 'released');
+  await first!.disconnect();
+  await first!.kill('SIGTERM');
+  await expect(first!.restart()).rejects.toThrow(`says format ${FEATURE_LEVEL}`);
+  await Promise.all(clients.map((one) => one.close()));
+});
+
+it('upgrades a cluster of the third release under load, and only then spreads its replicas over the zones', {
+  timeout: TIMEOUT_MS,
+}, async (test) => {
+  const release = await Release.build('third');
+  if (release === undefined) return test.skip();
+  // That release gives a node at most 15 of the 16 partitions, so some have two replicas in zone a.
+  const hosts = new ReleasedHosts(release, ['a', 'a', 'b', 'c']);
+  const cluster = await LocalCluster.start(4, { hosts, partitionCount: 16 });
+  const addresses = cluster.nodes.map(({ process }) => process.address);
+  await using released = (await release.client()).connect({ addresses });
+  await using current = connect({ addresses });
+  const load = AppendLoad.onAll(
+    { clients: () => [released, current], partitionCount: 16 },
+    { pauseMs: 200 },
+  ).start();
+  onTestFinished(() => load.stop());
+  const placement = async () => (await cluster.status()).partitions.map((row) => row.placement);
+  const operate = (command: string) =>
+    runRingfold(command, '--control', cluster.nodes[0]!.process.controlAddress);
+
+  /** The first node removes a person whose email address another customer was refused. */
+  const expectRefusalErased = async (name: string) => {
+    const { address } = cluster.nodes[0]!.process;
+    const email = `${name}@example.com`;
+    await using client = connect({ address, discover: false });
+    for (const customerId of [name, 'ben']) await client.identify({ customerId, email });
+    const exported = async () =>
+      (await runRingfold('export', '--customer', 'ben', '--address', address)).stdout;
+    expect(await exported()).toContain(email);
+    await client.persons.remove((await client.person(name))!, { deadlineMs: WAIT_MS_MAX });
+    expect(await exported()).not.toContain(email);
+  };
+
+  const before = await placement();
+  await hosts.replace(cluster, cluster.nodes[0]!, 'new');
+  await expectRefusalErased('ana');
+  expect(await operate('upgrade')).toMatchObject({ exitCode: 7 });
+  await hosts.replace(cluster, cluster.nodes[0]!, 'released');
+  for (const node of cluster.nodes) await hosts.replace(cluster, node, 'new');
+  expect(await placement()).toEqual(before);
+  await expectRefusalErased('cai');
+  expect((await operate('status')).stdout).toMatch(/losing zone 'a' would stop .* Run `ringfold upgrade`/);
+
+  expect(await operate('upgrade')).toMatchObject({ exitCode: 0, stderr: '' });
+  await cluster.settled();
+  expect(await cluster.status()).toMatchObject({ featureLevel: FEATURE_LEVEL });
+  expect((await operate('status')).stdout).not.toContain('losing zone');
+  await expectRefusalErased('dev');
+  await load.stop();
+  expect(load.failures).toEqual([]);
+  for (const node of cluster.nodes.slice(0, 2)) await node.kill();
+  expect(await load.history.violations(current)).toEqual([]);
+
+  hosts.choose(0, 'released');
+  await expect(cluster.nodes[0]!.restart()).rejects.toThrow(`says format ${FEATURE_LEVEL}`);
+});
+
+/** Reads whole streams, one after the other, and notes what fails. */
+class Reader {
+  readonly failures: string[] = [];
+  private isStopped = false;
+  private readonly done: Promise<void>;
+
+  constructor(client: Client, customerIds: readonly string[]) {
+    this.done = this.run(client, customerIds);
+  }
+
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    await this.done;
+  }
+
+  private async run(client: Client, customerIds: readonly string[]): Promise<void> {
+    for (let turn = 0; !this.isStopped; turn++) {
+      try {
+        const id = customerIds[turn % customerIds.length]!;
+        let last: bigint | undefined;
+        for await (const { revision } of client.read(id, { deadlineMs: DEADLINE_MS })) {
+          if (last !== undefined && revision !== last + 1n)
+            this.failures.push(`${id}: ${revision} after ${last}`);
+          last = revision;
+        }
+      } catch (thrown) {
+        this.failures.push(String(thrown));
+      }
+      await pause(PAUSE_MS);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+import type { Browser, Locator, Page } from 'playwright-core';
+import { expect, onTestFinished } from 'vitest';
+import { newPage } from '../support/browser.js';
+
+const TAB_PRESSES_MAX = 60;
+
+export interface ConsoleOptions {
+  url: string;
+  width?: number;
+  /** Matches the errors that the browser may report. */
+  expectedError?: RegExp;
+}
+
+export const textsOf = (locator: Locator) => expect.poll(() => locator.allTextContents());
+export const button = (within: Page | Locator, name: string) =>
+  within.getByRole('button', { name, exact: true });
+export const card = (page: Page, name: string) => page.getByRole('region', { name, exact: true });
+
+/** The test fails if the page reports an error, or asks another origin. */
+export async function openConsole(
+  browser: Browser,
+  route: string,
+  { url, width = 1440, expectedError = /^$/ }: ConsoleOptions,
+): Promise<Page> {
+  const page = await newPage(browser, { viewport: { width, height: 900 }, locale: 'en-US' });
+  const errors: string[] = [];
+  page.on('pageerror', (error) => errors.push(error.message));
+  page.on('console', (message) => message.type() === 'error' && errors.push(message.text()));
+  page.on('request', (request) => request.url().includes(url) || errors.push(request.url()));
+  onTestFinished(async () => {
+    await page.close();
+    expect(errors.filter((error) => !expectedError.test(error))).toEqual([]);
+  });
+  await page.goto(`${url}/#/${route}`);
+  await page.locator('h1').waitFor();
+  return page;
+}
+
+/** Moves the focus to the target with Tab, or with Shift+Tab if the target comes earlier in the page. */
+export async function tabTo(page: Page, target: Locator): Promise<void> {
+  await target.waitFor();
+  for (let presses = 0; ; presses++) {
+    const key = await target.evaluate((element) => {
+      const focused = element.ownerDocument.activeElement;
+      if (focused === element) return undefined;
+      return focused.compareDocumentPosition(element) & element.DOCUMENT_POSITION_PRECEDING
+        ? 'Shift+Tab'
+        : 'Tab';
+    });
+    if (key === undefined) return;
+    expect(presses).toBeLessThan(TAB_PRESSES_MAX);
+    await page.keyboard.press(key);
+  }
+}

@@ -1,0 +1,181 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { connect } from '../../src/client/index.js';
+import type { RunningNode } from '../../src/embedded.js';
+import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
+import { startGuardedNode } from '../support/guarded-node.js';
+import { askHttp } from '../support/http-api.js';
+import { startRealNode } from '../support/real-node.js';
+import { button, type ConsoleOptions, openConsole, tabTo, textsOf } from './console-page.js';
+
+const BUILT_BYTES_MAX = 200 * 1024;
+const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
+const order = (orderId: string) => ({
+  type: 'order-placed',
+  data: { orderId, itemCount: 2, total: { amountMinor: 4990, currency: 'EUR' } },
+});
+
+it('the built console stays small', () => {
+  const sizes = readdirSync('dist/console').map((file) => statSync(`dist/console/${file}`).size);
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(BUILT_BYTES_MAX);
+});
+
+describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
+  let browser: Browser;
+  let node: RunningNode;
+  beforeAll(async () => {
+    [browser, node] = await Promise.all([launchBrowser(), startRealNode()]);
+  });
+  afterAll(() => Promise.all([browser.close(), node.stop()]));
+
+  const open = (route: string, options?: Partial<ConsoleOptions>) =>
+    openConsole(browser, route, { url: node.httpUrl!, ...options });
+
+  async function append(id: string, ...json: object[]): Promise<void> {
+    const { status } = await askHttp(node.httpUrl!, `POST /v1/customers/${encodeURIComponent(id)}/events`, {
+      json,
+    });
+    expect(status).toBe(201);
+  }
+
+  it('finds a customer, goes back in time and explains a value, by keyboard alone', async () => {
+    await append(
+      'ana',
+      { type: 'registered', data: { name: 'Ana', email: 'old@example.com' } },
+      { type: 'email-changed', data: { email: 'new@example.com' } },
+      order('A-17'),
+    );
+    const page = await open('');
+    await page.keyboard.type('/A-17\n');
+    await tabTo(page, page.getByRole('link', { name: 'History of customer' }));
+    await page.keyboard.press('Enter');
+    await page.getByRole('button', { name: 'placed €49.90' }).waitFor();
+    await tabTo(page, page.getByRole('slider'));
+    await page.keyboard.press('ArrowLeft');
+    await textsOf(page.locator('del')).toEqual(['old@example.com']);
+    await tabTo(page, page.getByTitle('profile.name'));
+    await page.keyboard.press('Enter');
+    const causes = page.getByRole('region', { name: 'Why profile.name?' }).locator('.type');
+    await textsOf(causes).toEqual(['registered']);
+    await page.reload();
+    await textsOf(causes).toEqual(['registered']);
+    await button(page, 'Only changes').press('Enter');
+    await textsOf(page.locator('summary')).toEqual(['profile']);
+  });
+
+  it("keeps a customer's text as text, on a phone and in CSV", async () => {
+    const id = `<b>/%🙂?#${'w'.repeat(100)}`;
+    const name = '<img src=x onerror=alert(1)>';
+    await append(id, { type: 'registered', data: { name } }, tagged('=1+1'), {
+      type: 'note-added',
+      data: { text: '\u001b[2J\r\n\u202e' },
+    });
+    const page = await open('customers?q=%3D1', { width: 390 });
+    await page.getByRole('link', { name }).click();
+    await textsOf(page.locator('h1')).toEqual([name]);
+    await textsOf(page.locator('.note')).toEqual(['\\u001b[2J', '\\u202e']);
+    expect(await page.locator('main img, main b').count()).toBe(0);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    await page.getByRole('link', { name: 'History of customer' }).click();
+    await page.locator('.story').getByText('\\u001b[2J\\u000d\\u000a\\u202e').waitFor();
+    expect(await page.locator('main img, main b').count()).toBe(0);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    await button(page, 'Share').click();
+    const [download] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByText('Save events as CSV').click(),
+    ]);
+    expect(readFileSync(await download.path(), 'utf8')).toContain(`"'=1+1"`);
+  });
+
+  it('appends and removes only after a confirmation', async () => {
+    const page = await open('customers/bo?aggregate=customer');
+    const dialog = page.getByRole('dialog');
+    await button(page, 'Append event').click();
+    await dialog.getByLabel('Type').fill('registered');
+    await dialog.getByLabel('Data').fill('{"name":"Bo"}');
+    await button(dialog, 'Append event').click();
+    await textsOf(page.locator('h1')).toEqual(['Bo']);
+    await button(page, 'Remove').click();
+    await page.keyboard.type('b\n');
+    await dialog.getByRole('alert').waitFor();
+    expect((await askHttp(node.httpUrl!, 'GET /v1/customers/bo')).status).toBe(200);
+    await page.keyboard.type('o\n');
+    await page.getByText('No events').waitFor();
+    expect((await askHttp(node.httpUrl!, 'GET /v1/customers/bo')).status).toBe(410);
+  });
+
+  it('shows live events, filtered by a value that was clicked', async () => {
+    const page = await open('live');
+    await page.getByText('Listening').waitFor();
+    await append('cy', tagged('gold'), tagged('silver'));
+    await button(page, 'gold').press('Enter');
+    await append('di', tagged('silver'), tagged('gold'));
+    await textsOf(page.locator('.tail .fields')).toEqual(['tag gold', 'tag gold']);
+  });
+
+  it('shows the event that blocks a consumer, and retries and skips it', async () => {
+    await using client = connect(node.address);
+    await append('eve', { type: 'closed', data: { reason: 'moved away' } });
+    const options = {
+      from: 'beginning' as const,
+      eventTypes: ['closed'],
+      retryMs: 60_000,
+      onError: () => undefined,
+    };
+    client.consume('mail', options, () => Promise.reject(new Error('no such <address>')));
+    await expect.poll(() => client.consumers.list()).toMatchObject([{ waiting: 1 }]);
+    const page = await open('consumers');
+    for (const text of ['no such <address>', 'moved away']) await page.getByText(text).waitFor();
+    for (const [action, result] of [
+      ['Retry', '2 attempts'],
+      ['Skip', 'Up to date'],
+    ] as const) {
+      await button(page, action).click();
+      await button(page.getByRole('dialog'), action).click();
+      await page.getByText(result).waitFor();
+    }
+  });
+
+  it('asks for a token, and shows and offers only what its account may', async () => {
+    const guarded = await startGuardedNode();
+    onTestFinished(() => guarded.stop());
+    await guarded.root.append('fay', { type: 'registered', data: { email: 'hidden@example.com' } });
+    const token = await guarded.grant('support', { read: ['customer'], masked: true });
+    const page = await open('customers/fay?at=0', {
+      url: guarded.node.httpUrl,
+      expectedError: /status of 401/,
+    });
+    await page.keyboard.type('wrong\n');
+    await page.getByRole('alert').waitFor();
+    await page.getByLabel('Token').fill(token);
+    await page.keyboard.press('Enter');
+    for (const text of ['by root', 'registeredAt']) await page.getByText(text).waitFor();
+    await textsOf(page.locator('button:disabled')).toEqual(['Append event', 'Remove']);
+    await button(page, 'Share').click();
+    await page.getByRole('dialog').waitFor();
+    for (const secret of [token, 'hidden@']) expect(await page.content()).not.toContain(secret);
+    await page.keyboard.press('Escape');
+    for (const [name, text] of Object.entries({
+      Consumers: 'may not see',
+      Cluster: 'may not operate',
+      Live: 'Listening',
+    })) {
+      await page.getByRole('link', { name }).click();
+      await page.getByText(text).waitFor();
+    }
+    await guarded.access.revoke('support');
+    await page.getByLabel('Token').waitFor();
+  });
+
+  it('operates the cluster only on the port for operators', async () => {
+    const link = (await open('cluster')).getByRole('link', { name: 'Open 127' });
+    expect(await link.getAttribute('href')).toBe(`${node.controlHttpUrl}/#/cluster`);
+    const page = await open('cluster', { url: node.controlHttpUrl });
+    await page.getByText('there is only one node').waitFor();
+    await button(page, 'Split').click();
+    await button(page.getByRole('dialog'), 'Split').click();
+    await page.getByText('9 partitions').waitFor();
+  });
+});

@@ -1,0 +1,139 @@
+import { readFileSync } from 'node:fs';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { type Client, connect } from '../../src/client/index.js';
+import type { RunningNode } from '../../src/embedded.js';
+import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
+import { startRealNode } from '../support/real-node.js';
+import { ordered, paid, registered } from '../support/shop-events.js';
+import { button, card, openConsole, tabTo, textsOf } from './console-page.js';
+
+/** More than one page of an export. Each has ordered on a day of its own, for its number in cents. */
+const CROWD = Array.from({ length: 1100 }, (_, at) => at + 1);
+const dayOf = (number: number) => new Date(Date.UTC(2020, 0, number)).toISOString().slice(0, 10);
+
+describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
+  let browser: Browser;
+  let node: RunningNode;
+  let client: Client;
+  beforeAll(async () => {
+    [browser, node] = await Promise.all([
+      launchBrowser(),
+      startRealNode({ partitions: 2, model: ['test/support/models/shop-totals.ts'] }),
+    ]);
+    client = connect(node.address);
+    await Promise.all(
+      CROWD.map((n) =>
+        client.append(`c${n}`, [
+          registered(`Buyer ${n}`),
+          ordered(`o${n}`, n, 'EUR', dayOf(n)),
+          paid(`o${n}`, n, 'EUR', dayOf(n)),
+        ]),
+      ),
+    );
+    await client.append('ana', [registered('=Ana Lima'), ordered('#1', 700, 'EUR', '2019-01-01')]);
+    await client.append('guest', ordered('#2', 600, 'EUR', '2019-01-02'));
+    await client.link('ana', 'guest');
+    await client.append('ken', [registered('Ken'), ordered('#3', 5000, 'JPY', '2018-01-01')]);
+  });
+  afterAll(() => Promise.all([browser.close(), client.close(), node.stop()]));
+
+  const open = (route: string, width?: number) => openConsole(browser, route, { url: node.httpUrl!, width });
+  const firstRow = (page: Page) => textsOf(page.locator('tbody tr:first-child :is(strong, .figure)'));
+  async function exported(page: Page): Promise<string[]> {
+    await tabTo(page, button(page, 'Export CSV'));
+    const [download] = await Promise.all([page.waitForEvent('download'), page.keyboard.press('Enter')]);
+    return readFileSync(await download.path(), 'utf8')
+      .trim()
+      .split('\r\n');
+  }
+
+  it('counts, sorts and exports all people, by keyboard', async () => {
+    const page = await open('customers');
+    await textsOf(page.locator('.count')).toEqual(['1,102 people']);
+    await firstRow(page).toEqual(['Buyer 1100', '€11.00', '€11.00', '1', 'Jan 4, 2023']);
+    await tabTo(page, page.getByRole('link', { name: 'Ordered' }));
+    await page.keyboard.press('Enter');
+    await firstRow(page).toEqual(['=Ana Lima', '€13.00', '–', '2', 'Jan 2, 2019']);
+    const lines = await exported(page);
+    expect(lines).toHaveLength(1103);
+    expect([...lines.slice(0, 3), lines.at(-1)]).toEqual([
+      'id,name,email,phone,orders,lastOrderAt,orderedEUR,paidEUR,orderedJPY,paidJPY,linkedCustomers',
+      `guest,"'=Ana Lima",,,2,2019-01-02T12:00:00.000Z,13,0,,,ana`,
+      'c1100,Buyer 1100,,,1,2023-01-04T12:00:00.000Z,11,11,,,',
+      'ken,Ken,,,1,2018-01-01T12:00:00.000Z,,,5000,0,',
+    ]);
+    await tabTo(page, page.getByLabel('Sort amounts in'));
+    await page.keyboard.press('ArrowDown');
+    await firstRow(page).toEqual(['Ken', '¥5,000', '–', '1', 'Jan 1, 2018']);
+  });
+
+  it('filters by a segment, and exports only its members', async () => {
+    await client.segments.define('big', { state: 'spend.EUR.placedMinor', gte: 1099 });
+    const page = await openConsole(browser, 'customers?sort=ordered&ascending', {
+      url: node.httpUrl!,
+      expectedError: /status of 503/,
+    });
+    await tabTo(page, page.getByLabel('Segment'));
+    await page.keyboard.press('ArrowDown');
+    await textsOf(page.locator('.count')).toEqual(['3 people in big']);
+    await textsOf(page.locator('tbody strong')).toEqual(['Buyer 1099', 'Buyer 1100', '=Ana Lima']);
+    expect((await exported(page)).map((line) => line.split(',')[0])).toEqual([
+      'id',
+      'c1099',
+      'c1100',
+      'guest',
+    ]);
+    await client.segments.delete('big');
+  });
+
+  it('sorts and pages on a phone', async () => {
+    const page = await open('customers', 390);
+    await page.getByText('as of').waitFor();
+    await page.getByLabel('Sort by').selectOption({ label: 'Last order, oldest first' });
+    await firstRow(page).toContain('Ken');
+    await page.getByRole('link', { name: 'Next page' }).click();
+    await firstRow(page).toContain('Buyer 49');
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+  });
+
+  it('draws all days of a projection as money, and exports them', async () => {
+    const page = await open('projections/revenue-by-day');
+    const chart = card(page, 'Revenue · EUR');
+    await textsOf(chart.locator('p')).toEqual(['€11.00 Jan 4, 2023']);
+    await tabTo(page, chart.getByRole('slider'));
+    for (const key of ['Home', 'ArrowRight']) await page.keyboard.press(key);
+    await textsOf(chart.locator('p')).toEqual(['€0.02 Jan 2, 2020']);
+    await textsOf(page.locator('tbody tr:first-child .bar')).toEqual(['€0.01', '1']);
+    expect(await exported(page)).toHaveLength(1101);
+  });
+
+  it('shows a plain number as money only when asked', async () => {
+    const page = await open('projections/revenue-by-month');
+    const latest = card(page, 'Total · EUR').locator('p');
+    await textsOf(latest).toEqual(['4,394 Jan 2023']);
+    await page.getByLabel('Show totals as').selectOption({ label: 'As money' });
+    await textsOf(latest).toEqual(['€43.94 Jan 2023']);
+  });
+
+  it('waits for an index that is being built, and says so', async () => {
+    const slow = await startRealNode({ partitions: 1, model: ['test/support/models/slow-index.ts'] });
+    onTestFinished(async () => {
+      vi.unstubAllEnvs();
+      await slow.stop();
+    });
+    const page = await openConsole(browser, 'projections', { url: slow.httpUrl! });
+    await using writer = connect(slow.address);
+    vi.stubEnv('SLOW_INDEX', 'yes');
+    await Promise.all(
+      Array.from({ length: 4000 }, (_, at) => writer.append(`c${at}`, registered(`N${at}x`))),
+    );
+    await page.keyboard.type('/');
+    await page.keyboard.insertText('nickN3999x');
+    await page.keyboard.press('Enter');
+    await page.getByText(/Preparing the search by .*nickname/).waitFor();
+    expect(await page.getByText('No customer matches').count()).toBe(0);
+    vi.unstubAllEnvs();
+    await textsOf(page.locator('h1')).toEqual(['N3999x']);
+  });
+});

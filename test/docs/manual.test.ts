@@ -1,0 +1,80 @@
+import { describe, expect, it } from 'vitest';
+import { deadLinks, deadMentions, reachableFrom, sourceTree, type Tree } from './links.js';
+
+const TEXT_FILE =
+  /(?:^|\/)[^./]+$|\.(?:[cm]?js|tsx?|py|pyi|proto|json|ya?ml|toml|sh|md|html|txt|tpl|service|env|conf)$/;
+/** They name pages that do not exist, on purpose. */
+const CHECKERS = [
+  'test/docs/manual.test.ts',
+  'test/docs/reference-regions.test.ts',
+  'test/docs/links.ts',
+  'test/docs/run-page.ts',
+  'test/docs/run-page.process.test.ts',
+  'test/docs/markdown.ts',
+];
+
+describe('the manual', () => {
+  const tree = sourceTree();
+  const files = [...tree.keys()];
+  const pages = files.filter((file) => file.endsWith('.md'));
+
+  it('has no dead link, image or anchor', () => {
+    expect(pages).toContain('docs/reference/errors.md');
+    expect(pages.flatMap((page) => deadLinks(tree, page))).toEqual([]);
+  });
+
+  it('has every page that a message, a help text or a comment names', () => {
+    const texts = files.filter((file) => TEXT_FILE.test(file) && !CHECKERS.includes(file));
+    expect(texts).toContain('src/cli/hints.ts');
+    expect(texts.flatMap((file) => deadMentions(tree, file))).toEqual([]);
+  });
+
+  it('is named by whole paths in the program, so that they can be checked', () => {
+    const program = files.filter((file) => /^(?:src|console|proto)\//.test(file));
+    // Other projects' pages have `doc/` or an address before them.
+    const isPartial = (name: string) => !/\bdocs?\/|:\/\//.test(name);
+    const names = program.flatMap((file) => {
+      const text = tree.get(file)!();
+      const partial = text.includes('.md') ? text.match(/\S*\.md\b/g)?.filter(isPartial) : [];
+      return (partial ?? []).map((name) => `${file}: ${name}`);
+    });
+    expect(names).toEqual([]);
+  });
+
+  it('can be reached from the README, every page of it', () => {
+    const reached = reachableFrom(tree, 'README.md');
+    expect(pages.filter((page) => page.startsWith('docs/') && !reached.has(page))).toEqual([]);
+  });
+});
+
+describe('the link check', () => {
+  const treeWith = (text: string): Tree =>
+    new Map([
+      ['README.md', () => text],
+      ['docs/a.md', () => '# The `--join` flag\n## Twice\n## Twice\n[b](more/)\n```sh\n# comment\n```'],
+      ['docs/more/b.md', () => ''],
+      ['docs/alone.md', () => ''],
+    ]);
+
+  it.each([
+    [
+      '[a](docs/a.md#the---join-flag) [b](docs/a.md#twice-1) [c](docs/more) `[d](e)` <https://example.com>',
+      0,
+    ],
+    ['[a](docs/A.md) [b](docs/a.md#comment) [c](#nothing) ![d](d.png) <img src="e.png"> [f]\n\n[f]: f.md', 6],
+  ])('finds in %j dead links: %i', (text, count) => {
+    expect(deadLinks(treeWith(text), 'README.md')).toHaveLength(count);
+  });
+
+  it.each([
+    ['See docs/a.md#twice, "Twice" in docs/a.md, https://example.com/docs/c and docs/more/b.md.', 0],
+    ['See docs/b.md, ../docs/a.md#once, "Once" in docs/a.md and `docs/more/$' + '{name}`.', 4],
+  ])('finds in %j dead paths: %i', (text, count) => {
+    expect(deadMentions(treeWith(text), 'README.md')).toHaveLength(count);
+  });
+
+  it('follows links through pages and directories', () => {
+    const reached = reachableFrom(treeWith('[a](docs/a.md)'), 'README.md');
+    expect([...reached]).toEqual(['README.md', 'docs/a.md', 'docs/more/b.md']);
+  });
+});

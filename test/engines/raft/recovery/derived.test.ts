@@ -1,0 +1,68 @@
+import { expect, it } from 'vitest';
+import { createModel, customer, defineIndex, defineProjection } from '../../../../src/core/model/index.js';
+import { utf8Text } from '../../../../src/lib/bytes.js';
+import { kindsWhere } from '../../../../src/partition/rows/row-kinds.js';
+import type { RingfoldNode } from '../../../../src/service/node.js';
+import { HurtStore, keysOf, verdictOf } from '../../../support/hurt-store.js';
+import { anyCall } from '../../../support/open-node.js';
+import { anAppend, anEvent } from '../../../support/store-requests.js';
+
+const byTag = defineIndex({ name: 'by-tag', version: 1, of: customer, keys: ({ tags }) => tags });
+const tagged = defineProjection({
+  name: 'tagged',
+  version: 1,
+  initial: 0,
+  from: { aggregate: customer, events: ['tagged'] },
+  key: ({ data }) => data.tag,
+  add: (total) => total + 1,
+  merge: (a, b) => a + b,
+});
+const model = createModel([customer], [byTag, tagged]);
+const all = { keys: {}, limit: 100, pageToken: '', isDescending: false };
+const ada = keysOf('ada');
+
+const ask = async ({ queries }: RingfoldNode) => {
+  const { customers } = await queries.find({ ...all, index: 'by-tag' }, anyCall);
+  const { entries } = await queries.readProjection({ ...all, projection: 'tagged' }, anyCall);
+  return [
+    customers.map(({ customerId }) => customerId),
+    entries.map(({ key, value }) => [key, utf8Text(value)]),
+  ];
+};
+const answer = [['ada'], [['vip', '1']]];
+
+const begin = async () => {
+  const hurt = new HurtStore(model);
+  const asked = hurt.use(async (node) => {
+    await node.store.append(anAppend('ada', [anEvent('tagged', { tag: 'vip' })]), anyCall);
+    return await ask(node);
+  });
+  expect(await asked).toEqual(answer);
+  return hurt;
+};
+
+it.each(kindsWhere('owner', 'keeper'))(
+  'a recovery counts indexes and projections again when one of their rows is damaged: %s',
+  async (kind) => {
+    const hurt = await begin();
+    const [row] = await hurt.rows(ada.slot.all(kind));
+    await hurt.damage(row!.key);
+    const looked = await hurt.look();
+    expect(verdictOf(looked)).toEqual({ healthy: false, lost: {} });
+    expect(looked.findings.map(({ severity }) => severity)).toEqual([
+      kind === 'keepers' ? 'damage' : 'warning',
+    ]);
+    await hurt.accept();
+    expect(await hurt.use(ask)).toEqual(answer);
+    expect(await hurt.look()).toMatchObject({ healthy: true, findings: [] });
+  },
+);
+
+it('a recovery counts indexes again when one of their rows may be lost with others', async () => {
+  const hurt = await begin();
+  const [row] = await hurt.rows(ada.slot.all('posting'));
+  await hurt.lose(row!.key);
+  await hurt.lose(ada.customer);
+  await hurt.accept();
+  expect(await hurt.use(ask)).toEqual(answer);
+});

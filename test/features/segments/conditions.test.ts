@@ -1,0 +1,198 @@
+import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import { Caller } from '../../../src/core/access/caller.js';
+import { activity } from '../../../src/core/model/activity.js';
+import { createModel, customer, defineAggregate } from '../../../src/core/model/index.js';
+import { evaluate, type FactEvent, type Facts } from '../../../src/features/segments/evaluate.js';
+import { SEGMENT_LIMITS } from '../../../src/features/segments/limits.js';
+import { refusalOf } from '../../../src/features/segments/rights.js';
+import { leavesOf, parseRule } from '../../../src/features/segments/rule.js';
+import { checkEventRule, checkStateRule } from '../../../src/features/segments/shapes.js';
+
+const DAY_MS = 86_400_000;
+const NOW_MS = 1000 * DAY_MS;
+const events = {
+  seen: { schema: z.strictObject({ page: z.string() }), fold: <State>(state: State) => state },
+};
+const model = createModel([
+  customer,
+  activity,
+  defineAggregate({
+    type: 'visits',
+    stateVersion: 1,
+    initial: { count: 0 },
+    events,
+    retain: { maxAgeMs: 30 * DAY_MS },
+  }),
+  defineAggregate({
+    type: 'latest',
+    stateVersion: 1,
+    initial: { count: 0 },
+    events,
+    retain: { maxCount: 5 },
+  }),
+  defineAggregate({
+    type: 'cards',
+    stateVersion: 1,
+    initial: { list: [], total: 0 },
+    events: { ...events, picked: { ...events.seen, schema: z.strictObject({ sizes: z.array(z.number()) }) } },
+    mask: ['list.*.number'],
+  }),
+]);
+const parse = (condition: unknown) => parseRule(JSON.stringify(condition), model);
+
+async function check(condition: unknown, sample: unknown[] = []): Promise<void> {
+  for (const leaf of leavesOf(parse(condition))) {
+    if (leaf.kind === 'did') checkEventRule(leaf);
+    else if (leaf.kind === 'state') await checkStateRule(leaf, async () => sample);
+  }
+}
+
+describe('a condition is refused', () => {
+  const nested = (depth: number): object => (depth === 0 ? { consent: 'a' } : { not: nested(depth - 1) });
+  it.each<[unknown, string]>([
+    [
+      { all: [{ consent: 'a' }, { state: 'spend.EUR.paidMinr', gt: 1 }] },
+      "condition.all[1]: the state of 'customer' has no 'spend.EUR.paidMinr'. Did you mean 'paidMinor'?",
+    ],
+    [{ state: 'spend.eur.paidMinor', gt: 1 }, "Did you mean 'EUR'?"],
+    [{ state: 'spend.EUR', gt: 1 }, 'Name one of its fields: placedMinor'],
+    [{ state: 'points', gt: '1' }, `'points' is a number, and cannot be compared with "1"`],
+    [{ state: 'points', contains: 5 }, `'points' is a number, but 'contains' needs a text or a list`],
+    [{ state: 'points' }, 'it needs a comparison'],
+    [{ state: 'tags[0]', eq: 'a' }, 'leave the index out'],
+    [{ state: 'closed', eq: null }, "use 'exists'"],
+    [{ state: 'cuont', aggregate: 'visits', gt: 1 }, "has no 'cuont'"],
+    [{ state: 'count', aggregate: 'visit', gt: 1 }, "Did you mean 'visits'?"],
+    [{ state: 'own', aggregate: '$segments', exists: true }, 'begins with $'],
+    [{ did: 'order-plced' }, "Did you mean 'order-placed'?"],
+    [{ did: 'Product Viewed' }, 'add "aggregate": "activity"'],
+    [{ did: 'order-placed', whithin: '1d' }, "Did you mean 'within'?"],
+    [{ did: 'order-placed', within: '90' }, 'like 90d'],
+    [{ did: 'order-placed', eq: 'A-1' }, "into 'where'"],
+    [{ did: 'order-placed', where: { 'items.skus': 'a' } }, "Did you mean 'sku'?"],
+    [{ did: 'order-placed', sum: 'total.amountMinor', gt: 1 }, 'would mix currencies'],
+    [{ did: 'order-placed', where: { 'total.currency': 'eur' } }, `is never "eur". Did you mean 'EUR'?`],
+    [{ did: 'order-placed', sum: 'orderId', gt: 1 }, "'orderId' is a text"],
+    [{ did: 'seen', aggregate: 'visits', within: '31d' }, 'for 30 d only'],
+    [{ did: 'seen', aggregate: 'visits' }, 'for 30 d only'],
+    [{ did: 'seen', aggregate: 'latest', within: '1d' }, 'only its latest 5'],
+    [{ consent: 'Newsletter' }, 'neither capitals nor spaces'],
+    [{ consnet: 'a' }, "Did you mean 'consent'?"],
+    [{ consent: 'a', did: 'tagged' }, "join them with 'all'"],
+    [{ any: [] }, 'needs a list of conditions'],
+    [[], 'a condition is an object'],
+    [nested(50), 'nested more than 16 levels deep'],
+    [{ any: Array.from({ length: 100 }, () => ({ consent: 'a' })) }, 'it has 101 parts'],
+    [
+      { state: 'profile.name', eq: 'a'.repeat(SEGMENT_LIMITS.conditionBytesMax) },
+      'at most 16384 are allowed',
+    ],
+  ])('%#', (condition, message) => expect(check(condition)).rejects.toThrow(message));
+
+  it('unless it fits the model, or a stored state has the field', async () => {
+    await check(nested(SEGMENT_LIMITS.depthMax));
+    await check({ did: 'seen', aggregate: 'visits', within: '30d' });
+    await check({ did: 'Product Viewed', aggregate: 'activity', where: { 'any.thing': 1 } });
+    await expect(
+      check({ state: 'lastPage', aggregate: 'visits', eq: '/' }, [{ lastPage: '/shop' }]),
+    ).resolves.toBeUndefined();
+  });
+});
+
+function factsOf(state: object, ...orders: [daysAgo: number, data?: object][]): Facts {
+  const recorded = orders.map(
+    ([daysAgo, data], revision): FactEvent => ({
+      customerId: 'ana',
+      aggregateType: 'customer',
+      type: 'order-placed',
+      revision,
+      parsedData: () => data,
+      occurredAtMs: NOW_MS - daysAgo * DAY_MS,
+      recordedAtMs: NOW_MS,
+    }),
+  );
+  return {
+    nowMs: NOW_MS,
+    states: async () => [state],
+    async *events() {
+      yield recorded;
+    },
+  };
+}
+
+describe('a comparison', () => {
+  const state = { tags: ['VIP', 'new'], profile: { name: 'Ana Müller' }, closed: null, points: 5, spend: {} };
+  it.each<[string, object, boolean]>([
+    ['points', { gt: 4, lte: 5 }, true],
+    ['points', { gt: 4, lt: 5 }, false],
+    ['points', { in: [1, 5], ne: 4 }, true],
+    ['profile.name', { contains: 'MÜLL' }, true],
+    ['profile.name', { eq: 'ana müller' }, false],
+    ['profile.email', { lt: 'z' }, false],
+    ['profile.email', { ne: 'a' }, true],
+    ['profile.constructor', { exists: true }, false],
+    ['tags', { contains: 'vip' }, true],
+    ['tags', { contains: 'vi' }, false],
+    ['tags', { ne: 'new' }, false],
+    ['closed', { exists: false }, true],
+    ['spend.EUR.paidMinor', { lt: 1 }, true],
+  ])('of %s with %o is %s', async (path, comparison, holds) => {
+    expect((await evaluate(parse({ state: path, ...comparison }), factsOf(state))).holds).toBe(holds);
+  });
+
+  it('of events is about one item at a time, and sums only the matching items', async () => {
+    const facts = factsOf({}, [
+      1,
+      {
+        items: [
+          { sku: 'a', quantity: 1 },
+          { sku: 'b', quantity: 7 },
+        ],
+      },
+    ]);
+    const did = (more: object) => evaluate(parse({ did: 'order-placed', ...more }), facts);
+    expect((await did({ where: { 'items.sku': 'a', 'items.quantity': { gt: 1 } } })).holds).toBe(false);
+    expect((await did({ where: { 'items.sku': ['a', 'c'] }, sum: 'items.quantity', gt: 0 })).value).toBe(1);
+  });
+});
+
+it.each<[object, boolean, number]>([
+  [{}, true, 10],
+  [{ gte: 2 }, true, 8],
+  [{ eq: 2 }, false, 1],
+  [{ gte: 4 }, false, Number.POSITIVE_INFINITY],
+])('a window with %o knows when time alone changes it', async (comparison, holds, days) => {
+  const verdict = await evaluate(
+    parse({ did: 'order-placed', within: '10d', ...comparison }),
+    factsOf({}, [10], [9], [2], [-5]),
+  );
+  expect([verdict.holds, (verdict.untilMs - NOW_MS) / DAY_MS]).toEqual([holds, days]);
+});
+
+it.each<[object, boolean]>([
+  [{ state: 'profile.email', contains: 'a' }, false],
+  [{ state: 'profile.address.country', eq: 'DE' }, false],
+  [{ not: { any: [{ state: 'profile', exists: true }] } }, false],
+  [{ state: 'list.number', aggregate: 'cards', gt: 1 }, false],
+  [{ did: 'registered', where: { email: { gt: 'm' } } }, false],
+  [{ did: 'seen', aggregate: 'cards', where: { page: '/' } }, false],
+  [{ did: 'seen', aggregate: 'visits', within: '1d' }, false],
+  [{ did: 'registered', where: { channel: 'web' } }, true],
+  [{ state: 'total', aggregate: 'cards', gt: 1 }, true],
+  [{ consent: 'mail' }, true],
+])('a masked account may use %j: %s', (condition, isAllowed) => {
+  const none = { append: [], remove: [], indexes: [], projections: [], consumers: [], values: [] };
+  const viewer = new Caller('support', {
+    ...none,
+    operate: false,
+    read: ['customer', 'cards'],
+    masked: true,
+  });
+  expect(refusalOf(viewer, parse(condition))?.code).toBe(isAllowed ? undefined : 'PERMISSION_DENIED');
+});
+
+it("accepts 'contains' for a list of numbers", async () => {
+  const condition = { did: 'picked', aggregate: 'cards', where: { sizes: { contains: 42 } } };
+  await expect(check(condition)).resolves.toBeUndefined();
+});

@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest';
+import { activity } from '../../../src/core/model/activity.js';
+import { customer } from '../../../src/core/model/customer.js';
+import { createModel } from '../../../src/core/model/model.js';
+import { WRITE_KEYS_STREAM } from '../../../src/core/write-keys.js';
+import { newWriteKey } from '../../../src/lib/write-key-text.js';
+import { MemoryCluster } from '../../support/memory-cluster.js';
+import { anyCall } from '../../support/open-node.js';
+import { aGet } from '../../support/store-requests.js';
+import { trackerOn } from '../../support/tracker.js';
+
+const CALM = { heartbeatMs: 100, electionTimeoutMs: 1000 };
+
+it.each([WRITE_KEYS_STREAM.customerId, '$ringfold/digest-keys'])(
+  'tracking stores what it can while the partition of %s has no majority',
+  async (hiddenId) => {
+    await using cluster = await MemoryCluster.start({
+      nodes: 5,
+      model: createModel([customer, activity]),
+      settings: { partitions: 10, ...CALM },
+    });
+    const lost = cluster.holdersOf(cluster.partitionOf(hiddenId)).slice(0, 2);
+    const [key, revoked] = [newWriteKey(false), newWriteKey(false)];
+    const { store, people } = cluster.byId(lost[0]!).node;
+    await store.createWriteKey({ name: 'shop', isBrowser: false, key, rate: 0 }, anyCall);
+    await store.createWriteKey({ name: 'old', isBrowser: false, key: revoked, rate: 0 }, anyCall);
+    await store.revokeWriteKey({ name: 'old' }, anyCall);
+    await cluster.replicasAgree();
+
+    // A user needs two partitions: its own, and the one that says whether it was removed.
+    const survives = (id: string) =>
+      !lost.every((nodeId) => cluster.holdersOf(cluster.partitionOf(id)).includes(nodeId));
+    const userIds = Array.from({ length: 250 }, (_, number) => `user-${number}`);
+    const storable = userIds.filter((value) =>
+      [value, ...people.parts.hiddenIds.of({ kind: 'customer', value })].every(survives),
+    );
+    expect(storable.length).toBeGreaterThan(0);
+    for (const nodeId of lost) await cluster.crash(cluster.byId(nodeId));
+
+    // This node has read no key before the outage.
+    const { node } = cluster.running[0]!;
+    const batch = userIds.map((userId) => ({ type: 'page', userId, messageId: userId }));
+    const isStored = async (userId: string) => {
+      const found = await node.store.get(aGet(userId, { aggregateType: 'activity' }), anyCall);
+      return found.status === 'found' && found.revision === 0;
+    };
+    const send = async () =>
+      trackerOn(node, { clock: cluster.clock }).track((await node.writeKeys.find(key))!, undefined, {
+        batch,
+      });
+    await cluster.until(async () => {
+      await expect(send()).rejects.toThrow();
+      return (await Promise.all(storable.map((userId) => isStored(userId).catch(() => false)))).every(
+        Boolean,
+      );
+    }, 'the users of the other partitions are stored');
+    expect(await node.writeKeys.find(revoked).catch(() => undefined)).toBeUndefined();
+  },
+);

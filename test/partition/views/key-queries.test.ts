@@ -1,0 +1,92 @@
+import { describe, expect, it } from 'vitest';
+import { systemClock } from '../../../src/adapters/system-clock.js';
+import { decodeKeyQuery, encodeKeyPage } from '../../../src/codec/key-query.js';
+import { RingfoldError } from '../../../src/core/errors.js';
+import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
+import { equalKeyRanges } from '../../../src/core/key-range.js';
+import { builtInModel } from '../../../src/core/model/built-in-model.js';
+import { PartitionMap } from '../../../src/core/partition-map.js';
+import type { Catalog, Engine, Ownership, Peers } from '../../../src/ports/engine.js';
+import { KeyQueries } from '../../../src/service/queries/key-queries.js';
+import { anyCall } from '../../support/open-node.js';
+
+const question = { index: 'email', keys: {}, limit: 10, pageToken: '', isDescending: false };
+
+type Ask = Peers['call'];
+
+/** A query to a node that leads nothing itself. */
+function find(options: { partitions: number; others: boolean; featureLevel?: number; ask: Ask }) {
+  const catalog: Partial<Catalog> = {
+    featureLevel: options.featureLevel ?? FEATURE_LEVEL,
+    confirmRefusal: async (error) => error,
+  };
+  const ownership: Partial<Ownership> = {
+    map: new PartitionMap(options.partitions === 0 ? [] : equalKeyRanges(options.partitions)),
+    ownerOf: () => 'n2',
+    hasOtherCopies: () => options.others,
+  };
+  const peers: Partial<Peers> = { call: options.ask, handle: () => undefined };
+  const queries = new KeyQueries({
+    model: builtInModel,
+    clock: systemClock,
+    engine: { nodeId: 'n1', catalog, ownership, peers } as Engine,
+    partitions: { partition: () => expect.unreachable('no partition is here') },
+    ownerWatch: { answer: (_nodeId, _hash, context, ask) => ask(context) },
+  });
+  return queries.find(question, anyCall);
+}
+
+/** Until it is asked again. */
+function damagedOnce(): Ask {
+  let calls = 0;
+  return async () => {
+    if (calls++ === 0) throw new RingfoldError('STORAGE_DAMAGED', 'a row is damaged');
+    return encodeKeyPage({ rows: [], hasMore: false });
+  };
+}
+
+describe('a question that concerns all customers', () => {
+  it('is refused for now by a node that knows no partitions yet', async () => {
+    const asked = find({ partitions: 0, others: true, ask: damagedOnce() });
+    await expect(asked).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+  });
+
+  it('waits for another copy to lead when one is damaged', async () => {
+    const found = await find({ partitions: 4, others: true, ask: damagedOnce() });
+    expect(found.customers).toEqual([]);
+  });
+
+  it('fails when the only copy is damaged', async () => {
+    const asked = find({ partitions: 4, others: false, ask: damagedOnce() });
+    await expect(asked).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
+  });
+});
+
+describe('a built-in index before the upgrade', () => {
+  /** A leader that answers for version 1, and fails like this for version 2. */
+  const findWith = (errorOf: (definition: string) => RingfoldError) =>
+    find({
+      partitions: 4,
+      others: true,
+      featureLevel: FEATURE_LEVELS.normalKeys - 1,
+      ask: async (_nodeId, _method, query) => {
+        const { definition } = decodeKeyQuery(query);
+        if (definition !== 'index/email/1000000001') throw errorOf(definition);
+        return encodeKeyPage({ rows: [], hasMore: false });
+      },
+    });
+
+  it('is read in its earlier version while a leader has no other', async () => {
+    const found = await findWith(
+      (definition) => new RingfoldError('MODEL_OUTDATED', 'no such index', { details: { definition } }),
+    );
+    expect(found.customers).toEqual([]);
+  });
+
+  it('says that it is being built rather than miss customers', async () => {
+    const found = findWith(
+      () => new RingfoldError('UNAVAILABLE', 'later', { details: { isBeingBuilt: true } }),
+    );
+    await expect(found).rejects.toMatchObject({ details: { isBeingBuilt: true } });
+  });
+});

@@ -1,0 +1,58 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { hasProgram } from '../support/not-tested.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
+
+const ROOT = join(import.meta.dirname, '../..');
+const WORKFLOWS = join(ROOT, '.github', 'workflows');
+const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+
+// actionlint passes the `run` scripts to shellcheck, and says nothing if that is missing.
+it.runIf(hasProgram('actionlint') && hasProgram('shellcheck'))('the workflows pass actionlint', () => {
+  const files = readdirSync(WORKFLOWS).map((file) => join(WORKFLOWS, file));
+  expect(spawnSync('actionlint', files, { cwd: ROOT, encoding: 'utf8' })).toMatchObject({
+    status: 0,
+    stdout: '',
+  });
+});
+
+it('the CI workflow runs each part of .ci/run, and each shard of a part', () => {
+  const parts = /^PARTS=\((.*)\)$/m.exec(readFileSync(join(ROOT, '.ci/run'), 'utf8'))![1]!.split(' ');
+  const jobs: string[] = parse(readFileSync(join(WORKFLOWS, 'ci.yml'), 'utf8')).jobs.test.strategy.matrix
+    .part;
+  const expected = parts.flatMap((part) => {
+    const count = jobs.filter((job) => job.startsWith(`${part} --shard`)).length;
+    return count === 0
+      ? part
+      : Array.from({ length: count }, (_, at) => `${part} --shard=${at + 1}/${count}`);
+  });
+  expect(jobs).toEqual(expected);
+});
+
+it.each([
+  [`v${version}`, 0],
+  [`v${version}1`, 1],
+])('the release checks the tag %s, with exit code %i', (tag, status) => {
+  const steps: { name?: string; run: string }[] = parse(readFileSync(join(WORKFLOWS, 'release.yml'), 'utf8'))
+    .jobs.pack.steps;
+  const { run } = steps.find(({ name }) => name === 'Check that the tag is the version')!;
+  const env = { ...process.env, GITHUB_REF_NAME: tag };
+  expect(spawnSync('bash', ['-e', '-c', run], { cwd: ROOT, env }).status).toBe(status);
+});
+
+it("a client's README links to the released version of the manual", async () => {
+  const cwd = await temporaryDirectory();
+  const repository = { type: 'git', url: 'git+https://example.com/shop/ringfold.git' };
+  writeFileSync(join(cwd, 'package.json'), JSON.stringify({ version: '1.2.3', repository }));
+  cpSync(join(ROOT, 'clients/node'), join(cwd, 'clients/node'), { recursive: true });
+  const program = `import { copyMarkdown } from '${pathToFileURL(join(ROOT, 'scripts/copy-markdown.mjs'))}';
+    copyMarkdown('clients/node/README.md', 'README.md');`;
+  execFileSync(process.execPath, ['--input-type=module', '--eval', program], { cwd });
+  expect(readFileSync(join(cwd, 'README.md'), 'utf8')).toContain(
+    '](https://example.com/shop/ringfold/blob/v1.2.3/docs/reference/client.md)',
+  );
+});

@@ -1,0 +1,366 @@
+/** Account × call × port, cell by cell. The console is a page on the two HTTP ports, and makes these same requests. */
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { CONTROL_CALLS } from '../../../src/api/control-calls.js';
+import {
+  type AdminClient,
+  type Client,
+  customer,
+  defineProjection,
+  type Rights,
+} from '../../../src/client/index.js';
+import { customerHash } from '../../../src/core/hash.js';
+import { NO_BYTES } from '../../../src/lib/bytes.js';
+import { collect } from '../../support/collect.js';
+import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
+import { waitUntil } from '../../support/wait-until.js';
+
+const ACCOUNTS = {
+  monitor: {},
+  reader: { read: ['customer'] },
+  auditor: { read: ['*'] },
+  other: { read: ['activity'], append: ['activity'], remove: ['activity'] },
+  writer: { append: ['customer'] },
+  eraser: { remove: ['*'] },
+  masked: { read: ['*'], masked: true },
+  granted: { masked: true, indexes: ['email'], projections: ['count'], values: ['cart'] },
+  worker: { read: ['customer'], consumers: ['mail'] },
+  ops: { operate: true },
+} satisfies Record<string, Partial<Rights>>;
+type Name = keyof typeof ACCOUNTS;
+
+const EVERYBODY = Object.keys(ACCOUNTS) as Name[];
+const UNMASKED: Name[] = ['reader', 'auditor', 'worker'];
+const READERS: Name[] = [...UNMASKED, 'masked'];
+const VIP = { state: 'tags', contains: 'vip' };
+const TAGGED = { type: 'tagged', data: { tag: 'vip' } };
+const EMAIL = { email: 'ana@example.com' };
+const HISTORY = {
+  customerId: 'bo',
+  customerHash: customerHash('', 'bo'),
+  customerDigest: NO_BYTES,
+  removals: [],
+  removedAppends: [],
+  events: [],
+};
+
+/** Who may; the call over gRPC; the request over HTTP, as `METHOD path body`. */
+type Row<Caller> = [allowed: Name[], grpc: ((caller: Caller) => Promise<unknown>) | undefined, http?: string];
+
+const DATA: Record<string, Row<Client>> = {
+  get: [READERS, (client) => client.get('ana'), 'GET /v1/customers/{id}'],
+  getMany: [READERS, (client) => client.getMany(['ana']).then(throwFirstError)],
+  read: [READERS, (client) => collect(client.read('ana')), 'GET /v1/customers/{id}/events'],
+  explain: [READERS, (client) => client.explain('ana', 'tags'), 'GET /v1/customers/{id}/why?path=tags'],
+  subscribe: [
+    READERS,
+    (client) => first(client.subscribe({ aggregates: ['customer'] })),
+    'GET /v1/feed?aggregate=customer',
+  ],
+  'subscribe to all': [[...READERS, 'other'], (client) => first(client.subscribe()), 'GET /v1/feed'],
+  'subscribe to links': [READERS, (client) => first(client.subscribe({ aggregates: ['$identity'] }))],
+  readableModel: [[...READERS, 'other'], (client) => client.readableModel()],
+  append: [
+    ['writer'],
+    (client) => client.append('ana', TAGGED),
+    `POST /v1/customers/{id}/events ${JSON.stringify(TAGGED)}`,
+  ],
+  appendMany: [
+    ['writer'],
+    (client) => client.appendMany([{ customerId: 'ana', events: TAGGED }]).then(throwFirstError),
+  ],
+  'write to two aggregates': [
+    [],
+    (client) =>
+      client.write('ana', { appends: [{ events: TAGGED }, { aggregate: 'activity', events: TAGGED }] }),
+    `POST /v1/customers/{id}/writes ${JSON.stringify({ appends: [{ events: [TAGGED] }, { aggregate: 'activity', events: [TAGGED] }] })}`,
+  ],
+  'put a value': [
+    ['writer'],
+    (client) => client.values.put('ana', 'mail', 1),
+    'PUT /v1/customers/{id}/values/{name} 1',
+  ],
+  'delete a value': [
+    ['writer'],
+    (client) => client.values.delete('ana', 'mail'),
+    'DELETE /v1/customers/{id}/values/{name}',
+  ],
+  'get a value': [
+    UNMASKED,
+    (client) => client.values.get('ana', 'mail'),
+    'GET /v1/customers/{id}/values/{name}',
+  ],
+  'list values': [
+    [...UNMASKED, 'granted'],
+    (client) => client.values.list('ana'),
+    'GET /v1/customers/{id}/values',
+  ],
+  'remove a customer': [['eraser'], (client) => client.remove('ana'), 'DELETE /v1/customers/{id}'],
+  'remove a stream': [
+    ['eraser', 'other'],
+    (client) => client.remove('ana', { aggregate: 'activity' }),
+    'DELETE /v1/customers/{id}?aggregate=activity',
+  ],
+  redact: [
+    ['other'],
+    (client) => client.redact('ana', 0, '', { aggregate: 'activity' }),
+    'POST /v1/customers/{id}/events/{revision}/redact?aggregate=activity {"path":"url"}',
+  ],
+  awaitErasure: [['eraser', 'other'], (client) => client.awaitErasure(['ana'], { waitMs: 0 })],
+  identify: [
+    ['writer'],
+    (client) => client.identify({ customerId: 'ana' }),
+    'POST /v1/persons {"customerId":"ana"}',
+  ],
+  link: [['writer'], (client) => client.link('ana', 'x'), 'PUT /v1/customers/{id}/links/{otherId}'],
+  unlink: [['writer'], (client) => client.unlink('ana', 'x'), 'DELETE /v1/customers/{id}/links/{otherId}'],
+  person: [READERS, (client) => client.person('ana'), 'GET /v1/persons/{id}'],
+  'person by an identifier': [UNMASKED, (client) => client.person(EMAIL), 'GET /v1/persons/{id}?by=email'],
+  "a person's events": [
+    READERS,
+    (client) => collect(client.persons.read('ana')),
+    'GET /v1/persons/{id}/events',
+  ],
+  'explain a person': [
+    READERS,
+    (client) => client.persons.explain('ana', 'tags'),
+    'GET /v1/persons/{id}/why?path=tags',
+  ],
+  'remove a person': [['eraser'], (client) => client.persons.remove({ id: '$ringfold/x', customers: [] })],
+  'read and remove a person': [[], undefined, 'DELETE /v1/persons/{id}?version=0'],
+  listSegments: [READERS, (client) => client.segments.list(), 'GET /v1/segments'],
+  getSegment: [READERS, (client) => client.segments.get('x'), 'GET /v1/segments/{name}'],
+  defineSegment: [
+    [],
+    (client) => client.segments.define('x', VIP),
+    'PUT /v1/segments/{name} {"condition":{}}',
+  ],
+  deleteSegment: [[], (client) => client.segments.delete('x'), 'DELETE /v1/segments/{name}'],
+  members: [READERS, (client) => collect(client.segments.members('x')), 'GET /v1/segments/{name}/members'],
+  explainSegment: [READERS, (client) => client.segments.why('x', 'ana'), 'GET /v1/segments/{name}/why/{id}'],
+  segmentsOf: [READERS, (client) => client.segmentsOf('ana'), 'GET /v1/customers/{id}/segments'],
+  previewSegment: [
+    READERS,
+    (client) => client.segments.preview(VIP),
+    'POST /v1/segment-previews {"condition":{}}',
+  ],
+  review: [UNMASKED, (client) => collect(client.identifiers.review()), 'GET /v1/refusals'],
+  release: [[], (client) => client.identifiers.release(EMAIL), 'DELETE /v1/identifiers/{kind}/{value}'],
+  block: [[], (client) => client.identifiers.block(EMAIL), 'PUT /v1/blocked-identifiers/{kind}/{value}'],
+  unblock: [
+    [],
+    (client) => client.identifiers.unblock(EMAIL),
+    'DELETE /v1/blocked-identifiers/{kind}/{value}',
+  ],
+  list: [[...READERS, 'ops'], (client) => client.list().toArray(), 'GET /v1/customers'],
+  find: [
+    [...UNMASKED, 'granted'],
+    (client) => client.find('email', 'a').toArray(),
+    'GET /v1/customers?index=email&key=a',
+  ],
+  'list persons': [READERS, undefined, 'GET /v1/persons'],
+  search: [[...READERS, 'other', 'granted'], undefined, 'GET /v1/search?q=a'],
+  projection: [UNMASKED, (client) => client.for('mail').get('all'), 'GET /v1/projections/{name}'],
+  'granted projection': [
+    [...UNMASKED, 'granted'],
+    (client) => client.for('count').get('all'),
+    'GET /v1/projections/count',
+  ],
+  export: [['auditor', 'ops'], (client) => collect(client.histories())],
+  restore: [['ops'], (client) => client.restore([HISTORY]).then(throwFirstError)],
+  'restore a backup': [
+    ['ops'],
+    (client) => client.restoreBackup({ kind: 'check', restoreId: 'monday', cutVersions: [] }),
+  ],
+  consume: [['worker'], consumeOne],
+  'list consumers': [['worker', 'ops'], (client) => client.consumers.list(), 'GET /v1/consumers'],
+  retry: [['worker', 'ops'], (client) => client.consumers.retry('mail'), 'POST /v1/consumers/{name}/retry'],
+  skip: [['worker', 'ops'], (client) => client.consumers.skip('mail'), 'POST /v1/consumers/{name}/skip'],
+  forget: [['worker', 'ops'], (client) => client.consumers.forget('mail'), 'DELETE /v1/consumers/{name}'],
+  me: [EVERYBODY, undefined, 'GET /v1/me'],
+  model: [EVERYBODY, undefined, 'GET /v1/model'],
+};
+
+/** Changes name a node or partition that does not exist. */
+const CONTROL: Record<keyof typeof CONTROL_CALLS, Row<AdminClient>> = {
+  listMembers: [['ops'], (admin) => admin.listMembers(), 'GET /v1/cluster'],
+  listPartitions: [['ops'], (admin) => admin.listPartitions()],
+  describeNode: [['ops'], (admin) => admin.describeNode(), 'GET /v1/cluster/load'],
+  watchTopology: [['ops'], (admin) => first(admin.watchTopology())],
+  watchMembers: [['ops'], (admin) => first(admin.watchMembers())],
+  transferLeader: [
+    ['ops'],
+    (admin) => admin.transferLeader(9, 'x'),
+    'POST /v1/cluster/partitions/{partition}/transfer-leader?to=x',
+  ],
+  drain: [['ops'], (admin) => admin.drain('x'), 'POST /v1/cluster/nodes/{nodeId}/drain'],
+  undrain: [['ops'], (admin) => admin.undrain('x'), 'POST /v1/cluster/nodes/{nodeId}/undrain'],
+  upgrade: [['ops'], (admin) => admin.upgrade()],
+  splitPartition: [
+    ['ops'],
+    (admin) => admin.splitPartition({ partition: 9 }),
+    'POST /v1/cluster/partitions/{partition}/split',
+  ],
+  movePartition: [['ops'], (admin) => admin.movePartition({ partition: 9, fromNodeId: 'x', toNodeId: 'y' })],
+  snapshot: [['ops'], (admin) => collect(admin.snapshot({ partition: 0 }))],
+  beginBackup: [['ops'], (admin) => admin.backups.begin({ clusterId: 'x', fromHash: 0 })],
+  readBackup: [
+    ['ops'],
+    (admin) => collect(admin.backups.read({ clusterId: 'x', momentId: 'x', partition: 0, nodeId: 'x' })),
+  ],
+  keepBackup: [['ops'], (admin) => admin.backups.keep({ momentId: 'x', nodeIds: [] })],
+  endBackup: [['ops'], (admin) => admin.backups.end({ momentId: 'x', nodeIds: [] })],
+  recordBackup: [
+    ['ops'],
+    (admin) => admin.recordBackup({ clusterId: 'x', backup: { id: 'x', location: 'x', takenAtMs: 1 } }),
+  ],
+  listAccounts: [['ops'], (admin) => admin.access.list()],
+  changeAccess: [['ops'], (admin) => admin.access.grant('new', {})],
+  createWriteKey: [['ops'], (admin) => admin.writeKeys.create('no name'), 'POST /v1/cluster/write-keys'],
+  listWriteKeys: [['ops'], (admin) => admin.writeKeys.list(), 'GET /v1/cluster/write-keys'],
+  revokeWriteKey: [['ops'], (admin) => admin.writeKeys.revoke('x'), 'DELETE /v1/cluster/write-keys/{name}'],
+  listRejectedMessages: [
+    ['ops'],
+    (admin) => admin.writeKeys.rejected('x'),
+    'GET /v1/cluster/write-keys/{name}/rejected',
+  ],
+};
+
+const PARAMETERS: Record<string, string> = {
+  id: 'ana',
+  otherId: 'x',
+  kind: 'email',
+  value: 'x',
+  name: 'mail',
+  partition: '9',
+  revision: '0',
+  nodeId: 'x',
+};
+
+interface Caller {
+  name: string;
+  token: string;
+  client: Client;
+  admin: AdminClient;
+}
+
+let guarded: GuardedNode;
+const callers: Caller[] = [];
+
+beforeAll(async () => {
+  const counter = (name: string) =>
+    defineProjection({
+      name,
+      version: 1,
+      from: { aggregate: customer },
+      key: () => 'all',
+      initial: 0,
+      add: (n) => n + 1,
+      merge: (a, b) => a + b,
+    });
+  guarded = await startGuardedNode({ aggregates: [counter('count'), counter('mail')] });
+  const { grant, access, clientWith, adminWith } = guarded;
+  const add = (name: string, token: string) =>
+    callers.push({ name, token, client: clientWith(token), admin: adminWith(token) });
+  const mighty = { operate: true, read: ['*'] };
+  add('expired', (await access.grant('expired', mighty, { validMs: 1 })).token!);
+  add('revoked', await grant('revoked', mighty));
+  await access.revoke('revoked');
+  add('none', '');
+  add('wrong', 'rf_wrong');
+  for (const name of EVERYBODY) add(name, await grant(name, ACCOUNTS[name]));
+});
+
+afterAll(() => guarded.stop());
+
+it.each(Object.entries(DATA))('%s', async (_, [allowed, grpc, http]) => {
+  await guarded.root.append('ana', TAGGED);
+  if (grpc !== undefined) await expectRow(allowed, ({ client }) => codeOf(grpc(client)));
+  if (http === undefined) return;
+  await expectRow(allowed, ({ token }) => codeOver(guarded.node.httpUrl!, http, token));
+  const operators = allowed.filter((name) => name === 'ops');
+  await expectRow(operators, ({ token }) => codeOver(guarded.node.controlHttpUrl!, http, token));
+});
+
+it.each(Object.entries(CONTROL))('control: %s', async (_, [allowed, grpc, http]) => {
+  await expectRow(allowed, ({ admin }) => codeOf(grpc!(admin)));
+  if (http === undefined) return;
+  await expectRow(allowed, ({ token }) => codeOver(guarded.node.controlHttpUrl!, http, token));
+  expect(await statusOf(guarded.node.httpUrl!, http, guarded.rootToken)).toBe(404);
+});
+
+it('metrics need any account, health checks none', async () => {
+  await expectRow(EVERYBODY, ({ token }) =>
+    codeOver(`http://${guarded.node.metricsAddress}`, 'GET /metrics', token),
+  );
+  expect(await statusOf(`http://${guarded.node.metricsAddress}`, 'GET /readyz', '')).toBe(200);
+});
+
+it('has a row for every operation of the HTTP API', async () => {
+  const { paths } = (await (await fetch(`${guarded.node.controlHttpUrl}/openapi.json`)).json()) as {
+    paths: object;
+  };
+  const served = Object.entries(paths).flatMap(([path, methods]) =>
+    Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
+  );
+  const tested = [...Object.values(DATA), ...Object.values(CONTROL)].map(([, , http]) =>
+    http?.split(/[ ?]/, 2).join(' '),
+  );
+  expect(served.filter((operation) => !tested.includes(operation))).toEqual([]);
+});
+
+async function expectRow(
+  allowed: readonly string[],
+  call: (caller: Caller) => Promise<string>,
+): Promise<void> {
+  for (const caller of callers) {
+    const refusal = caller.name in ACCOUNTS ? 'PERMISSION_DENIED' : 'UNAUTHENTICATED';
+    expect(await call(caller), caller.name).toBe(allowed.includes(caller.name) ? 'allowed' : refusal);
+  }
+}
+
+/** Being told that there is no such node or consumer means that the call was let in. */
+function codeOf(call: Promise<unknown>): Promise<string> {
+  return call.then(
+    () => 'allowed',
+    ({ code }) => (code === 'INVALID_ARGUMENT' ? 'allowed' : code),
+  );
+}
+
+async function codeOver(origin: string, request: string, token: string): Promise<string> {
+  const status = await statusOf(origin, request, token);
+  return (
+    { 401: 'UNAUTHENTICATED', 403: 'PERMISSION_DENIED' }[status] ??
+    (status < 500 ? 'allowed' : String(status))
+  );
+}
+
+async function statusOf(origin: string, request: string, token: string): Promise<number> {
+  const [method, path = '', body] = request.split(' ');
+  const url = `${origin}${path.replace(/\{(\w+)\}/g, (_, name) => PARAMETERS[name]!)}`;
+  const headers = {
+    ...(token && { authorization: `Bearer ${token}` }),
+    ...(body && { 'content-type': 'application/json' }),
+  };
+  let status = 0;
+  await waitUntil(async () => {
+    const response = await fetch(url, { method, headers, body });
+    await response.body?.cancel();
+    status = response.status;
+    return status !== 429;
+  }, 'the control plane takes another call');
+  return status;
+}
+
+async function first(items: AsyncIterable<unknown>): Promise<void> {
+  for await (const _ of items) return;
+}
+
+function throwFirstError([outcome]: readonly object[]): void {
+  if (outcome instanceof Error) throw outcome;
+  if (outcome !== undefined && 'error' in outcome) throw outcome.error;
+}
+
+function consumeOne(client: Client): Promise<void> {
+  const consumer = client.consume('mail', { from: 'beginning' }, (): void => void consumer.close());
+  return consumer.closed;
+}

@@ -1,0 +1,263 @@
+import { dirname, join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { Client } from '../../../src/client/types.js';
+import { encodeCheckpointsChunk } from '../../../src/codec/checkpoints-chunk.js';
+import { RingfoldError } from '../../../src/core/errors.js';
+import { defineAggregate, defineIndex, defineProjection, z } from '../../../src/core/model/index.js';
+import { encodeKey } from '../../../src/core/model/ordered-key.js';
+import type { CheckpointsChunk } from '../../../src/core/stream/checkpoints-chunk.js';
+import { utf8Bytes } from '../../../src/lib/bytes.js';
+import { collect } from '../../support/collect.js';
+import { TestCluster } from '../../support/restoring.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { waitUntil } from '../../support/wait-until.js';
+
+const scale = defineAggregate({
+  type: 'scale',
+  stateVersion: 1,
+  initial: { grams: 0 },
+  retain: { maxCount: 12 },
+  events: {
+    weighed: {
+      schema: z.strictObject({ parcel: z.string(), grams: z.int() }),
+      fold: ({ grams }, { data }) => ({ grams: grams + data.grams }),
+    },
+  },
+});
+const from = { aggregate: scale };
+const sum = (a: number, b: number) => a + b;
+const parcels = defineIndex({
+  name: 'parcel',
+  version: 1,
+  of: scale,
+  eventKeys: ({ data }) => [data.parcel],
+});
+const perScale = defineProjection({
+  name: 'per-scale',
+  version: 1,
+  from,
+  initial: 0,
+  add: (count) => count + 1,
+});
+const byWeight = (version = 1) =>
+  defineProjection({
+    name: 'by-weight',
+    version,
+    from,
+    initial: 0,
+    merge: sum,
+    key: ({ data }) => data.grams,
+    add: (count) => count + 1,
+  });
+const recent = defineProjection({
+  name: 'recent',
+  version: 1,
+  from,
+  initial: 0,
+  merge: sum,
+  expiresAfterMs: 3_600_000,
+  key: () => 'all',
+  add: (grams, { data }) => grams + data.grams,
+});
+const aggregates = [scale, parcels, perScale, byWeight(), recent];
+
+const ofScale = { aggregate: 'scale' };
+const weigh = (client: Client, customerId: string, parcel: string, grams = 5) =>
+  client.append(customerId, { type: 'weighed', data: { parcel, grams } }, ofScale);
+
+async function answers(client: Client) {
+  return {
+    parcels: (await client.find('parcel', {}).toArray()).map((one) => `${one.key} ${one.customerId}`),
+    perScale: await client.for('per-scale').list().toArray(),
+    byWeight: await client.for('by-weight').list().toArray(),
+    recent: await client.for('recent').list().toArray(),
+  };
+}
+
+/** Retention has truncated the stream of `dock`, and `gone` was removed after its events were counted. */
+async function aSource(partitions: number): Promise<TestCluster> {
+  const source = await TestCluster.start({ partitions, aggregates });
+  const { client } = source;
+  await Promise.all(Array.from({ length: 30 }, (_, at) => weigh(client, `s${at}`, `p${at}`, at % 4)));
+  await weigh(client, 'gone', 'lost', 99);
+  for (let at = 0; at < 27; at++) await weigh(client, 'dock', `d${at}`);
+  // The stream is too long from 28 events on. Retention would wait an hour if the views had not counted the old ones.
+  await answers(client);
+  const last = [27, 28, 29, 30, 31].map((at) => ({ type: 'weighed', data: { parcel: `d${at}`, grams: 5 } }));
+  await client.append('dock', last, ofScale);
+  await answers(client);
+  await client.remove('gone');
+  await waitUntil(async () => (await collect(client.read('dock', ofScale))).length < 32, 'the truncation');
+  return source;
+}
+
+describe('indexes and projections after a restore', () => {
+  it('give the same answers in any number of partitions, and count on', async () => {
+    const source = await aSource(4);
+    // Both halves have all index keys for a while, and one of them keeps the totals.
+    await source.split(0);
+    const directory = await source.backUp();
+    const before = await answers(source.client);
+    expect(before.parcels).toContain('d0 dock');
+    expect(before.byWeight).toContainEqual({ key: 99, value: 1 });
+    await weigh(source.client, 'dock', 'later');
+    const after = await answers(source.client);
+
+    let previous = directory;
+    for (const partitions of [1, 7, 2]) {
+      const target = await TestCluster.start({ partitions, aggregates });
+      expect(await target.restore(previous)).toBe('');
+      previous = await target.backUp();
+      expect(await answers(target.client)).toEqual(before);
+      await weigh(target.client, 'dock', 'later');
+      expect(await answers(target.client)).toEqual(after);
+    }
+  });
+
+  it('count once what was not counted at the moment of the backup', async () => {
+    const source = await TestCluster.start({ partitions: 3, aggregates, deriveIntervalMs: 60_000 });
+    const weighAll = (round: number) =>
+      Promise.all(Array.from({ length: 12 }, (_, at) => weigh(source.client, `s${at}`, `p${round}-${at}`)));
+    await weighAll(0);
+    await answers(source.client);
+    await weighAll(1);
+    const directory = await source.backUp();
+    const target = await TestCluster.start({ partitions: 2, aggregates });
+    await target.restore(directory);
+    expect(await answers(target.client)).toEqual(await answers(source.client));
+  });
+
+  it('merge totals once, although steps are repeated and the restore runs twice', async () => {
+    const source = await aSource(4);
+    const directory = await source.backUp();
+    const target = await TestCluster.start({ partitions: 1, aggregates });
+    let steps = 0;
+    const broken = await target.restoreThrough(directory, async (step, send) => {
+      if (step.kind !== 'keepers') return await send(step);
+      if (++steps > 6) throw new RingfoldError('CANCELLED', 'the process was killed');
+      await Promise.all([send(step), send(step)]);
+      return await send(step);
+    });
+    expect(broken.exitCode).not.toBe(0);
+    await target.restore(directory);
+    expect(await answers(target.client)).toEqual(await answers(source.client));
+  });
+
+  it('refuse damaged steps, and stay restorable', async () => {
+    const source = await aSource(1);
+    const directory = await source.backUp();
+    const target = await TestCluster.start({ partitions: 1, aggregates });
+    const value = utf8Bytes('1');
+    const total = { key: encodeKey(1), value, expiresAtMs: 0 };
+    const rows = {
+      kind: 'rows',
+      keeperId: 'projection/by-weight/1',
+      customers: [],
+      totals: [total],
+    } as const;
+    const cursor = { fromIndex: 0, sentEvents: 0 };
+    const view = {
+      id: 'index/a/1',
+      aggregateType: 'scale',
+      isByCustomer: false,
+      fingerprint: '',
+      cursor,
+      hasRows: true,
+    };
+    const damaged: CheckpointsChunk[] = [
+      { kind: 'list', keepers: [view, view] },
+      { kind: 'list', keepers: [{ ...view, cursor: { fromIndex: 9, sentEvents: 0 } }] },
+      {
+        kind: 'list',
+        keepers: [{ ...view, id: 'consumer/mail/scale', isByCustomer: true, fingerprint: '{}' }],
+      },
+      { ...rows, keeperId: 'projection/unlisted/1' },
+      { ...rows, totalsBefore: 1000 },
+      { ...rows, totals: [total, total] },
+      { ...rows, totals: [{ ...total, key: Uint8Array.of(0x20, 0x61) }] },
+      { ...rows, totals: [{ ...total, value: utf8Bytes('~[[') }] },
+      { ...rows, keeperId: 'projection/per-scale/1' },
+      { ...rows, keeperId: 'index/parcel/1' },
+    ];
+    const restored = await target.restoreThrough(directory, async (step, send) => {
+      if (step.kind === 'finish')
+        for (const content of [Uint8Array.of(0xff, 0xff), ...damaged.map(encodeCheckpointsChunk)])
+          await expect(
+            send({ kind: 'keepers', restoreId: step.restoreId, hash: 0, content }),
+          ).rejects.toMatchObject({
+            code: 'INVALID_ARGUMENT',
+          });
+      return await send(step);
+    });
+    expect(restored.exitCode, restored.stderr).toBe(0);
+    expect(await answers(target.client)).toEqual(await answers(source.client));
+  });
+
+  it('wait for their model if the nodes were started without it', async () => {
+    const source = await aSource(4);
+    const directory = await source.backUp();
+    const stored = { partitions: 1, ephemeral: false, dataDir: await temporaryDirectory() };
+    const bare = await TestCluster.start(stored);
+    expect(await bare.restore(directory)).toContain("model has no projection 'recent'");
+    await bare.destroy();
+    const target = await TestCluster.start({ ...stored, aggregates });
+    for (const { client } of [source, target]) await weigh(client, 'dock', 'later');
+    expect(await answers(target.client)).toEqual(await answers(source.client));
+  });
+
+  it('are kept or rebuilt under another model, which the restore says', async () => {
+    const source = await aSource(2);
+    const directory = await source.backUp();
+    const reworded = defineProjection({ name: 'per-scale', version: 1, from, initial: 0, add: (n) => 1 + n });
+    const target = await TestCluster.start({
+      partitions: 3,
+      aggregates: [scale, reworded, byWeight(2), recent],
+    });
+    const notes = await target.restore(directory);
+    expect(notes).toContain("model has no index 'parcel', so it cannot be read");
+    expect(notes).toMatch(/another definition of the projection 'by-weight'.*It is rebuilt/);
+    expect(notes).toContain("projection 'per-scale' has other functions");
+    expect(notes).not.toContain('recent');
+    expect(await target.client.for('per-scale').get('dock')).toBe(32);
+    const retained = await collect(target.client.read('dock', ofScale));
+    expect(await target.client.for('by-weight').get(5)).toBe(retained.length);
+  });
+
+  it('lose the keys and totals of a customer who was removed after the backup', async () => {
+    const source = await aSource(2);
+    const directory = await source.backUp();
+    await source.client.remove('dock');
+    await source.run(['backup', join(dirname(directory), 'later')]);
+    const target = await TestCluster.start({ partitions: 3, aggregates });
+    await target.restore(directory);
+    expect(await answers(target.client)).toEqual(await answers(source.client));
+  });
+
+  it('come from the last backup before --until, or are rebuilt', async () => {
+    const source = await aSource(3);
+    const { client } = source;
+    const first = await source.backUp();
+    await client.remove('dock');
+    await weigh(client, 'dock', 'back');
+    await weigh(client, 's1', 'in-time', 7);
+    const expected = await answers(client);
+    const until = new Date();
+    await waitUntil(() => Date.now() > until.getTime());
+    await weigh(client, 's1', 'too-late', 7);
+    await weigh(client, 'new', 'too-late', 8);
+    await answers(client);
+    const [second, whole] = [await source.backUp({ since: first }), await source.backUp()];
+
+    const target = await TestCluster.start({ partitions: 2, aggregates });
+    const notes = await target.restore(second, '--until', until.toISOString());
+    expect(notes).toContain("The projection 'by-weight' cannot be turned back. It comes from the backup of");
+    expect(await answers(target.client)).toEqual(expected);
+
+    const rebuilt = await TestCluster.start({ partitions: 2, aggregates });
+    expect(await rebuilt.restore(whole, '--until', until.toISOString())).toMatch(
+      /'by-weight' cannot be turned back, and no backup before --until has it. It is rebuilt/,
+    );
+    expect(await rebuilt.client.for('by-weight').get(7)).toBe(1);
+    expect(await rebuilt.client.for('by-weight').get(99)).toBeUndefined();
+  });
+});

@@ -1,0 +1,133 @@
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { connectAdmin } from '../../../src/client/index.js';
+import { ledgerFile, readLedger, writeLedger } from '../../../src/tools/backup/removals/ledger-file.js';
+import { select } from '../../../src/tools/backup/removals/removal.js';
+import { withScratch } from '../../../src/tools/backup/removals/scratch.js';
+import { BackedUpNode } from '../../support/backed-up-node.js';
+import { runOn } from '../../support/backup-repository.js';
+import { checkedRowsOf } from '../../support/node-backups.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { postTracked } from '../../support/tracked-shop.js';
+import { beforeUpgrade } from '../../support/unpacked-backups.js';
+
+const email = 'gus@example.com';
+
+let repository: string;
+let source: BackedUpNode;
+
+beforeEach(async () => {
+  [repository, source] = await Promise.all([temporaryDirectory(), BackedUpNode.start()]);
+  return () => source[Symbol.asyncDispose]();
+});
+
+async function importGus(node: BackedUpNode, customerId: string, ...words: string[]) {
+  const file = join(await temporaryDirectory(), 'gus.jsonl');
+  const line = { customerId, type: 'registered', data: { email }, occurredAt: '2024-03-01T10:00:00Z' };
+  await writeFile(file, `${JSON.stringify(line)}\n`);
+  return await node.run('import', file, ...words);
+}
+
+async function removeGus(node = source): Promise<string> {
+  await node.must('remove', '--person', 'gus-1', '--yes');
+  return (await node.backUp(repository)).directory;
+}
+
+/** Returns the backup from before the removal. */
+async function backUpAndRemove(...words: string[]): Promise<string> {
+  expect(await importGus(source, 'gus-1', ...words)).toMatchObject({ exitCode: 0 });
+  const { directory } = await source.backUp(repository);
+  await removeGus();
+  return directory;
+}
+
+async function restored(directory: string, ...words: string[]): Promise<BackedUpNode> {
+  const target = await BackedUpNode.start({ partitions: 3, trackingListen: '127.0.0.1:0' });
+  await target.must('restore', directory, ...words);
+  return target;
+}
+
+async function expectKeptOut(target: BackedUpNode): Promise<void> {
+  for (const words of [[], ['--identify']])
+    for (const id of ['gus-1', 'gus-2']) await importGus(target, id, ...words);
+  const { key } = JSON.parse((await target.must('write-key', 'create', 'shop', '--json')).stdout);
+  const message = { userId: 'gus-3', traits: { email }, timestamp: '2024-03-02T10:00:00Z' };
+  expect(await postTracked(`${target.node.trackingUrl}/v1/identify`, message, key)).toMatchObject({
+    status: 200,
+  });
+  expect((await target.must('export')).stdout).not.toContain(email);
+  expect(await target.client.identify({ email }, { passive: true })).toMatchObject({ status: 'suppressed' });
+}
+
+describe('a person who was removed after a backup stays out of imports and tracking', () => {
+  it.each([
+    ['has the key of the digests', ['--identify']],
+    ['has no key yet', []],
+  ])('if the backup %s, also after a second restore', async (_, words) => {
+    await using target = await restored(await backUpAndRemove(...words));
+    const { directory } = await target.backUp(await temporaryDirectory());
+    await expectKeptOut(target);
+    await checkedRowsOf(directory);
+    await using second = await restored(directory);
+    await expectKeptOut(second);
+  });
+
+  it('by a ledger that has no identifier, even if the address is on the block list', async () => {
+    await importGus(source, 'gus-1', '--identify');
+    await source.client.identifiers.block({ email });
+    await source.client.identifiers.unblock({ email });
+    const { directory } = await source.backUp(repository);
+    await rm(await removeGus(), { recursive: true });
+    await source.must('backup', 'scrub', repository, '--removed-before', '0s');
+    expect(await readFile(ledgerFile(repository, source.id), 'utf8')).not.toMatch(/gus-1|example/);
+    await using target = await restored(directory);
+    expect(await target.client.identify({ email }, { passive: true })).toMatchObject({
+      status: 'suppressed',
+    });
+  });
+
+  it('if a successor with a key of its own has removed the person', async () => {
+    await importGus(source, 'gus-1');
+    const first = await source.backUp(repository);
+    await source.client.identify({ customerId: 'ida', email: 'ida@example.com' });
+    const second = await source.backUp(repository);
+    await using successor = await restored(first.directory);
+    await removeGus(successor);
+    await using target = await restored(second.directory);
+    await expectKeptOut(target);
+    expect(await target.client.identify({ email: 'ida@example.com' })).toMatchObject({ customerId: 'ida' });
+  });
+
+  it('if --until goes back to before the removal', async () => {
+    await importGus(source, 'gus-1');
+    await source.client.append('ida', { type: 'tagged', data: { tag: 'new' } });
+    const until = new Date().toISOString();
+    await source.backUp(repository);
+    const directory = await removeGus();
+    await rm(ledgerFile(repository, source.id));
+    await using target = await restored(directory, '--until', until);
+    await expectKeptOut(target);
+  });
+
+  it('if the backup and the ledger are of earlier releases', async () => {
+    await importGus(source, 'gus-1');
+    const directory = join(repository, 'format-1');
+    await runOn(source.node, ['backup', directory], {
+      adminAt: () => beforeUpgrade(connectAdmin(source.node.controlAddress)),
+    });
+    await removeGus();
+    await withScratch(async (scratch) => {
+      const ledger = (await readLedger(repository, source.id, scratch))!;
+      const customers = await scratch.keep(select(ledger.customers, () => true));
+      await writeLedger(repository, { ...ledger, customers, hasSuppressions: undefined }, async () => {});
+    });
+    await using target = await restored(directory);
+    await expectKeptOut(target);
+  });
+
+  it('unless the restore ignores the ledger', async () => {
+    await using target = await restored(await backUpAndRemove('--identify'), '--ignore-ledger');
+    expect(await target.client.identify({ email }, { passive: true })).toMatchObject({ customerId: 'gus-1' });
+  });
+});

@@ -1,0 +1,271 @@
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { CustomerState } from '../../../src/core/model/customer-state.js';
+import { startRealNode } from '../../support/real-node.js';
+import { ImportedFiles } from '../imported-files.js';
+
+const OPAQUE = /^cus_[0-9a-f]{32}$/;
+const [OLD, NEW, PHONE] = ['ria@example.com', 'r.sato@example.org', '+81355500123'];
+
+const customers = (...rows: string[]) => [
+  'Customer ID,First Name,Last Name,Email,Phone,Total Orders',
+  ...rows,
+];
+const orders = (...rows: string[]) => [
+  'Name,Email,Billing Name,Phone,Created at,Financial Status,Currency,Total,Lineitem quantity',
+  ...rows,
+];
+const order = (number: number, email: string, { name = 'Ria Sato', phone = '', year = 2024 } = {}) =>
+  `#${number},${email},${name},${phone},${year}-01-0${number % 9 || 9} 09:30:12 +0000,paid,EUR,10.00,1`;
+const stripeCustomers = (...ids: string[]) => [
+  'id,Description,Email,Name,Created (UTC),Card ID,Total Spend,Payment Count',
+  ...ids.map((id) => `${id},,${OLD},Ria Sato,2024-01-01 09:00,,10.00,1`),
+];
+const charges = (email: string, number: number, year = 2024) => [
+  'id,Created date (UTC),Amount,Amount Refunded,Currency,Captured,Description,Status,Customer ID,Customer Email',
+  `ch_3Q000000000${number},${year}-01-0${number} 09:30:15,10.00,0.00,eur,true,Order #${number},Paid,,${email}`,
+];
+
+let files: ImportedFiles;
+beforeEach(async () => {
+  files = new ImportedFiles(await startRealNode({ partitions: 2 }));
+});
+afterEach(() => files.close());
+
+async function storedEvents(): Promise<number> {
+  let count = 0;
+  for await (const { events } of files.client.histories()) count += events.length;
+  return count;
+}
+
+/** Imports each file after a dry run that must agree and store nothing, and then again, which must store nothing. */
+async function importAll(all: readonly string[][], ...words: string[]): Promise<string> {
+  let printed = '';
+  for (const lines of all) {
+    const before = await storedEvents();
+    const { events } = await files.import(lines, '--dry-run', ...words);
+    expect(await storedEvents()).toBe(before);
+    const summary = await files.import(lines, ...words);
+    expect(summary, summary.printed).toMatchObject({ exitCode: 0, events });
+    const after = await storedEvents();
+    expect(await files.import(lines, ...words)).toMatchObject({ exitCode: 0, events: 0 });
+    expect(await storedEvents()).toBe(after);
+    printed += summary.printed;
+  }
+  return printed;
+}
+
+const identifyAll = (...all: string[][]) => importAll(all, '--identify');
+
+async function person(who: Parameters<typeof files.client.person>[0]) {
+  const found = await files.client.person<CustomerState>(who);
+  if (found === undefined) throw new Error(`there is no person ${JSON.stringify(who)}`);
+  const { id, state } = found;
+  const ids = found.customers.map(({ customerId }) => customerId).sort();
+  return { id, ids, placed: state?.orders.placed, state: state! };
+}
+
+async function expectOneCustomer(who: Parameters<typeof person>[0], placed: number): Promise<void> {
+  const found = await person(who);
+  expect(found).toMatchObject({ id: expect.stringMatching(OPAQUE), placed });
+  expect(await files.customerIds()).toEqual([found.id]);
+  expect(await files.state(found.id)).toEqual(found.state);
+}
+
+describe('with --identify, one person is one customer with an opaque id', () => {
+  const list = customers(`71,Ria,Sato,,${PHONE},1`);
+  const byPhone = orders(order(1, '', { phone: '+81 3 5550 0123' }));
+
+  it.each([
+    ['list', [list, byPhone]],
+    ['order', [byPhone, list]],
+  ])('if she has only a phone number, and the %s comes first', async (_, all) => {
+    await identifyAll(...all);
+    await expectOneCustomer({ phone: PHONE }, 1);
+    await expectOneCustomer({ shopify: '71' }, 1);
+  });
+
+  it('if a later export has her old order under a new email address', async () => {
+    await identifyAll(orders(order(1, OLD)), orders(order(2, NEW), order(1, NEW)), orders(order(1, OLD)));
+    await expectOneCustomer({ email: OLD }, 2);
+    await expectOneCustomer({ email: NEW }, 2);
+  });
+
+  it('if a later list has her number with a new email address', async () => {
+    await identifyAll(customers(`71,Ria,Sato,${OLD},,0`), customers(`71,Ria,Sato,${NEW},,0`));
+    await identifyAll(orders(order(1, OLD)));
+    await expectOneCustomer({ email: NEW }, 1);
+  });
+
+  it('if one file has her order under both addresses', async () => {
+    await identifyAll(orders(order(1, OLD), order(2, OLD), order(1, NEW)));
+    await expectOneCustomer({ email: NEW }, 2);
+  });
+
+  it('if Shopify and Stripe report her and her payment', async () => {
+    const list = customers(`71,Ria,Sato,${OLD},${PHONE},1`);
+    await identifyAll(orders(order(1, OLD)), list, stripeCustomers('cus_A1', 'cus_A2'), charges(OLD, 1));
+    await expectOneCustomer({ shopify: '71' }, 1);
+    const { state } = await person({ phone: PHONE });
+    expect(state).toMatchObject({ profile: { phone: PHONE }, spend: { EUR: { paidMinor: 1000 } } });
+  });
+
+  it('if events as JSON name her by her address', async () => {
+    const line = (type: string, data: object) => JSON.stringify({ customerId: OLD, type, data });
+    await identifyAll(orders(order(1, OLD)), [line('tagged', { tag: 'vip' })]);
+    await expectOneCustomer({ email: OLD }, 1);
+    expect((await person({ email: OLD })).state.tags).toEqual(['vip']);
+  });
+
+  it('if an import was interrupted after it had identified her', async () => {
+    await files.client.identify({ shopify: '71', email: OLD });
+    await identifyAll(orders(order(1, OLD)), customers(`71,Ria,Sato,${OLD},,1`));
+    await expectOneCustomer({ email: OLD }, 1);
+  });
+
+  it('if an import of her order by phone was interrupted at that point', async () => {
+    await files.client.identify({ phone: PHONE });
+    await identifyAll(byPhone, list);
+    await expectOneCustomer({ shopify: '71' }, 1);
+  });
+
+  it('if her records are thousands of rows apart', async () => {
+    const others = Array.from({ length: 2100 }, (_, at) =>
+      order(100 + at, `p${at % 50}@example.com`, { name: '' }).replace('paid', 'pending'),
+    );
+    const first = order(1, '', { phone: PHONE });
+    const lines = orders(first, ...others, order(2, '', { phone: '03 5550 0123' }));
+    expect(await files.import(lines, '--identify')).toMatchObject({ exitCode: 0 });
+    expect((await person({ phone: PHONE })).placed).toBe(2);
+    expect(await files.customerIds()).toHaveLength(51);
+  });
+});
+
+describe('--identify on stored customers', () => {
+  it('adopts them, so an old file adds nothing', async () => {
+    const all = [customers(`71,Ria,Sato,${OLD},,1`, `72,Ken,Ono,,${PHONE},0`), orders(order(1, OLD))];
+    await importAll(all);
+    for (const lines of all)
+      expect(await files.import(lines, '--identify')).toMatchObject({ exitCode: 0, events: 0 });
+    expect(await files.customerIds()).toEqual(['72', OLD]);
+    expect((await person({ shopify: '71' })).ids).toEqual([OLD]);
+    // Both are guests, whom an account can still join.
+    expect((await files.client.identify({ customerId: 'u-1', email: OLD })).linked).toEqual([OLD]);
+    expect((await files.client.identify({ customerId: 'u-2', phone: PHONE })).linked).toEqual(['72']);
+  });
+
+  it("adopts a program's account by its email address", async () => {
+    await files.client.append('u-1', { type: 'registered', data: { name: 'Ria Sato', email: OLD } });
+    await identifyAll(orders(order(1, OLD)));
+    expect(await person({ email: OLD })).toMatchObject({ ids: ['u-1'], placed: 1 });
+  });
+
+  it('keeps the old address of a customer who is adopted under a new one', async () => {
+    await importAll([orders(order(1, OLD))]);
+    await identifyAll(orders(order(1, NEW)));
+    for (const email of [OLD, NEW]) expect(await person({ email })).toMatchObject({ ids: [OLD], placed: 1 });
+  });
+
+  it.each([
+    ['an order', orders(order(1, OLD)), orders(order(2, NEW), order(1, NEW))],
+    ['a customer number', customers(`71,Ria,Sato,${OLD},,1`), customers(`71,Ria,Sato,${NEW},,1`)],
+  ])('links two that %s proves to be one person', async (proof, before, after) => {
+    await importAll([before, orders(order(2, NEW))]);
+    expect((await files.import(after)).exitCode).toBe(4);
+    expect(await identifyAll(after)).toContain('1 link made');
+    expect(await person(OLD)).toMatchObject({ ids: [NEW, OLD], placed: proof === 'an order' ? 2 : 1 });
+    expect((await files.state(NEW)).orders.placed).toBe(1);
+  });
+
+  it('does not link them again after an unlink, and says so', async () => {
+    await importAll([orders(order(1, OLD), order(2, NEW))]);
+    await identifyAll(orders(order(1, NEW)));
+    await files.client.unlink(OLD, NEW);
+    expect((await files.import(orders(order(1, NEW)), '--identify')).printed).toContain(
+      'identifier-unlinked',
+    );
+    expect((await person(OLD)).ids).toEqual([OLD]);
+  });
+
+  it('stops at an order of two customers with different names, until they are linked', async () => {
+    await importAll([orders(order(1, OLD), order(2, NEW, { name: 'Ken Ono' }))]);
+    const moved = orders(order(1, NEW, { name: 'Ken Ono' }));
+    const { exitCode, printed } = await files.import(moved, '--identify');
+    expect([exitCode, printed]).toEqual([4, expect.stringContaining('ringfold link')]);
+    await files.client.link(OLD, NEW);
+    await identifyAll(moved);
+    expect((await person(NEW)).placed).toBe(2);
+  });
+});
+
+describe('--identify keeps apart', () => {
+  it('two accounts of a shop with one email address, and reports it', async () => {
+    const printed = await identifyAll(customers(`71,Ria,Sato,${OLD},,0`, `72,Ken,Sato,${OLD},,0`));
+    expect(printed).toContain('identifier-shared-identifier');
+    expect((await person({ email: OLD })).ids).toEqual((await person({ shopify: '71' })).ids);
+    expect((await person({ shopify: '72' })).ids).toHaveLength(1);
+    expect(await files.customerIds()).toHaveLength(2);
+  });
+
+  it('a couple with one phone number', async () => {
+    await identifyAll(
+      orders(order(1, OLD, { phone: PHONE }), order(2, NEW, { phone: PHONE, name: 'Ken Sato' })),
+    );
+    for (const email of [OLD, NEW]) expect((await person({ email })).placed).toBe(1);
+  });
+
+  it('people with a placeholder for an address, and refuses a record that has nothing else', async () => {
+    const junk = 'noemail@example.com';
+    const list = customers(`71,Ria,Sato,${junk},,0`, `72,Ken,Ono,${junk},,0`);
+    expect(await identifyAll(list)).toContain('identifier-junk');
+    const { exitCode, printed } = await files.import(orders(order(1, junk), order(2, OLD)), '--identify');
+    expect([exitCode, printed]).toEqual([2, expect.stringContaining('is a placeholder')]);
+    expect(await files.customerIds()).toEqual([expect.stringMatching(OPAQUE), expect.stringMatching(OPAQUE)]);
+    expect(await files.client.person({ email: OLD })).toBeUndefined();
+  });
+});
+
+describe.each([[[]], [['--identify']]])('a removed person, in an import with the options %j', (words) => {
+  const history = [customers(`71,Ria,Sato,${OLD},,1`), orders(order(1, OLD))];
+  // The removal happens now, so a later order must lie in the future.
+  const later = order(2, OLD, { year: 2099 });
+
+  beforeEach(async () => {
+    for (const lines of history) await files.import(lines, ...words);
+    await files.client.persons.remove((await files.client.person((await files.customerIds())[0]!))!);
+  });
+
+  it('stays out, also from another source and with --on-removed restore', async () => {
+    const before = await storedEvents();
+    for (const lines of [...history, stripeCustomers('cus_A1'), charges(OLD, 1), charges(OLD, 3, 2099)]) {
+      const { exitCode, events, removedEvents, printed } = await files.import(lines, ...words);
+      expect([exitCode, events, removedEvents > 0], printed).toEqual([1, 0, true]);
+      expect(printed).toContain('1 record of removed persons dropped');
+    }
+    const exitCodeWith = async (choice: string) =>
+      (await files.import(history[1]!, '--on-removed', choice, ...words)).exitCode;
+    expect([await exitCodeWith('restore'), await exitCodeWith('skip')]).toEqual([1, 0]);
+    expect(await storedEvents()).toBe(before);
+  });
+
+  it('begins anew with a later order, whose payment is then imported', async () => {
+    const lines = orders(later, order(1, OLD), order(3, NEW, { name: 'Ken Ono' }));
+    const foreseen = await files.import(lines, '--dry-run', '--on-removed', 'skip', ...words);
+    const { events, removedEvents } = foreseen;
+    expect(await files.import(lines, '--on-removed', 'skip', ...words)).toMatchObject({
+      events,
+      removedEvents,
+    });
+    expect((await person({ email: OLD })).placed).toBe(1);
+    expect(await files.import(charges(OLD, 2, 2099), ...words)).toMatchObject({ exitCode: 0 });
+    expect(await files.import(history[0]!, ...words)).toMatchObject({ exitCode: 1, events: 0 });
+  });
+});
+
+it('--identify does not bring back a customer that plain `remove` has deleted', async () => {
+  await importAll([orders(order(1, OLD))]);
+  await files.client.remove(OLD);
+  expect(await files.import(orders(order(1, OLD)), '--identify')).toMatchObject({ exitCode: 1, events: 0 });
+  expect(await files.client.person({ email: OLD })).toBeUndefined();
+  await files.import(orders(order(1, OLD)), '--identify', '--on-removed', 'restore');
+  await expectOneCustomer({ email: OLD }, 1);
+});

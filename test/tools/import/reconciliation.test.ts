@@ -1,0 +1,134 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { run } from '../../support/command-line.js';
+import { FakeClient } from '../../support/fake-client.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+
+async function importing(text: string, words: readonly string[] = [], client = new FakeClient()) {
+  const path = join(await temporaryDirectory(), 'export.txt');
+  await writeFile(path, text);
+  return await run(['import', path, ...words], { client });
+}
+
+/** Newest first, as the shop exports them. */
+const ORDERS = `Name,Email,Billing Name,Financial Status,Created at,Currency,Total,Refunded Amount,Lineitem quantity,Lineitem name,Porto,Newsletter,Gift card amount
+#14,,,paid,2024-02-06 10:00:00 +0100,EUR,7.50,0.00,1,Card,,,0.00
+#13,ugo@example.org,Ugo Bel,partially_refunded,2024-02-05 10:00:00 +0100,EUR,1200.10,20.00,1,Lamp,4.90,yes,0.00
+#13,ugo@example.org,,,,,,,4,Bulb,,,
+#12,ugo@example.org,Ugo Bel,pending,2024-02-04 10:00:00 +0100,EUR,0.20,0.00,1,Pin,,,0.00
+#11,pia@example.org,Pia Ek,paid,2024-02-03 10:00:00 +0100,JPY,800,0,2,Tea,,,0
+`;
+
+const line = (type: string, orderId: string, amountMinor: number, customerId = 'k') => {
+  const money = { amountMinor, currency: 'EUR' };
+  const data = type.startsWith('order')
+    ? { orderId, itemCount: 1, total: money }
+    : { orderId, amount: money };
+  return `${JSON.stringify({ customerId, type, data })}\n`;
+};
+
+describe('the reconciliation of an import', () => {
+  const expected = `Mapping   shopify-orders
+Rows      5 read = 4 used + 1 left out
+Left out  1 row without a customer (first in line 2), placed EUR 7.50,
+          paid EUR 7.50
+Sums      placed EUR 1,200.30, paid EUR 1,200.10, refunded EUR 20.00
+          placed JPY 800, paid JPY 800, refunded JPY 0
+Not used  Newsletter (yes), Porto (4.90)
+`;
+
+  it('accounts for rows, money and columns, the same in a dry run and a second run', async () => {
+    const client = new FakeClient();
+    for (const words of [['--dry-run'], [], []]) {
+      const { exitCode, stdout } = await importing(ORDERS, words, client);
+      expect(exitCode).toBe(0);
+      expect(stdout.slice(-expected.length)).toBe(expected);
+    }
+  });
+
+  it.each([[[]], [['--dry-run']]])('is in the JSON output with the options %j', async (words) => {
+    const { reconciliation } = JSON.parse((await importing(ORDERS, ['--json', ...words])).stdout);
+    expect(reconciliation).toMatchObject({
+      mapping: 'shopify-orders',
+      rows: { read: 5, used: 4, leftOut: 1, bad: 0 },
+      leftOut: [{ reason: 'without a customer', rows: 1, firstLine: 2, sums: { EUR: { placedMinor: 750 } } }],
+      sums: { EUR: { placedMinor: 120_030, cancelledMinor: 0, paidMinor: 120_010, refundedMinor: 2000 } },
+      unusedColumns: [{ name: 'Newsletter', examples: ['yes'] }, { name: 'Porto' }],
+    });
+  });
+
+  it('calls nothing stored or out of order in the first import of a shop', async () => {
+    const { stdout, stderr, client } = await importing(ORDERS, ['--json']);
+    expect(stderr).toBe('');
+    const first = JSON.parse(stdout);
+    expect(first).toMatchObject({ events: client.log.length, repeatedEvents: 0 });
+    expect(first.warnings?.join() ?? '').not.toContain('earlier');
+    const second = JSON.parse((await importing(ORDERS, ['--json'], client)).stdout);
+    expect(second).toMatchObject({ events: 0, repeatedEvents: first.events });
+  });
+
+  it('counts an order once that the file has twice', async () => {
+    const { stdout } = await importing(line('order-placed', 'a', 500).repeat(2));
+    expect(stdout).toContain('1 event imported, 1 repeat in the file');
+    expect(stdout).toContain('placed EUR 5.00,');
+  });
+
+  it('counts all rows of a bad record as bad, and none of its money', async () => {
+    const { stdout } = await importing(ORDERS.replace('1200.10', 'much'), ['--keep-going']);
+    expect(stdout).toContain('5 read = 2 used + 1 left out + 2 bad');
+    expect(stdout).toContain('placed EUR 0.20,');
+  });
+
+  it('leaves out the money of a line that the store refuses', async () => {
+    const { stdout } = await importing(
+      line('order-placed', 'a', 500) + line('order-placed', 'b', 70).replace('{', '{"expected":9,'),
+      ['--keep-going'],
+    );
+    expect(stdout).toContain('2 read = 1 used + 0 left out + 1 bad');
+    expect(stdout).toContain('placed EUR 5.00,');
+  });
+
+  it('gives no sums for a file that was not read to its end', async () => {
+    const { stdout } = await importing(ORDERS.replace('0.20', 'much'));
+    expect(stdout).toContain('Mapping   shopify-orders');
+    expect(stdout).not.toContain('placed');
+  });
+
+  it('adds exactly beyond 2^53', async () => {
+    const text = Array.from({ length: 9999 }, (_, at) =>
+      line('order-placed', 'a', 999_999_999_999, `k${at}`),
+    ).join('');
+    const { reconciliation } = JSON.parse((await importing(text, ['--json'])).stdout);
+    expect(reconciliation.sums.EUR.placedMinor).toBe('9998999999990001');
+  });
+
+  it.each([
+    [
+      line('payment-refunded', 'a', 600) +
+        line('payment-received', 'a', 500) +
+        line('payment-received', 'b', 900),
+      'More refunded than paid in 1 order, first a in line 1: refunded EUR 6.00, paid EUR 5.00.',
+    ],
+    [
+      line('payment-refunded', 'a', 1),
+      'More refunded than paid in the whole file: refunded EUR 0.01, paid EUR 0.00.',
+    ],
+    [
+      line('order-placed', 'a', 500) + line('payment-received', 'a', 500).repeat(2),
+      'More paid than placed in 1 order',
+    ],
+    [
+      line('order-placed', 'a', 500) + line('order-cancelled', 'a', 501),
+      'More cancelled than placed in 1 order',
+    ],
+  ])('warns of the impossible (%#)', async (text, warning) => {
+    expect((await importing(text)).stderr).toContain(warning);
+  });
+
+  it('does not warn of payments without their orders, or of a full refund', async () => {
+    expect(
+      (await importing(line('payment-received', 'a', 5) + line('payment-refunded', 'a', 5))).stderr,
+    ).toBe('');
+  });
+});
