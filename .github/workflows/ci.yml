@@ -5,6 +5,8 @@ on:
     branches: ['**']
   pull_request:
   workflow_call:
+  schedule:
+    - cron: '17 1 * * *'
 
 permissions:
   contents: read
@@ -12,7 +14,22 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    # The nightly run is the thorough mode, which draws new seeds and takes hours.
+    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 45 }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part:
+          - readme
+          - check
+          - image-node
+          - slow
+          - process --shard=1/3
+          - process --shard=2/3
+          - process --shard=3/3
+          - simulated
+    env:
+      RINGFOLD_THOROUGH: ${{ github.event_name == 'schedule' && '1' || '0' }}
     container:
       # The oldest supported Node.js, on the Debian whose packages .ci/install-programs names.
       image: node:20-bookworm
@@ -33,7 +50,7 @@ jobs:
           post-cleanup: none
       - name: Install npm 11, because npm 10 builds the package even with --ignore-scripts
         run: npm install --global npm@11
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
 
   compose:
     runs-on: ubuntu-24.04
