@@ -15,6 +15,11 @@ describe('the system clock', () => {
     expect(systemClock.monotonicMs() - startedAtMs).toBeGreaterThan(18);
   });
 
+  it('runs a task that is overdue, without a process warning', async () => {
+    const ran = new Promise<boolean>((resolve) => systemClock.schedule(-5, () => resolve(true)));
+    expect(await ran).toBe(true);
+  });
+
   it('does not run what is cancelled, nor at once what is due in a month', async () => {
     let ran = 0;
     const cancelSoon = systemClock.schedule(1, () => ran++);

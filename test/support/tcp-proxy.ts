@@ -234,11 +234,14 @@ class Lane {
   private awaitFirst(): void {
     const [first] = this.held;
     if (first === undefined) return;
-    this.timer = setTimeout(() => {
-      while (this.held.length > 0 && this.held[0]!.dueMs <= performance.now())
-        this.write(this.held.shift()!.bytes);
-      this.awaitFirst();
-    }, first.dueMs - performance.now());
+    this.timer = setTimeout(
+      () => {
+        while (this.held.length > 0 && this.held[0]!.dueMs <= performance.now())
+          this.write(this.held.shift()!.bytes);
+        this.awaitFirst();
+      },
+      Math.max(0, first.dueMs - performance.now()),
+    );
   }
 
   private write(bytes: Buffer): void {

@@ -54,9 +54,10 @@ export class SessionPool {
         await sleep(RETRY_PAUSE_MS);
         throw oldest!.problem;
       }
-      if (performance.now() >= endsAtMs)
+      const remainingMs = endsAtMs - performance.now();
+      if (remainingMs <= 0)
         throw databaseError("all of the node's connections are busy", this.#connector.location, false);
-      await this.#changeWithin(endsAtMs - performance.now());
+      await this.#changeWithin(remainingMs);
     }
   }
 

@@ -35,7 +35,7 @@ export class CallsUnderWay implements Pauses {
         release();
         resolve();
       };
-      const timer = setTimeout(finish, Math.min(delayMs, remainingMs(bounds), PAUSE_MS_MAX));
+      const timer = setTimeout(finish, Math.max(0, Math.min(delayMs, remainingMs(bounds), PAUSE_MS_MAX)));
       const release = this.add(bounds, finish);
       void sooner?.then(finish);
     });
