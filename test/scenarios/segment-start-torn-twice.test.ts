@@ -58,7 +58,7 @@ test.each([0, 1, 2])('a store opens with %i batches between two torn starts of a
   const later = [2, 3].slice(0, count);
   const { store } = await tornTwice(later);
   const opening = openTestStorage(store);
-  await expect(opening.then(() => 'open', String)).resolves.toBe('open');
+  expect(await opening.then(() => 'open', String)).toBe('open');
   const storage = await opening;
   expect(storage.entryLog!.entriesOf(SLOT).map(({ index }) => index)).toEqual([1, ...later]);
   expect(String(storage.getSync(Buffer.from('last')))).toBe(`entry ${count + 1}`);
