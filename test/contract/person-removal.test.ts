@@ -1,7 +1,6 @@
 /** Removals of persons that meet writes and crashes, at each of their steps. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
-import { systemRandom } from '../../src/adapters/system-random.js';
 import type { Calls } from '../../src/api/calls.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { LIMITS } from '../../src/core/limits.js';
@@ -17,6 +16,7 @@ import { collect } from '../support/collect.js';
 import { anyCall } from '../support/open-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { orderOnDay, peopleOf, type Who } from '../support/people.js';
+import { seededRandom } from '../support/seeds.js';
 import { anAppend, aWrite } from '../support/store-requests.js';
 import { trackerOn } from '../support/tracker.js';
 import { openNode } from './engine.js';
@@ -55,7 +55,7 @@ function intercepted(before: (number: number) => Promise<void>, replaced: Partia
     calls,
     model: withReservedAggregates(customerModel),
     clock: systemClock,
-    random: systemRandom,
+    random: seededRandom,
   };
   return {
     calls,
@@ -214,7 +214,9 @@ describe('an interrupted removal', () => {
   });
 
   it('is finished although the person has got another id meanwhile', async () => {
-    await identify({ customerId: 'old' });
+    // The oldest customer names the person. Within one millisecond, the first in the alphabet does.
+    const oldest = 'a-veteran';
+    await identify({ customerId: oldest });
     const { request } = await entangledPerson('ana.', 'ben');
     const { people, settled } = intercepted(async () => {
       const statuses = await Promise.all(request.expectedCustomerIds.map(statusOf));
@@ -222,10 +224,10 @@ describe('an interrupted removal', () => {
     });
     await expect(people.removePerson(request, anyCall)).rejects.toBe(DIED);
     await settled();
-    await link('old', request.customerId);
-    expect((await person(request.customerId)).personId).toBe('old');
+    await link(oldest, request.customerId);
+    expect((await person(request.customerId)).personId).toBe(oldest);
 
-    await removePerson('old');
+    await removePerson(oldest);
     expect(await eventsWith('ana.')).toEqual([]);
     expect((await person({ email: 'ana.@example.com' })).ids).toEqual([]);
   });

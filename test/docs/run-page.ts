@@ -7,7 +7,7 @@
 //   LANGUAGE file=NAME          Write the file. ts and js are type-checked; other files must be used by a later command.
 //   ts, js                      Type-check it as a module, with a `client` if it declares none.
 //   LANGUAGE tested-by=TEST     That test runs the block, because this shell cannot.
-//   mermaid                     diagrams.test.ts draws it.
+//   mermaid                     diagrams.process.test.ts draws it.
 //
 // test/docs/guides/NAME.setup.sh prepares what docs/guides/NAME.md assumes, with the functions of session.sh.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The list of persons and the search over gRPC. person-list.test.ts and search-by-name.test.ts test them over HTTP. */
+/** The list of persons and the search over gRPC. The other files here test them over HTTP. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Client, credentials, Metadata, status } from '@grpc/grpc-js';
