@@ -189,7 +189,10 @@ describe.runIf(release)('of the third release', () => {
       ['export', '--customer', 'ben'],
     ]) {
       const command = [...words, '--json', '--address', node.address];
-      expect(await succeed(command, release!.wrapper)).toBe(await succeed(command));
+      const printedBy = async (wrapper?: readonly string[]) =>
+        // A token names the partition's position, which background work moves.
+        (await succeed(command, wrapper)).replaceAll(/"sessionToken":"[^"]*"/g, '');
+      expect(await printedBy(release!.wrapper)).toBe(await printedBy());
     }
   });
 });
