@@ -10,7 +10,7 @@ import { Release, ReleasedHosts } from '../support/releases.js';
 import { runRingfold } from '../support/ringfold-process.js';
 import { times } from '../support/thorough.js';
 import { ToldEvents } from '../support/told-events.js';
-import { WAIT_MS_MAX, waitUntil } from '../support/wait-until.js';
+import { patiently, WAIT_MS_MAX, waitUntil } from '../support/wait-until.js';
 import { turnTakingClient } from './turn-taking-client.js';
 
 const CUSTOMERS = 40;
@@ -153,7 +153,8 @@ it('upgrades a cluster of the third release under load, and only then spreads it
   await load.stop();
   expect(load.failures).toEqual([]);
   for (const node of cluster.nodes.slice(0, 2)) await node.kill();
-  expect(await load.history.violations(current)).toEqual([]);
+  // Zone a is gone, so its partitions first need new leaders.
+  expect(await patiently(() => load.history.violations(current))).toEqual([]);
 
   hosts.choose(0, 'released');
   await expect(cluster.nodes[0]!.restart()).rejects.toThrow(`says format ${FEATURE_LEVEL}`);
