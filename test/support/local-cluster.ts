@@ -220,6 +220,8 @@ export class LocalCluster {
     const node = new LocalNode(this, number, join(this.root, `node-${number}`));
     await node.start([...this.joinArgs(node), ...args]);
     this.nodes.push(node);
+    // Nodes that start together become ready in any order, and their hosts go by number.
+    this.nodes.sort((a, b) => a.number - b.number);
     return node;
   }
 
