@@ -142,6 +142,16 @@ describe('the report of a benchmark', () => {
     const [, firstTable] = published.split('\n\n');
     expect(firstTable?.split('\n').slice(2)).toHaveLength(10);
   });
+
+  it('is the source of the rates and ratios in the README', () => {
+    const [published, readme] = ['bench/RESULTS.md', 'README.md'].map((file) =>
+      readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8'),
+    );
+    const paragraph = readme!.split('\n\n').find((text) => text.includes('lookups a second'));
+    const figures = paragraph?.match(/\d+[,.]\d+/g) ?? [];
+    expect(figures).not.toEqual([]);
+    expect(figures.filter((figure) => !published!.includes(`| ${figure} (`))).toEqual([]);
+  });
 });
 
 describe('a closed loop', () => {
