@@ -23,6 +23,7 @@ export const MIRROR = 'mirror';
 /** BI tools bring their own DuckDB, which may be older than ours. */
 const FORMAT = "type duckdb, storage_version 'v1.2.0'";
 const WRITABLE = 'type duckdb, read_write';
+const READ_ONLY = 'type duckdb, read_only';
 /** @limit command Percentage of the free disk space beside a mirror that a query may use. `REQUEST_TOO_LARGE`. */
 const SPILL_PERCENT_MAX = 50;
 
@@ -76,6 +77,8 @@ export class MirrorFile {
     try {
       await this.deleteLeftovers();
       await this.lockSpill();
+      if (await this.discardAbandonedLog())
+        warn(`${this.name}.wal was left by a process that has ended, so its changes are discarded.`);
       const holder = await this.attachWritable();
       await change();
       if (this.isCopyAttached) {
@@ -97,7 +100,7 @@ export class MirrorFile {
   }
 
   attachReadOnly(): Promise<void> {
-    return this.attach(this.path, 'type duckdb, read_only');
+    return this.attach(this.path, READ_ONLY);
   }
 
   async detach(): Promise<void> {
@@ -182,7 +185,7 @@ export class MirrorFile {
   /** Returns DuckDB's error if another process has locked the file for writing. The file need not be a database. */
   private async lockConflictAt(path: string): Promise<Error | undefined> {
     try {
-      await this.connection.run(`attach ${quoted(path)} as probe (type duckdb, read_only); detach probe`);
+      await this.connection.run(`attach ${quoted(path)} as probe (${READ_ONLY}); detach probe`);
     } catch (thrown) {
       if (holderIn(thrown) !== undefined) return thrown as Error;
       if (/INTERRUPT Error/.test(String(thrown))) throw thrown;
@@ -197,6 +200,35 @@ export class MirrorFile {
       throw this.attachError(thrown as Error);
     }
     this.isCopyAttached = path === this.copyPath;
+  }
+
+  /**
+   * A killed tool's log may belong to a file that an update has replaced. DuckDB would replay it all the same, erased rows
+   * included. The changes in a killed command's log are simply loaded again.
+   */
+  private async discardAbandonedLog(): Promise<boolean> {
+    const logPath = `${this.path}.wal`;
+    if (!existsSync(logPath) || !existsSync(this.path)) return false;
+    if ((await this.lockConflictAt(logPath)) !== undefined || !(await this.isMirrorWithoutLog()))
+      return false;
+    await rm(logPath, { force: true });
+    return true;
+  }
+
+  /** Reads a copy, because DuckDB cannot open a file without its log. */
+  private async isMirrorWithoutLog(): Promise<boolean> {
+    try {
+      await copyFile(this.path, this.copyPath, constants.COPYFILE_FICLONE).catch((thrown: unknown) => {
+        throw fileError(this.name, thrown);
+      });
+      await this.attach(this.copyPath, READ_ONLY);
+      const found = await this.connection.runAndReadAll(
+        `from duckdb_schemas() where database_name = '${MIRROR}' and schema_name = 'ringfold_sync'`,
+      );
+      return found.currentRowCount > 0;
+    } finally {
+      await this.detach().finally(() => deleteDatabase(this.copyPath));
+    }
   }
 
   /** If another process has the file open, attaches a copy and returns that process's name. */

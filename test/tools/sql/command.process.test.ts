@@ -138,6 +138,37 @@ it('names a tool that changes its old copy of a mirror, and erases when that too
   expect(await filesWith(directory, 'Qzremoved')).toEqual([]);
 });
 
+it("does not take erased rows from the log of a killed tool's old copy", async () => {
+  const { client, command, rows } = await startSqlNode();
+  const directory = await temporaryDirectory();
+  const file = join(directory, 'm.duckdb');
+  for (const customerId of ['ana', 'Qzremoved']) await client.append(customerId, NOTE);
+  await rows('select 1', '--mirror', file);
+  const tool = await startTool(`attach '${file}'`);
+  await client.remove('Qzremoved');
+  await rows('select 1', '--mirror', file);
+  tool.stdin!.write('insert into m.events from m.events');
+  await once(tool.stdout!, 'data');
+  tool.kill('SIGKILL');
+  await once(tool, 'exit');
+
+  const updated = await command(['select customer_id from events', '--csv', '--mirror', file]);
+  expect(updated).toMatchObject({ exitCode: 0, stdout: 'customer_id\nana\n' });
+  expect(updated.stderr.replace(/\s+/g, ' ')).toContain('its changes are discarded');
+  expect(await filesWith(directory, 'Qzremoved')).toEqual([]);
+});
+
+it("keeps a killed tool's changes to a database that is no mirror", async () => {
+  const { command } = await startSqlNode();
+  const directory = await temporaryDirectory();
+  const file = join(directory, 'own.duckdb');
+  const tool = await startTool(`attach '${file}'; create table own.notes as select 'Qzkept'`);
+  tool.kill('SIGKILL');
+  await once(tool, 'exit');
+  expect((await command(['select 1', '--mirror', file])).stderr).toContain('is not a mirror');
+  expect(await filesWith(directory, 'Qzkept')).toHaveLength(1);
+});
+
 it('a mirror survives kills during a load and a rewrite', async () => {
   const { node, client, rows } = await startSqlNode();
   const directory = await temporaryDirectory();
