@@ -147,17 +147,18 @@ export class OwnStreams {
     );
   }
 
-  /** Removes a stream, unless it has changed since that revision. */
+  /** Removes a stream, unless it has changed since that revision or is the identity of a customer with data. */
   async remove(
     customerId: string,
     { type: aggregateType }: Aggregate,
     expectedRevision: number,
     context: CallContext,
-  ): Promise<void> {
+  ): Promise<boolean> {
     try {
       await this.calls.remove({ customerId, aggregateType, expectedRevision }, context);
+      return true;
     } catch (thrown) {
-      unlessConflict(thrown);
+      return unlessConflict(thrown) ?? false;
     }
   }
 }

@@ -87,7 +87,10 @@ export interface RemoveEntry extends EntryBase {
   /** Undefined: every stream of the customer. */
   aggregateType: string | undefined;
   expectedRevision: number | undefined;
-  /** The tombstone records that the whole customer was removed. From feature level 3 on. */
+  /**
+   * The tombstone records that the whole customer was removed. From feature level 3 on. Together with `aggregateType`, the
+   * entry is refused if the customer has ordinary events or values.
+   */
   isOfCustomer: boolean;
 }
 

@@ -87,9 +87,10 @@ export class Identification {
     const member = await members.read(customerId, this.context);
     if (member.revision === undefined || (isOnlyDevice && isKnown(member))) return;
     // Another call may have stored events since. Without the identity, no retry and no removal would find them.
+    // From feature level 8, the removal checks that again in its own entry.
     if ((await members.presence({ ...member, isIdentified: false }, this.context)) === 'found') return;
-    await claims.erase(member, this.context);
-    await streams.remove(customerId, identity, member.revision, this.context);
+    if (await streams.remove(customerId, identity, member.revision, this.context))
+      await claims.erase(member, this.context);
   }
 
   private async attempt(): Promise<IdentifyResult | undefined> {

@@ -1,9 +1,16 @@
 import { encodeErasure } from '../../codec/rows.js';
 import { isActor } from '../../core/access/actor.js';
+import { RingfoldError } from '../../core/errors.js';
 import { isReserved } from '../../core/reserved.js';
 import { expectationFailure } from '../../core/stream/expected-revision.js';
 import type { RemoveEntry } from '../../core/stream/log-entry.js';
-import { headOf, type RemovedStream, type StreamHead, type Tombstone } from '../../core/stream/records.js';
+import {
+  type CustomerRecord,
+  headOf,
+  type RemovedStream,
+  type StreamHead,
+  type Tombstone,
+} from '../../core/stream/records.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
 import type { CustomerAddress, SlotKeys } from '../rows/keys.js';
@@ -47,6 +54,10 @@ export function applyRemove(
     if (error !== undefined) return { outcome: { kind: 'refused', error }, removed: [] };
   }
   const tombstone = rows.latestTombstone(address);
+  if (entry.isOfCustomer && aggregateType !== undefined && hasOrdinaryData(customer, tombstone)) {
+    const error = new RingfoldError('REVISION_CONFLICT', 'the customer has events or values');
+    return { outcome: { kind: 'refused', error }, removed: [] };
+  }
   // These streams have a restored state, and no event since.
   const lone = (tombstone?.cuts ?? []).filter(
     (cut) => isConcerned(cut) && headOf(customer, cut.aggregateType) === undefined,
@@ -85,6 +96,13 @@ export function applyRemove(
     hasTombstone: true,
   });
   return { outcome, removed };
+}
+
+function hasOrdinaryData(customer: CustomerRecord | undefined, tombstone: Tombstone | undefined): boolean {
+  const streams = [...(customer?.streams ?? []), ...(tombstone?.cuts ?? [])];
+  return (
+    (customer?.values?.length ?? 0) > 0 || streams.some(({ aggregateType }) => !isReserved(aggregateType))
+  );
 }
 
 function withRemoved(

@@ -11,7 +11,7 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
-import { checkOrdinaryWrite } from '../../core/reserved.js';
+import { checkOrdinaryWrite, IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import { expectationFailure, IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import type { AppendEntry, RemoveEntry } from '../../core/stream/log-entry.js';
 import { type CustomerRecord, headOf } from '../../core/stream/records.js';
@@ -82,6 +82,7 @@ export class CustomerWrites {
   remove(call: WriteCall<RemoveRequest, RemoveResult>): void {
     this.copy.checkServing();
     const { customerId, aggregateType, expectedRevision } = call.request;
+    const featureLevel = this.environment.featureLevel();
     if (expectedRevision !== undefined && aggregateType === undefined) {
       const message = 'an expected revision belongs to one stream: name its aggregate type';
       throw new RingfoldError('INVALID_ARGUMENT', message);
@@ -92,11 +93,14 @@ export class CustomerWrites {
       customerId,
       stampedAtMs: this.environment.clock.nowMs(),
       // Older members would leave the actor out of the tombstone.
-      actor: this.environment.featureLevel() >= FEATURE_LEVELS.accounts ? call.context.principal : '',
+      actor: featureLevel >= FEATURE_LEVELS.accounts ? call.context.principal : '',
       aggregateType,
       expectedRevision,
+      // An identity goes only with its customer, or nobody could find the events that a concurrent call writes.
       isOfCustomer:
-        aggregateType === undefined && this.environment.featureLevel() >= FEATURE_LEVELS.customerValues,
+        aggregateType === undefined
+          ? featureLevel >= FEATURE_LEVELS.customerValues
+          : aggregateType === IDENTITY_AGGREGATE && featureLevel >= FEATURE_LEVELS.removalGuards,
     };
     this.runs.add(entry, call, this.answerRemove);
   }

@@ -59,6 +59,28 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     ],
   },
   {
+    name: 'an identity is removed although an event has just been stored',
+    scenario: 'test/scenarios/identify-overtaken-by-removal.test.ts',
+    patches: [
+      {
+        file: 'src/partition/erasure/apply-remove.ts',
+        find: 'hasOrdinaryData(customer, tombstone)',
+        replace: 'false',
+      },
+    ],
+  },
+  {
+    name: 'a guarded write overlooks that its customer was taken back',
+    scenario: 'test/scenarios/identify-overtaken-by-removal.test.ts',
+    patches: [
+      {
+        file: 'src/partition/erasure/apply-remove.ts',
+        find: 'entry.isOfCustomer && {',
+        replace: 'entry.isOfCustomer && aggregateType === undefined && {',
+      },
+    ],
+  },
+  {
     name: "identify takes back a customer because of a removed person's device",
     scenario: 'test/scenarios/identify-overtaken-by-removal.test.ts',
     patches: [
