@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
-import { systemRandom } from '../../src/adapters/system-random.js';
 import { customerModel } from '../../src/core/model/index.js';
 import { IDENTITY_LIMITS } from '../../src/features/identity/limits.js';
 import { NodePeople } from '../../src/features/identity/node-people.js';
@@ -11,6 +10,7 @@ import { UNDATED_AT_MS } from '../../src/lib/undated.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { anIdentify, onDay, orderOnDay, peopleOf, type Who } from '../support/people.js';
+import { seededRandom } from '../support/seeds.js';
 import { anAppend, anEvent, aRemove, aSubscription, aWrite, eventsOf } from '../support/store-requests.js';
 import { openNode } from './engine.js';
 
@@ -289,7 +289,7 @@ describe('the removal of a person', () => {
       calls: { ...node.ownCalls, get },
       model: withReservedAggregates(customerModel),
       clock: systemClock,
-      random: systemRandom,
+      random: seededRandom,
     };
     const old = anIdentify({ customerId: 'u1', email, anonymous: 'device' }, { occurredAtMs: 5000 });
     expect((await new NodePeople(environment, node.engine.catalog).identify(old, anyCall)).status).toBe(

@@ -3,10 +3,10 @@ import {
   grpcPeerTransport,
 } from '../../src/adapters/grpc-peer/grpc-peer-transport.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
-import { systemRandom } from '../../src/adapters/system-random.js';
 import type { PeerTransport } from '../../src/ports/peer-transport.js';
 import { CERTIFICATES } from './certificates.js';
 import { RecordingLogger } from './recording-logger.js';
+import { seededRandom } from './seeds.js';
 
 export const TEST_KEY = new Uint8Array(32).fill(7);
 
@@ -29,7 +29,7 @@ export function grpcPeer({ nodeId, clusterId, ...options }: Given): PeerTranspor
     keys: [TEST_KEY],
     clock: systemClock,
     logger: new RecordingLogger(),
-    random: systemRandom,
+    random: seededRandom,
     ...options,
     bounds: { ...SMALL_BOUNDS, ...options.bounds },
   });

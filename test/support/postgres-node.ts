@@ -5,7 +5,6 @@ import { connectionSettings } from '../../src/adapters/postgres/connection-url.j
 import { PgDatabase } from '../../src/adapters/postgres/pg-database.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
-import { systemRandom } from '../../src/adapters/system-random.js';
 import { customerModel } from '../../src/core/model/index.js';
 import { PostgresEngine, type PostgresSettings } from '../../src/engines/postgres/postgres-engine.js';
 import { schemaScript } from '../../src/engines/postgres/schema.js';
@@ -13,6 +12,7 @@ import type { SqlDatabase } from '../../src/ports/sql-database.js';
 import { type NodeSettings, RingfoldNode } from '../../src/service/node.js';
 import { nobody } from './nobody.js';
 import { silentLogger, type TestNodeOptions, testSettings } from './open-node.js';
+import { seededRandom } from './seeds.js';
 
 export interface PostgresNodeOptions extends Pick<TestNodeOptions, 'model' | 'clock' | 'logger' | 'onFatal'> {
   url: string;
@@ -68,7 +68,7 @@ export async function openPostgresNode(options: PostgresNodeOptions): Promise<Ri
     ...options.settings,
   };
   if (process.env.RINGFOLD_TEST_CITUS !== undefined) await distribute(options);
-  const system = { clock, logger, random: systemRandom };
+  const system = { clock, logger, random: seededRandom };
   const engine = await PostgresEngine.create(
     {
       ...system,

@@ -5,11 +5,11 @@ import {
   swimMembership,
 } from '../../src/adapters/swim/swim-membership.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
-import { systemRandom } from '../../src/adapters/system-random.js';
 import { parseHostPort } from '../../src/lib/host-port.js';
 import type { GossipProfile, Membership } from '../../src/ports/membership.js';
 import type { MembershipWorld } from '../ports/membership.js';
 import { RecordingLogger } from './recording-logger.js';
+import { seededRandom } from './seeds.js';
 import { UdpNetwork } from './udp-network.js';
 
 /** As fast as a busy machine's event loop allows without suspecting everybody. */
@@ -43,7 +43,7 @@ export class SwimWorld implements MembershipWorld {
       keys: [KEY_A],
       clock: systemClock,
       logger: this.logger,
-      random: systemRandom,
+      random: seededRandom,
       createSocket: this.network.createSocket,
       ...changes,
       options: { ...QUICK, ...changes.options },

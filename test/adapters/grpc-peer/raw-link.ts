@@ -2,7 +2,6 @@ import { Client, type ClientDuplexStream, credentials, Metadata } from '@grpc/gr
 import { ClusterKeys } from '../../../src/adapters/grpc-peer/handshake/cluster-keys.js';
 import type { Established } from '../../../src/adapters/grpc-peer/handshake/identity.js';
 import { OpenerHandshake } from '../../../src/adapters/grpc-peer/handshake/opener-handshake.js';
-import { systemRandom } from '../../../src/adapters/system-random.js';
 import {
   decodeLinkMessage,
   encodePacketToSeal,
@@ -10,6 +9,7 @@ import {
   PEER_LINK_PATH,
 } from '../../../src/codec/peer-link.js';
 import { TEST_KEY } from '../../support/grpc-peers.js';
+import { seededRandom } from '../../support/seeds.js';
 import { waitUntil } from '../../support/wait-until.js';
 
 const same = (bytes: Buffer): Buffer => bytes;
@@ -48,7 +48,7 @@ export class RawLink {
   /** A handshake as a good node would have it. Fails when the other side does not go along. */
   async shakeHands(nodeId: string, carriesFrames = true): Promise<Established> {
     const keys = new ClusterKeys([TEST_KEY]);
-    const identity = { nodeId, clusterId: () => 'test-cluster', keys, random: systemRandom };
+    const identity = { nodeId, clusterId: () => 'test-cluster', keys, random: seededRandom };
     const handshake = new OpenerHandshake(identity, '', carriesFrames);
     this.write(handshake.hello);
     let established: Established | undefined;

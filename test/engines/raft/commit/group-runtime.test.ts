@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { CheckedStorage } from '../../../../src/adapters/checked-storage.js';
-import { systemRandom } from '../../../../src/adapters/system-random.js';
 import { decodePeerFrame, encodePeerFrame } from '../../../../src/codec/peer-frame.js';
 import type { PeerFrame } from '../../../../src/core/raft/frame.js';
 import { BackgroundWriter } from '../../../../src/engines/raft/commit/background-writer.js';
@@ -13,6 +12,7 @@ import { knownCluster } from '../../../support/known-cluster.js';
 import { ManualClock } from '../../../support/manual-clock.js';
 import { nobody } from '../../../support/nobody.js';
 import { silentLogger } from '../../../support/open-node.js';
+import { seededRandom } from '../../../support/seeds.js';
 import { waitUntil } from '../../../support/wait-until.js';
 import { Words } from '../replicas-alone.js';
 
@@ -37,7 +37,7 @@ async function openRuntime(store: CrashStore) {
   const runtime = new GroupRuntime({
     cluster: knownCluster('self'),
     hasMissedSplit: () => false,
-    random: systemRandom,
+    random: seededRandom,
     frames,
     storage,
     writes,
