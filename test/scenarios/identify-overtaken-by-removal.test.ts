@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { Calls } from '../../src/api/calls.js';
 import { builtInModel } from '../../src/core/model/built-in-model.js';
 import type { IdentifyRequest } from '../../src/core/people.js';
+import { IDENTITY_AGGREGATE } from '../../src/core/reserved.js';
 import { NodePeople } from '../../src/features/identity/node-people.js';
 import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
 import { Prng } from '../../src/lib/prng.js';
@@ -37,7 +38,7 @@ async function holdIdentify(
     return result;
   };
   const remove: Calls['remove'] = async (removal, context) => {
-    await beforeRemoval?.();
+    if (removal.aggregateType === IDENTITY_AGGREGATE) await beforeRemoval?.();
     return await node.ownCalls.remove(removal, context);
   };
   const model = withReservedAggregates(builtInModel);
