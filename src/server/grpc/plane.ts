@@ -4,10 +4,7 @@ import {
   type ServiceDefinition,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
-import type { PackageDefinition } from '@grpc/proto-loader';
-import { ReflectionService } from '@grpc/reflection';
 import { HealthImplementation } from 'grpc-health-check';
-import { FILE_DESCRIPTORS } from '../../codec/file-descriptors.js';
 import { type Gate, OPEN_GATE } from '../../core/access/gate.js';
 import { RingfoldError } from '../../core/errors.js';
 import { formatHostPort } from '../../lib/host-port.js';
@@ -23,6 +20,7 @@ import { checkLargeSender } from './call-context.js';
 import { GRPC_MESSAGE_BYTES_MAX, meterCalls } from './call-meter.js';
 import { renewConnections } from './connection-renewal.js';
 import { withEncodedRequests } from './encoded-request.js';
+import { addReflection } from './reflection.js';
 
 /**
  * A closing server that has answered all calls closes each connection that is silent for this long. This exceeds a
@@ -158,20 +156,6 @@ class HealthService {
   private publish(): void {
     for (const name of this.names) this.health.setStatus(name, this.isServing ? 'SERVING' : 'NOT_SERVING');
   }
-}
-
-/** Served on every port for gRPC. */
-const STANDARD_SERVICES = [
-  'grpc.health.v1.Health',
-  'grpc.reflection.v1.ServerReflection',
-  'grpc.reflection.v1alpha.ServerReflection',
-];
-
-/** Lets tools such as `grpcurl` discover the service without a copy of the .proto. */
-function addReflection(server: Server, serviceName: string): void {
-  // The package takes what proto-loader loads, and reads nothing of it but the descriptors.
-  const definitions = { all: { fileDescriptorProtos: FILE_DESCRIPTORS } } as unknown as PackageDefinition;
-  new ReflectionService(definitions, { services: [serviceName, ...STANDARD_SERVICES] }).addToServer(server);
 }
 
 /** @limit grpc Calls in progress on one connection. Further calls wait in the client. */
