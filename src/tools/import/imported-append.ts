@@ -55,6 +55,8 @@ export interface NumberedAppend extends ImportedAppend {
   filteredEvents?: number;
   /** Its person was removed at this time, and the import has found that it may be stored all the same. */
   followsRemovalAtMs?: number | undefined;
+  /** With `--identify`: gives the customer its identifiers again after a removal, unless its person is suppressed. */
+  identifyAgain?: () => Promise<'identified' | 'suppressed'>;
   /** How it is counted once it is written; default `written`. */
   writtenAs?: 'corrected';
 }

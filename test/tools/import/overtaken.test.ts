@@ -72,3 +72,14 @@ it('stores the lines of a customer that plain `remove` has deleted', async () =>
   await importOvertaken(() => shop.client.remove(ANA), note(ANA));
   expect(await shop.events(ANA)).toMatchObject([{ type: 'note-added' }]);
 });
+
+it('gives a customer its email address again if a removal has freed it since `--identify`', async () => {
+  const removeCustomer = async () =>
+    shop.client.remove((await shop.client.identify({ email: BEN })).customerId);
+  const file = table([shopifyOrder(BEN, 3, 30)]);
+  expect(await importOvertaken(removeCustomer, file, '--identify')).toMatchObject({ events: 3, failed: 0 });
+  expect(await shop.client.person({ email: BEN })).toMatchObject({
+    state: { orders: { placed: 1 } },
+    customers: [{ kind: 'guest' }],
+  });
+});

@@ -88,8 +88,11 @@ export class GuardedWrites {
     const records = [...groupBy(appends, recordOf).values()];
     const answers = await suppressions.ask(records);
     const dropped: NumberedAppend[] = [];
-    for (const [at, record] of records.entries())
-      if (await suppressions.drops(record, answers[at])) dropped.push(...record);
+    for (const [at, record] of records.entries()) {
+      const isSuppressed = await suppressions.drops(record, answers[at]);
+      // The removal has freed the customer's identifiers. Without them, no access request would find the record.
+      if (isSuppressed || (await record[0]!.identifyAgain?.()) === 'suppressed') dropped.push(...record);
+    }
     return new Set(dropped);
   }
 }

@@ -40,7 +40,7 @@ interface Choice {
 
 /** The real id of the record's customer, or why the record is not stored there. */
 type Outcome =
-  | Pick<NumberedAppend, 'customerId' | 'followsRemovalAtMs'>
+  | Pick<NumberedAppend, 'customerId' | 'followsRemovalAtMs' | 'identifyAgain'>
   | 'suppressed'
   | 'unidentified'
   | RingfoldError;
@@ -201,7 +201,18 @@ export class IdentifyingTarget extends RecordWindows {
     const customerId = this.#realIds.get(chosenId) ?? chosenId;
     for (const reason of new Set(answer.refusals.map((refusal) => refusal.reason)))
       this.tally.remarks.add(refusedIdentifier(reason), { ...record.appends[0]!, customerId });
-    return { customerId, followsRemovalAtMs: removedAtMs(answer) };
+    const isGuest = this.#realIds.has(chosenId) || this.#isGuest(chosenId, record.person);
+    const identifyAgain = async () => {
+      const when = occurrenceOf(record.appends);
+      const again = await this.#parts.identities.identify({ customerId, ...ids }, isGuest, when, chosenId);
+      if (again instanceof RingfoldError) throw again;
+      return isUsable(again) ? 'identified' : 'suppressed';
+    };
+    return { customerId, followsRemovalAtMs: removedAtMs(answer), identifyAgain };
+  }
+
+  #isGuest(chosenId: string, person: NamedRecord['person']): boolean {
+    return isGuestId(chosenId, person) || this.#guestIds.has(chosenId);
   }
 
   /** A stored customer gets the address that is its id before any link, so that the address stays with it after an unlink. */
@@ -219,10 +230,9 @@ export class IdentifyingTarget extends RecordWindows {
     const realId = this.#realIds.get(chosenId);
     // A dry run has not created its customers.
     const customerId = realId === undefined ? chosenId : (!identities.isDryRun && realId) || undefined;
-    const isGuest = isGuestId(chosenId, person) || this.#guestIds.has(chosenId);
     const answer = await identities.identify(
       { customerId, ...ids },
-      isGuest,
+      this.#isGuest(chosenId, person),
       occurrenceOf(appends),
       chosenId,
     );
