@@ -177,6 +177,7 @@ function removedStream(stream: ringfold.internal.TombstoneRow.IStream): RemovedS
     lastRecordedAtMs: stream.lastRecordedAtMs ?? 0,
     index: stream.index ?? 0,
     ...(stream.originIndex && { originIndex: stream.originIndex }),
+    ...(stream.isTakenBack && { isTakenBack: true }),
     ...auditOf(stream),
   };
 }

@@ -153,12 +153,11 @@ export class OwnStreams {
     { type: aggregateType }: Aggregate,
     expectedRevision: number,
     context: CallContext,
-  ): Promise<boolean> {
+  ): Promise<void> {
     try {
       await this.calls.remove({ customerId, aggregateType, expectedRevision }, context);
-      return true;
     } catch (thrown) {
-      return unlessConflict(thrown) ?? false;
+      unlessConflict(thrown);
     }
   }
 }

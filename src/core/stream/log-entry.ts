@@ -88,8 +88,8 @@ export interface RemoveEntry extends EntryBase {
   aggregateType: string | undefined;
   expectedRevision: number | undefined;
   /**
-   * The tombstone records that the whole customer was removed. From feature level 3 on. Together with `aggregateType`, the
-   * entry is refused if the customer has ordinary events or values.
+   * The tombstone records that the whole customer was removed. From feature level 3 on. Together with `aggregateType`, it
+   * records `RemovedStream.isTakenBack` instead, and the entry is refused if the customer has ordinary events or values.
    */
   isOfCustomer: boolean;
 }

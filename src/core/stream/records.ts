@@ -73,6 +73,8 @@ export interface RemovedStream {
   /** As a commit's. Absent also for a removal that a restore took from the ledger. */
   originIndex?: number;
   audit?: RemovalAudit;
+  /** The identity of a customer that had nothing else. Only guarded writes treat that as the customer's removal. */
+  isTakenBack?: boolean;
 }
 
 /** After a recovery, it stands for removed streams whose type is lost. No stream has an empty type. */

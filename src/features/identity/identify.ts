@@ -89,8 +89,13 @@ export class Identification {
     // Another call may have stored events since. Without the identity, no retry and no removal would find them.
     // From feature level 8, the removal checks that again in its own entry.
     if ((await members.presence({ ...member, isIdentified: false }, this.context)) === 'found') return;
-    if (await streams.remove(customerId, identity, member.revision, this.context))
-      await claims.erase(member, this.context);
+    try {
+      await streams.remove(customerId, identity, member.revision, this.context);
+    } finally {
+      // A removal whose answer is lost may have taken effect, and no retry would find the claims.
+      const { revision } = await members.read(customerId, this.context);
+      if (revision === undefined) await claims.erase(member, this.context);
+    }
   }
 
   private async attempt(): Promise<IdentifyResult | undefined> {

@@ -54,7 +54,8 @@ export function applyRemove(
     if (error !== undefined) return { outcome: { kind: 'refused', error }, removed: [] };
   }
   const tombstone = rows.latestTombstone(address);
-  if (entry.isOfCustomer && aggregateType !== undefined && hasOrdinaryData(customer, tombstone)) {
+  const isTakenBack = entry.isOfCustomer && aggregateType !== undefined;
+  if (isTakenBack && hasOrdinaryData(customer, tombstone)) {
     const error = new RingfoldError('REVISION_CONFLICT', 'the customer has events or values');
     return { outcome: { kind: 'refused', error }, removed: [] };
   }
@@ -72,12 +73,13 @@ export function applyRemove(
   if (!isThere && (!entry.isOfCustomer || tombstone === undefined)) return { outcome, removed };
   const digest = rows.digestOf(address);
   const version = rows.versions.at(index);
-  const ofCustomer = entry.isOfCustomer && {
-    customerRemovedIndex: index,
-    customerRemovedVersion: version === index ? undefined : version,
-  };
+  const ofCustomer = entry.isOfCustomer &&
+    !isTakenBack && {
+      customerRemovedIndex: index,
+      customerRemovedVersion: version === index ? undefined : version,
+    };
   rows.putTombstone(batch, address, {
-    ...withRemoved(tombstone, streams, { index, ...audited }),
+    ...withRemoved(tombstone, streams, { index, ...audited, ...(isTakenBack && { isTakenBack }) }),
     ...ofCustomer,
   });
   if (!isThere) return { outcome, removed };
@@ -108,7 +110,7 @@ function hasOrdinaryData(customer: CustomerRecord | undefined, tombstone: Tombst
 function withRemoved(
   before: Tombstone | undefined,
   removed: readonly (StreamHead | RemovedStream)[],
-  removal: Pick<RemovedStream, 'index' | 'audit'>,
+  removal: Pick<RemovedStream, 'index' | 'audit' | 'isTakenBack'>,
 ): Tombstone {
   const streams = new Map((before?.streams ?? []).map((stream) => [stream.aggregateType, stream]));
   for (const { aggregateType, lastRevision, lastRecordedAtMs } of removed) {

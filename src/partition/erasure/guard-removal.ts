@@ -13,7 +13,9 @@ export function guardFailure(
   rows: CustomerRows,
 ): RingfoldError | undefined {
   if (notRemovedAfter === undefined || rows.latest(address)?.hasTombstone === false) return undefined;
-  const removedAtIndex = rows.latestTombstone(address)?.customerRemovedIndex ?? 0;
+  const tombstone = rows.latestTombstone(address);
+  const takenBack = tombstone?.streams.find(({ isTakenBack }) => isTakenBack);
+  const removedAtIndex = Math.max(tombstone?.customerRemovedIndex ?? 0, takenBack?.index ?? 0);
   return removedAtIndex > notRemovedAfter ? removalConflict(address.customerId, removedAtIndex) : undefined;
 }
 

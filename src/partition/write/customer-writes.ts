@@ -96,7 +96,7 @@ export class CustomerWrites {
       actor: featureLevel >= FEATURE_LEVELS.accounts ? call.context.principal : '',
       aggregateType,
       expectedRevision,
-      // An identity goes only with its customer, or nobody could find the events that a concurrent call writes.
+      // An identity must stay if a concurrent call has written events, or nobody could find them.
       isOfCustomer:
         aggregateType === undefined
           ? featureLevel >= FEATURE_LEVELS.customerValues

@@ -74,9 +74,9 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/identify-overtaken-by-removal.test.ts',
     patches: [
       {
-        file: 'src/partition/erasure/apply-remove.ts',
-        find: 'entry.isOfCustomer && {',
-        replace: 'entry.isOfCustomer && aggregateType === undefined && {',
+        file: 'src/partition/erasure/guard-removal.ts',
+        find: 'takenBack?.index ?? 0',
+        replace: '0',
       },
     ],
   },
