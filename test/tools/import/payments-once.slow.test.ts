@@ -9,6 +9,8 @@ import { ImportedShop, shopifyOrder, stripePayment, table } from '../../support/
 
 type Row = Record<string, string>;
 
+const euros = (amount: number) => ({ amountMinor: amount * 100, currency: 'EUR' });
+
 let shop: ImportedShop;
 let email: string;
 /** Each test has a customer and order numbers of its own. */
@@ -231,6 +233,47 @@ describe('a charge', () => {
     const orders = table([shopifyOrder(`other${no}@example.com`, no, 56)]);
     expect(await importAll([payments, orders])).toMatchObject({ paid: 55 });
   });
+
+  it('is another payment if the shop names another charge', async () => {
+    const orders = table([shopifyOrder(email, no, 55, { 'Payment Reference': `ch_${no}_1` })]);
+    expect(await importAll([orders, table([stripePayment(email, `ch_${no}_2`, 55)])])).toMatchObject({
+      paid: 110,
+    });
+  });
+
+  it.each([
+    ['fail', 4, 55],
+    ['skip', 0, 55],
+    ['correct', 0, 50],
+  ])('with another amount follows --on-change %s', async (choice, exitCode, paid) => {
+    const charge = (amount: number) => table([stripePayment(email, `ch_${no}`, amount)]);
+    await shop.import(charge(55));
+    expect(await shop.import(charge(50), '--on-change', choice)).toMatchObject({ exitCode });
+    expect(await shop.sums(email)).toMatchObject({ paid });
+  });
+
+  it('is not taken for a refund that has its key', async () => {
+    const line = (type: string) =>
+      JSON.stringify({
+        customerId: email,
+        key: `k${no}`,
+        type,
+        data: { amount: euros(55) },
+        metadata: { source: 'stripe' },
+      });
+    await shop.import(line('payment-received'));
+    expect(await shop.import(line('payment-refunded'))).toMatchObject({
+      exitCode: 4,
+      output: expect.stringContaining('payment-received became payment-refunded'),
+    });
+  });
+
+  it('is stored with only its own metadata if no other payment is like it', async () => {
+    await shop.import(table([stripePayment(email, `ch_${no}`, 55)]));
+    expect((await shop.events(email)).map(({ metadata }) => metadata)).toEqual([
+      { source: 'stripe', paymentReference: `ch_${no}` },
+    ]);
+  });
 });
 
 describe('a payment of a shop', () => {
@@ -283,5 +326,44 @@ describe('a payment of a shop', () => {
     await shop.client.remove(email);
     expect(await shop.import(files[1]!)).toMatchObject({ exitCode: 1, removedEvents: 1 });
     expect(await importAll(files.toReversed(), '--on-removed', 'restore')).toMatchObject({ paid: 55 });
+  });
+
+  it('is added to a correction that a program has appended', async () => {
+    await shop.client.append(email, { type: 'payment-corrected', data: { amount: euros(3) } });
+    expect(await importAll([table([shopifyOrder(email, no, 55)])])).toMatchObject({ paid: 58 });
+  });
+});
+
+describe('a charge that moves from its payer to the buyer', () => {
+  const payer = () => `payer${no}@example.com`;
+  const charge = (refunded: number) =>
+    table([stripePayment(payer(), `ch_${no}`, 55, { 'Amount Refunded': refunded })]);
+  const order = (buyer = email, number = no) =>
+    shopifyOrder(buyer, number, 55, { 'Payment Reference': `ch_${no}` });
+
+  it('takes a refund along once, even if it has grown', async () => {
+    expect(await importAll([charge(5), charge(12), table([order()])])).toMatchObject({
+      paid: 55,
+      refunded: 12,
+    });
+    expect(await shop.sums(payer())).toMatchObject({ paid: 0, refunded: 0 });
+  });
+
+  it('leaves behind a payment that a program has appended', async () => {
+    await shop.import(charge(0));
+    const data = { orderId: `#${no}`, amount: euros(55) };
+    await shop.client.append(payer(), { type: 'payment-received', data, occurredAt: '2024-10-01T12:00:07Z' });
+    expect(await importAll([table([order()])])).toMatchObject({ paid: 55 });
+    expect(await shop.sums(payer())).toMatchObject({ paid: 55 });
+  });
+
+  it('goes to only one of two buyers who name it', async () => {
+    const other = `other${no}@example.com`;
+    await shop.import(charge(5));
+    for (const turn of ['first', 'again']) {
+      expect(await shop.import(table([order(), order(other, no + 1)]))).toMatchObject({ exitCode: 0 });
+      const sums = await Promise.all([payer(), email, other].map((id) => shop.sums(id)));
+      expect(sums.map(({ refunded }) => refunded).sort(), turn).toEqual([0, 0, 5]);
+    }
   });
 });

@@ -73,12 +73,7 @@ export class OrderOwners {
 
   /** Finds the file's charges and refunds that belong to another customer. */
   async #amongCharges(lines: readonly Line[], streams: StoredStreams): Promise<Stray[]> {
-    const byOrder = await this.#orders.find(lines.flatMap(({ report }) => keysOf(report)));
-    const candidates = candidatesOf(lines, (report) => [
-      ...keysOf(report).flatMap((key) => byOrder.get(key) ?? []),
-      ...this.#payments.customersOf(report),
-    ]);
-    const others = groupBy([...(await streams.read(candidates))], ([{ append }]) => append);
+    const others = groupBy([...(await this.#possibleOwners(lines, streams))], ([{ append }]) => append);
     return lines.flatMap(({ append, report, stream }) => {
       const own = others.get(append) ?? [];
       // In a user's own mapping, a key may be unique only within its customer.
@@ -111,7 +106,35 @@ export class OrderOwners {
         strays.push({ append, stream, ownerId: line.customerId, line });
       }
     }
-    return strays;
+    return await this.#withoutMoved(strays, streams);
+  }
+
+  /** Leaves out the money that an earlier import has given to another buyer. */
+  async #withoutMoved(strays: readonly Stray[], streams: StoredStreams): Promise<Stray[]> {
+    const withdrawn = strays
+      .filter(({ append, stream }) => !StreamSales.of(stream).holdsReport(append.appendId))
+      .map(({ append, stream }) => ({
+        append,
+        stream,
+        report: reportOf(append.appendId, append.events[0]!)!,
+      }));
+    const moved = new Set<NumberedAppend>();
+    for (const [{ append }, stream] of await this.#possibleOwners(withdrawn, streams))
+      if (StreamSales.of(stream).holdsReport(append.appendId)) moved.add(append);
+    return strays.filter(({ append }) => !moved.has(append));
+  }
+
+  /** Reads the other customers who have the order or the reference of a charge. */
+  async #possibleOwners(
+    lines: readonly Line[],
+    streams: StoredStreams,
+  ): Promise<Map<Candidate, StoredStream>> {
+    const byOrder = await this.#orders.find(lines.flatMap(({ report }) => keysOf(report)));
+    const candidates = candidatesOf(lines, (report) => [
+      ...keysOf(report).flatMap((key) => byOrder.get(key) ?? []),
+      ...this.#payments.customersOf(report),
+    ]);
+    return await streams.read(candidates);
   }
 }
 

@@ -34,6 +34,12 @@ export class StreamSales {
     return this.#versions.of(id).appends.length > 0;
   }
 
+  /** Whether the customer has the report, and no import has moved its money to somebody else. */
+  holdsReport(id: string): boolean {
+    const last = statementsOf(this.#versions.of(id)).at(-1);
+    return last !== undefined && amountOf(last)?.amountMinor !== 0;
+  }
+
   /** Whether the customer has an order with a number that the charge names, or a shop's payment with its reference. */
   hasSaleOf(charge: MoneyReport): boolean {
     return this.#find('order', charge.orderNumbers).length > 0 || this.#hasReferenceOf(charge);
