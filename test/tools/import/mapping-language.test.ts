@@ -1,18 +1,25 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { RowGatherer } from '../../../src/tools/import/rows/row-gatherer.js';
+import { jsonTableOf } from '../../../src/tools/import/rows/json-table.js';
+import { ROWS_OF_RECORD_MAX, RowGatherer } from '../../../src/tools/import/rows/row-gatherer.js';
 import { Spool } from '../../../src/tools/import/rows/spool.js';
 import { run } from '../../support/command-line.js';
+import { FakeClient } from '../../support/fake-client.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 /** Imports lines from stdin. */
-async function importing(mapping: object, lines: readonly string[], ...words: string[]) {
+function importing(mapping: object, lines: readonly string[], ...words: string[]) {
+  return importInto(new FakeClient(), mapping, lines, ...words);
+}
+
+async function importInto(client: FakeClient, mapping: object, lines: readonly string[], ...words: string[]) {
   const path = join(await temporaryDirectory(), 'mapping.json');
   await writeFile(path, JSON.stringify(mapping));
   const stdin = `${lines.join('\n')}\n`;
-  const { exitCode, stdout, stderr, client } = await run(['import', '-', '--mapping', path, ...words], {
+  const { exitCode, stdout, stderr } = await run(['import', '-', '--mapping', path, ...words], {
     stdin,
+    client,
   });
   const data = client.log.map((event) => event.data as Record<string, { amountMinor?: number }>);
   const totals = data.map(({ total }) => total?.amountMinor);
@@ -80,6 +87,21 @@ describe('an amount of a record with several rows', () => {
     const { exitCode, printed } = await importing(amountIn('Rate', { times: 'Nights' }), lines);
     expect(exitCode).toBe(2);
     expect(printed).toContain('1.005 has more than the 2 decimals of its currency; "round": true');
+  });
+
+  it('ignores a row without price and quantity', async () => {
+    const lines = ['Bill,Guest,Price,Qty', '1,g,3.00,2', '1,g,,'];
+    expect(await importing(amountIn('Price', { times: 'Qty' }), lines)).toMatchObject({
+      exitCode: 0,
+      totals: [600],
+    });
+  });
+
+  it('is reported as changed even if its first row alone is no valid amount', async () => {
+    const [client, mapping] = [new FakeClient(), amountIn('Sum', { per: 'row' })];
+    await importInto(client, mapping, ['Bill,Guest,Sum', '1,g,3.00']);
+    const { printed } = await importInto(client, mapping, ['Bill,Guest,Sum', '1,g,0.125', '1,g,0.875']);
+    expect(printed).toContain('total.amountMinor: 300 became 100');
   });
 });
 
@@ -157,6 +179,16 @@ describe('rows that are not adjacent', () => {
       'more than 3 records, and their rows are not adjacent',
     );
   });
+
+  it('are not loaded together if they are too many', () => {
+    const gatherer = new RowGatherer((runs) => [[...runs.keys()]]);
+    const names = ['a', 'b', ...Array(ROWS_OF_RECORD_MAX).fill('a')];
+    for (const [at, name] of names.entries())
+      gatherer.add({ lineNumber: at + 1, text: name, cells: [] }, name);
+    const [record] = gatherer.records();
+    gatherer.close();
+    expect([record?.rows.length, record?.rowCount]).toEqual([1, ROWS_OF_RECORD_MAX + 1]);
+  });
 });
 
 describe('a JSON record', () => {
@@ -203,6 +235,29 @@ describe('a JSON record', () => {
     expect(exitCode).toBe(2);
     expect(printed).toContain('no field "user.id" for the customer');
   });
+
+  it('keeps the stored event if an earlier version has dropped its object', async () => {
+    const client = new FakeClient();
+    const lines = [JSON.stringify({ Bill: 1, Guest: 'g', Room: { floor: 2 } })];
+    await importInto(client, bills({}), lines);
+    const { exitCode, data, printed } = await importInto(client, bills({ room: 'Room' }), lines);
+    expect([exitCode, data]).toEqual([0, [{}]]);
+    expect(printed).toContain('the stored data stays');
+  });
+
+  it('has no column for a path of more than 300 characters', () => {
+    const longest = 'a'.repeat(300);
+    expect(jsonTableOf([{ [longest]: 1, [`${longest}a`]: 2 }]).names).toEqual([longest]);
+  });
+
+  it('that is broken is refused with the row that continues it, and the others are imported', async () => {
+    const bill = (Bill?: number) => JSON.stringify({ Bill, Guest: 'g', Sum: 3 });
+    const lines = [bill(1), '{"Bill":2,', bill(), bill(3)];
+    expect(await importing(amountIn('Sum'), lines, '--keep-going')).toMatchObject({
+      exitCode: 1,
+      totals: [300, 300],
+    });
+  });
 });
 
 describe('the example for invoice lines', () => {
@@ -241,5 +296,58 @@ describe('the example for invoice lines', () => {
       ],
     ]);
     expect(printed).toContain('1 row without a customer');
+  });
+});
+
+describe('a record', () => {
+  it('without a customer is left out even if it cannot be read', async () => {
+    expect(await importing(amountIn('Sum'), ['Bill,Guest,Sum', '1,,much', '2,g,3.00'])).toMatchObject({
+      exitCode: 0,
+      totals: [300],
+    });
+  });
+
+  it.each([
+    [{ below: 1 }, '1'],
+    [{ above: 1 }, '2'],
+  ])('counts an empty cell as zero in the condition %j', async (condition, bill) => {
+    const mapping = bills({ bill: 'Bill' }, { when: [{ column: 'Sum', ...condition }] });
+    expect(await importing(mapping, ['Bill,Guest,Sum', '1,g,', '2,g,3'])).toMatchObject({
+      exitCode: 0,
+      data: [{ bill }],
+    });
+  });
+
+  it('is left out with the name of the empty column that a condition needs', async () => {
+    const mapping = bills({}, { when: [{ column: 'Sum', given: true }] });
+    expect((await importing(mapping, ['Bill,Guest,Sum', '1,g,'])).printed).toContain('1 row without "Sum"');
+  });
+
+  it.each([
+    ['integer', '7'],
+    ['country', 'DE'],
+    ['date', '2024-03-01'],
+  ])('is a bad line if an item of its list is no %s', async (as, valid) => {
+    const mapping = bills({ extra: { item: true, as } }, { forEach: { column: 'Extras' } });
+    const { exitCode, printed, log } = await importing(
+      mapping,
+      ['Bill,Guest,Extras', '1,g,unknown', `2,g,${valid}`],
+      '--keep-going',
+    );
+    expect(printed).toContain('line 2: column "Extras": "unknown"');
+    expect([exitCode, log.length]).toEqual([1, 1]);
+  });
+
+  it('keeps a long text in the field "items" of an order', async () => {
+    const items = 'tea;'.repeat(2000);
+    const mapping = { ...bills({ items: 'Items' }, { type: 'order-placed' }), aggregate: 'customer' };
+    expect((await importing(mapping, ['Bill,Guest,Items', `1,g,${items}`])).data).toEqual([{ items }]);
+  });
+
+  it('with too many rows is refused as a whole', async () => {
+    const lines = ['Bill,Guest,Sum', ...Array(ROWS_OF_RECORD_MAX + 1).fill('1,g,1'), '2,g,3'];
+    const { totals, printed } = await importing(amountIn('Sum', { per: 'row' }), lines, '--keep-going');
+    expect(totals).toEqual([300]);
+    expect(printed).toContain('line 2: more than 10000 rows belong to it');
   });
 });

@@ -14,7 +14,7 @@ import { type KeyedEvent, keyPart } from './keyed-event.js';
 import type { MappedRecord } from './mapped-record.js';
 import type { MappedEvent } from './mapping.js';
 import { type NamedMapping, READY_MAPPING_NAMES } from './ready/index.js';
-import { evaluateAll, holds, type Scope } from './values.js';
+import { evaluateAll, holds, type Item, type Scope } from './values.js';
 
 /** A generous estimate of an event's size on the wire, without its data. */
 const EVENT_BYTES = 300;
@@ -132,16 +132,17 @@ function reasonForNoEvent(scope: Scope, events: readonly MappedEvent[]): string 
     : `whose "${cells.column}" meets no condition`;
 }
 
-function itemsOf(record: MappedRecord, { forEach }: MappedEvent): string[] {
-  if (forEach === undefined) return [''];
-  const items = record.each(forEach.column, (text) => text.split(forEach.separator)).flat();
-  return [...new Set(items.map((item) => item.trim()).filter(Boolean))];
+function itemsOf(record: MappedRecord, { forEach }: MappedEvent): (Item | undefined)[] {
+  if (forEach === undefined) return [undefined];
+  const { column = '', texts = [] } = record.cells(forEach.column) ?? {};
+  const items = texts.flatMap((text) => text.split(forEach.separator));
+  return [...new Set(items.map((item) => item.trim()).filter(Boolean))].map((text) => ({ column, text }));
 }
 
 function newEvent(event: MappedEvent, scope: Scope): KeyedEvent {
-  const { record, item = '' } = scope;
+  const { record, item } = scope;
   const key = event.key.replace(COLUMN_IN_KEY, (_, name: string) =>
-    name === 'item' ? item : keyPart(record, name),
+    name === 'item' ? (item?.text ?? '') : keyPart(record, name),
   );
   const occurredAt = event.time === undefined ? undefined : record.date(event.time);
   const formerData = () => formerDataOf(event, scope);

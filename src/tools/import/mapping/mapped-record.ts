@@ -212,7 +212,11 @@ function shown(text: string): string {
 }
 
 /** @throws BadCell that names the column and shows its text */
-function parsed<Result>({ column }: Cells, text: string, parse: (text: string) => Result): Result {
+export function parsed<Result>(
+  { column }: Pick<Cells, 'column'>,
+  text: string,
+  parse: (text: string) => Result,
+): Result {
   try {
     return parse(text);
   } catch (thrown) {

@@ -1,5 +1,6 @@
 import Big from 'big.js';
 import type { Money } from '../../../core/model/customer-events.js';
+import { assert } from '../../../lib/assert.js';
 import { parseKeepingDigits } from '../../../lib/exact-json.js';
 import { counted } from '../../../lib/printable.js';
 import { BadLine } from '../imported-append.js';
@@ -7,10 +8,16 @@ import type { Names } from '../table/columns.js';
 import { CellError, codeOf, EMAIL } from './cells.js';
 import { countryCode } from './countries.js';
 import { parseDate } from './dates.js';
-import { type MappedRecord, sumOf } from './mapped-record.js';
+import { type MappedRecord, parsed, sumOf } from './mapped-record.js';
 import type { AmountValue, CellKind, Condition, Per, Value } from './mapping.js';
 import { moneyOf, priceOf, roundedMoneyOf } from './minor-units.js';
 import { labelOf, plainWord, yesOrNo } from './words.js';
+
+/** An item of the list in a cell. */
+export interface Item {
+  readonly column: string;
+  readonly text: string;
+}
 
 /** What the values of a mapping are computed from. */
 export interface Scope {
@@ -18,7 +25,7 @@ export interface Scope {
   /** Whether a column has a number for each row or one for the record. Undefined if the file does not show it. */
   readonly perOf?: (column: string) => Per | undefined;
   /** The item of `forEach` that the event is about. */
-  readonly item?: string;
+  readonly item?: Item;
   /** The record is one row of a `list`. */
   readonly isInList?: boolean;
   /** Reads as earlier versions did: they took an amount from the first row and dropped objects. */
@@ -33,7 +40,7 @@ const PER_REMEDY =
  * @throws BadLine
  */
 export function evaluate(value: Value, scope: Scope): unknown {
-  const { record } = scope;
+  const { record, item } = scope;
   if (typeof value === 'string') return cellValue(scope, value);
   if ('column' in value) return cellValue(scope, value.column, value.as);
   if ('join' in value) {
@@ -42,7 +49,10 @@ export function evaluate(value: Value, scope: Scope): unknown {
   }
   if ('sum' in value) return count(record, value.sum, value.negate) ?? value.default;
   if ('amount' in value) return money(value, scope);
-  if ('item' in value) return cast(record, scope.item ?? '', value.as);
+  if ('item' in value)
+    return item
+      ? parsed(item, item.text, (text) => cast(record, text, value.as))
+      : cast(record, '', value.as);
   if ('value' in value) return value.value;
   if ('list' in value) return list(value.list, scope);
   if ('firstOf' in value) {
@@ -180,7 +190,7 @@ function money(value: AmountValue, scope: Scope): Money | undefined {
   try {
     return (value.round ? roundedMoneyOf : isInList ? priceOf : moneyOf)(amount, currency);
   } catch (thrown) {
-    if (!(thrown instanceof CellError)) throw thrown;
+    assert(thrown instanceof CellError, 'only its size or its decimals keep an amount from being money');
     const remedy = /decimals/.test(thrown.message) ? '; "round": true in the mapping rounds it' : '';
     const { column } = record.cells(value.amount)!;
     throw new BadLine(`column "${column}": the amount ${amount.toFixed()} ${thrown.message}${remedy}`);

@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { RingfoldError } from '../../../core/errors.js';
 import { BadLine } from '../imported-append.js';
 import { recordAmountsOf } from '../mapping/column-roles.js';
+import type { MappedRecord } from '../mapping/mapped-record.js';
 import type { ReadItem, ReadLines } from '../read-lines.js';
 import type { Names } from '../table/columns.js';
 import { AmountEvidence } from './amount-evidence.js';
@@ -78,12 +79,17 @@ async function* mapGathered(
 }
 
 function nameOf(row: Row, rowsOf: Names, mapper: RecordMapper): string {
+  // Broken JSON is a record of its own.
+  return readableRecordOf([row], mapper)?.text(rowsOf) ?? `\0${row.lineNumber}`;
+}
+
+/** Returns undefined for broken JSON, which is refused later, when it is mapped. */
+function readableRecordOf(rows: readonly Row[], mapper: RecordMapper): MappedRecord | undefined {
   try {
-    return mapper.recordOf([row]).text(rowsOf);
+    return mapper.recordOf(rows);
   } catch (thrown) {
     if (!(thrown instanceof BadLine)) throw thrown;
-    // Broken JSON is a record of its own.
-    return `\0${row.lineNumber}`;
+    return undefined;
   }
 }
 
@@ -97,7 +103,10 @@ async function* mapRecords(
   );
   const evidence = new AmountEvidence(open.map(({ amount }) => amount));
   for (const records of open.length === 0 ? [] : chunksOf(gatherer)) {
-    for (const { rows } of records) if (rows.length > 1) evidence.add(mapper.recordOf(rows));
+    for (const { rows } of records) {
+      const record = rows.length > 1 ? readableRecordOf(rows, mapper) : undefined;
+      if (record !== undefined) evidence.add(record);
+    }
     // The import can stop between chunks.
     yield { items: [], lineCount: 0 };
   }
