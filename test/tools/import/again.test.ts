@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { AppendIds, followingId } from '../../../src/tools/import/append-ids.js';
 import { run } from '../../support/command-line.js';
 import { FakeClient } from '../../support/fake-client.js';
 
@@ -24,7 +25,6 @@ async function importing(client: FakeClient, lines: readonly Line[], ...words: s
 const typesIn = ({ log }: FakeClient) => log.map(({ type }) => type);
 const appendIdOfAnImportWithoutKeys = async (line: Line): Promise<FakeClient> => {
   // A note has no key of its own, so its id follows from its content, as that of an order once did.
-  const { AppendIds } = await import('../../../src/tools/import/append-ids.js');
   const { canonicalJson } = await import('../../../src/tools/import/canonical-json.js');
   const client = new FakeClient();
   const { appendId } = new AppendIds('').next(canonicalJson(line));
@@ -145,4 +145,107 @@ describe('events of a customer who was removed', () => {
     expect(await importing(client, lines)).toMatchObject({ exitCode: 0, repeatedEvents: 2 });
     expect(typesIn(client)).toEqual(['order-placed', 'tagged']);
   });
+});
+
+describe('--on-change correct', () => {
+  const money = (amountMinor: number, currency = 'EUR') => ({ amountMinor, currency });
+  const event = (type: string, data: object) => ({ type, data });
+  const placed = (orderId: string, total: object) => event('order-placed', { orderId, itemCount: 1, total });
+  const paid = (amount: object, more = {}) => event('payment-received', { amount, ...more });
+  const refunded = (amount: object, more = {}) => event('payment-refunded', { amount, ...more });
+  const earned = (points: number, more = {}) => event('loyalty-points-earned', { points, ...more });
+  const keyed = (line: Line) => [{ customerId: 'mia', key: 'k', ...line }];
+  const CORRECT = ['--on-change', 'correct'];
+
+  async function correcting(before: Line, now: Line, client = new FakeClient()) {
+    await importing(client, keyed(before));
+    const { length } = client.log;
+    const summary = await importing(client, keyed(now), ...CORRECT);
+    return { ...summary, added: client.log.slice(length).map(({ type, data }) => ({ type, data })) };
+  }
+
+  it.each<[string, Line, Line, object[]]>([
+    ['a higher refund', refunded(money(5)), refunded(money(8)), [refunded(money(3))]],
+    ['fewer points', earned(8), earned(5), [event('loyalty-points-spent', { points: 3 })]],
+    [
+      'a payment in another currency',
+      paid(money(5)),
+      paid(money(8, 'USD')),
+      [money(-5), money(8, 'USD')].map((amount) => event('payment-corrected', { amount })),
+    ],
+    [
+      'one of two events',
+      { events: [paid(money(5)), earned(5)] },
+      { events: [paid(money(5)), earned(8)] },
+      [earned(3)],
+    ],
+  ])('appends the difference for %s', async (_, before, now, added) => {
+    expect(await correcting(before, now)).toMatchObject({ exitCode: 0, added });
+  });
+
+  it.each<[string, Line, Line]>([
+    ['type: payment-received became payment-refunded', paid(money(5)), refunded(money(8))],
+    ['orderId: "A" became "B"', placed('A', money(5)), placed('B', money(8))],
+    ['orderId: nothing became "B"', paid(money(5)), paid(money(8), { orderId: 'B' })],
+    ['amount.amountMinor: 8 became 5', refunded(money(8)), refunded(money(5))],
+    ['amount.currency: "EUR" became "USD"', refunded(money(5)), refunded(money(8, 'USD'))],
+    ['reason: nothing became "late"', refunded(money(5)), refunded(money(5), { reason: 'late' })],
+    ['reason: nothing became "gift"', earned(5), earned(5, { reason: 'gift' })],
+    ['name: "Mia" became nothing', event('registered', { name: 'Mia' }), event('registered', {})],
+    ['it had 2 events and has 1', { events: [earned(5), earned(5)] }, earned(8)],
+    ['points: 5 became 8', { ...earned(5), aggregate: 'club' }, { ...earned(8), aggregate: 'club' }],
+  ])('has no event for the change %s', async (difference, before, now) => {
+    const { exitCode, stderr, added } = await correcting(before, now);
+    expect([exitCode, added]).toEqual([4, []]);
+    const { message } = JSON.parse(stderr).error;
+    expect(message).toContain('no event corrects that');
+    expect(message).toContain(difference);
+  });
+
+  it('adds nothing if another import makes the correction first', async () => {
+    const client = new FakeClient();
+    const [read, appendMany] = [vi.spyOn(client, 'read'), client.appendMany.bind(client)];
+    client.appendMany = async (...given) => {
+      const hasCompared = read.mock.calls.some(([, options]) => options?.limit === undefined);
+      if (hasCompared) {
+        client.appendMany = appendMany;
+        await importing(client, keyed(earned(8)), ...CORRECT);
+      }
+      return await appendMany(...given);
+    };
+    expect(await correcting(earned(5), earned(8), client)).toMatchObject({
+      exitCode: 0,
+      repeatedEvents: 1,
+      added: [earned(3)],
+    });
+  });
+
+  it('corrects an event at most 1000 times', async () => {
+    const client = new FakeClient();
+    await importing(client, keyed(earned(1)));
+    for (let number = 1; number < 1000; number++) {
+      const metadata = { correctedTo: [earned(number + 1)] };
+      await client.append(
+        'mia',
+        { ...earned(1), metadata },
+        { appendId: followingId(client.log[0]!.appendId, 'correction', number) },
+      );
+    }
+    expect(await importing(client, keyed(earned(1001)), ...CORRECT)).toMatchObject({ correctedEvents: 1 });
+    expect((await importing(client, keyed(earned(1002)), ...CORRECT)).stderr).toContain(
+      'it was corrected 1000 times',
+    );
+    expect(client.log).toHaveLength(1001);
+    expect(await importing(client, keyed(earned(1001)))).toMatchObject({ exitCode: 0, repeatedEvents: 1 });
+  });
+});
+
+it("does not look for earlier imports of a new customer's orders, even in later batches", async () => {
+  const client = new FakeClient();
+  await importing(
+    client,
+    Array.from({ length: 600 }, (_, at) => order(1, { data: { orderId: `B-${at}` } })),
+  );
+  expect(client.batchSizes.length).toBeGreaterThan(1);
+  expect(client.batchSizes.reduce((sum, size) => sum + size)).toBe(600);
 });

@@ -37,7 +37,7 @@ export class RecordedStatements {
   async read(append: ImportedAppend, firstRevision: bigint): Promise<Recorded> {
     let last: bigint | undefined;
     let corrections = 0;
-    for (;;) {
+    while (corrections < CORRECTIONS_MAX) {
       const next = await this.#findCorrection(append, corrections + 1);
       if (next === undefined) break;
       last = next;
@@ -50,7 +50,6 @@ export class RecordedStatements {
 
   /** Returns the appends that were corrected after their first version, which matches the file, was stored. */
   async correctedAmong<Append extends ImportedAppend>(appends: readonly Append[]): Promise<Set<Append>> {
-    if (appends.length === 0) return new Set();
     const questions = appends.map((append) => question(append, correctionId(append, 1)));
     const outcomes = await this.#client.appendMany(questions, this.#callOptions);
     return new Set(appends.filter((_, at) => firstRevisionOf(outcomes[at]!) !== undefined));
@@ -62,6 +61,10 @@ export class RecordedStatements {
     { corrections }: Recorded,
     events: readonly NewEvent[],
   ): Promise<void> {
+    if (corrections >= CORRECTIONS_MAX) {
+      const message = `it was corrected ${CORRECTIONS_MAX} times, which is the most; append an event for the difference`;
+      throw new RingfoldError('RESOURCE_EXHAUSTED', message);
+    }
     // The items have their own event, and a second copy might not fit into the request.
     const correctedTo = append.events.map(({ type, data }) => withoutItems({ type, data }));
     const { customerId, aggregate } = append;
@@ -76,10 +79,6 @@ export class RecordedStatements {
   }
 
   async #findCorrection(append: ImportedAppend, number: number): Promise<bigint | undefined> {
-    if (number > CORRECTIONS_MAX) {
-      const message = `it was corrected ${CORRECTIONS_MAX} times, which is the most; append an event for the difference`;
-      throw new RingfoldError('RESOURCE_EXHAUSTED', message);
-    }
     const questions = [question(append, correctionId(append, number))];
     const [outcome] = await this.#client.appendMany(questions, this.#callOptions);
     return firstRevisionOf(outcome!);
