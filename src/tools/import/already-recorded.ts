@@ -7,6 +7,7 @@ import type { ImportedAppend } from './imported-append.js';
  * Finds the exported appends whose events are already stored exactly. The append id is not enough: the node compares
  * requests, and the original request may have omitted the version and time that the export states. An export keeps a
  * customer's lines together, so consecutive appends are checked with one read.
+ * @param appends each has an `exportedRevision`
  */
 export async function alreadyRecorded<Append extends ImportedAppend>(
   client: ImportStore,
@@ -30,7 +31,6 @@ export async function alreadyRecorded<Append extends ImportedAppend>(
 function runsOf<Append extends ImportedAppend>(appends: readonly Append[]): Append[][] {
   const runs: Append[][] = [];
   for (const append of appends) {
-    if (append.exportedRevision === undefined) continue;
     const run = runs.at(-1);
     if (run !== undefined && follows(run.at(-1)!, append)) run.push(append);
     else runs.push([append]);

@@ -136,9 +136,7 @@ export function changedError(difference: string): RingfoldError {
 
 /** Whether the line is unchanged, but an earlier version of Ringfold read it differently. */
 function wasMisread(stored: readonly Statement[], { events, formerData }: NumberedAppend): boolean {
-  const data = formerData?.();
-  if (data === undefined) return false;
-  const former = [withoutItems({ type: events[0]!.type, data })];
+  const former = [withoutItems({ type: events[0]!.type, data: formerData?.() })];
   return changeOf(stored, former) === undefined && changeOf(events, former) !== undefined;
 }
 

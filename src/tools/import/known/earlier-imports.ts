@@ -26,7 +26,6 @@ export class EarlierImports {
   async among<Append extends ImportedAppend>(batch: readonly Append[]): Promise<Map<Append, bigint>> {
     const found = new Map<Append, bigint>();
     const keyed = batch.filter(({ contentAppendId }) => contentAppendId !== undefined);
-    if (keyed.length === 0) return found;
     await this.#lookUp(keyed);
     const candidates = keyed.filter((append) => this.#isOlder.get(streamOf(append)) !== false);
     if (candidates.length === 0) return found;

@@ -38,7 +38,6 @@ export class ListComparison implements Comparison {
   async decide(batch: readonly NumberedAppend[], streams: StoredStreams) {
     const decisions = new Map<NumberedAppend, Decision>();
     const rows = batch.filter(({ row }) => row !== undefined);
-    if (rows.length === 0) return decisions;
     const stored = await streams.readIfAllowed(rows);
     const removed = rows.filter((append) => stored?.get(append)?.status === 'removed');
     for (const append of await this.#importedBefore(removed)) decisions.set(append, 'removed');

@@ -251,7 +251,6 @@ export class PersonResolver {
   #remember(customerId: string, record: PersonRecord): void {
     const { number, phone } = record.person;
     const order = orderKeyOf(record);
-    if (number === '' && phone === '' && order === '') return;
     const customer = customerOfFile(customerId, record.person);
     if (order !== '' && !this.#byOrder.has(order)) this.#byOrder.set(order, customer);
     if (number === '' && phone === '') return;

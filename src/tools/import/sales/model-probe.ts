@@ -42,7 +42,6 @@ export class ModelProbe {
 
   /** @throws a retryable error, which says nothing about the events */
   async ask(appends: readonly NumberedAppend[]): Promise<Support[]> {
-    if (appends.length === 0) return [];
     const questions = appends.map((append) => question(append, append.appendId));
     const outcomes = await this.#store.appendMany(questions, this.#callOptions);
     return outcomes.map((outcome) => (outcome.ok ? 'yes' : supportIn(outcome.error)));

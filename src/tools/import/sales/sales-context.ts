@@ -45,6 +45,8 @@ export function passedOn(append: NumberedAppend, { appendId }: Versions): Decisi
 }
 
 export function hasOtherTime(stored: RecordedEvent, { occurredAt }: NewEvent): boolean {
-  if (occurredAt === undefined) return false;
-  return Math.abs(new Date(occurredAt).getTime() - stored.occurredAt.getTime()) > TIME_TOLERANCE_MS;
+  return (
+    occurredAt !== undefined &&
+    Math.abs(new Date(occurredAt).getTime() - stored.occurredAt.getTime()) > TIME_TOLERANCE_MS
+  );
 }
