@@ -1,5 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
+import { DryRunStore } from '../../../src/tools/import/dry-run/dry-run-store.js';
+import { collect } from '../../support/collect.js';
 import { run } from '../../support/command-line.js';
 import { FakeClient } from '../../support/fake-client.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
@@ -112,5 +114,64 @@ describe('import --dry-run', () => {
     expect({ exitCode, ...JSON.parse(stdout) }).toMatchObject({ exitCode: 0, events: 1 });
     expect(stdout + stderr).toContain('not compared with a store');
     expect(client.batchSizes).toEqual([]);
+  });
+
+  it('refuses a line of an export whose time was changed', async () => {
+    await files.import([order('abe', 'A-1', 5)]);
+    const line = (await exported()).split('\n').find((one) => one.includes('"abe"'))!;
+    expect(await foreseen([line.replace('2025-02-03', '2025-02-04')])).toMatchObject({
+      exitCode: 4,
+      failed: 1,
+    });
+  });
+
+  it('ignores an event that another writer stores at a planned revision', async () => {
+    const tagged = (name: string) => ({ type: 'tagged', data: { tag: name } });
+    const store = new DryRunStore(files.client, {});
+    await files.client.append('bea', tagged('stored'));
+    await store.appendMany([
+      { customerId: 'bea', events: [tagged('planned')], appendId: '7c0e6a3e-52a1-4f7e-9a39-0f6d5c1e2b11' },
+    ]);
+    await files.client.append('bea', tagged('later'));
+    expect(await collect(store.read('bea'))).toMatchObject([tagged('stored'), tagged('planned')]);
+  });
+
+  it('works for an account that may not read', async () => {
+    const client = new FakeClient();
+    client.getMany = () => Promise.reject(new RingfoldError('PERMISSION_DENIED', 'it may only append'));
+    const { exitCode, stdout } = await run(['import', '-', '--dry-run', '--json'], {
+      stdin: tag('cy'),
+      client,
+    });
+    expect({ exitCode, ...JSON.parse(stdout) }).toMatchObject({ exitCode: 0, events: 1 });
+  });
+
+  it('does without a node whose lookups fail as unavailable', async () => {
+    const client = new FakeClient();
+    client.getMany = async () => [{ status: 'failed', error: new RingfoldError('UNAVAILABLE', 'no leader') }];
+    const { stdout } = await run(['import', '-', '--dry-run', '--json'], { stdin: tag('cy'), client });
+    expect(stdout).toContain('not compared with a store');
+  });
+
+  it('does not hide a mistake in the settings of the connection', async () => {
+    const connectError = new RingfoldError('INVALID_ARGUMENT', 'the address has no port');
+    expect(await run(['import', '-', '--dry-run'], { stdin: tag('cy'), connectError })).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining('the address has no port'),
+    });
+  });
+
+  it.each([
+    [{ data: {} }, 1],
+    [{ type: 'taged' }, 1],
+    [{ type: 'horoscope-cast' }, 0],
+    [{ data: {}, aggregate: 'photo' }, 0],
+  ])('without a node, judges only events of the built-in model: %j', async (more, failed) => {
+    const connectError = new RingfoldError('UNAVAILABLE', 'nobody listens');
+    const { stdout } = await run(['import', '-', '--dry-run', '--json'], {
+      stdin: tag('cy', more),
+      connectError,
+    });
+    expect(JSON.parse(stdout)).toMatchObject({ failed, events: 1 - failed });
   });
 });

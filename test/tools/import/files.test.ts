@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
@@ -102,4 +102,12 @@ describe('a file that cannot be read', () => {
       'no encoding klingon',
     );
   });
+});
+
+it('does not write refused lines into the file that is imported', async () => {
+  const path = join(await temporaryDirectory(), 'events.jsonl');
+  await writeFile(path, `${LINES}broken\n`);
+  const { stderr } = await run(['import', path, '--refused', path]);
+  expect(stderr).toContain('refused lines cannot go into the file that is imported');
+  expect(await readFile(path, 'utf8')).toBe(`${LINES}broken\n`);
 });

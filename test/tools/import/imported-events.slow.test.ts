@@ -100,3 +100,14 @@ it('before the upgrade an import is unmarked and says so, and afterwards it is s
   await command(['import', '-'], FILE);
   expect(await marksOf('ana')).toEqual([undefined]);
 });
+
+it('an import warns that `imported: false` does not leave out the unmarked events of an export', async () => {
+  const { client, command } = await start();
+  await client.append('ana', TAGGED);
+  const { stdout } = await command(['export']);
+  await using _live = client.consume('live', { imported: false }, () => undefined);
+  await expect.poll(() => client.consumers.list()).toHaveLength(1);
+  expect((await command(['import', '-'], stdout)).notes).toContain(
+    'The consumer live can get events of this export',
+  );
+});

@@ -89,6 +89,13 @@ describe('a line of jsonl', () => {
   it.each([
     ['', 'it is not JSON'],
     ['{"customerId":"alice","type":"tag', 'it is not JSON'],
+    ['// customers', 'it is not JSON but a comment'],
+    ['{“customerId”:“alice”}', 'its quotes are typographic'],
+    ["{'customerId':'alice'}", 'stand in double quotes'],
+    ['{"customerId":None}', 'a value like NaN or None'],
+    ['{"data":12345678901234567891,}', '12345678901234567891'],
+    [{}, 'customerId: invalid input'],
+    [{ ...short, occurredAt: ['2026-01-31'] }, 'occurredAt: '],
     ['[1]', 'it is not a JSON object'],
     ['null', 'it is not a JSON object'],
     [{ ...short, customerId: '' }, 'customerId: it is empty'],

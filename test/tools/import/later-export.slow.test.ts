@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ORDER_ITEMS_MAX } from '../../../src/core/model/customer-events.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
-import { ImportedShop, shopifyOrder, table } from '../../support/shop-exports.js';
+import { ImportedShop, shopifyOrder, stripePayment, table } from '../../support/shop-exports.js';
+import { storeUnmarked } from './earlier-version.js';
 
 let shop: ImportedShop;
 let email: string;
@@ -145,6 +146,19 @@ describe('a later export of a shop', () => {
     expect(await shop.import(exported(90, { 'Refunded Amount': 25 }))).toMatchObject({ exitCode: 0 });
     expect(await shop.sums(email)).toMatchObject({ orders: 1, paid: 90, refunded: 25 });
   });
+
+  it('as event lines is not suspected of lacking a cancellation', async () => {
+    const data = { orderId: `#${no}`, itemCount: 1, total: { amountMinor: 900, currency: 'EUR' } };
+    const file = ['order-placed', 'order-cancelled']
+      .map((type) => JSON.stringify({ customerId: email, type, data, metadata: { source: 'shopify' } }))
+      .join('\n');
+    await shop.import(file);
+    expect(await shop.import(file)).toMatchObject({
+      exitCode: 0,
+      repeatedEvents: 2,
+      reconciliation: { remarks: [] },
+    });
+  });
 });
 
 describe('the items of an order', () => {
@@ -214,4 +228,81 @@ describe('the items of an order', () => {
       await copy.close();
     }
   });
+
+  it.each([
+    ['a quantity as text', { name: 'Pot', quantity: '2' }],
+    ['an empty field', { name: 'Pot', quantity: 2, sku: '' }],
+  ])('are mended if they have %s', async (_, item) => {
+    expect(await shop.import(order([item]))).toMatchObject({ exitCode: 0 });
+    expect(Object((await shop.events(email))[0]?.data).items).toEqual(pots);
+  });
+
+  it('that are not valid make only a bad line, also for a stored customer', async () => {
+    await shop.client.append(email, { type: 'tagged', data: { tag: 'vip' } });
+    const file = `${order([{ name: 'Pot' }])}\n${order().replace('A-1', 'A-2')}`;
+    expect(await shop.import(file, '--keep-going')).toMatchObject({ exitCode: 1, failed: 1, events: 1 });
+  });
+});
+
+describe('an order that was counted as one item', () => {
+  const NO_ITEMS = { 'Lineitem name': '', 'Lineitem price': '' };
+
+  it.each([
+    ['with', {}, ['3 Basket']],
+    ['without', NO_ITEMS, undefined],
+  ])('gets its count from an export %s items', async (_, more, items) => {
+    await shop.import(exported(90, NO_ITEMS));
+    expect(await shop.import(exported(90, { ...more, 'Lineitem quantity': 3 }))).toMatchObject({
+      exitCode: 0,
+    });
+    expect(await shop.sums(email)).toMatchObject({ orders: 1, items: 3, placed: 90 });
+    expect(await shop.items(email)).toEqual(items);
+  });
+
+  it('keeps its count if it is cancelled', async () => {
+    const cancelled = { ...NO_ITEMS, 'Cancelled at': '2024-10-09 08:00:00 +0000' };
+    await shop.import(exported(90, cancelled));
+    expect(await shop.import(exported(90, { ...cancelled, 'Lineitem quantity': 3 }))).toMatchObject({
+      exitCode: 0,
+      events: 0,
+      output: expect.stringContaining('item-count-stays'),
+    });
+    expect(await shop.sums(email)).toMatchObject({ items: 0 });
+  });
+});
+
+describe('a higher amount that an earlier version has stored', () => {
+  const charge = (amount: number) => table([stripePayment(email, `ch_${no}`, amount)]);
+  const storeUndated = (file: string) =>
+    storeUnmarked(shop.client, file, (event) => ({ ...event, occurredAt: undefined }));
+
+  it.each([
+    [5500, 0, 55],
+    [550, 4, 550],
+  ])('is corrected only if cents were read as euros: %i', async (stored, exitCode, paid) => {
+    await storeUndated(charge(stored));
+    expect(await shop.import(charge(55))).toMatchObject({ exitCode });
+    expect(await shop.sums(email)).toMatchObject({ paid });
+  });
+
+  it("stays if it is the user's own correction", async () => {
+    await storeUndated(charge(60));
+    await shop.import(charge(5500), '--on-change', 'correct');
+    expect(await shop.import(charge(55))).toMatchObject({ exitCode: 4 });
+    expect(await shop.sums(email)).toMatchObject({ paid: 5500 });
+  });
+
+  it.each([
+    ['2024-10-01', 0, 30],
+    ['2024-10-08', 4, 90],
+  ])(
+    'is corrected for a partly paid order, unless the rest was paid later: %s',
+    async (day, exitCode, paid) => {
+      await storeUnmarked(shop.client, exported(90, { 'Paid at': `${day} 12:00:05 +0000` }));
+      expect(
+        await shop.import(exported(90, { 'Financial Status': 'partially_paid', 'Outstanding Balance': 60 })),
+      ).toMatchObject({ exitCode });
+      expect(await shop.sums(email)).toMatchObject({ paid });
+    },
+  );
 });

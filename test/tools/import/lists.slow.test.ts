@@ -153,6 +153,44 @@ describe('a newer export of a list', () => {
     await importing(list('h@lists.test', { tags: 'gold' }));
     expect(await hasConsent('h@lists.test')).toBe(false);
   });
+
+  it('does not withdraw a consent from elsewhere with an empty cell', async () => {
+    const email = 'empty-consent@example.com';
+    await append(email, { type: 'consent-given', data: PURPOSE });
+    await importing(list(email, { yes: '' }));
+    expect(await hasConsent(email)).toBe(true);
+  });
+
+  it.each([
+    ['lacks', ''],
+    ['repeats', '+4930555002'],
+  ])('changes nothing if it %s a phone number that a program has set', async (how, phone) => {
+    const email = `${how}-phone@example.com`;
+    await importing(list(email, { phone: '+4930555001' }));
+    await append(email, { type: 'phone-changed', data: { phone: '+4930555002' } });
+    const before = await files.state(email);
+    expect(
+      (await importing(list(email, { phone }), '--on-change', 'correct')).correctedEvents,
+    ).toBeUndefined();
+    expect(await files.state(email)).toEqual(before);
+  });
+
+  it('replaces a name that an earlier version has corrected from the same list', async () => {
+    const email = 'corrected-name@example.com';
+    const registered = (name: string) => ({ type: 'registered', data: { name, email } });
+    await files.client.append(
+      email,
+      { ...registered('Nia Okafor'), metadata: { source: 'shopify' } },
+      { appendId: new AppendIds('').ofKey('customer', 'customer') },
+    );
+    await append(email, {
+      type: 'name-changed',
+      data: { name: 'Nia Bello' },
+      metadata: { correctedTo: [registered('Nia Bello')] },
+    });
+    await importing(list(email, { name: 'Eze' }));
+    expect((await files.state(email)).profile.name).toBe('Nia Eze');
+  });
 });
 
 describe('a row without a date', () => {

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { AppendIds } from '../../../src/tools/import/append-ids.js';
 import { startRealNode } from '../../support/real-node.js';
 import { ImportedFiles } from '../imported-files.js';
+import { storeUnmarked } from './earlier-version.js';
 
 const customers = (...rows: string[]) => [
   'Customer ID,First Name,Last Name,Email,Phone,Total Orders',
@@ -104,6 +105,11 @@ describe('a person with only a phone number', () => {
   it('stays apart from another customer number of the same list', async () => {
     await importAll([customers('71,Ria,Sato,,+81355500123,1', '72,Ria,Sato,,+81355500123,1')]);
     expect(await files.customerIds()).toEqual(['71', '72']);
+  });
+
+  it('stays apart from a namesake whose number has another country code', async () => {
+    await importAll([list, orders(order(1, '', { phone: '+1355500123' }))]);
+    expect(await files.customerIds()).toEqual(['+1355500123', '71']);
   });
 });
 
@@ -221,6 +227,62 @@ describe('a changed email address', () => {
     await importAll([orders(...many, order(9, 'old@p.test')), orders(order(9, 'new@p.test'))]);
     expect(await files.client.get('new@p.test')).toMatchObject({ status: 'not_found' });
   });
+
+  it('is recognised by the customer number of a stored charge', async () => {
+    const charge = (id: string, email: string) => [
+      'id,Created date (UTC),Amount,Currency,Status,Customer ID,Customer Email',
+      `${id},2024-01-01 09:30:15,10.00,eur,Paid,cus_7,${email}`,
+    ];
+    await importAll([charge('ch_1', 'old@p.test'), charge('ch_2', 'new@p.test')]);
+    expect(await files.customerIds()).toEqual(['old@p.test']);
+  });
+
+  it('is recognised by the total of an order that has no time', async () => {
+    await importAll([orders(order(1, 'old@p.test')), orders('#1,new@p.test,Ria Sato,,,pending,EUR,10.00,1')]);
+    expect(await ordersByCustomer()).toEqual({ 'old@p.test': 1 });
+  });
+
+  it('is not suspected in an equal order from another kind of shop', async () => {
+    await importAll([
+      orders(order(1, 'a@p.test').replace('#', '')),
+      [
+        'order_number,order_date,status,order_total,email',
+        '1,2024-01-01 09:30:12 +0000,pending,10.00 EUR,b@p.test',
+      ],
+    ]);
+    expect(await ordersByCustomer()).toEqual({ 'a@p.test': 1, 'b@p.test': 1 });
+  });
+
+  it('is reported without a stop if an earlier version has stored the order for both addresses', async () => {
+    for (const email of ['old@p.test', 'new@p.test'])
+      await storeUnmarked(files.client, orders(order(1, email)).join('\n'));
+    expect(await files.import(orders(order(1, 'new@p.test')))).toMatchObject({
+      exitCode: 0,
+      events: 0,
+      printed: expect.stringContaining('stored-twice'),
+    });
+  });
+
+  it('in a list goes to the customer that remains after a merge', async () => {
+    await importAll([customers('71,Ria,Sato,old@p.test,,0')]);
+    await files.client.append('new@p.test', { type: 'merged-into', data: { customerId: 'old@p.test' } });
+    await importAll([customers('71,Ria,Sato,new@p.test,,0')]);
+    expect((await files.state('old@p.test')).profile.email).toBe('new@p.test');
+  });
+
+  it.each([[[]], [['--identify']]])(
+    'that nothing proves keeps later lines from being stored, with the options %j',
+    async (words) => {
+      await files.import(orders(order(1, 'till@p.test', { name: 'Walk In' })));
+      expect(
+        await files.import(orders(order(1, 'new@p.test'), order(2, 'ken@p.test')), ...words),
+      ).toMatchObject({
+        exitCode: 4,
+        printed: expect.stringContaining('nothing shows that they are one person'),
+      });
+      expect(await files.customerIds()).toEqual(['till@p.test']);
+    },
+  );
 });
 
 describe('--customer-id "Customer ID"', () => {

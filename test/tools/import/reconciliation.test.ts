@@ -131,4 +131,12 @@ Not used  Newsletter (yes), Porto (4.90)
       (await importing(line('payment-received', 'a', 5) + line('payment-refunded', 'a', 5))).stderr,
     ).toBe('');
   });
+
+  it.each(['null', '"points"'])('has no sum for the currency %s', async (currency) => {
+    const { exitCode, stdout } = await importing(
+      line('payment-received', 'A', 5).replace('"EUR"', currency),
+      ['--json'],
+    );
+    expect([exitCode, JSON.parse(stdout).reconciliation.sums]).toEqual([0, {}]);
+  });
 });

@@ -167,6 +167,15 @@ describe('orders of Shopify', () => {
     expect([exitCode, money]).toEqual([0, 'placed 5000, received 5000']);
     expect(sales[0]?.data).toMatchObject({ itemCount: 3 });
   });
+
+  it('are refused if a refund in another currency has no rate', async () => {
+    const refunds = [{ transactions: [refund('5.00', 'success', 'USD')] }];
+    expect(await importing([{ ...order, refunds }])).toMatchObject({
+      exitCode: 2,
+      money: '',
+      printed: expect.stringContaining('it is in EUR and has a refund in USD'),
+    });
+  });
 });
 
 describe('orders of WooCommerce', () => {
@@ -265,6 +274,23 @@ describe('orders of WooCommerce', () => {
     expect(exitCode).toBe(2);
     expect(printed).toContain('unknown kind of table');
   });
+
+  it.each([
+    ['JSON', ',line_items', ',"[{""name"":""Tea"",""quantity"":3}]"'],
+    ['plain text', ',line_items,quantity', ',Tea,3'],
+  ])('count their items if line_items is %s', async (_, names, cells) => {
+    expect((await importing(table('pending', '', names, cells))).sales[0]?.data).toMatchObject({
+      itemCount: 3,
+    });
+  });
+
+  it('are refused if a refund has no amount', async () => {
+    expect(await importing(table('completed', 'card', ',refunds', ',reason:broken'))).toMatchObject({
+      exitCode: 2,
+      money: '',
+      printed: expect.stringContaining('is no list of refunds'),
+    });
+  });
 });
 
 describe('payments from the API of Stripe', () => {
@@ -330,5 +356,13 @@ describe('payments from the API of Stripe', () => {
     const { exitCode, printed } = await importing(list(charge({ object })));
     expect(exitCode).toBe(2);
     expect(printed).toContain(message);
+  });
+
+  it('are refused without an amount', async () => {
+    expect(await importing([charge(), charge({ id: 'ch_2', amount: null })])).toMatchObject({
+      exitCode: 2,
+      money: 'received 1200',
+      printed: expect.stringContaining('it has no amount'),
+    });
   });
 });

@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { TableRecords } from '../../../src/tools/import/table/table-records.js';
 import { run } from '../../support/command-line.js';
 import { FakeClient } from '../../support/fake-client.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -114,6 +115,12 @@ describe('the same table', () => {
     expect(ordersIn(client)).toEqual(EXPECTED);
     expect((await importing(content, [], client)).stdout).toContain(' 0 events imported, ');
   });
+
+  it('is read from a code fence, which is no row', async () => {
+    const { stdout, client } = await importing(`\`\`\`csv\n${table()}\`\`\`\n`, ['--json']);
+    expect(ordersIn(client).sort()).toEqual(EXPECTED.toSorted());
+    expect(JSON.parse(stdout).reconciliation.rows).toMatchObject({ read: 3, used: 3 });
+  });
 });
 
 const orders = (id: string) =>
@@ -222,6 +229,33 @@ describe('a table with faults', () => {
     const { exitCode, stderr } = await importing(content);
     expect(exitCode).toBe(2);
     expect(stderr).toContain(message);
+  });
+
+  it('is not refused for having only blank lines', async () => {
+    expect(await importing('\n \n', ['--format', 'csv'])).toMatchObject({ exitCode: 0 });
+  });
+
+  it('keeps the lines of a row with too many cells together, also after an unclosed quote', () => {
+    const lines = ['a,"b', 'c,d,"e', 'f"'].map((text, at) => ({ number: at + 1, text, terminated: true }));
+    expect(new TableRecords(',', 2).add(lines).map(({ text }) => text)).toEqual(['a,"b', 'c,d,"e\nf"']);
+  });
+
+  it('is refused if it has too many columns', async () => {
+    const { stderr } = await importing(`${HEADER}${',x'.repeat(16_385 - HEADER.length)}\n`);
+    expect(stderr).toContain('it has more than 16384 columns');
+  });
+
+  it('has an unclosed quote if a cell goes on for more than 1 MiB', async () => {
+    const row = ROWS[0]!.with(7, `a\n${'b'.repeat(2 ** 20)}\nc`);
+    expect((await importing(table(',', [HEADER, row]))).stderr).toContain(
+      'line 2: a quote in it is never closed',
+    );
+  });
+
+  it('stores no order if a line is too long, because more rows of the order may follow', async () => {
+    const { exitCode, stderr, client } = await importing(`${table()}#79,${'x'.repeat(6 * 2 ** 20)}\n`);
+    expect([exitCode, client.log]).toEqual([2, []]);
+    expect(stderr).toContain('line 6: ');
   });
 });
 
@@ -445,4 +479,13 @@ describe('a mapping of one’s own', () => {
     expect(exitCode).toBe(2);
     expect(stderr).toContain(message);
   });
+});
+
+it.each([
+  ['shopify-order', "Did you mean 'shopify-orders'?"],
+  ['till', 'Use a file, or one of '],
+])('gives advice for the unknown mapping %s', async (name, advice) => {
+  expect((await importing(table(), ['--mapping', name])).stderr).toContain(
+    `there is no mapping '${name}'. ${advice}`,
+  );
 });

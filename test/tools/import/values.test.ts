@@ -10,7 +10,7 @@ import { countryCode } from '../../../src/tools/import/mapping/countries.js';
 import { dateOrderOf, parseDate } from '../../../src/tools/import/mapping/dates.js';
 import { moneyOf } from '../../../src/tools/import/mapping/minor-units.js';
 import { explained } from '../../../src/tools/import/values/explain-refusal.js';
-import { mendedData } from '../../../src/tools/import/values/mend-values.js';
+import { looksOdd, mendedData } from '../../../src/tools/import/values/mend-values.js';
 
 const minorOf = (text: string, currency: string, sign?: DecimalSign) =>
   moneyOf(new Big(parseDecimal(text, decimalsOf(currency)!, sign)), currency).amountMinor;
@@ -60,6 +60,7 @@ describe('an amount', () => {
     ['12.345', 'EUR', 'has more than the 2 decimals', 'point'],
     ['n/a', 'EUR', 'is no amount like 1,049.00'],
     ['#DIV/0!', 'EUR', 'is no amount like 1,049.00'],
+    [`${'0'.repeat(64)}1`, 'EUR', 'is no amount like 1,049.00'],
     ['about 12.00', 'EUR', 'is no amount like 1,049.00'],
     ['99999999999999999', 'EUR', 'is too large'],
   ])('%s %s is refused: it %s', (text, currency, reason, sign) => {
@@ -134,6 +135,8 @@ describe('a date', () => {
     ['5/6/24', 'say --dates day-first or'],
     ['05.06.24 18:05', 'say --dates day-first or'],
     ['45482.75', 'must be a time like'],
+    ['9.7.2024 noon', 'has a time that is none like 16:29'],
+    ['9 Brumaire 2024', 'has no month that is known: Brumaire'],
     ['soon', 'must be a time like'],
   ])('%s is refused', (text, reason) => {
     expect(() => parseDate(text, {})).toThrow(reason);
@@ -143,6 +146,10 @@ describe('a date', () => {
     const texts = ['23/07/2024', '07/23/2024 10:00', '07/08/2024', '2024-07-23', '23.07.2024'];
     expect(texts.map(dateOrderOf)).toEqual(['day-first', 'month-first', 'either', undefined, undefined]);
     expect(() => parseDate('23/07/2024', { order: 'month-first' })).toThrow('--dates names the other order');
+  });
+
+  it('proves no order if it may begin with its year', () => {
+    expect(dateOrderOf('24/03/11')).toBe('either');
   });
 });
 
@@ -185,6 +192,26 @@ describe('values of events', () => {
       'TR',
       undefined,
     ]);
+  });
+
+  it.each([
+    ['ZZ', undefined],
+    ['European Union', undefined],
+    ['Germany', 'DE'],
+    ['Serbia', 'RS'],
+  ])('name the country %s as %s', (name, code) => {
+    expect(countryCode(name)).toBe(code);
+  });
+
+  it.each([
+    [{ currency: 'eur' }, true],
+    [{ country: 'Germany' }, true],
+    [{ email: ' ana@example.com' }, true],
+    [{ orderId: 7 }, true],
+    [{ total: { amountMinor: '5' } }, true],
+    [{ total: { amountMinor: 5, currency: 'EUR' }, notes: ['gift'] }, false],
+  ])('in %j may need mending: %s', (data, isOdd) => {
+    expect(looksOdd(data)).toBe(isOdd);
   });
 });
 

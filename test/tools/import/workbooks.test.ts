@@ -1,6 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { unzipSync, zipSync } from 'fflate';
 import { describe, expect, it } from 'vitest';
+import { workbookParts } from '../../../src/tools/import/workbook/archive.js';
 import { run } from '../../support/command-line.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { STYLE, workbook, zipOf } from './workbook.js';
@@ -102,7 +105,27 @@ describe('the cells of a workbook', () => {
     expect(stderr).toContain('loans.xlsx line 4: ');
     expect(stderr).toContain(message);
   });
+
+  it.each([
+    ['0.75', '18:00:00'],
+    ['1E+20', '#NUM!'],
+  ])('show the date %s, which has no day, as %s', async (serial, note) => {
+    expect(await eventsOf([ROW.with(3, date(serial))])).toMatchObject([{ note }]);
+  });
 });
+
+function withTruncatedSheet(): Uint8Array {
+  const parts = unzipSync(workbook({ Loans: [HEADER, ROW] }));
+  const name = 'xl/worksheets/sheet0.xml';
+  return zipSync({ ...parts, [name]: parts[name]!.subarray(0, -'</sheetData></worksheet>'.length) });
+}
+
+/** Changes the unpacked size in the first entry of the zip file's directory. */
+function withHugePart(): Uint8Array {
+  const bytes = Buffer.from(zipSync({ 'xl/workbook.xml': new Uint8Array(1) }, { level: 0 }));
+  bytes.writeUInt32LE(2 ** 28 + 1, bytes.indexOf('PK\x01\x02') + 24);
+  return bytes;
+}
 
 describe('a workbook', () => {
   it('gives the sheet that the mapping knows, and names the others', async () => {
@@ -139,6 +162,10 @@ describe('a workbook', () => {
     ['more than 100 times its size', () => workbook({ Loans: [[' '.repeat(17 * 2 ** 20)]] })],
     ['delete stray cells far from the table', () => workbook({ Loans: far })],
     ['an OpenDocument file (.ods)', () => zipOf({ mimetype: '', 'content.xml': '' })],
+    ['the workbook is empty', () => workbook({ Loans: [] })],
+    ['sheet "Long": the mapping', () => workbook({ Short: [['a', 'b']], Long: [['c', 'd'], ROW] })],
+    ['the workbook is damaged', withTruncatedSheet],
+    ['it unpacks to more than 256 MiB', withHugePart],
     ['Apple Numbers', () => zipOf({ 'Index/Document.iwa': '' })],
     ['a zip archive: unpack it', () => zipOf({ 'loans.csv': '' })],
     ['an old workbook (.xls)', () => Buffer.from('d0cf11e0a1b11ae1', 'hex')],
@@ -147,5 +174,10 @@ describe('a workbook', () => {
     const { exitCode, stderr } = await importing(bytes());
     expect(exitCode).toBe(2);
     expect(stderr).toContain(message);
+  });
+
+  it('is not read beyond 256 MiB', async () => {
+    const input = Readable.from(Array(257).fill(Buffer.alloc(2 ** 20)));
+    await expect(workbookParts(input, 'loans.xlsx')).rejects.toThrow('more than 256 MiB');
   });
 });
