@@ -208,6 +208,7 @@ describe('values of events', () => {
     [{ country: 'Germany' }, true],
     [{ email: ' ana@example.com' }, true],
     [{ orderId: 7 }, true],
+    [{ items: [{ quantity: '2' }] }, true],
     [{ total: { amountMinor: '5' } }, true],
     [{ total: { amountMinor: 5, currency: 'EUR' }, notes: ['gift'] }, false],
   ])('in %j may need mending: %s', (data, isOdd) => {
