@@ -61,7 +61,9 @@ export async function readRecord(source: ByteSource): Promise<BackupRecord | und
   const payload = await source.read(sizeBytes);
   if (payload.length < sizeBytes) throw truncated(source);
   const kind = KIND_BY_NUMBER.get(header[KIND_AT]!);
-  const checksum = crc32(payload, crc32(header.subarray(KIND_AT)));
+  const kindChecksum = crc32(header.subarray(KIND_AT));
+  // For an empty buffer, `crc32` may return 0 instead of the running value.
+  const checksum = sizeBytes === 0 ? kindChecksum : crc32(payload, kindChecksum);
   if (kind === undefined || checksum !== header.readUInt32BE(4)) throw damaged(source.name);
   return { kind, payload };
 }
