@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { Caller } from '../../../src/core/access/caller.js';
+import { RingfoldError } from '../../../src/core/errors.js';
 import { activity } from '../../../src/core/model/activity.js';
 import { createModel, customer, defineAggregate } from '../../../src/core/model/index.js';
 import { evaluate, type FactEvent, type Facts } from '../../../src/features/segments/evaluate.js';
@@ -35,7 +36,14 @@ const model = createModel([
     type: 'cards',
     stateVersion: 1,
     initial: { list: [], total: 0 },
-    events: { ...events, picked: { ...events.seen, schema: z.strictObject({ sizes: z.array(z.number()) }) } },
+    events: {
+      ...events,
+      picked: { ...events.seen, schema: z.strictObject({ sizes: z.array(z.number()) }) },
+      rated: {
+        ...events.seen,
+        schema: z.strictObject({ rating: z.strictObject({ stars: z.number() }).nullable() }),
+      },
+    },
     mask: ['list.*.number'],
   }),
 ]);
@@ -88,9 +96,18 @@ describe('a condition is refused', () => {
       { state: 'profile.name', eq: 'a'.repeat(SEGMENT_LIMITS.conditionBytesMax) },
       'at most 16384 are allowed',
     ],
+    [{ did: 'order-placed', sum: 'itemCount' }, "'sum' needs a comparison"],
+    [{ did: 'order-placed', where: true }, 'condition.where: it must be an object'],
+    [{ did: 'order-placed', where: { orderId: {} } }, 'it needs a value or a comparison'],
+    [{ did: 'order-placed', where: { '': 1 } }, 'the path is empty'],
+    [{ did: 'rated', aggregate: 'cards', where: { 'rating.stars': 'five' } }, 'is a number'],
+    [{ state: 'count', aggregate: 'visits', eq: 'a' }, "'count' is a number"],
+    [{ state: 'closed', exists: 'yes' }, "'exists' needs true or false"],
+    [{ state: 'points', gt: true }, "'gt' needs a number or a text"],
   ])('%#', (condition, message) => expect(check(condition)).rejects.toThrow(message));
 
   it('unless it fits the model, or a stored state has the field', async () => {
+    await check({ state: 'list.number', aggregate: 'cards', gt: 1 });
     await check(nested(SEGMENT_LIMITS.depthMax));
     await check({ did: 'seen', aggregate: 'visits', within: '30d' });
     await check({ did: 'Product Viewed', aggregate: 'activity', where: { 'any.thing': 1 } });
@@ -170,6 +187,11 @@ it.each<[object, boolean, number]>([
   expect([verdict.holds, (verdict.untilMs - NOW_MS) / DAY_MS]).toEqual([holds, days]);
 });
 
+function maskedReaderOf(...read: string[]): Caller {
+  const none = { append: [], remove: [], indexes: [], projections: [], consumers: [], values: [] };
+  return new Caller('support', { ...none, operate: false, read, masked: true });
+}
+
 it.each<[object, boolean]>([
   [{ state: 'profile.email', contains: 'a' }, false],
   [{ state: 'profile.address.country', eq: 'DE' }, false],
@@ -182,17 +204,41 @@ it.each<[object, boolean]>([
   [{ state: 'total', aggregate: 'cards', gt: 1 }, true],
   [{ consent: 'mail' }, true],
 ])('a masked account may use %j: %s', (condition, isAllowed) => {
-  const none = { append: [], remove: [], indexes: [], projections: [], consumers: [], values: [] };
-  const viewer = new Caller('support', {
-    ...none,
-    operate: false,
-    read: ['customer', 'cards'],
-    masked: true,
-  });
+  const viewer = maskedReaderOf('customer', 'cards');
   expect(refusalOf(viewer, parse(condition))?.code).toBe(isAllowed ? undefined : 'PERMISSION_DENIED');
 });
 
 it("accepts 'contains' for a list of numbers", async () => {
   const condition = { did: 'picked', aggregate: 'cards', where: { sizes: { contains: 42 } } };
   await expect(check(condition)).resolves.toBeUndefined();
+});
+
+it('a masked account may use an aggregate without masks, but no condition that the model cannot read', () => {
+  const viewer = maskedReaderOf('visits');
+  expect(refusalOf(viewer, parse({ state: 'count', aggregate: 'visits', gt: 1 }))).toBeUndefined();
+  expect(refusalOf(viewer, new RingfoldError('MODEL_OUTDATED', 'unreadable'))?.code).toBe(
+    'PERMISSION_DENIED',
+  );
+});
+
+it("refuses 'consent' if the model replaces the built-in customer", () => {
+  const own = createModel([defineAggregate({ type: 'customer', stateVersion: 1, initial: {}, events })]);
+  expect(() => parseRule('{"consent":"mail"}', own)).toThrow('needs the built-in customer');
+});
+
+it.each([
+  [true, 'closed exists'],
+  [false, 'closed does not exist'],
+])("'exists': %s reads '%s'", (exists, text) => {
+  expect(parse({ state: 'closed', exists }).text).toBe(text);
+});
+
+it('an evaluation reads no further once the answer is known', async () => {
+  const facts = factsOf({}, [1]);
+  const events: Facts['events'] = async function* (...given) {
+    yield* facts.events(...given);
+    throw new Error('read too far');
+  };
+  const rule = parse({ any: [{ did: 'order-placed' }, { did: 'tagged' }] });
+  expect((await evaluate(rule, { ...facts, events })).holds).toBe(true);
 });

@@ -1,0 +1,61 @@
+import { expect, it } from 'vitest';
+import { RingfoldError } from '../../../src/core/errors.js';
+import { customerModel } from '../../../src/core/model/index.js';
+import type { Segment } from '../../../src/core/segments.js';
+import { membersOf } from '../../../src/features/directory/audience.js';
+import { Censuses } from '../../../src/features/directory/censuses.js';
+import { DIRECTORY_LIMITS } from '../../../src/features/directory/limits.js';
+import type { CallerParts } from '../../../src/features/directory/parts.js';
+import { search } from '../../../src/features/directory/search.js';
+import { ManualClock } from '../../support/manual-clock.js';
+import { anyCall, silentLogger } from '../../support/open-node.js';
+import { openFeatureNode } from '../feature-node.js';
+
+async function partsWith(calls: Partial<CallerParts['calls']>) {
+  const { node } = await openFeatureNode();
+  return {
+    calls: { ...node.store, ...calls },
+    uncheckedCalls: () => node.store,
+    model: customerModel,
+    catalog: node.engine.catalog,
+    clock: new ManualClock(),
+    logger: silentLogger,
+    limits: DIRECTORY_LIMITS,
+  };
+}
+
+it.each(['UNAVAILABLE', 'PERMISSION_DENIED'] as const)(
+  'a search fails if all its lookups fail with %s',
+  async (code) => {
+    const refuse = () => Promise.reject(new RingfoldError(code, 'refused'));
+    await expect(
+      search(await partsWith({ get: refuse, find: refuse }), 'ana', anyCall),
+    ).rejects.toMatchObject({ code });
+  },
+);
+
+it('a segment is not listed while it is being built', async () => {
+  const parts = await partsWith({
+    listSegments: async () => [{ status: 'building', builtPercent: 40 } as Segment],
+  });
+  await expect(membersOf(parts, 'vip', anyCall)).rejects.toMatchObject({
+    code: 'UNAVAILABLE',
+    details: { isBeingBuilt: true },
+  });
+});
+
+it('a stopped count that ends late does not replace the next one', async () => {
+  const parts = await partsWith({});
+  const censuses = new Censuses(parts);
+  const nobody = async () => ({ ids: [], nextPageToken: '' });
+  let answer = () => {};
+  const answered = new Promise<void>((resolve) => {
+    answer = resolve;
+  });
+  const slow = censuses.get('', () => answered.then(nobody), 'now');
+  await parts.clock.advance(60_000);
+  const { census } = await censuses.get('', nobody, 'now');
+  answer();
+  await (await slow).census.ended;
+  expect((await censuses.get('', nobody, 'never')).census).toBe(census);
+});

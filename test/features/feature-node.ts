@@ -1,0 +1,40 @@
+import { onTestFinished } from 'vitest';
+import { type ErrorCode, RingfoldError } from '../../src/core/errors.js';
+import { customerModel } from '../../src/core/model/index.js';
+import type { Model } from '../../src/core/model/model.js';
+import { NodePeople } from '../../src/features/identity/node-people.js';
+import { type FeatureCalls, featureCalls } from '../../src/features/own-streams.js';
+import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
+import { openTestNode } from '../support/open-node.js';
+import { peopleOf } from '../support/people.js';
+import { seededRandom } from '../support/seeds.js';
+import { movableClock } from '../support/segments.js';
+
+/**
+ * Opens a node until the test ends. `people` acts as a second node, which reaches the data through `calls`. A test may
+ * replace these. The short calls of `peopleOf` go to the first node.
+ */
+export async function openFeatureNode(model: Model = customerModel, secondModel = model) {
+  const clock = movableClock();
+  const node = await openTestNode({ model, clock, settings: { partitions: 1 } });
+  onTestFinished(() => node.close());
+  const calls: FeatureCalls = featureCalls(() => node.ownCalls);
+  const environment = { calls, model: withReservedAggregates(secondModel), clock, random: seededRandom };
+  const people = new NodePeople(environment, node.engine.catalog);
+
+  /** Makes the matching requests of the second node fail. */
+  function fail<Name extends 'get' | 'find' | 'redact' | 'explain'>(
+    name: Name,
+    code: ErrorCode,
+    matches: (request: Parameters<FeatureCalls[Name]>[0]) => boolean = () => true,
+  ): void {
+    const call = calls[name] as (...all: unknown[]) => unknown;
+    Object.assign(calls, {
+      [name](...all: Parameters<FeatureCalls[Name]>) {
+        if (matches(all[0])) return Promise.reject(new RingfoldError(code, `${name} has failed`));
+        return call(...all);
+      },
+    });
+  }
+  return { node, clock, calls, people, fail, ...peopleOf(() => node.store) };
+}

@@ -1,0 +1,81 @@
+import { expect, it, vi } from 'vitest';
+import { LIMITS } from '../../../src/core/limits.js';
+import { createModel, customer, defineAggregate, z } from '../../../src/core/model/index.js';
+import { MergedHistory } from '../../../src/features/identity/merged-history.js';
+import { utf8Text } from '../../../src/lib/bytes.js';
+import type { RingfoldNode } from '../../../src/service/node.js';
+import { retain } from '../../support/job-rounds.js';
+import { anyCall } from '../../support/open-node.js';
+import { anAppend, anEvent } from '../../support/store-requests.js';
+import { openFeatureNode } from '../feature-node.js';
+
+const LARGE_BYTES = 128 * 1024;
+const VISITS = { who: 'ana', aggregateType: 'visits' };
+const COUNT = { customerId: 'ana', aggregateType: 'visits', path: ['count'] };
+
+const modelWith = (options: { merge?: true; retain?: { maxCount: number } }) =>
+  createModel([
+    customer,
+    defineAggregate({
+      type: 'visits',
+      stateVersion: 1,
+      initial: { count: 0 },
+      events: {
+        seen: { schema: z.strictObject({ page: z.string() }), fold: ({ count }) => ({ count: count + 1 }) },
+      },
+      ...options,
+    }),
+  ]);
+
+async function visit({ store }: RingfoldNode, customerId: string, count: number, sizeBytes = 1) {
+  const events = [anEvent('seen', { page: 'a'.repeat(sizeBytes) })];
+  for (let at = 0; at < count; at++)
+    await store.append(anAppend(customerId, events, { aggregateType: 'visits' }), anyCall);
+}
+
+it('a person has no merged state if an earlier model has truncated one of its streams', async () => {
+  const { node, people, link } = await openFeatureNode(
+    modelWith({ retain: { maxCount: 2 } }),
+    modelWith({ merge: true }),
+  );
+  await visit(node, 'ana', 30);
+  await visit(node, 'ben', 1);
+  for (const partition of node.partitions) await retain(partition);
+  await link('ana', 'ben');
+  const { state, customers } = await people.person(VISITS, anyCall);
+  expect(utf8Text(state)).toBe('');
+  expect(customers.map((one) => utf8Text(one.state))).toEqual(['{"count":30}', '{"count":1}']);
+  await expect(people.explainPerson(COUNT, anyCall)).rejects.toThrow('none for the person');
+});
+
+it("a person's separate states are refused while their nodes have different state versions", async () => {
+  const { node, calls, people, link } = await openFeatureNode(modelWith({}));
+  for (const id of ['ana', 'ben']) await visit(node, id, 1);
+  await link('ana', 'ben');
+  calls.get = async (request, context) => ({
+    ...(await node.ownCalls.get(request, context)),
+    ...(request.customerId === 'ben' && { stateVersion: 2 }),
+  });
+  await expect(people.person(VISITS, anyCall)).rejects.toMatchObject({ code: 'MODEL_OUTDATED' });
+});
+
+it('an explanation whose events do not fit one answer is refused, and not shortened', async () => {
+  const { node, people, link } = await openFeatureNode(modelWith({ merge: true }));
+  for (const id of ['ana', 'ben'])
+    await visit(node, id, LIMITS.explainedBytesMax / LARGE_BYTES / 2, LARGE_BYTES);
+  await link('ana', 'ben');
+  await expect(people.explainPerson(COUNT, anyCall).then(({ events }) => events.length)).rejects.toThrow(
+    'do not fit one answer',
+  );
+});
+
+it('no further stream is read once a history exceeds its page', async () => {
+  const { node, calls, people } = await openFeatureNode(modelWith({ merge: true }));
+  const customers = Array.from({ length: 32 }, (_, at) => ({ customerId: `c${at}` }));
+  for (const { customerId } of customers) await visit(node, customerId, 1, LARGE_BYTES);
+  const read = vi.spyOn(calls, 'read');
+  expect(
+    await MergedHistory.ifShort(people.parts, { customers, aggregateType: 'visits' }, anyCall),
+  ).toBeUndefined();
+  expect(read.mock.calls.length).toBeLessThan(customers.length);
+});

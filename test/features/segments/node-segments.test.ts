@@ -1,0 +1,139 @@
+import { describe, expect, it, vi } from 'vitest';
+import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
+import { HASH_SPACE_SIZE } from '../../../src/core/hash.js';
+import type { Condition } from '../../../src/core/segments.js';
+import type { Backfill } from '../../../src/features/segments/causes.js';
+import { DefinitionStore } from '../../../src/features/segments/definitions.js';
+import { NodeSegments } from '../../../src/features/segments/node-segments.js';
+import { reconcile } from '../../../src/features/segments/reconcile.js';
+import { batchesOf } from '../../../src/lib/batches.js';
+import { anyCall } from '../../support/open-node.js';
+import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
+import { DAY_MS, segmentsOf } from '../../support/segments.js';
+import { anEvent, anOrder } from '../../support/store-requests.js';
+import { openFeatureNode } from '../feature-node.js';
+
+const BY_STATE: Condition = { state: 'orders.placed', gte: 1 };
+const BY_EVENTS: Condition = { did: 'order-placed' };
+const name = 'buyers';
+const isCustomer = ({ aggregateType }: { aggregateType: string }) => aggregateType === 'customer';
+
+/** Ana has an order. The test evaluates persons itself, in place of the job. */
+async function withSegment(condition: Condition) {
+  const opened = await openFeatureNode();
+  const { parts, histories } = opened.people;
+  const shared = {
+    parts,
+    histories,
+    definitions: new DefinitionStore(parts),
+    catalog: opened.node.engine.catalog,
+  };
+  const part = { start: 0, end: HASH_SPACE_SIZE, nextHash: 0, builtRevision: 0, asOfMs: 0 };
+  const segments = new NodeSegments({
+    ...shared,
+    progress: async () => ({ parts: [part], counts: [{ members: 0, failed: 0 }] }),
+  });
+  await segments.defineSegment({ name, condition: JSON.stringify(condition) }, anyCall);
+  await opened.append('ana', anEvent('registered', { name: 'Ana' }), anOrder('1'));
+  return {
+    ...opened,
+    part,
+    segments,
+    evaluate: (customerId: string, backfill?: Backfill) =>
+      reconcile(shared, customerId, { sinceMs: 0, backfill, buildOf: () => undefined }, anyCall),
+    members: async () =>
+      (await segments.listSegmentMembers({ name, limit: 10, pageToken: '' }, anyCall)).members,
+  };
+}
+
+describe('the list of members', () => {
+  it('is refused while the segment is being built', async () => {
+    const { part, members } = await withSegment(BY_STATE);
+    Object.assign(part, { builtRevision: -1, nextHash: HASH_SPACE_SIZE / 4 });
+    await expect(members()).rejects.toThrow('still being built (25 %)');
+  });
+
+  it('has a person once whose customers entered before they were linked', async () => {
+    const { append, evaluate, link, members } = await withSegment(BY_STATE);
+    await append('ben', anOrder('2'));
+    for (const id of ['ana', 'ben']) await evaluate(id);
+    await expect.poll(members).toHaveLength(2);
+    await link('ana', 'ben');
+    expect(await members()).toMatchObject([{ customerIds: ['ana', 'ben'] }]);
+  });
+
+  it.each([
+    ['leaves it out if the condition needs the state', BY_STATE, []],
+    ['has it without a name if the condition needs only events', BY_EVENTS, [{ personId: 'ana', name: '' }]],
+  ])("when a person's fold fails, %s", async (_, condition, expected) => {
+    const { evaluate, fail, members } = await withSegment(condition);
+    await evaluate('ana');
+    await expect.poll(members).toMatchObject([{ name: 'Ana' }]);
+    fail('get', 'FOLD_FAILED', isCustomer);
+    expect(await members()).toMatchObject(expected);
+  });
+});
+
+describe('an outage fails', () => {
+  it('an evaluation, which would otherwise guess the cause of a change', async () => {
+    const { node, evaluate, fail } = await withSegment(BY_STATE);
+    fail('get', 'UNAVAILABLE', ({ asOf }) => asOf !== undefined);
+    await expect(evaluate('ana', { cause: 'import', untilMs: 1 })).rejects.toThrow('get has failed');
+    expect(await segmentsOf(() => node.store).changes('ana')).toEqual([]);
+  });
+
+  it('a preview, which would otherwise count too few', async () => {
+    const { segments, fail } = await withSegment(BY_STATE);
+    fail('get', 'UNAVAILABLE', isCustomer);
+    await expect(segments.previewSegment({ condition: JSON.stringify(BY_STATE) }, anyCall)).rejects.toThrow(
+      'get has failed',
+    );
+  });
+
+  it('an explanation, although too many events do not', async () => {
+    const { segments, fail } = await withSegment(BY_STATE);
+    const why = () => segments.explainSegment({ name, customerId: 'ana' }, anyCall);
+    fail('explain', 'REQUEST_TOO_LARGE');
+    expect(await why()).toMatchObject({ reason: { holds: true } });
+    fail('explain', 'UNAVAILABLE');
+    await expect(why()).rejects.toThrow('explain has failed');
+  });
+});
+
+it('an owner that does not know segments has none, but only before the upgrade', async () => {
+  const { node, segments, fail } = await withSegment(BY_STATE);
+  fail('get', 'UNKNOWN_AGGREGATE');
+  const upgrade = stayAtFeatureLevel(FEATURE_LEVELS.segments - 1, node);
+  expect(await segments.listSegments({ name: '' }, anyCall)).toEqual([]);
+  upgrade();
+  await expect(segments.listSegments({ name: '' }, anyCall)).rejects.toThrow('get has failed');
+});
+
+it.each<[string, Condition, number]>([
+  ['to find the cause of a change', BY_STATE, 1100],
+  ['for a window', { did: 'order-placed', within: '36h' }, 300],
+])('an evaluation reads only the end of a long stream %s', async (_, condition, eventsMax) => {
+  const { node, calls, clock, append, evaluate } = await withSegment(condition);
+  for (let day = 0; day < 15; day++) {
+    clock.jump(DAY_MS);
+    await append('ana', ...Array.from({ length: 100 }, () => anEvent('tagged', { tag: 'a' })));
+  }
+  calls.read = async function* (request, context) {
+    for await (const batch of node.ownCalls.read(request, context))
+      for (const events of batchesOf(batch.events, 50)) yield { ...batch, events };
+  };
+  expect(await evaluate('ana')).toBeLessThan(eventsMax);
+});
+
+it('a customer without events is in no segment, even if the condition asks for nothing', async () => {
+  const { segments } = await withSegment({ not: BY_STATE });
+  expect(await segments.getPersonSegments({ customerId: 'nobody' }, anyCall)).toEqual([]);
+});
+
+it('concurrent calls in a cluster without segments share one read', async () => {
+  const { segments, calls } = await withSegment(BY_STATE);
+  await segments.deleteSegment({ name }, anyCall);
+  const get = vi.spyOn(calls, 'get');
+  await Promise.all(['ana', 'ben'].map((customerId) => segments.getPersonSegments({ customerId }, anyCall)));
+  expect(get).toHaveBeenCalledOnce();
+});

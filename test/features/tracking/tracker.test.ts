@@ -1,0 +1,183 @@
+import { describe, expect, it, vi } from 'vitest';
+import { RingfoldError } from '../../../src/core/errors.js';
+import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
+import { activity } from '../../../src/core/model/activity.js';
+import { createModel, customer } from '../../../src/core/model/index.js';
+import { TRACKING_LIMITS } from '../../../src/features/tracking/limits.js';
+import { newWriteKey } from '../../../src/lib/write-key-text.js';
+import { ManualClock } from '../../support/manual-clock.js';
+import { anyCall } from '../../support/open-node.js';
+import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
+import { DAY_MS } from '../../support/segments.js';
+import { eventsOf } from '../../support/store-requests.js';
+import { trackerOn } from '../../support/tracker.js';
+import { openFeatureNode } from '../feature-node.js';
+
+const PAGE = { type: 'page', userId: 'ana' };
+const order = (action: string, properties: object) => ({
+  type: 'track',
+  userId: 'ana',
+  event: `Order ${action}`,
+  properties,
+});
+const PLACED = order('Completed', { order_id: 'A', total: 30 });
+const aKey = (name: string, isBrowser = false) => ({ name, isBrowser, key: newWriteKey(isBrowser), rate: 0 });
+
+/** The tracker uses `store` and `people`, whose calls a test may replace. */
+async function openTracker(isBrowser = false) {
+  const { node, people, fail } = await openFeatureNode(createModel([customer, activity]));
+  const request = aKey('shop', isBrowser);
+  await node.store.createWriteKey(request, anyCall);
+  const key = (await node.writeKeys.find(request.key))!;
+  const [store, clock] = [{ ...node.store }, new ManualClock()];
+  await clock.advance(Date.now() - clock.nowMs());
+  const tracker = trackerOn(node, { store, people, clock });
+  return {
+    node,
+    store,
+    clock,
+    fail,
+    /** Returns the rejections. */
+    send: async (...batch: object[]) => [...(await tracker.track(key, undefined, { batch })).values()],
+    stored: (aggregateType = 'activity') => eventsOf(node.store, 'ana', { aggregateType }),
+  };
+}
+
+it.each([
+  [order('Completed', { total: 1 }), 'order_id is missing'],
+  [order('Completed', { order_id: 'B' }), 'total is missing'],
+  [order('Completed', { order_id: 'B', total: 1, products: 'hat' }), 'must be a list of objects'],
+  [order('Completed', { order_id: 'B', total: 1, products: [null] }), 'must be a list of objects'],
+  [order('Cancelled', { order_id: 'B' }), 'has no order with that order_id'],
+  [order('Refunded', { order_id: 'A', products: [{ sku: 'hat' }] }), 'a refund of some products needs'],
+  [{ ...PAGE, timestamp: 1_700_000_000 }, 'timestamp must be'],
+])('rejects message %#, and stores nothing of it', async (message, reason) => {
+  const { send, stored } = await openTracker();
+  expect(await send(PLACED, message)).toMatchObject([{ detail: expect.stringContaining(reason) }]);
+  expect([...(await stored('customer')), ...(await stored())]).toMatchObject([{ type: 'order-placed' }]);
+});
+
+it('fails the request if reading a message fails in an unforeseen way', async () => {
+  const { send } = await openTracker();
+  const message = Object.defineProperty({ ...PAGE }, 'context', {
+    get() {
+      throw new TypeError('unforeseen');
+    },
+  });
+  await expect(send(message)).rejects.toThrow('unforeseen');
+});
+
+it('keeps the time of a message whose sentAt is unreadable', async () => {
+  const { send, stored } = await openTracker();
+  const timestamp = '2020-01-01T00:00:00Z';
+  await send({ ...PAGE, timestamp, sentAt: 'just now' });
+  expect(await stored()).toMatchObject([{ occurredAtMs: Date.parse(timestamp) }]);
+});
+
+it('does not count an order twice while the earlier orders cannot be read', async () => {
+  const { store, send, stored } = await openTracker();
+  await send(PLACED);
+  store.read = () => {
+    throw new RingfoldError('UNAVAILABLE', 'no leader');
+  };
+  await expect(send(PLACED)).rejects.toThrow('no leader');
+  expect(await stored('customer')).toHaveLength(1);
+});
+
+it('stores the first activity of a sender that it knows from an order', async () => {
+  const { send, stored } = await openTracker();
+  await send(PLACED);
+  expect(await send(PAGE)).toEqual([]);
+  expect(await stored()).toHaveLength(1);
+});
+
+it('searches for retries only on a device with recent activity', async () => {
+  const { store, clock, send } = await openTracker(true);
+  const [get, read] = [vi.spyOn(store, 'get'), vi.spyOn(store, 'read')];
+  await send({ ...PAGE, anonymousId: 'new', messageId: '1' });
+  expect(get).not.toHaveBeenCalled();
+  await send({ type: 'page', anonymousId: 'old' });
+  await clock.advance(DAY_MS);
+  await send({ ...PAGE, anonymousId: 'old', messageId: '2' });
+  expect(get).toHaveBeenCalledOnce();
+  expect(read).not.toHaveBeenCalled();
+});
+
+describe('a message that a removal of its customer overtakes before the upgrade', () => {
+  async function overtaken() {
+    const opened = await openTracker();
+    const { node, store } = opened;
+    stayAtFeatureLevel(FEATURE_LEVELS.removalGuards - 1, node);
+    store.append = vi.fn(async (request, context) => {
+      await node.store.remove({ customerId: 'ana' }, anyCall);
+      return await node.store.append(request, context);
+    });
+    return opened;
+  }
+
+  it('stays if the person is not suppressed', async () => {
+    const { send, stored } = await overtaken();
+    await send(PAGE);
+    expect(await stored()).toHaveLength(1);
+  });
+
+  it('fails if the suppression cannot be read', async () => {
+    const { store, fail, send } = await overtaken();
+    fail('get', 'UNAVAILABLE', () => vi.mocked(store.append).mock.calls.length > 0);
+    await expect(send(PAGE)).rejects.toThrow('get has failed');
+  });
+});
+
+it('fails a request at its deadline, and begins no further messages', async () => {
+  const { node, store, clock, send } = await openTracker();
+  const appends: Promise<unknown>[] = [];
+  let delay: Promise<void> | undefined;
+  store.append = (request) => {
+    delay ??= clock.advance(TRACKING_LIMITS.storingMsMax);
+    const append = delay.then(() => node.store.append(request, anyCall));
+    appends.push(append);
+    return append;
+  };
+  await expect(send(...Array(201).fill(PAGE))).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
+  await Promise.all(appends);
+  await clock.advance(0);
+  expect(appends).toHaveLength(200);
+});
+
+describe('a write key', () => {
+  it.each([-1, 0.5, TRACKING_LIMITS.rateMax + 1])('cannot have the rate %d', async (rate) => {
+    const { node } = await openFeatureNode();
+    await expect(node.writeKeys.createWriteKey({ ...aKey('shop'), rate }, anyCall)).rejects.toThrow(
+      'the rate must be a whole number',
+    );
+  });
+
+  it('is refused before the upgrade', async () => {
+    const { node } = await openFeatureNode();
+    stayAtFeatureLevel(FEATURE_LEVELS.reservedAggregates - 1, node);
+    await expect(node.writeKeys.createWriteKey(aKey('shop'), anyCall)).rejects.toThrow(
+      'cannot keep write keys yet',
+    );
+  });
+
+  it('is refused past the limit', async () => {
+    const { writeKeys } = (await openFeatureNode()).node;
+    for (let at = 0; at < TRACKING_LIMITS.keysMax; at++)
+      await writeKeys.createWriteKey(aKey(`shop-${at}`), anyCall);
+    await expect(writeKeys.createWriteKey(aKey('more'), anyCall)).rejects.toThrow('at most 100 write keys');
+  });
+
+  it('that is unknown shares its read with others', async () => {
+    const { node } = await openFeatureNode();
+    const get = vi.spyOn(node.ownCalls, 'get');
+    await Promise.all([true, false].map((isBrowser) => node.writeKeys.find(newWriteKey(isBrowser))));
+    expect(get).toHaveBeenCalledOnce();
+  });
+
+  it('that is malformed is known to be wrong without a read', async () => {
+    const { node } = await openFeatureNode();
+    const get = vi.spyOn(node.ownCalls, 'get');
+    expect(await node.writeKeys.find('secret')).toBeUndefined();
+    expect(get).not.toHaveBeenCalled();
+  });
+});
