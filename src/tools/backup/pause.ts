@@ -10,7 +10,6 @@ export async function pause(
   signal: AbortSignal | undefined,
   message: string,
 ): Promise<void> {
-  if (durationMs <= 0) return;
   await sleep(durationMs, undefined, { signal }).catch((cause: unknown) => {
     throw new RingfoldError('CANCELLED', message, { cause });
   });

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { encodeAppendRecord, encodeCommit, encodeCustomerRecord } from '../../../codec/rows.js';
 import { APPEND_ID_BYTES } from '../../../core/limits.js';
 import { goneOf, headOf } from '../../../core/stream/records.js';
+import { assert } from '../../../lib/assert.js';
 import { NO_BYTES } from '../../../lib/bytes.js';
 import { type BackupRow, backupRow, customerRowKeys } from '../../../partition/backup/backup-rows.js';
 import type { Backup } from '../format/manifest.js';
@@ -44,7 +45,7 @@ export function completedRows(
   rows: readonly BackupRow[],
   backup: Backup,
 ): readonly BackupRow[] {
-  if (suppression === undefined) return rows;
+  assert(suppression !== undefined, 'only customers with a suppression are completed');
   const { aggregateType, events } = missingEvents(
     suppression,
     rows.map(suppressionOfRow).reduce(joinSuppressions, undefined),

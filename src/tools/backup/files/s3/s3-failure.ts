@@ -34,7 +34,6 @@ export function statusOf(thrown: unknown): number | undefined {
 
 /** Returns undefined if another attempt would fail in the same way. */
 export function transienceOf(thrown: unknown): Transience | undefined {
-  if (thrown instanceof RingfoldError) return undefined;
   const { name, code = '', $metadata } = thrown as Thrown;
   const status = statusOf(thrown) ?? 0;
   if (UNREACHABLE.test(code)) return 'unreachable';
