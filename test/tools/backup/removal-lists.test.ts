@@ -1,13 +1,21 @@
-import { readdir } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { customerDigest } from '../../../src/client/customer-digest.js';
+import { encodeCommit } from '../../../src/codec/rows.js';
 import { customerHash } from '../../../src/core/hash.js';
-import { readLedger, writeLedger } from '../../../src/tools/backup/removals/ledger-file.js';
+import { HIDDEN_ID_PREFIX } from '../../../src/core/reserved.js';
+import { backupRow, customerRowKeys } from '../../../src/partition/backup/backup-rows.js';
+import { ledgerFile, readLedger, writeLedger } from '../../../src/tools/backup/removals/ledger-file.js';
 import { type RemovedCustomer, union } from '../../../src/tools/backup/removals/removal.js';
 import { indexRemovals } from '../../../src/tools/backup/removals/removal-index.js';
+import { openRemovalsFile, removalLines } from '../../../src/tools/backup/removals/removals-file.js';
 import { Scratch } from '../../../src/tools/backup/removals/scratch.js';
+import { suppressionOfRow } from '../../../src/tools/backup/removals/suppressions.js';
 import { collect } from '../../support/collect.js';
+import { anEvent, appendIdOf } from '../../support/store-requests.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { STOPPED, smallRepository } from './small-repository.js';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -53,4 +61,50 @@ it('a removal keeps the time at which it was first seen, and values take the tim
   expect(await collect(union(await scratch.keep([first]), await scratch.keep([found])))).toEqual([
     { ...first, streams: [first.streams[0], audited], values: [{ ...values[0], removedAtMs: 700 }] },
   ]);
+});
+
+it.each<[string, (text: string) => string]>([
+  ['has lines after its end mark', (text) => `${text}${JSON.stringify(removed('ana', 0, 1))}\n`],
+  ['was written by a later version', (text) => text.replace('"format":1', '"format":2')],
+  ['belongs to another cluster', (text) => text.replace('shop', 'test')],
+])('a ledger is refused if it %s', async (message, change) => {
+  const [repository, scratch] = [await temporaryDirectory(), aScratch()];
+  const header = { clusterId: 'shop', origins: [], backedUpAtMs: 5, backupIds: [], scrubbed: [] };
+  await writeLedger(repository, { ...header, customers: await scratch.keep([]) }, async () => undefined);
+  const file = ledgerFile(repository, 'shop');
+  await writeFile(file, change(await readFile(file, 'utf8')));
+  await expect(readLedger(repository, 'shop', scratch)).rejects.toThrow(message);
+});
+
+it.each<[string, (lines: string[]) => string[], string]>([
+  ['other text', (lines) => ['ana', ...lines], 'line 1: it is no removal'],
+  ['an empty object', (lines) => ['{}', ...lines], 'line 1: it is no removal'],
+  ['a malformed removal', (lines) => ['{"removed":"ana"}', ...lines], 'line 1: it is no removal'],
+  ['another order', (lines) => lines.toReversed(), 'it is not in order'],
+])('a list of removals without marks is refused if it has %s', async (_, change, message) => {
+  const { location, admin, order, remove } = await smallRepository();
+  for (const id of ['ana', 'ben']) await order(id).then(() => remove(id));
+  const lines = (await collect(removalLines(admin, {}))).map((line) =>
+    JSON.stringify({ removed: JSON.parse(line).removed }),
+  );
+  const file = join(location, 'removals');
+  await writeFile(file, change(lines).join('\n'));
+  await expect(openRemovalsFile(file, aScratch())).rejects.toThrow(message);
+});
+
+it('a list of removals fails at once if another cluster answers meanwhile', async () => {
+  const { admin } = await smallRepository();
+  const list = await admin.listPartitions();
+  vi.spyOn(admin, 'listPartitions').mockResolvedValueOnce({ ...list, clusterId: 'earlier' });
+  await expect(collect(removalLines(admin, { signal: STOPPED }))).rejects.toThrow('another cluster answers');
+});
+
+it.each([
+  ['$rule', `${HIDDEN_ID_PREFIX}id/1`, 5],
+  ['activity', `ana${HIDDEN_ID_PREFIX}`, undefined],
+])("an event 'suppressed' in %s of %s suppresses at %s", (aggregateType, customerId, atMs) => {
+  const events = [{ ...anEvent('suppressed', { atMs: 5 }), version: 1, occurredAtMs: 1, isTimeGiven: false }];
+  const key = customerRowKeys(customerId, customerHash('', customerId)).commit(aggregateType, 0);
+  const commit = encodeCommit({ index: 1, recordedAtMs: 1, appendId: appendIdOf(1), events, actor: '' });
+  expect(suppressionOfRow(backupRow('commit', key, commit))?.atMs).toBe(atMs);
 });
