@@ -32,12 +32,12 @@ export async function openInput(
   }
   const sizeBytes = await sizeOf(path);
   const input = createReadStream(path, { highWaterMark: CHUNK_BYTES, signal: stopped });
-  // The file is opened now but read later. Until then, an error would have no listener.
-  input.on('error', () => undefined);
   return { name: path, ...counted(input), sizeBytes };
 }
 
-function counted(input: AsyncIterable<Uint8Array>): Pick<InputSource, 'input' | 'bytesRead'> {
+function counted(input: Readable): Pick<InputSource, 'input' | 'bytesRead'> {
+  // The stream is opened now but read later. Until then, an error would have no listener.
+  input.on('error', () => undefined);
   let bytesRead = 0;
   async function* counting(): AsyncGenerator<Uint8Array> {
     for await (const chunk of input) {
