@@ -54,7 +54,7 @@ export async function backUpRegularly(options: RegularBackupOptions): Promise<Ex
     const dueAtMs = await schedule.runRound();
     // When rounds take longer than the interval, a process that waits for the lock must still get its turn.
     const gapMs = Math.min(HANDOVER_MS, (Date.now() - startedAtMs) / 4);
-    const waitMs = Math.max(gapMs, Math.min(everyMs, dueAtMs - Date.now()));
+    const waitMs = Math.max(0, gapMs, Math.min(everyMs, dueAtMs - Date.now()));
     await pause(waitMs, session.stopped, 'stopped while waiting for the next backup');
   }
   return EXIT.interrupted;
