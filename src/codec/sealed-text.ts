@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { asBuffer } from '../lib/bytes.js';
+import { continueCrc32 } from '../lib/continue-crc32.js';
 
 const CHECKSUM_BYTES = 4;
 /** Short texts, such as session tokens, are put together here. */
@@ -18,8 +19,7 @@ export interface Seal {
 /** The name seeds the checksum, so one kind of text is never taken for another. Name the content and its version. */
 export function seal(name: string): Seal {
   const seed = crc32(name);
-  // zlib treats an empty array without memory as no input, and then drops the seed.
-  const checksumOf = (bytes: Uint8Array) => (bytes.length === 0 ? seed : crc32(asBuffer(bytes), seed));
+  const checksumOf = (bytes: Uint8Array) => continueCrc32(seed, asBuffer(bytes));
   return {
     close(bytes) {
       const sizeBytes = bytes.length + CHECKSUM_BYTES;

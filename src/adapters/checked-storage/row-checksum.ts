@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { asBuffer } from '../../lib/bytes.js';
+import { continueCrc32 } from '../../lib/continue-crc32.js';
 import { Scratch } from '../../lib/scratch.js';
 
 /** A row's value ends in the CRC32 of key and value (big-endian), since LevelDB checks nothing on reading. */
@@ -10,10 +11,7 @@ const joined = new Scratch();
 const JOINED_BYTES_MAX = 1024;
 
 function checksumOf(key: Uint8Array, value: Uint8Array): number {
-  if (key.length + value.length > JOINED_BYTES_MAX) {
-    // zlib treats an empty array without memory as a null pointer, and resets the checksum.
-    return value.length === 0 ? crc32(key) : crc32(value, crc32(key));
-  }
+  if (key.length + value.length > JOINED_BYTES_MAX) return continueCrc32(crc32(key), value);
   const row = joined.take(key.length + value.length);
   row.set(key);
   row.set(value, key.length);

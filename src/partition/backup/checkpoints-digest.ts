@@ -1,5 +1,5 @@
-import { crc32 } from 'node:zlib';
 import { decodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
+import { continueCrc32 } from '../../lib/continue-crc32.js';
 import type { KindDigest } from './row-digest.js';
 
 /** By the id of a view or consumer. Undefined: the view is only listed, since a restore rebuilds it. */
@@ -21,7 +21,7 @@ export function addCheckpointsRecord(digests: CheckpointsDigest, record: Uint8Ar
     ...chunk.totals.map(({ key, value, expiresAtMs }) => [key, value, String(expiresAtMs)]),
   ];
   const { rows: count = 0, checksum = 0 } = digests.get(chunk.keeperId) ?? {};
-  const checksums = rows.map((fields) => fields.reduce<number>((sum, field) => crc32(field, sum), 0));
+  const checksums = rows.map((fields) => fields.reduce<number>(continueCrc32, 0));
   digests.set(chunk.keeperId, {
     rows: count + rows.length,
     checksum: checksums.reduce((sum, one) => (sum + one) >>> 0, checksum),

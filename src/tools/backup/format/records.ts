@@ -13,6 +13,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { RingfoldError } from '../../../core/errors.js';
+import { continueCrc32 } from '../../../lib/continue-crc32.js';
 
 export const RECORD_KINDS = { begin: 1, chunk: 2, end: 3, forget: 4, manifest: 5, keepers: 6 } as const;
 
@@ -61,9 +62,7 @@ export async function readRecord(source: ByteSource): Promise<BackupRecord | und
   const payload = await source.read(sizeBytes);
   if (payload.length < sizeBytes) throw truncated(source);
   const kind = KIND_BY_NUMBER.get(header[KIND_AT]!);
-  const kindChecksum = crc32(header.subarray(KIND_AT));
-  // For an empty buffer, `crc32` may return 0 instead of the running value.
-  const checksum = sizeBytes === 0 ? kindChecksum : crc32(payload, kindChecksum);
+  const checksum = continueCrc32(crc32(header.subarray(KIND_AT)), payload);
   if (kind === undefined || checksum !== header.readUInt32BE(4)) throw damaged(source.name);
   return { kind, payload };
 }
