@@ -69,6 +69,21 @@ it('an explanation whose events do not fit one answer is refused, and not shorte
   );
 });
 
+it('a stream is not read to its end once a history exceeds its page', async () => {
+  const { node, calls, people } = await openFeatureNode(modelWith({ merge: true }));
+  await visit(node, 'ana', 48, LARGE_BYTES);
+  let eventCount = 0;
+  vi.spyOn(calls, 'read').mockImplementation(async function* (request, context) {
+    for await (const batch of node.store.read(request, context)) {
+      eventCount += batch.events.length;
+      yield batch;
+    }
+  });
+  const request = { customers: [{ customerId: 'ana' }], aggregateType: 'visits' };
+  expect(await MergedHistory.ifShort(people.parts, request, anyCall)).toBeUndefined();
+  expect(eventCount).toBeLessThan(48);
+});
+
 it('no further stream is read once a history exceeds its page', async () => {
   const { node, calls, people } = await openFeatureNode(modelWith({ merge: true }));
   const customers = Array.from({ length: 32 }, (_, at) => ({ customerId: `c${at}` }));

@@ -317,6 +317,12 @@ describe('a payment of a shop', () => {
     expect(await importAll([table([shopifyOrder(email, no, 55)])])).toMatchObject({ paid: 55 });
   });
 
+  it("is added to a program's payment of an earlier year whose order has the same number", async () => {
+    const data = { orderId: `#${no}`, amount: euros(20) };
+    await shop.client.append(email, { type: 'payment-received', data, occurredAt: '2021-03-01T12:00:00Z' });
+    expect(await importAll([table([shopifyOrder(email, no, 55)])])).toMatchObject({ paid: 75 });
+  });
+
   it('counts once when a removed customer is imported again', async () => {
     const files = [
       table([shopifyOrder(email, no, 55)]),
@@ -355,6 +361,13 @@ describe('a charge that moves from its payer to the buyer', () => {
     await shop.client.append(payer(), { type: 'payment-received', data, occurredAt: '2024-10-01T12:00:07Z' });
     expect(await importAll([table([order()])])).toMatchObject({ paid: 55 });
     expect(await shop.sums(payer())).toMatchObject({ paid: 55 });
+  });
+
+  it("stays with the payer if the payer's own order names it", async () => {
+    await shop.import(table([order(payer(), no + 1)]));
+    await shop.import(charge(5));
+    expect(await importAll([table([order()])])).toMatchObject({ refunded: 0 });
+    expect(await shop.sums(payer())).toMatchObject({ paid: 55, refunded: 5 });
   });
 
   it('goes to only one of two buyers who name it', async () => {
