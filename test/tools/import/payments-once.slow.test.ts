@@ -364,8 +364,8 @@ describe('a charge that moves from its payer to the buyer', () => {
   });
 
   it("stays with the payer if the payer's own order names it", async () => {
-    await shop.import(table([order(payer(), no + 1)]));
     await shop.import(charge(5));
+    await shop.import(table([order(payer(), no + 1)]));
     expect(await importAll([table([order()])])).toMatchObject({ refunded: 0 });
     expect(await shop.sums(payer())).toMatchObject({ paid: 55, refunded: 5 });
   });
