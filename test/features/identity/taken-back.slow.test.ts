@@ -1,5 +1,6 @@
 /** `identify` takes back a new customer if a removal overtakes it. Nobody has asked to erase that customer's data. */
 import { expect, it } from 'vitest';
+import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { Calls } from '../../../src/api/calls.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { builtInModel } from '../../../src/core/model/built-in-model.js';
@@ -22,7 +23,7 @@ async function startNode() {
   const opened: RingfoldNode[] = [];
   onNodeOpened((node) => void opened.push(node));
   const running = await BackedUpNode.start();
-  const { ownCalls, parts, engine } = opened[0]!;
+  const { ownCalls, engine } = opened[0]!;
   const { client } = running;
 
   /** Identifies a new customer with Ada's phone number, and removes Ada as soon as the customer is begun. */
@@ -36,7 +37,7 @@ async function startNode() {
     const environment = {
       calls: { ...ownCalls, append, remove },
       model: withReservedAggregates(builtInModel),
-      clock: parts.clock,
+      clock: systemClock,
       random: seededRandom,
     };
     const request = anIdentify({ ...ids, phone: PHONE }, { isPassive: true });
