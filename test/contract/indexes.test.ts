@@ -19,6 +19,7 @@ import { utf8Text } from '../../src/lib/bytes.js';
 import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import * as jobs from '../support/job-rounds.js';
+import { onceBuilt } from '../support/once-built.js';
 import { anyCall } from '../support/open-node.js';
 import { raftOf } from '../support/raft-node.js';
 import { drain } from '../support/rows.js';
@@ -42,7 +43,7 @@ afterEach(async () => {
 const register = (customerId: string, email: string) =>
   node.store.append(anAppend(customerId, [anEvent('registered', { email })]), anyCall);
 const find = async (index: string, request = {}) => {
-  const { customers } = await node.queries.find({ ...all, index, ...request }, anyCall);
+  const { customers } = await onceBuilt(() => node.queries.find({ ...all, index, ...request }, anyCall));
   return customers.map(({ customerId }) => customerId);
 };
 
@@ -176,8 +177,6 @@ describe('an index', () => {
     for (let at = 0; at < count; at += 500)
       await node.store.append(anAppend('ada', orders.slice(at, at + 500)), anyCall);
     const findOrder = (id: string) => find('order', { keys: { equals: id } });
-    // On a busy machine the first query may be told that the index is still being built.
-    await expect.poll(() => findOrder('o5')).toBeDefined();
     expect(await findOrder(`o${count - 1}`)).toEqual(['ada']);
     expect(await findOrder('o5')).toEqual(['ada']);
     expect(await findOrder('o4')).toEqual([]);
@@ -194,7 +193,9 @@ describe('an index', () => {
     const [first, next] = [1, 2].map((version) =>
       defineIndex({ name: 'by-email', version, of: customer, keys: ({ profile }) => [profile.email] }),
     );
-    const page = await node.queries.find({ ...all, index: 'by-email', keys: {}, limit: 1 }, anyCall);
+    const page = await onceBuilt(() =>
+      node.queries.find({ ...all, index: 'by-email', keys: {}, limit: 1 }, anyCall),
+    );
     await node.close();
     node = await openNode({ database, model: createModel([customer], [first!, next!]) });
     expect(await find('by-email')).toEqual(['ada', 'bob']);
@@ -233,9 +234,8 @@ describe('a page', () => {
   it('is of the question that its token came from', async () => {
     await open();
     for (const id of ['a', 'b', 'c']) await tag(id, id < 'c' ? 'gold' : 'vip');
-    const { nextPageToken: pageToken } = await node.queries.find(
-      { ...all, index: 'by-tag', keys: { equals: 'gold' }, limit: 1 },
-      anyCall,
+    const { nextPageToken: pageToken } = await onceBuilt(() =>
+      node.queries.find({ ...all, index: 'by-tag', keys: { equals: 'gold' }, limit: 1 }, anyCall),
     );
     const refusal = { code: 'INVALID_ARGUMENT', message: expect.stringContaining('of another question') };
     for (const request of [{ keys: { equals: 'vip' } }, { index: 'by-email' }, { index: undefined }])
@@ -259,7 +259,7 @@ describe('a page', () => {
     await node.close();
     const newer = defineIndex({ name: 'by-tag', version: 2, of: customer, keys: ({ tags }) => tags });
     node = await openNode({ database, model: createModel([customer], [byTag, newer]) });
-    const first = await node.queries.find({ ...all, index: 'by-tag', limit: 2 }, anyCall);
+    const first = await onceBuilt(() => node.queries.find({ ...all, index: 'by-tag', limit: 2 }, anyCall));
     const pageToken = first.nextPageToken;
     const second = await node.queries.find({ ...all, index: 'by-tag', pageToken }, anyCall);
     expect([...first.customers, ...second.customers]).toHaveLength(3);
@@ -317,7 +317,9 @@ it('a customer for whom a fold or a definition fails is left out, and hurts nobo
     { name: 'seen-after', failures: 1, countedPercent: 100, isChanged: false },
     { name: 'by-value', failures: 2, countedPercent: 100, isChanged: false },
   ]);
-  const { entries } = await node.queries.readProjection({ ...all, projection: 'seen-after' }, anyCall);
+  const { entries } = await onceBuilt(() =>
+    node.queries.readProjection({ ...all, projection: 'seen-after' }, anyCall),
+  );
   expect(entries.map(({ key, value }) => [key, utf8Text(value)])).toEqual([
     [0, '1'],
     [1, '3'],

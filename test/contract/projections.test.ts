@@ -6,6 +6,7 @@ import { createModel, customer, defineProjection } from '../../src/core/model/in
 import { utf8Text } from '../../src/lib/bytes.js';
 import { Prng } from '../../src/lib/prng.js';
 import type { RingfoldNode } from '../../src/service/node.js';
+import { onceBuilt } from '../support/once-built.js';
 import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent, anOrder } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
@@ -24,7 +25,9 @@ afterEach(async () => {
 
 const start = () => node.start({ client: 'localhost:1', control: 'localhost:2' });
 const totals = async () => {
-  const { entries } = await node.queries.readProjection({ ...all, projection: 'points-by-parity' }, anyCall);
+  const { entries } = await onceBuilt(() =>
+    node.queries.readProjection({ ...all, projection: 'points-by-parity' }, anyCall),
+  );
   return Object.fromEntries(entries.map(({ key, value }) => [String(key), JSON.parse(utf8Text(value))]));
 };
 
@@ -43,7 +46,9 @@ describe('a projection', () => {
     for (const day of ['12-01', '12-02', '12-03', '13-01'])
       await node.store.append(anAppend('ada', [anOrder(day)]), anyCall);
     const days = async (keys: object) => {
-      const { entries } = await node.queries.readProjection({ ...all, projection: 'by-day', keys }, anyCall);
+      const { entries } = await onceBuilt(() =>
+        node.queries.readProjection({ ...all, projection: 'by-day', keys }, anyCall),
+      );
       return entries.map(({ key }) => (key as string[])[0]);
     };
     expect(await days({ from: '12-02' })).toEqual(['12-02', '12-03', '13-01']);
@@ -108,7 +113,9 @@ describe('a projection', () => {
       const tag = (name: string) =>
         node.store.append(anAppend('ada', [anEvent('tagged', { tag: name })]), anyCall);
       const read = async () => {
-        const { entries } = await node.queries.readProjection({ ...all, projection: 'last-tag' }, anyCall);
+        const { entries } = await onceBuilt(() =>
+          node.queries.readProjection({ ...all, projection: 'last-tag' }, anyCall),
+        );
         return entries.map(({ key, value }) => [key, JSON.parse(utf8Text(value))]);
       };
       const rows = async () => (await rowsOf(database, 'total')).length;
@@ -161,7 +168,7 @@ describe('a total with expiresAfterMs', () => {
 
   async function page(limit = 100, pageToken = '') {
     const request = { projection: 'recent', keys: {}, limit, pageToken, isDescending: false };
-    const { entries, nextPageToken } = await node.queries.readProjection(request, anyCall);
+    const { entries, nextPageToken } = await onceBuilt(() => node.queries.readProjection(request, anyCall));
     const totals = Object.fromEntries(entries.map(({ key, value }) => [key, JSON.parse(utf8Text(value))]));
     return { totals, nextPageToken };
   }

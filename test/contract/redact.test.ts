@@ -11,6 +11,7 @@ import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { collect } from '../support/collect.js';
 import { NOTES_VIEWS, notes, SECRET } from '../support/notes-model.js';
+import { onceBuilt } from '../support/once-built.js';
 import { anyCall } from '../support/open-node.js';
 import {
   anAppend,
@@ -59,7 +60,7 @@ const redact = (revision: number, path: string, value?: unknown, more: Partial<R
 const texts = async () => (await stateOf(node.store, 'ana', NOTES)).state.texts as string[];
 const ALL = { keys: {}, limit: 100, pageToken: '', isDescending: false };
 const keysIn = async (index: string) =>
-  (await node.queries.find({ ...ALL, index }, anyCall)).customers.map(({ key }) => key);
+  (await onceBuilt(() => node.queries.find({ ...ALL, index }, anyCall))).customers.map(({ key }) => key);
 const exported = async (): Promise<CustomerHistory[]> =>
   (await collect(node.store.export({ customerId: 'ana', after: NO_BYTES }, anyCall))).flatMap(
     ({ customers }) => customers,
@@ -151,7 +152,9 @@ describe('a redaction', () => {
       expect(early.state.texts).toEqual(['[redacted]', 'z', 'c']);
       expect(await keysIn('first-note')).toEqual(['[redacted]']);
       expect(await keysIn('any-note')).toEqual(['[redacted]', 'b', 'c', 'z']);
-      const { entries } = await node.queries.readProjection({ ...ALL, projection: 'cents' }, anyCall);
+      const { entries } = await onceBuilt(() =>
+        node.queries.readProjection({ ...ALL, projection: 'cents' }, anyCall),
+      );
       expect(utf8Text(entries[0]!.value)).toBe('7');
     };
     await check();

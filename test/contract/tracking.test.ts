@@ -13,6 +13,7 @@ import { newWriteKey } from '../../src/lib/write-key-text.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { collect } from '../support/collect.js';
+import { onceBuilt } from '../support/once-built.js';
 import { anyCall } from '../support/open-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anAppend, anEvent } from '../support/store-requests.js';
@@ -85,7 +86,9 @@ async function removePerson(customerId: string): Promise<void> {
   const { customers } = await person(customerId);
   const expectedCustomerIds = customers.map((one) => one.customerId);
   const expectedIdentifiers = customers.flatMap(({ identifiers }) => identifiers).length;
-  await node.people.removePerson({ customerId, expectedCustomerIds, expectedIdentifiers }, anyCall);
+  await onceBuilt(() =>
+    node.people.removePerson({ customerId, expectedCustomerIds, expectedIdentifiers }, anyCall),
+  );
 }
 
 const iso = (agoMs = 0) => new Date(Date.now() - agoMs).toISOString();

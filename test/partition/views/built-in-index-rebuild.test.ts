@@ -3,6 +3,7 @@ import { MemoryStore } from '../../../src/adapters/memory/memory-store.js';
 import { builtInModel } from '../../../src/core/model/built-in-model.js';
 import { createModel, customer } from '../../../src/core/model/index.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
+import { onceBuilt } from '../../support/once-built.js';
 import { anyCall, openTestNode } from '../../support/open-node.js';
 import { anAppend, anEvent } from '../../support/store-requests.js';
 
@@ -18,7 +19,9 @@ const register = (node: RingfoldNode, customerId: string, email: string) =>
 
 async function find(node: RingfoldNode, equals: string): Promise<string[]> {
   const request = { index: 'email', keys: { equals }, limit: 10, pageToken: '', isDescending: false };
-  return (await node.queries.find(request, anyCall)).customers.map(({ customerId }) => customerId).sort();
+  return (await onceBuilt(() => node.queries.find(request, anyCall))).customers
+    .map(({ customerId }) => customerId)
+    .sort();
 }
 
 it('a store with an earlier version of an index builds the new one unasked', async () => {

@@ -4,6 +4,7 @@ import { utf8Text } from '../../../../src/lib/bytes.js';
 import { kindsWhere } from '../../../../src/partition/rows/row-kinds.js';
 import type { RingfoldNode } from '../../../../src/service/node.js';
 import { HurtStore, keysOf, verdictOf } from '../../../support/hurt-store.js';
+import { onceBuilt } from '../../../support/once-built.js';
 import { anyCall } from '../../../support/open-node.js';
 import { anAppend, anEvent } from '../../../support/store-requests.js';
 
@@ -22,8 +23,10 @@ const all = { keys: {}, limit: 100, pageToken: '', isDescending: false };
 const ada = keysOf('ada');
 
 const ask = async ({ queries }: RingfoldNode) => {
-  const { customers } = await queries.find({ ...all, index: 'by-tag' }, anyCall);
-  const { entries } = await queries.readProjection({ ...all, projection: 'tagged' }, anyCall);
+  const { customers } = await onceBuilt(() => queries.find({ ...all, index: 'by-tag' }, anyCall));
+  const { entries } = await onceBuilt(() =>
+    queries.readProjection({ ...all, projection: 'tagged' }, anyCall),
+  );
   return [
     customers.map(({ customerId }) => customerId),
     entries.map(({ key, value }) => [key, utf8Text(value)]),

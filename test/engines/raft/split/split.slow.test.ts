@@ -11,6 +11,7 @@ import { SlotKeys } from '../../../../src/partition/rows/keys.js';
 import { HASHED_KINDS } from '../../../../src/partition/rows/row-kinds.js';
 import type { RingfoldNode } from '../../../../src/service/node.js';
 import * as jobs from '../../../support/job-rounds.js';
+import { onceBuilt } from '../../../support/once-built.js';
 import { anyCall, openTestNode } from '../../../support/open-node.js';
 import { drain } from '../../../support/rows.js';
 import {
@@ -250,12 +251,14 @@ describe('an export', () => {
 describe('what is derived of a split partition', () => {
   const all = { keys: {}, limit: 1000, pageToken: '', isDescending: false };
   const totals = async (projection: string) => {
-    const { entries } = await node.queries.readProjection({ ...all, projection }, anyCall);
+    const { entries } = await onceBuilt(() => node.queries.readProjection({ ...all, projection }, anyCall));
     return Object.fromEntries(entries.map(({ key, value }) => [String(key), JSON.parse(utf8Text(value))]));
   };
   const find = async (email: string) => {
     const request = { ...all, index: 'by-email', keys: { equals: email } };
-    return (await node.queries.find(request, anyCall)).customers.map(({ customerId }) => customerId);
+    return (await onceBuilt(() => node.queries.find(request, anyCall))).customers.map(
+      ({ customerId }) => customerId,
+    );
   };
 
   it('stays exact: indexes, totals, and those by customer', async () => {
