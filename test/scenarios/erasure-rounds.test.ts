@@ -3,9 +3,9 @@ import { ERASURES_PER_RUN } from '../../src/partition/erasure/eraser.js';
 import { anyCall } from '../support/open-node.js';
 import { aRemove, eventsOf } from '../support/store-requests.js';
 import { Cluster } from './support/cluster.js';
-import { LEAVING, placeOrders, STAYING, tracesOf } from './support/customers.js';
+import { LEAVING, placeOrders, removeAndErase, STAYING, tracesOf } from './support/customers.js';
 import { leaveBehind, SHORT_LOG } from './support/log-entries.js';
-import { ERASE_SOON, isSnapshot, nodesByRole } from './support/steps.js';
+import { discardedSlots, ERASE_SOON, GROUP, isSnapshot, nodesByRole } from './support/steps.js';
 import type { StoryNode } from './support/story-node.js';
 
 const ROUND_MS = 20_000;
@@ -73,4 +73,20 @@ test('an erasure waits for a snapshot in flight, whose receiver needs the log', 
   await cluster.eventually('no disk has the customer', () =>
     cluster.nodes.every((node) => tracesOf('removed', node).length === 0),
   );
+});
+
+test('a customer leaves all disks in the promised time, even a slot that a snapshot has replaced', async () => {
+  const cluster = new Cluster({ settings: { ...IN_ROUNDS, ...SHORT_LOG } });
+  await cluster.start('a', 'b', 'c');
+  const [leader, follower] = await nodesByRole(cluster);
+  await cluster.run(placeOrders(leader, 'removed', 'order'));
+  await cluster.eventually('the follower has the customer', () => hasEventsOf('removed', follower));
+  const { slot } = follower.disk.placeOf(GROUP);
+  await leaveBehind(cluster, { leader, follower }, 'bob');
+  await cluster.eventually('a snapshot replaces the slot', () => discardedSlots(follower).includes(slot));
+  expect(tracesOf('removed', follower, slot)).toContain('commit');
+
+  await removeAndErase(cluster, leader, 'removed', IN_ROUNDS.eraseWithinMs);
+  expect(cluster.nodes.flatMap((node) => tracesOf('removed', node))).toEqual([]);
+  expect(cluster.nodes.flatMap(discardedSlots)).toEqual([]);
 });

@@ -1,5 +1,6 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { SegmentFiles } from '../../src/adapters/data-directory/segment-files.js';
 import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { readSegments } from '../../src/adapters/logged-storage/replay.js';
@@ -13,23 +14,22 @@ import type { StoreImage } from './sorted-store.js';
 import { waitUntil } from './wait-until.js';
 
 const PAGE_ROWS = 1000;
+/** Each poll stops the nodes, and they need time to erase in between. */
+const POLL_INTERVAL_MS = 500;
 
 /**
  * Waits until no row or segment of any node has anything of these appends, and nothing is left to be cleared.
  * @returns what is left, when that takes too long
  */
-export async function leftOnDisks(
-  cluster: LocalCluster,
-  removed: ReadonlySet<string>,
-  withinMs: number,
-): Promise<string[]> {
+export async function leftOnDisks(cluster: LocalCluster, removed: ReadonlySet<string>): Promise<string[]> {
   let left: string[] = [];
   const isNothingLeft = async () => {
+    if (left.length > 0) await pause(POLL_INTERVAL_MS);
     const found = await Promise.all(cluster.running.map((node) => leftOn(node, removed)));
     left = found.flatMap((one) => one ?? []);
     return left.length === 0;
   };
-  await waitUntil(isNothingLeft, 'what was removed leaves the disks', withinMs).catch((error: Error) => {
+  await waitUntil(isNothingLeft, 'what was removed leaves the disks').catch((error: Error) => {
     left.unshift(error.message);
   });
   return left;

@@ -71,7 +71,7 @@ export async function startWithLearner(settings: StoryNodeOptions['settings'] = 
   return { cluster, leader, learner, lostAcknowledgements };
 }
 
-/** Returns the slots that are given up or still being filled, in the order in which they are cleared. */
+/** Returns the slots that are given up or still being filled, in the order in which they are emptied. */
 export function discardedSlots({ disk }: StoryNode): readonly number[] {
   return disk.rows({ kind: 'slots' }).flatMap(({ value }) => decodeSlots(value).discardedSlots);
 }

@@ -9,6 +9,8 @@ import { refusalToStart } from './essential-rows.js';
 
 /** Rows deleted in one batch. */
 const ROWS_PER_BATCH = 1000;
+/** Slots that share a compaction. It cannot be interrupted, and other erasures wait for it. */
+const SLOTS_PER_RUN_MAX = 16;
 
 /**
  * Tracks which slots are free and which must be cleared. A new slot counts as discarded until it is switched on, so an
@@ -21,8 +23,8 @@ export class SlotRegistry {
   private discarded = new Set<number>();
   /** Discarded slots that are being filled. */
   private readonly filling = new Set<number>();
-  /** Discarded slots whose rows are deleted but may still be in files. */
-  private readonly emptied = new Map<number, FileClearing>();
+  /** Discarded slots whose rows are deleted but may still be in files, in runs of consecutive slots. */
+  private readonly emptied = new Map<readonly number[], FileClearing>();
 
   /** @throws STORAGE_DAMAGED */
   constructor(storage: Storage, writes: BackgroundWrites) {
@@ -90,30 +92,39 @@ export class SlotRegistry {
    * @throws STORAGE_DAMAGED after the other slots are cleared, if one has an unreadable block
    */
   async clear(isStopped: () => boolean): Promise<boolean> {
+    // Delete first, so that no slot's rows wait for the compactions of the slots before it.
+    const damage = await this.emptyDiscarded(isStopped);
+    for (const [run, files] of this.emptied) {
+      if (isStopped()) break;
+      if (!(await files.goOn(this.storage, isStopped))) continue;
+      await this.writes.write((batch) => {
+        for (const slot of run) this.discarded.delete(slot);
+        this.put(batch);
+      });
+      this.emptied.delete(run);
+    }
+    if (isStopped()) return false;
+    if (damage !== undefined) throw damage;
+    return this.emptied.size === 0;
+  }
+
+  /** Deletes the rows of the discarded slots. Returns the damage that prevented emptying one, if any. */
+  private async emptyDiscarded(isStopped: () => boolean): Promise<RingfoldError | undefined> {
+    const emptiedBefore = new Set([...this.emptied.keys()].flat());
+    const emptiedNow: number[] = [];
     let damage: RingfoldError | undefined;
     for (const slot of [...this.discarded]) {
       // Check again, because a slot that was being filled may be in use by now. A slot that is neither stays so, since
       // no slot is allocated twice.
-      if (!this.discarded.has(slot) || this.filling.has(slot)) continue;
-      if (!this.emptied.has(slot)) {
-        const ranges = SLOT_KINDS.map((kind) => new SlotKeys(slot).all(kind));
-        const unreadable = await this.deleteReadable(ranges, isStopped);
-        damage ??= unreadable;
-        if (unreadable !== undefined) continue;
-        if (isStopped()) return false;
-        // The rows can belong to a removed customer. After a crash they can be in files even if none was left to
-        // delete.
-        this.emptied.set(slot, new FileClearing(ranges));
-      }
-      if (!(await this.emptied.get(slot)!.goOn(this.storage, isStopped))) continue;
-      await this.writes.write((batch) => {
-        this.discarded.delete(slot);
-        this.put(batch);
-      });
-      this.emptied.delete(slot);
+      if (!this.discarded.has(slot) || this.filling.has(slot) || emptiedBefore.has(slot)) continue;
+      const unreadable = await this.deleteReadable(rangesOf([slot]), isStopped);
+      damage ??= unreadable;
+      if (isStopped()) break;
+      if (unreadable === undefined) emptiedNow.push(slot);
     }
-    if (damage !== undefined) throw damage;
-    return this.emptied.size === 0;
+    // The rows can belong to a removed customer. After a crash they can be in files even if none was left to delete.
+    for (const run of runsOf(emptiedNow)) this.emptied.set(run, new FileClearing(rangesOf(run)));
+    return damage;
   }
 
   /** Returns the damage that prevented deleting a range, if any. */
@@ -164,6 +175,26 @@ export class SlotRegistry {
   private put(batch: RowBatch): void {
     batch.put(SLOTS_KEY, encodeSlots({ nextSlot: this.nextSlot, discardedSlots: [...this.discarded] }));
   }
+}
+
+/**
+ * Groups consecutive slots. A compaction takes several syncs even if its range is empty, and a node that joins discards
+ * one slot for each replica. A run has no gap, because compacting a slot in use would rewrite all its rows.
+ */
+function runsOf(slots: readonly number[]): number[][] {
+  const runs: number[][] = [];
+  for (const slot of slots.toSorted((a, b) => a - b)) {
+    const run = runs.at(-1);
+    if (run?.at(-1) === slot - 1 && run.length < SLOTS_PER_RUN_MAX) run.push(slot);
+    else runs.push([slot]);
+  }
+  return runs;
+}
+
+/** Returns one range for each row kind. Keys sort by kind and then by slot. */
+function rangesOf(run: readonly number[]): ByteRange[] {
+  const [first, last] = [new SlotKeys(run[0]!), new SlotKeys(run.at(-1)!)];
+  return SLOT_KINDS.map((kind) => ({ start: first.all(kind).start, end: last.all(kind).end }));
 }
 
 function readSlots(storage: Storage): Slots {

@@ -8,8 +8,6 @@ import { summaryOf } from './fault-summary.js';
 
 /** Nodes clear what was removed while they are under faults and load, and have cleared all soon after it. */
 export const ERASING = ['--erase-within-ms', '2s'];
-/** What they promise, and as much as a machine may need that does other things as well. */
-const ERASED_WITHIN_MS = 15_000;
 
 /**
  * All faults, one after the other, again and again; each time with new customers, and a judgement; then one of what is on
@@ -28,7 +26,8 @@ export async function injectAll(
     expect(await run.end()).toEqual([]);
   }
   const removed = new Set(runs.flatMap((run) => [...run.removed]));
-  expect(await leftOnDisks(options.cluster, removed, ERASED_WITHIN_MS)).toEqual([]);
+  // The promised time is checked on the simulated clock, in test/scenarios/erasure-rounds.test.ts.
+  expect(await leftOnDisks(options.cluster, removed)).toEqual([]);
   expect(await differencesOnDisk(options.cluster)).toEqual([]);
   console.log(
     `${summaryOf(runs)}\n0 lost, 0 doubled, 0 stale; nothing is left of ${removed.size} removed appends`,

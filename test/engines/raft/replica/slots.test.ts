@@ -6,9 +6,10 @@ import { RingfoldError } from '../../../../src/core/errors.js';
 import { SlotRegistry } from '../../../../src/engines/raft/replica/slot-registry.js';
 import { packRows, unpackRows } from '../../../../src/engines/raft/replica/snapshot-rows.js';
 import { kindAndSlotOf, SlotKeys } from '../../../../src/partition/rows/keys.js';
+import { SLOT_KINDS } from '../../../../src/partition/rows/row-kinds.js';
 import type { BackgroundWrites } from '../../../../src/ports/background-writes.js';
 import { StoreError } from '../../../../src/ports/key-value-store.js';
-import type { RowBatch } from '../../../../src/ports/storage.js';
+import type { ByteRange, RowBatch } from '../../../../src/ports/storage.js';
 import { LoggedDisk } from '../../../support/logged-disk.js';
 import { ALL_KEYS, damage, drain } from '../../../support/rows.js';
 
@@ -158,6 +159,55 @@ describe('the registry of slots', () => {
     await batch.write();
     await registry.clear(going);
     expect(await slotsWithRows()).toEqual([]);
+  });
+});
+
+describe('the registry of slots, with many slots to clear', () => {
+  const upTo = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
+
+  /** Fills the slots from 1 to `count`, and discards some of them in the given order. */
+  async function registryWith(count: number, discarded: readonly number[]): Promise<SlotRegistry> {
+    const registry = open();
+    for (const _ of upTo(count)) {
+      const slot = await registry.allocate();
+      await fill(slot, 1);
+      await writes.write((batch) => registry.switchOn(batch, slot));
+    }
+    for (const slot of discarded) await writes.write((batch) => registry.discard(batch, slot));
+    return registry;
+  }
+
+  it('deletes the rows of all of them before the first compaction', async () => {
+    const registry = await registryWith(5, [1, 3, 5]);
+    let left: number[] | undefined;
+    store.compact = async () => {
+      left ??= await slotsWithRows();
+    };
+    await registry.clear(going);
+    expect(left).toEqual([2, 4]);
+  });
+
+  it.each([
+    { what: 'but no slot in use', discarded: [10, 2, 9, 1, 4], runs: [[1, 2], [4], [9, 10]] },
+    { what: 'but at most 16', discarded: upTo(17), runs: [upTo(16), [17]] },
+  ])('compacts consecutive slots together, $what', async ({ discarded, runs }) => {
+    const count = 20;
+    const registry = await registryWith(count, discarded);
+    const compacted: ByteRange[] = [];
+    store.compact = async (range) => void compacted.push(range);
+    expect(await registry.clear(going)).toBe(true);
+    expect(open().hasDiscarded).toBe(false);
+    for (const kind of SLOT_KINDS) {
+      const slotsIn = ({ start, end }: ByteRange) =>
+        upTo(count).filter((slot) => {
+          const rows = new SlotKeys(slot).all(kind);
+          return Buffer.compare(start, rows.start) <= 0 && Buffer.compare(rows.end, end) <= 0;
+        });
+      expect(
+        compacted.map(slotsIn).filter(({ length }) => length > 0),
+        kind,
+      ).toEqual(runs);
+    }
   });
 });
 
