@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { grpcPairs } from '../support/grpc-pair.js';
+import { WAIT_MS_MAX } from '../support/wait-until.js';
 
 const pairs = grpcPairs();
 
@@ -16,7 +17,7 @@ it.each([true, false])(
     console.log((await client.get('ada')).status);
   `;
     const { stdout } = await promisify(execFile)('node', ['--input-type=module', '-e', program], {
-      timeout: 30_000,
+      timeout: WAIT_MS_MAX,
     });
     expect(stdout.trim()).toBe('found');
   },
@@ -31,7 +32,7 @@ it('nor one whose node is not there', async () => {
     console.log(await client.get('ada').catch(({ code }) => code));
   `;
   const { stdout } = await promisify(execFile)('node', ['--input-type=module', '-e', program], {
-    timeout: 30_000,
+    timeout: WAIT_MS_MAX,
   });
   expect(stdout.trim()).toBe('UNAVAILABLE');
 });

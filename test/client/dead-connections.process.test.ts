@@ -4,6 +4,7 @@ import { collect } from '../support/collect.js';
 import { startRingfold } from '../support/ringfold-process.js';
 import { TcpProxy } from '../support/tcp-proxy.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { WAIT_MS_MAX } from '../support/wait-until.js';
 
 const noted = { type: 'note-added', data: { text: 'x' } };
 const ids = Array.from({ length: 20 }, (_, at) => `quiet-${at}`);
@@ -24,7 +25,7 @@ it.each(Object.keys(FIRST_CALLS))(
     const proxy = await TcpProxy.open(() => address);
     onTestFinished(() => proxy.close());
     await using client = connect({ address: proxy.address, discover: false, deadlineMs: 2_000 });
-    await Promise.all(ids.map((id) => client.append(id, noted)));
+    await Promise.all(ids.map((id) => client.append(id, noted, { deadlineMs: WAIT_MS_MAX })));
     proxy.forget();
     await FIRST_CALLS[name]!(client);
     const found = await client.get(ids[1]!);

@@ -185,7 +185,10 @@ describe('a client that was given one node', () => {
       await original.process.ended;
     }
     const before = round;
-    await waitUntil(() => round > before + 50, 'the client goes on with nodes it was never given');
+    await waitUntil(
+      () => round > Math.max(before + 50, 100),
+      'the client goes on with nodes it was never given',
+    );
     isDone = true;
     await Promise.all(callers);
     expect(errors).toEqual([]);

@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 import { expectPublishable } from '../support/publishable.js';
 import { startRingfold } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { WAIT_MS_MAX } from '../support/wait-until.js';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 
@@ -31,7 +32,7 @@ const CONSUMER = `
   await store.close();`;
 
 async function node(cwd: string, ...args: string[]): Promise<string> {
-  const options = { cwd, timeout: 60_000, killSignal: 'SIGKILL' } as const;
+  const options = { cwd, timeout: WAIT_MS_MAX, killSignal: 'SIGKILL' } as const;
   return (await promisify(execFile)(process.execPath, args, options)).stdout;
 }
 

@@ -7,6 +7,7 @@ import { grpcPairs } from '../support/grpc-pair.js';
 import { expectPublishable } from '../support/publishable.js';
 import { startRealNode } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { WAIT_MS_MAX } from '../support/wait-until.js';
 
 const ROOT = join(import.meta.dirname, '../..');
 const pairs = grpcPairs();
@@ -133,7 +134,7 @@ describe('ringfold-client', () => {
 /** Without blocking, for the server in this process. */
 async function run(command: string, args: string[], cwd: string): Promise<{ stdout: string }> {
   return await new Promise((resolve, reject) => {
-    execFile(command, args, { cwd, timeout: 60_000 }, (error, stdout, stderr) => {
+    execFile(command, args, { cwd, timeout: WAIT_MS_MAX }, (error, stdout, stderr) => {
       if (error === null) resolve({ stdout });
       else reject(new Error(`${error.message}\n${stdout}${stderr}`));
     });

@@ -13,6 +13,7 @@ import { FakeClusterAdmin } from '../support/fake-cluster-admin.js';
 import { FakeCustomerStore } from '../support/fake-customer-store.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { RecordingLogger } from '../support/recording-logger.js';
+import { WAIT_MS_MAX } from '../support/wait-until.js';
 
 const { authority, otherAuthority, node, client, stranger } = CERTIFICATES;
 const certificateAuthorities = authority;
@@ -27,8 +28,8 @@ const PLANES = {
   'the data port': {
     start: (tls?: ServerTls) =>
       startGrpcServer({ dispatcher: dispatcherOf(new FakeCustomerStore()), ...listening(tls) }),
-    async ask(address: string, tls?: TlsOptions): Promise<void> {
-      await using connected = connect({ address, tls, deadlineMs: 1_000 });
+    async ask(address: string, tls?: TlsOptions, deadlineMs = WAIT_MS_MAX): Promise<void> {
+      await using connected = connect({ address, tls, deadlineMs });
       await connected.get('ada');
     },
   },
@@ -38,8 +39,8 @@ const PLANES = {
         dispatcher: dispatcherOf(adminHandlers(new FakeClusterAdmin())),
         ...listening(tls),
       }),
-    async ask(address: string, tls?: TlsOptions): Promise<void> {
-      await using connected = connectAdmin({ address, tls, deadlineMs: 1_000 });
+    async ask(address: string, tls?: TlsOptions, deadlineMs = WAIT_MS_MAX): Promise<void> {
+      await using connected = connectAdmin({ address, tls, deadlineMs });
       await connected.describeNode();
     },
   },
@@ -55,17 +56,19 @@ describe.each(Object.entries(PLANES))('%s', (_name, { start, ask }) => {
     open.push(server);
     return server;
   };
-  const isCutOff = expect.objectContaining({ code: 'UNAVAILABLE' });
+  // A client that is cut off retries until its deadline.
+  const expectCutOff = (address: string, tls?: TlsOptions) =>
+    expect(ask(address, tls, 1_000)).rejects.toMatchObject({ code: 'UNAVAILABLE' });
 
   it('with a certificate serves those who trust its authority, and nobody else', async () => {
     const { address, port } = await serve(node);
     await ask(address, { certificateAuthorities });
     await ask(`localhost:${port}`, { certificateAuthorities: authority.toString() });
     await Promise.all([
-      expect(ask(address, { certificateAuthorities: otherAuthority })).rejects.toEqual(isCutOff),
+      expectCutOff(address, { certificateAuthorities: otherAuthority }),
       // The authorities that Node.js knows did not sign it.
-      expect(ask(address, {})).rejects.toEqual(isCutOff),
-      expect(ask(address)).rejects.toEqual(isCutOff),
+      expectCutOff(address, {}),
+      expectCutOff(address),
     ]);
   });
 
@@ -74,7 +77,7 @@ describe.each(Object.entries(PLANES))('%s', (_name, { start, ask }) => {
     using connects = vi.spyOn(nodeTls, 'connect');
     await ask((await serve(node)).address, { certificateAuthorities });
     const { address } = await serve(client);
-    await expect(ask(address, { certificateAuthorities })).rejects.toEqual(isCutOff);
+    await expectCutOff(address, { certificateAuthorities });
     expect(warnings).not.toHaveBeenCalled();
     // Node.js warns of an IP address as the server name only once in a process, perhaps in an earlier test.
     const names = connects.mock.calls.map(([options]) => (options as ConnectionOptions).servername ?? '');
@@ -86,8 +89,8 @@ describe.each(Object.entries(PLANES))('%s', (_name, { start, ask }) => {
     const { address } = await serve({ ...node, certificateAuthorities });
     await ask(address, { certificateAuthorities, ...client });
     await Promise.all([
-      expect(ask(address, { certificateAuthorities })).rejects.toEqual(isCutOff),
-      expect(ask(address, { certificateAuthorities, ...stranger })).rejects.toEqual(isCutOff),
+      expectCutOff(address, { certificateAuthorities }),
+      expectCutOff(address, { certificateAuthorities, ...stranger }),
     ]);
     await ask(address, { certificateAuthorities, ...client });
   });
@@ -110,7 +113,7 @@ describe.each(Object.entries(PLANES))('%s', (_name, { start, ask }) => {
   it('without certificates is not encrypted, and says so to those who are', async () => {
     const { address } = await serve();
     await ask(address);
-    await expect(ask(address, { certificateAuthorities })).rejects.toEqual(isCutOff);
+    await expectCutOff(address, { certificateAuthorities });
   });
 
   it.each<[string, ServerTls]>([

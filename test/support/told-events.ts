@@ -12,9 +12,6 @@ export interface ToldEventsOptions {
   from: 'beginning' | 'now';
 }
 
-const BEGINS_WITHIN_MS = 30_000;
-const TOLD_WITHIN_MS = 30_000;
-
 /** What one subscriber is told. It goes on from its checkpoint when its subscription ends with an error. */
 export class ToldEvents {
   private readonly options: ToldEventsOptions;
@@ -29,7 +26,7 @@ export class ToldEvents {
   /** Resolves when nothing that happens from then on can be missed. */
   static async begin(options: ToldEventsOptions): Promise<ToldEvents> {
     const events = new ToldEvents(options);
-    await waitUntil(() => events.hasBegun, 'the subscription begins', BEGINS_WITHIN_MS);
+    await waitUntil(() => events.hasBegun, 'the subscription begins');
     return events;
   }
 
@@ -44,7 +41,7 @@ export class ToldEvents {
   async end(final: FinalStreams): Promise<void> {
     const isTold = () => [...final].every(([key, stream]) => this.isToldOf(key, stream));
     // Too little is told as what it is, by the checker.
-    await waitUntil(isTold, 'all is told', TOLD_WITHIN_MS).catch(() => undefined);
+    await waitUntil(isTold, 'all is told').catch(() => undefined);
     this.isStopped = true;
     this.subscription?.close();
     await this.done;

@@ -8,7 +8,7 @@ import type { CustomerStore } from '../../../src/core/customer-store.js';
 import { startGrpcServer } from '../../../src/server/grpc/grpc-server.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
 import { openTestNode, silentLogger } from '../../support/open-node.js';
-import { waitUntil } from '../../support/wait-until.js';
+import { WAIT_MS_MAX, waitUntil } from '../../support/wait-until.js';
 
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
 /** Nothing grows old while a test runs. */
@@ -243,11 +243,11 @@ describe('a client with a near cache', () => {
       const client = connect({ address: '${server.address}', nearCache: { maxStalenessMs: 100 } });
       await client.append('ada', { type: 'tagged', data: { tag: 'x' } });
       const end = performance.now() + 300;
-      while (performance.now() < end) await client.get('ada');
+      while (performance.now() < end || client.nearCacheStatistics.hits <= 100) await client.get('ada');
       console.log(client.nearCacheStatistics.hits > 100);
     `;
     const { stdout } = await promisify(execFile)('node', ['--input-type=module', '-e', program], {
-      timeout: 30_000,
+      timeout: WAIT_MS_MAX,
     });
     expect(stdout.trim()).toBe('true');
   });

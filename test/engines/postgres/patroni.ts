@@ -6,9 +6,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
 import { freePorts } from '../../../bench/free-ports.js';
 import { serverDirectory, serverUser, sql } from '../../support/postgres-server.js';
+import { WAIT_MS_MAX } from '../../support/wait-until.js';
 
 const MEMBER_COUNT = 3;
-const WITHIN_MS = 120_000;
 const POLL_INTERVAL_MS = 250;
 
 /** A Patroni process and the PostgreSQL server that it runs. */
@@ -103,7 +103,7 @@ export class PatroniCluster {
 
   /** Waits for a primary with this many standbys, one of which is synchronous and may succeed it. */
   async primaryWith(standbyCount: number): Promise<PatroniMember> {
-    const endsAtMs = performance.now() + WITHIN_MS;
+    const endsAtMs = performance.now() + WAIT_MS_MAX;
     while (performance.now() < endsAtMs) {
       for (const member of this.members) {
         const states = await member.standbyStates();
@@ -115,7 +115,9 @@ export class PatroniCluster {
     const logs = this.members.map(({ name }) =>
       readFileSync(join(this.directory, `${name}.log`), 'utf8').slice(-3000),
     );
-    throw new Error(`no primary with ${standbyCount} standbys after ${WITHIN_MS} ms:\n${logs.join('\n\n')}`);
+    throw new Error(
+      `no primary with ${standbyCount} standbys after ${WAIT_MS_MAX} ms:\n${logs.join('\n\n')}`,
+    );
   }
 
   /** Patroni promotes only a standby that it has recorded in etcd, which it does after PostgreSQL waits for it. */

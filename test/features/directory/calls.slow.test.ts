@@ -14,7 +14,6 @@ import { ordered, paid } from '../../support/shop-events.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { waitUntil } from '../../support/wait-until.js';
 
-const WAIT = { timeout: 30_000 };
 const ANA = { name: 'Ana Lima', email: 'ana@example.com', phone: '+4915112345678' };
 const FIRST_PAGE: ListPersonsRequest = {
   sort: 'id',
@@ -100,7 +99,7 @@ it('lists the first page by id for an empty request', async () => {
 });
 
 it.each(['ana', 'lima an', 'b-1'])('finds the same as HTTP for %j', async (text) => {
-  await expect.poll(() => search(shop, shop.rootToken, text), WAIT).toMatchObject({ building: [] });
+  await expect.poll(() => search(shop, shop.rootToken, text)).toMatchObject({ building: [] });
   const found = await search(shop, shop.rootToken, text);
   expect(found.customers).toHaveLength(1);
   expect(found).toEqual(await overHttp(`/v1/search?q=${encodeURIComponent(text)}`));

@@ -12,12 +12,13 @@ import { RingfoldError } from '../../../src/core/errors.js';
 import { startGrpcServer } from '../../../src/server/grpc/grpc-server.js';
 import { MemoryBudget } from '../../../src/server/memory-budget.js';
 import { OpenPort } from '../../../src/server/open-port.js';
-import { collect, until } from '../../support/collect.js';
+import { collect } from '../../support/collect.js';
 import { failing } from '../../support/fake-customer-store.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
 import { type GrpcPair, grpcPairs } from '../../support/grpc-pair.js';
 import { startRealNode } from '../../support/real-node.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
+import { waitUntil } from '../../support/wait-until.js';
 
 const pairs = grpcPairs();
 
@@ -70,14 +71,14 @@ describe('a server', () => {
     const connectSome = (count: number) =>
       Array.from({ length: count }, () => connectTcp(port.number, host).on('error', () => {}));
     const [first] = connectSome(2);
-    await until(() => given.length === 2, 'two connections');
+    await waitUntil(() => given.length === 2, 'two connections');
     await Promise.all(connectSome(3).map((socket) => once(socket.resume(), 'close')));
     expect(given).toHaveLength(2);
     expect(logger.lines).toEqual([expect.stringContaining('has 2 connections')]);
     first!.destroy();
     await once(given[0]!.resume(), 'close');
     connectSome(1);
-    await until(() => given.length === 3, 'one more');
+    await waitUntil(() => given.length === 3, 'one more');
     port.close();
     port.closeAll();
     await port.closed;
@@ -95,7 +96,7 @@ describe('a server', () => {
       store.before = (called) =>
         called === method ? new Promise<void>((resolve) => (finish = resolve)) : undefined;
       const underWay = call(client);
-      await until(() => store.calls.length === 1, 'the call to arrive');
+      await waitUntil(() => store.calls.length === 1, 'the call to arrive');
       const closed = server.close(10_000);
       // Longer than a closing server bears silence.
       await expect(client.get('bob', { deadlineMs: 1_000 })).rejects.toMatchObject({ code: 'UNAVAILABLE' });
@@ -110,7 +111,7 @@ describe('a server', () => {
     const { server, store, client } = await pairs.open();
     store.before = () => new Promise(() => {});
     const get = client.get('ada', { deadlineMs: 2_000 });
-    await until(() => store.calls.length === 1, 'the lookup to arrive');
+    await waitUntil(() => store.calls.length === 1, 'the lookup to arrive');
     await server.close(20);
     await expect(get).rejects.toMatchObject({ code: 'UNAVAILABLE' });
   });
@@ -193,7 +194,7 @@ describe('a client', () => {
       collect(client.subscribe()),
     ].map((call) => expect(call).rejects.toEqual(isClosed));
     const many = client.getMany(['ada']);
-    await until(() => store.calls.length === 6, 'the calls to arrive');
+    await waitUntil(() => store.calls.length === 6, 'the calls to arrive');
     await client.close();
     await client.close();
     await Promise.all(underWay);
@@ -209,7 +210,7 @@ describe('a client', () => {
     const busy = () => new RingfoldError('RESOURCE_EXHAUSTED', 'full', { retryAfterMs: 5_000 });
     store.before = failing('get', 1, busy);
     const get = client.get('ada');
-    await until(() => store.calls.length === 1, 'the lookup to arrive');
+    await waitUntil(() => store.calls.length === 1, 'the lookup to arrive');
     const failed = expect(get).rejects.toMatchObject({ code: 'CLOSED' });
     await client.close();
     await failed;

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { connect } from '../../../src/client/connect.js';
 import { type ErrorCode, RingfoldError } from '../../../src/core/errors.js';
-import { collect, take, until } from '../../support/collect.js';
+import { collect, take } from '../../support/collect.js';
 import { failing } from '../../support/fake-customer-store.js';
 import { grpcPairs } from '../../support/grpc-pair.js';
+import { waitUntil } from '../../support/wait-until.js';
 
 const pairs = grpcPairs();
 const registered = { type: 'registered', data: {} };
@@ -126,7 +127,7 @@ describe('a removal', () => {
     store.before = () => new Promise(() => {});
     const removal = client.remove('ada');
     const failed = expect(removal).rejects.toMatchObject({ code: 'UNAVAILABLE', ...isOfUnknownFate });
-    await until(() => store.calls.length === 1, 'the removal to arrive');
+    await waitUntil(() => store.calls.length === 1, 'the removal to arrive');
     await server.close(0);
     await failed;
     expect(store.calls).toHaveLength(1);
@@ -147,13 +148,18 @@ describe('a removal', () => {
 describe('a deadline', () => {
   it('ends the call on both sides, and reaches the store on its own clock', async () => {
     const { client, store } = await pairs.open();
-    store.before = () => new Promise(() => {});
+    let arrivedAtMs = 0;
+    store.before = () => {
+      arrivedAtMs = performance.now();
+      return new Promise(() => {});
+    };
     const startedAtMs = performance.now();
     await expect(client.get('ada', { deadlineMs: 300 })).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
     const context = store.calls[0]?.context;
     expect(context?.deadlineMs).toBeGreaterThan(startedAtMs + 200);
-    expect(context?.deadlineMs).toBeLessThan(startedAtMs + 400);
-    await until(() => context?.signal?.aborted === true, 'the store to be told');
+    // The node counts the remaining time from the call's arrival, and the wire rounds it up.
+    expect(context?.deadlineMs).toBeLessThan(arrivedAtMs + 310);
+    await waitUntil(() => context?.signal?.aborted === true, 'the store to be told');
   });
 
   it('is none when it is Infinity', async () => {
@@ -205,10 +211,10 @@ describe('a signal', () => {
     const controller = new AbortController();
     const get = client.get('ada', { signal: controller.signal });
     const failed = expect(get).rejects.toMatchObject({ code: 'CANCELLED', retryable: false });
-    await until(() => store.calls.length === 1, 'the lookup to arrive');
+    await waitUntil(() => store.calls.length === 1, 'the lookup to arrive');
     controller.abort(new Error('the user left'));
     await failed;
-    await until(() => store.calls[0]?.context.signal?.aborted === true, 'the store to be told');
+    await waitUntil(() => store.calls[0]?.context.signal?.aborted === true, 'the store to be told');
   });
 
   it('that is aborted already sends nothing', async () => {
@@ -226,7 +232,7 @@ describe('a signal', () => {
     const controller = new AbortController();
     const get = client.get('ada', { signal: controller.signal });
     const failed = expect(get).rejects.toMatchObject({ code: 'CANCELLED' });
-    await until(() => store.calls.length === 1, 'the lookup to arrive');
+    await waitUntil(() => store.calls.length === 1, 'the lookup to arrive');
     controller.abort();
     await failed;
   });

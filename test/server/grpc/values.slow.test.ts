@@ -64,11 +64,12 @@ describe('client.values', () => {
   });
 
   it('ends a value by itself', async () => {
-    await client.values.put('eve', 'seen', 1, { ttlMs: 300 });
+    // The value's time runs while the write is still being synced.
     const putAtMs = performance.now();
+    await client.values.put('eve', 'seen', 1, { ttlMs: 300 });
     while ((await client.values.get('eve', 'seen')) !== undefined);
     const lastedMs = performance.now() - putAtMs;
-    expect(lastedMs).toBeGreaterThan(250);
+    expect(lastedMs).toBeGreaterThan(290);
   });
 
   it.each([

@@ -362,5 +362,5 @@ describe.each([HISTORY_FORMAT, ROW_FORMAT])('backups of format %i', (format) => 
       );
       rmSync(state, { recursive: true });
     }
-  }, 120_000);
+  });
 });

@@ -10,12 +10,11 @@ import { RecordingLogger } from '../../../support/recording-logger.js';
 import { runRingfold } from '../../../support/ringfold-process.js';
 import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { times } from '../../../support/thorough.js';
-import { waitUntil } from '../../../support/wait-until.js';
+import { WAIT_MS_MAX, waitUntil } from '../../../support/wait-until.js';
 
 const KEY = randomBytes(32).toString('base64');
 const OTHER_KEY = randomBytes(32).toString('base64');
 const PARTITIONS = 2;
-const WITHIN_MS = 30_000;
 const CALLER = { principal: 'test', deadlineMs: Number.POSITIVE_INFINITY };
 
 type Three = [TestNode, TestNode, TestNode];
@@ -108,12 +107,12 @@ async function oneCluster(nodes: readonly TestNode[]): Promise<string> {
 const founders = (nodes: readonly TestNode[]) => nodes.filter((node) => node.has('founded a new cluster'));
 
 async function append({ running }: TestNode, customerId: string): Promise<void> {
-  await using client = connect({ address: running!.address, deadlineMs: WITHIN_MS });
+  await using client = connect({ address: running!.address, deadlineMs: WAIT_MS_MAX });
   await client.append(customerId, { type: 'tagged', data: { tag: 'vip' } });
 }
 
 async function isThere({ running }: TestNode, customerId: string): Promise<boolean> {
-  await using client = connect({ address: running!.address, deadlineMs: WITHIN_MS });
+  await using client = connect({ address: running!.address, deadlineMs: WAIT_MS_MAX });
   return (await client.get(customerId)).status === 'found';
 }
 

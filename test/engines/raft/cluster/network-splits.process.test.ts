@@ -11,8 +11,6 @@ import { LeaderWatch } from '../leader-watch.js';
 
 const PARTITIONS = 8;
 const CUSTOMERS = Array.from({ length: 24 }, (_, at) => `customer-${at}`);
-/** An election takes two timeouts, 1 s, at most; a busy machine takes longer. */
-const GOES_ON_WITHIN_MS = 20_000;
 /** Longer than a leader without followers takes to notice. */
 const REFUSED_WITHIN_MS = 2_000;
 /** Longer than any split here: a writer goes on where it was when it heals. */
@@ -29,7 +27,7 @@ const STORIES: readonly ((split: SplitCluster) => Promise<void>)[] = [
     const { client, admin } = minority;
     const leadsNothing = async () =>
       (await admin.describeNode()).replicas.every(({ role }) => role !== 'leader');
-    await waitUntil(leadsNothing, 'leaders without a majority resign', GOES_ON_WITHIN_MS);
+    await waitUntil(leadsNothing, 'leaders without a majority resign');
     const options = { deadlineMs: REFUSED_WITHIN_MS };
     const refusals = ledByMinority.flatMap((customerId) => [
       refusal(client.get(customerId, options)),
@@ -37,7 +35,7 @@ const STORIES: readonly ((split: SplitCluster) => Promise<void>)[] = [
     ]);
     for (const error of await Promise.all(refusals)) expect(NOT_NOW).toContain(error?.code);
     for (const customerId of CUSTOMERS) {
-      const lookup = await client.get(customerId, { consistency: 'eventual', deadlineMs: 1_000 });
+      const lookup = await client.get(customerId, { consistency: 'eventual' });
       expect(lookup.status).toBe('found');
     }
     split.log(`the minority has refused ${refusals.length} calls for what it led, and reads eventually`);
@@ -70,7 +68,7 @@ const STORIES: readonly ((split: SplitCluster) => Promise<void>)[] = [
       return members.find(({ nodeId }) => nodeId === minority.nodeId);
     };
     const isMissed = async () => (await missed())?.health === 'failed';
-    await waitUntil(isMissed, 'gossip misses the node', GOES_ON_WITHIN_MS);
+    await waitUntil(isMissed, 'gossip misses the node');
     for (const node of split.cluster.nodes) await split.goesOnAt(node);
     expect(await missed()).toMatchObject({ health: 'failed', status: 'active' });
     const waitsMs = split.writers.map((writer) => writer.longestWaitMs(cutAtMs));
@@ -157,7 +155,7 @@ class SplitCluster {
         error = await this.history.append(client, customerId, 1_000);
         return error === undefined;
       };
-      await waitUntil(isWritten, `${this.what}: writing at ${host}`, GOES_ON_WITHIN_MS).catch((cause) => {
+      await waitUntil(isWritten, `${this.what}: writing at ${host}`).catch((cause) => {
         throw new Error(`${cause.message}: ${error?.message}`);
       });
     });

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { customerHash } from '../../../../src/core/hash.js';
 import { LocalCluster, type LocalNode } from '../../../support/local-cluster.js';
+import { WAIT_MS_MAX } from '../../../support/wait-until.js';
 
-const SOON = { timeout: 60_000, interval: 100 };
 const CHART = readFileSync('deploy/helm/ringfold/templates/nodes.yaml', 'utf8');
 const PROBE = /readinessProbe:\s+httpGet: { path: "?([^",]+)/.exec(CHART)![1]!;
 
@@ -33,7 +33,7 @@ it("passes the chart's probe while some partitions are down, but not on a node t
   const appendThrough = ({ client }: LocalNode) =>
     Promise.all(
       working.map((id) =>
-        client.append(id, { type: 'tagged', data: { tag: 'a' } }, { deadlineMs: SOON.timeout }),
+        client.append(id, { type: 'tagged', data: { tag: 'a' } }, { deadlineMs: WAIT_MS_MAX }),
       ),
     );
 

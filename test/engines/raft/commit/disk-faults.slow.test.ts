@@ -33,7 +33,6 @@ const CUSTOMERS = Array.from({ length: 20 }, (_, at) => `c${at}`);
 /** It goes to the new partition. */
 const LEAVING = CUSTOMERS.find((customerId) => customerHash('', customerId) >= HASH_SPACE_SIZE / 2)!;
 const ADDRESS = customerAddress('', LEAVING, customerHash('', LEAVING));
-const TIMEOUT_MS = 30_000;
 const DAMAGED = { code: 'STORAGE_DAMAGED' };
 
 /** Fails a read or holds a scan when it is told to. */
@@ -92,7 +91,7 @@ async function stopReplica(newCustomerId: string): Promise<void> {
   await expect(order(newCustomerId, 'refused')).rejects.toThrow('Input/output error');
 }
 
-describe('a split on a disk that fails', { timeout: TIMEOUT_MS }, () => {
+describe('a split on a disk that fails', () => {
   it('does not use a copy that ended while its replica was being opened anew', async () => {
     // Keepers are copied last, and the log is read when a replica is opened.
     const copying = store.holdScan('keepers');

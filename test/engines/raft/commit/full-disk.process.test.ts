@@ -11,7 +11,9 @@ import { hasProgram } from '../../../support/not-tested.js';
 import { runRingfold, startRingfold } from '../../../support/ringfold-process.js';
 import { canMount, fillDisk, smallDisk, withSmallDisk } from '../../../support/small-disk.js';
 import { temporaryDirectory } from '../../../support/temporary-directory.js';
-import { waitUntil } from '../../../support/wait-until.js';
+import { WAIT_MS_MAX, waitUntil } from '../../../support/wait-until.js';
+
+const PATIENTLY = { deadlineMs: WAIT_MS_MAX };
 
 /** The first refusal, and how many events each customer has at least. */
 async function appendUntilRefused(client: Client) {
@@ -43,7 +45,7 @@ describe.runIf(canMount())('a node whose disk is full', () => {
     const cluster = await LocalCluster.start(3, { hosts: withSmallDisk(ON_LOOPBACK, 2), partitionCount: 3 });
     const { client, directory, process } = cluster.nodes.find(({ number }) => number === 2)!;
     const tag = (customerId: string, tag: string) =>
-      client.append(customerId, { type: 'tagged', data: { tag } }, { deadlineMs: 30_000 });
+      client.append(customerId, { type: 'tagged', data: { tag } }, PATIENTLY);
     fillDisk(directory);
     // The last page of its log file may still have room.
     await waitUntil(async () => {
@@ -68,7 +70,7 @@ describe.runIf(canMount())('a node whose disk is full', () => {
     expect(acknowledged.size).toBe(50);
 
     const countOf = async (customerId: string) => {
-      const lookup = await client.get<{ notes: { count: number } }>(customerId);
+      const lookup = await client.get<{ notes: { count: number } }>(customerId, PATIENTLY);
       return lookup.status === 'found' ? lookup.state.notes.count : 0;
     };
     const checkAll = async () => {
@@ -112,7 +114,7 @@ describe.runIf(hasProgram('prlimit'))('a node that may open no more files', () =
     const directory = await temporaryDirectory();
     const node = await startRingfold(directory);
     await using client = connect({ address: node.address, deadlineMs: 1500 });
-    await client.get('ada');
+    await client.get('ada', PATIENTLY);
     const limitFiles = (count: number) =>
       spawnSync('prlimit', ['--pid', String(node.pid), `--nofile=${count}:`]);
     const open = readdirSync(`/proc/${node.pid}/fd`).map(Number);

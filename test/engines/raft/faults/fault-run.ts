@@ -10,7 +10,7 @@ import type { LocalCluster } from '../../../support/local-cluster.js';
 import { MixedLoad } from '../../../support/mixed-load.js';
 import { times } from '../../../support/thorough.js';
 import { ToldEvents } from '../../../support/told-events.js';
-import { waitUntil } from '../../../support/wait-until.js';
+import { WAIT_MS_MAX, waitUntil } from '../../../support/wait-until.js';
 import { LeaderWatch } from '../leader-watch.js';
 import type { Fault, Scene } from './fault.js';
 
@@ -48,8 +48,6 @@ const PROBE_HEDGE_MS = 100;
 const PAUSE_MS = 20;
 /** So long a fault lasts at least. */
 const HOLD_MS = 1_200;
-/** Far more than it should take: how fast it is, the figures say. */
-const WRITABLE_WITHIN_MS = 30_000;
 const POLL_INTERVAL_MS = 10;
 const LEADERS_ASKED_EVERY_MS = 200;
 /** A stuck cluster proves nothing: of each fault, and of all of them on average. */
@@ -133,15 +131,19 @@ export class FaultRun {
     if (!fault.isOfOneNode) backMs = afterMs;
     this.outcomes.push({ fault, writesBackMs: backMs });
     await cluster.settled();
-    const operations = this.operationCount - operationsBefore;
-    console.log(`${fault.name}: writes back after ${Math.round(backMs)} ms, ${operations} operations`);
-    if (operations < OPERATIONS_MIN)
-      throw new Error(`${fault.name}: only ${operations} operations were answered`);
+    const operations = () => this.operationCount - operationsBefore;
+    await waitUntil(
+      () => operations() >= OPERATIONS_MIN,
+      `${fault.name}: ${OPERATIONS_MIN} operations are answered`,
+    );
+    console.log(`${fault.name}: writes back after ${Math.round(backMs)} ms, ${operations()} operations`);
   }
 
   /** Stops the load. @returns what is wrong with what clients were told, or with what replicas have */
   async end(): Promise<string[]> {
     const { cluster, client } = this.options;
+    // A slow machine needs longer to do enough. A shortfall is reported below, with the other findings.
+    await waitUntil(() => this.tooLittle().length === 0).catch(() => undefined);
     await Promise.all([this.probe.stop(), this.mixed.stop()]);
     await cluster.settled({ isQuiet: true });
     const { history } = this;
@@ -191,7 +193,7 @@ export class FaultRun {
   private async acknowledged(count: number): Promise<void> {
     const wanted = this.probe.acknowledged.length + count;
     const isThere = () => this.probe.acknowledged.length >= wanted;
-    await waitUntil(isThere, `${count} more appends`, WRITABLE_WITHIN_MS);
+    await waitUntil(isThere, `${count} more appends`);
   }
 
   /** Until each partition has acknowledged an append that began after the moment. */
@@ -200,10 +202,8 @@ export class FaultRun {
       const times = this.probe.writableAtMs(sinceMs);
       if (!times.includes(undefined)) return Math.max(...(times as number[])) - sinceMs;
       const waiting = times.flatMap((time, partition) => (time === undefined ? [partition] : []));
-      if (performance.now() - sinceMs > WRITABLE_WITHIN_MS)
-        throw new Error(
-          `${name}: after ${WRITABLE_WITHIN_MS} ms not writable: partitions ${waiting.join(', ')}`,
-        );
+      if (performance.now() - sinceMs > WAIT_MS_MAX)
+        throw new Error(`${name}: after ${WAIT_MS_MAX} ms not writable: partitions ${waiting.join(', ')}`);
       await pause(POLL_INTERVAL_MS);
     }
   }

@@ -73,12 +73,8 @@ export class OrderedHosts implements NodeHosts {
   }
 
   /** Resolves when its process has reached the place where it was ordered to crash. */
-  async hasCrashed(node: LocalNode, withinMs?: number): Promise<void> {
-    await waitUntil(
-      () => this.saidBy(node).includes('crash at'),
-      'the node crashes where it was ordered to',
-      withinMs,
-    );
+  async hasCrashed(node: LocalNode): Promise<void> {
+    await waitUntil(() => this.saidBy(node).includes('crash at'), 'the node crashes where it was ordered to');
   }
 
   private fileOf(number: number): string {

@@ -6,7 +6,7 @@ import { finalStreams, judge, judgeThrough } from '../../../support/judge-histor
 import { LocalCluster } from '../../../support/local-cluster.js';
 import { MixedLoad } from '../../../support/mixed-load.js';
 import { ON_LOOPBACK } from '../../../support/node-hosts.js';
-import { waitUntil } from '../../../support/wait-until.js';
+import { WAIT_MS_MAX, waitUntil } from '../../../support/wait-until.js';
 import { OrderedHosts } from './ordered-hosts.js';
 import { ProxiedHosts } from './proxied-hosts.js';
 
@@ -14,7 +14,6 @@ const PARTITIONS = 4;
 const APPENDS = 5;
 const ATTEMPT_DEADLINE_MS = 250;
 const PAUSE_MS = 10;
-const WITHIN_MS = 20_000;
 const REMOVE_PROBABILITY = 0.1;
 const LATE_RETRIES = 10;
 
@@ -35,7 +34,7 @@ it('a bug that is planted in a real process is caught: a leader that takes its o
   }).start();
   const acknowledged = async () => {
     const wanted = load.acknowledged.length + APPENDS;
-    await waitUntil(() => load.acknowledged.length >= wanted, 'appends', WITHIN_MS);
+    await waitUntil(() => load.acknowledged.length >= wanted, 'appends');
   };
   await acknowledged();
   const wires = others.map(({ number }) => proxied.toNode(number).peers);
@@ -64,13 +63,13 @@ it('a bug that is planted in a real process is caught: a node that forgets what 
     client: node!.client,
     customerIds: customersByPartition(PARTITIONS),
     callers: PARTITIONS,
-    deadlineMs: WITHIN_MS,
+    deadlineMs: WAIT_MS_MAX,
     pauseMs: 0,
     seed: 1,
     removeProbability: REMOVE_PROBABILITY,
   });
   const retries = load.latenciesMs.get('late retry')!;
-  await waitUntil(() => retries.length >= LATE_RETRIES, 'late retries of what was removed', WITHIN_MS);
+  await waitUntil(() => retries.length >= LATE_RETRIES, 'late retries of what was removed');
   await load.stop();
   expect(await judgeThrough(load.history, [node!.client])).toContainEqual(
     expect.stringContaining('removed-stays-removed'),
