@@ -148,6 +148,8 @@ describe('entering and leaving', () => {
   it('tells a new definition from an order that comes during its build', async () => {
     const ids = Array.from({ length: 400 }, (_, at) => `c${at}`);
     await Promise.all(ids.map((id, at) => append(id, anOrder('1', at % 2 === 0 ? 500 : 5))));
+    // A partition that learns of a definition seconds late marks all changes until then as backfills.
+    const release = clock.hold();
     const defining = [define('big', BIG)];
     await waitUntil(
       async () =>
@@ -155,7 +157,10 @@ describe('entering and leaving', () => {
     );
     defining.push(define('big', { ...BIG, gte: 500 }));
     await waitUntil(async () => (await of('c0')).length > 0);
+    clock.jump(1);
     await Promise.all([...defining, ...ids.slice(0, 20).map((id) => append(id, anOrder('2', 495)))]);
+    await waitUntil(async () => (await get('big')).status === 'live', 'the build');
+    release();
     expect(await settled('big')).toMatchObject({ version: 2, count: 210 });
     const expected = (at: number) =>
       at % 2 === 0 ? ['backfill-entered big: definition'] : at < 20 ? ['entered big'] : [];

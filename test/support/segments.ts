@@ -10,11 +10,22 @@ import { waitUntil } from './wait-until.js';
 export const DAY_MS = 86_400_000;
 
 /** Real timers, and a time of day that a test can move. No two readings are equal, so events have a clear order. */
-export function movableClock(): Clock & { jump(durationMs: number): void } {
+export function movableClock(): Clock & { jump(durationMs: number): void; hold(): () => void } {
+  let isHeld = false;
   let [offsetMs, lastMs] = [0, 0];
   return {
     ...systemClock,
-    nowMs: () => (lastMs = Math.max(lastMs + 1, Date.now() + offsetMs)),
+    nowMs() {
+      if (!isHeld) lastMs = Math.max(lastMs + 1, Date.now() + offsetMs);
+      return lastMs;
+    },
+    /** Only `jump` moves the time of day, until the returned function is called. */
+    hold() {
+      isHeld = true;
+      return () => {
+        isHeld = false;
+      };
+    },
     jump(durationMs) {
       offsetMs += durationMs;
       lastMs += durationMs;
