@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { customerEvents } from '../../src/core/model/customer-events.js';
+import { customerEvents } from '../../src/core/shop/customer-events.js';
 import { code, type Regions, table } from './markdown.js';
 
 const { registered, consentGiven, tagged, orderPlaced, orderCorrected, orderItemized } = customerEvents;

@@ -6,11 +6,11 @@ import * as zod from 'zod';
 import { RingfoldError } from '../core/errors.js';
 import { adoptAggregate, adoptDerived } from '../core/model/adopt.js';
 import type { Aggregate } from '../core/model/aggregate.js';
-import { builtInModel } from '../core/model/built-in-model.js';
 import type { Index, Projection } from '../core/model/derived.js';
 import * as modelSurface from '../core/model/index.js';
 import type { Model } from '../core/model/model.js';
 import { isStage, type Stage } from '../core/model/stage.js';
+import { builtInModel } from '../core/shop/built-in-model.js';
 
 /**
  * A model file that imports these gets this process's own modules, wherever it lies. With its own copies, its errors

@@ -1,5 +1,5 @@
-import type { CustomerState } from '../core/model/customer-state.js';
 import type { Key } from '../core/model/derived.js';
+import type { CustomerState } from '../core/shop/customer-state.js';
 import type { CallOptions, LookupOutcome } from './call-types.js';
 
 /** A range of keys. Keys sort as numbers, then texts, then lists. `{}` selects all. */

@@ -2,8 +2,8 @@
 
 import { groupBy } from '../lib/group-by.js';
 import type { FoldedEvent } from './model/aggregate.js';
-import type { Money } from './model/customer-events.js';
 import { isSameOrder, orderKey } from './same-order.js';
+import type { Money } from './shop/customer-events.js';
 import { TRACKING_SOURCE } from './write-keys.js';
 
 /** The events of each group add up to one fact about an order. */

@@ -1,5 +1,5 @@
-import type { Money } from './model/customer-events.js';
 import { normalOrderId } from './model/normal-forms.js';
+import type { Money } from './shop/customer-events.js';
 
 const SAME_ORDER_WITHIN_MS = 2 * 24 * 60 * 60_000;
 

@@ -10,8 +10,8 @@ import {
   customer,
   defineAggregate,
 } from '../../src/client/index.js';
-import { builtInModel } from '../../src/core/model/built-in-model.js';
 import { activity, z } from '../../src/core/model/index.js';
+import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { startRealNode } from '../support/real-node.js';
 import { finished } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';

@@ -3,8 +3,8 @@ import { encodeSessionToken, type SessionToken } from '../../src/codec/session-t
 import type { GetResult } from '../../src/core/customer-store.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import { equalKeyRanges, type KeyRange } from '../../src/core/key-range.js';
-import { builtInModel } from '../../src/core/model/built-in-model.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
+import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { Semaphore } from '../../src/lib/semaphore.js';
 import type { PlacedRead } from '../../src/partition/read/customer-reads.js';
 import { NodeCustomerStore } from '../../src/service/node-customer-store.js';

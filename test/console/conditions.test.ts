@@ -5,8 +5,8 @@ import { choicesOf } from '../../console/views/segments/choices.js';
 import { draftSummary } from '../../console/views/segments/condition-words.js';
 import { type Condition, conditionOf, draftOf } from '../../console/views/segments/draft.js';
 import { operandOf } from '../../console/views/segments/operands.js';
-import { builtInModel } from '../../src/core/model/built-in-model.js';
 import { defineAggregate } from '../../src/core/model/index.js';
+import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { describeAggregate } from '../../src/server/http/model-fields.js';
 
 const choices = choicesOf(builtInModel.aggregates.map(describeAggregate), []);

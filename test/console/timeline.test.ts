@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { eventWords } from '../../console/event-words.js';
 import { MergedStreams } from '../../console/views/person/merged-streams.js';
-import { customer } from '../../src/core/model/customer.js';
+import { customer } from '../../src/core/shop/customer.js';
 import type { RecordedEvent } from '../../src/server/http/schemas.js';
 
 const PAGE_EVENTS = 3;

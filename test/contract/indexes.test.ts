@@ -4,7 +4,6 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { encodeCursor } from '../../src/codec/checkpoint.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { LIMITS } from '../../src/core/limits.js';
-import { builtInModel } from '../../src/core/model/built-in-model.js';
 import {
   createModel,
   customer,
@@ -14,6 +13,7 @@ import {
   z,
 } from '../../src/core/model/index.js';
 import { selectKeys } from '../../src/core/model/ordered-key.js';
+import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { groupOf } from '../../src/engines/raft/groups.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { builtInModel } from '../../src/core/model/built-in-model.js';
 import { defineAggregate } from '../../src/core/model/index.js';
+import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';

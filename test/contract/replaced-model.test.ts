@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { builtInModel } from '../../src/core/model/built-in-model.js';
 import { defineAggregate, type Model, z } from '../../src/core/model/index.js';
+import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent, stateOf } from '../support/store-requests.js';
 import { newDatabase, openNode } from './engine.js';

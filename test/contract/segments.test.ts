@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { activity } from '../../src/core/model/activity.js';
 import { createModel, customer, defineAggregate } from '../../src/core/model/index.js';
 import type { Condition } from '../../src/core/segments.js';
+import { activity } from '../../src/core/shop/activity.js';
 import { DEFINITIONS_ID } from '../../src/features/segments/aggregates.js';
 import { SEGMENT_LIMITS } from '../../src/features/segments/limits.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';

@@ -4,7 +4,7 @@ import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { encodeFounding } from '../../src/codec/rows.js';
 import { LIMITS } from '../../src/core/limits.js';
-import { builtInModel } from '../../src/core/model/built-in-model.js';
+import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { FOUNDING_KEY } from '../../src/partition/rows/keys.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import * as jobs from '../support/job-rounds.js';

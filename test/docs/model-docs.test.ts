@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadModel } from '../../src/adapters/model-file.js';
-import { ACTIVITY_STATE_LIMITS } from '../../src/core/model/activity.js';
-import { ORDER_ITEMS_MAX } from '../../src/core/model/customer-events.js';
-import { customerIndexes } from '../../src/core/model/customer-indexes.js';
-import { CUSTOMER_STATE_LIMITS } from '../../src/core/model/customer-state.js';
 import {
   type Aggregate,
   checkProjection,
   customer,
   type DefinedProjection,
 } from '../../src/core/model/index.js';
+import { ACTIVITY_STATE_LIMITS } from '../../src/core/shop/activity.js';
+import { ORDER_ITEMS_MAX } from '../../src/core/shop/customer-events.js';
+import { customerIndexes } from '../../src/core/shop/customer-indexes.js';
+import { CUSTOMER_STATE_LIMITS } from '../../src/core/shop/customer-state.js';
 import { given, recorded } from '../support/given.js';
 import { codeBlocks, ROOT } from './markdown.js';
 

@@ -53,6 +53,7 @@ describe('the import rules', () => {
     ['core/hash.ts', "import { createHash } from 'node:crypto'", 'core knows nothing of Node.js'],
     ['core/hash.ts', "import pino from 'pino'", 'core may use zod of npm only'],
     ['core/model/fold.ts', "export * from '../../codec/rows.js'", 'core may import from lib only'],
+    ['sources/values.ts', "import '../client/types.js'", 'sources may import from core, lib only'],
     ['ports/clock.ts', "import { hash } from '../lib/hash.js'", 'ports may import from core only'],
     [
       'partition/read.ts',
@@ -69,7 +70,7 @@ describe('the import rules', () => {
     [
       'cli/program.ts',
       "type Node = import('../service/node.js').Node",
-      'cli may import from tools, client, config.ts, core, lib only',
+      'cli may import from tools, client, sources, config.ts, core, lib only',
     ],
     [
       'config.ts',
@@ -97,7 +98,7 @@ describe('the import rules', () => {
     ['core/errors.ts', "// import { x } from '../node/x.js'\n/* Date.now() */ const text = 'Date';"],
     ['core/hash.ts', 'const options = { process: 1 }; options.process; const random = input.random();'],
     ['core/names.ts', 'const quoted = /[\'"`]/; const half = total / 2; const other = "import";'],
-    ['core/model/customer.ts', "import { z } from 'zod';\nimport { assert } from '../../lib/assert.js';"],
+    ['core/shop/customer.ts', "import { z } from 'zod';\nimport { assert } from '../../lib/assert.js';"],
     ['config.ts', "import { RingfoldError } from './core/errors.js'; import { z } from 'zod';"],
     ['service/salvage.ts', 'const text = new Date(event.recordedAtMs).toISOString();'],
     ['codec/rows.ts', "import { ringfold } from './generated/messages.js';"],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { builtInModel } from '../../src/core/model/built-in-model.js';
+import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { peopleOf } from '../support/people.js';
 import { trackerOn } from '../support/tracker.js';
 import { Cluster } from './support/cluster.js';

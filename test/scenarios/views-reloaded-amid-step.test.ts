@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { builtInModel } from '../../src/core/model/built-in-model.js';
+import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { anyCall } from '../support/open-node.js';
 import { Cluster } from './support/cluster.js';
 import { findByEmail, placeOrders, register } from './support/customers.js';

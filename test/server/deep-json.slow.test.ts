@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { builtInModel } from '../../src/core/model/built-in-model.js';
+import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import type { RunningNode } from '../../src/embedded.js';
 import { parseRule } from '../../src/features/segments/rule.js';
 import { run } from '../support/command-line.js';

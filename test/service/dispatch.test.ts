@@ -8,7 +8,7 @@ import { removeCodec } from '../../src/codec/wire/remove.js';
 import { ALL, type Rights, rightLists } from '../../src/core/access/account.js';
 import { Caller } from '../../src/core/access/caller.js';
 import { type Gate, OPEN_GATE } from '../../src/core/access/gate.js';
-import { builtInModel as model } from '../../src/core/model/built-in-model.js';
+import { builtInModel as model } from '../../src/core/shop/built-in-model.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import type { Handlers } from '../../src/service/dispatch.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';

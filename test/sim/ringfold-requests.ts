@@ -7,7 +7,7 @@ import type {
   ReadBatch,
   ReadRequest,
 } from '../../src/core/customer-store.js';
-import { CUSTOMER_STATE_LIMITS } from '../../src/core/model/customer-state.js';
+import { CUSTOMER_STATE_LIMITS } from '../../src/core/shop/customer-state.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
 import { timedUuid } from '../../src/lib/uuid.js';
 import type { SimAppend, SimFound, SimRead } from './sim-node.js';

@@ -18,6 +18,7 @@ export interface LayerRule {
 export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
   lib: { layers: [], packages: ['currency-codes'], builtins: true },
   core: { layers: ['lib'], packages: ['zod'], builtins: false },
+  sources: { layers: ['core', 'lib'], packages: ['zod', 'big.js'], builtins: false },
   ports: { layers: ['core'], packages: [], builtins: false },
   codec: { layers: ['core', 'lib'], packages: ['protobufjs'], builtins: true },
   partition: { layers: ['core', 'ports', 'codec', 'lib'], packages: ['lru-cache'], builtins: true },
@@ -48,8 +49,12 @@ export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
     builtins: true,
   },
   client: { layers: ['api', 'codec', 'core', 'lib'], packages: 'any', builtins: true },
-  tools: { layers: ['client', 'core', 'lib'], packages: 'any', builtins: true },
-  cli: { layers: ['tools', 'client', 'config.ts', 'core', 'lib'], packages: 'any', builtins: true },
+  tools: { layers: ['client', 'sources', 'core', 'lib'], packages: 'any', builtins: true },
+  cli: {
+    layers: ['tools', 'client', 'sources', 'config.ts', 'core', 'lib'],
+    packages: 'any',
+    builtins: true,
+  },
   'config.ts': { layers: ['config', 'lib', 'core/errors'], packages: ['zod'], builtins: true },
   // What config.ts is made of; nothing else imports it.
   config: { layers: ['lib'], packages: ['zod'], builtins: false },

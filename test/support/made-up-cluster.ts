@@ -1,6 +1,6 @@
 import type { ClusterView, MemberView, NodeView, PartitionView } from '../../src/core/cluster-admin.js';
-import { builtInModel } from '../../src/core/model/built-in-model.js';
 import { summaryOf } from '../../src/core/model/model-summary.js';
+import { builtInModel } from '../../src/core/shop/built-in-model.js';
 
 export interface ClusterShape {
   memberCount?: number;

@@ -1,6 +1,6 @@
 import { connect } from '../../src/client/index.js';
 import type { Client } from '../../src/client/types.js';
-import type { CustomerState } from '../../src/core/model/customer-state.js';
+import type { CustomerState } from '../../src/core/shop/customer-state.js';
 import type { RunningNode } from '../../src/embedded.js';
 import { runAt } from '../support/real-node.js';
 

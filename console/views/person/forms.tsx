@@ -1,5 +1,5 @@
 /** The forms that append an event of the built-in customer. */
-import type { CustomerState } from '../../../src/core/model/customer-state.js';
+import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { useAppend } from '../../append.js';
 import { printable, valueAt } from '../../format.js';
 import { Change } from '../../parts/dialog.js';

@@ -1,4 +1,4 @@
-import type { CustomerState } from '../../../src/core/model/customer-state.js';
+import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import {
   ApiError,
   ask,

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import type { CustomerState, Spend } from '../../../src/core/model/customer-state.js';
+import type { CustomerState, Spend } from '../../../src/core/shop/customer-state.js';
 import { localMoneyText } from '../../../src/lib/money.js';
 import { type PersonExplanation, personPath, streamPath } from '../../api.js';
 import { addressText } from '../../event-words.js';

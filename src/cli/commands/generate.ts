@@ -2,10 +2,10 @@ import type { Command } from 'commander';
 import { RingfoldError } from '../../core/errors.js';
 import { generateShop, type ShopAppend, type ShopPlan } from '../../tools/generate/generate-shop.js';
 import { BATCH_DEADLINE_MS } from '../../tools/import/batch-deadline.js';
-import { failureError, stopError } from '../../tools/import/import-errors.js';
-import { progressNote, summaryJson, summaryText } from '../../tools/import/import-summary.js';
-import { ImportTally } from '../../tools/import/import-tally.js';
 import type { NumberedAppend } from '../../tools/import/imported-append.js';
+import { failureError, stopError } from '../../tools/import/report/import-errors.js';
+import { progressNote, summaryJson, summaryText } from '../../tools/import/report/import-summary.js';
+import { ImportTally } from '../../tools/import/report/import-tally.js';
 import { parseCount, parseSeed, parseTime } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import { type Progress, startProgress } from '../../tools/terminal/progress.js';
@@ -95,8 +95,8 @@ async function sendAll(
   progress: Progress,
 ): Promise<void> {
   const [{ AppendSender }, { AppendWriter }] = await Promise.all([
-    import('../../tools/import/append-sender.js'),
-    import('../../tools/import/append-writer.js'),
+    import('../../tools/import/write/append-sender.js'),
+    import('../../tools/import/write/append-writer.js'),
   ]);
   const callOptions = { deadlineMs: BATCH_DEADLINE_MS, ...session.callOptions };
   await session.withClient(async (client) => {

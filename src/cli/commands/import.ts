@@ -1,13 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type TimeZone, timeZone } from '../../lib/time-zone.js';
-import {
-  DATE_ORDERS,
-  DECIMAL_SIGNS,
-  IMPORT_FORMATS,
-  ON_CHANGE,
-  ON_OVERLAP,
-  ON_REMOVED,
-} from '../../tools/import/choices.js';
+import { DATE_ORDERS, DECIMAL_SIGNS } from '../../sources/notation.js';
+import { IMPORT_FORMATS, ON_CHANGE, ON_OVERLAP, ON_REMOVED } from '../../tools/import/choices.js';
 import type { ImportCommandOptions } from '../../tools/import/import-file.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';

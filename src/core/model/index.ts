@@ -2,12 +2,20 @@
 
 // Re-exported so that a model file works where only ringfold is installed, and with the zod that checks it.
 export { z } from 'zod';
-export { type ActivityState, activity, type EventTypeActivity } from './activity.js';
+export { type ActivityState, activity, type EventTypeActivity } from '../shop/activity.js';
+export { customer, customerModel } from '../shop/customer.js';
+export type { Address, Money, OrderItem } from '../shop/customer-events.js';
+export type {
+  ChangeTimes,
+  Consent,
+  CustomerState,
+  Note,
+  Orders,
+  Profile,
+  Spend,
+} from '../shop/customer-state.js';
 export type { Aggregate, FoldedEvent } from './aggregate.js';
 export { checkProjection, type GivenEvent } from './check-projection.js';
-export { customer, customerModel } from './customer.js';
-export type { Address, Money, OrderItem } from './customer-events.js';
-export type { ChangeTimes, Consent, CustomerState, Note, Orders, Profile, Spend } from './customer-state.js';
 export { defineAggregate } from './define-aggregate.js';
 export { type DefinedIndex, defineIndex, type IndexDefinition } from './define-index.js';
 export { type DefinedProjection, defineProjection, type ProjectionDefinition } from './define-projection.js';

@@ -1,7 +1,7 @@
 import type { CallContext } from '../../core/customer-store.js';
 import type { SearchMatch } from '../../core/directory.js';
 import { LIMITS } from '../../core/limits.js';
-import { nameWords, otherNameWords } from '../../core/model/name-keys.js';
+import { nameWords, otherNameWords } from '../../core/shop/name-keys.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import type { CallerParts } from './parts.js';
 

@@ -1,8 +1,8 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { customer } from '../../core/model/customer.js';
 import type { Identifier, RemovePersonRequest, RemovePersonResult } from '../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
+import { customer } from '../../core/shop/customer.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { identity } from './aggregates.js';
 import { CUSTOMER_ID, isJunk, nameOf, normalized } from './identifiers.js';

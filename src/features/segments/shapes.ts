@@ -2,11 +2,11 @@
 import { z } from 'zod';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { isBuiltIn } from '../../core/model/built-in-versions.js';
-import { customerEvents } from '../../core/model/customer-events.js';
-import type { CustomerState } from '../../core/model/customer-state.js';
 import { isJsonObject, type ValuePath } from '../../core/model/json-value.js';
 import { pathText } from '../../core/model/path-text.js';
 import type { Comparison } from '../../core/segments.js';
+import { customerEvents } from '../../core/shop/customer-events.js';
+import type { CustomerState } from '../../core/shop/customer-state.js';
 import { shorten } from '../../lib/shorten.js';
 import { valuesAt } from './comparison.js';
 import { type EventRule, invalid, nearest, type StateRule } from './rule.js';

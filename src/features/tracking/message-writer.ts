@@ -1,7 +1,7 @@
 import type { CallContext, CustomerStore, ProposedEvent, StreamEvents } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
-import type { CustomerState } from '../../core/model/customer-state.js';
+import type { CustomerState } from '../../core/shop/customer-state.js';
 import { type RemovalGuarded, removalPositionOf } from '../../core/stream/removal-guard.js';
 import { type RejectionReason, TRACKING_SOURCE } from '../../core/write-keys.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';

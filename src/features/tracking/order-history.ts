@@ -1,8 +1,8 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
-import type { Money } from '../../core/model/customer-events.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { CORRECTED_TO_FIELD } from '../../core/names.js';
 import { isSameOrder, orderKey } from '../../core/same-order.js';
+import type { Money } from '../../core/shop/customer-events.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
 import { invalidMessage } from './message.js';

@@ -1,5 +1,5 @@
 /** Reads the order events of Segment's e-commerce specification. */
-import { ITEM_NAME_LENGTH_MAX, type Money, type OrderItem } from '../../core/model/customer-events.js';
+import { ITEM_NAME_LENGTH_MAX, type Money, type OrderItem } from '../../core/shop/customer-events.js';
 import { decimalsOf } from '../../lib/money.js';
 import { shorten } from '../../lib/shorten.js';
 import { type Fields, idIn, invalidMessage, isFields } from './message.js';

@@ -1,7 +1,7 @@
 /** Turns the traits of an identify message into events of the built-in customer. */
 import { isDeepStrictEqual } from 'node:util';
-import { customerEvents } from '../../core/model/customer-events.js';
-import type { CustomerState, Profile } from '../../core/model/customer-state.js';
+import { customerEvents } from '../../core/shop/customer-events.js';
+import type { CustomerState, Profile } from '../../core/shop/customer-state.js';
 import { type Fields, isFields } from './message.js';
 
 export interface Traits {

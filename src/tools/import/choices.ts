@@ -1,4 +1,5 @@
 import type { TimeZone } from '../../lib/time-zone.js';
+import type { DateOrder, DecimalSign } from '../../sources/notation.js';
 
 export const IMPORT_FORMATS = ['jsonl', 'json', 'csv', 'xlsx', 'cdnow'] as const;
 export type ImportFormat = (typeof IMPORT_FORMATS)[number];
@@ -14,14 +15,6 @@ export type OnRemoved = (typeof ON_REMOVED)[number];
 export const ON_OVERLAP = ['fail', 'merge', 'keep'] as const;
 /** What to do with a payment that another source may have reported, when nothing proves it. */
 export type OnOverlap = (typeof ON_OVERLAP)[number];
-
-export const DATE_ORDERS = ['day-first', 'month-first'] as const;
-/** How to read dates like 03/04/2025. */
-export type DateOrder = (typeof DATE_ORDERS)[number];
-
-export const DECIMAL_SIGNS = ['point', 'comma'] as const;
-/** The sign before the decimals: 1,049.00 has a point, 1.049,00 a comma. */
-export type DecimalSign = (typeof DECIMAL_SIGNS)[number];
 
 /** Options for files that contain records of another system rather than events. */
 export interface MappingOptions {

@@ -6,13 +6,13 @@ import { type InputSource, openInput } from '../input/input-source.js';
 import { EXIT, type ExitCode } from '../terminal/exit-codes.js';
 import { startProgress } from '../terminal/progress.js';
 import type { Session } from '../terminal/session.js';
-import { AppendSender } from './append-sender.js';
-import { AppendWriter } from './append-writer.js';
 import { BATCH_DEADLINE_MS } from './batch-deadline.js';
 import type { ImportFormat, MappingOptions, OnChange, OnOverlap, OnRemoved } from './choices.js';
-import { FileNotes } from './file-notes.js';
-import { ImportAudience } from './import-audience.js';
-import { failureError, foreseenStopError, stopError } from './import-errors.js';
+import { LeftOutOrders } from './compare/sales/left-out-orders.js';
+import { FileNotes } from './read/file-notes.js';
+import { TimeOrder } from './read/time-order.js';
+import { ImportAudience } from './report/import-audience.js';
+import { failureError, foreseenStopError, stopError } from './report/import-errors.js';
 import {
   previewJson,
   previewLines,
@@ -20,15 +20,15 @@ import {
   summaryJson,
   summaryText,
   writeReports,
-} from './import-summary.js';
-import { ImportTally } from './import-tally.js';
-import { warningsOf } from './import-warnings.js';
-import { peopleChecks, peopleTarget } from './people/people-target.js';
-import { reconciliationJson, reconciliationLines } from './reconciliation/reconciliation.js';
-import { RefusedFile, refusedPathFor } from './refused-file.js';
+} from './report/import-summary.js';
+import { ImportTally } from './report/import-tally.js';
+import { warningsOf } from './report/import-warnings.js';
+import { reconciliationJson, reconciliationLines } from './report/reconciliation.js';
+import { RefusedFile, refusedPathFor } from './report/refused-file.js';
+import { peopleChecks, peopleTarget } from './resolve/people-target.js';
 import { type ImportParts, runImport } from './run-import.js';
-import { LeftOutOrders } from './sales/left-out-orders.js';
-import { TimeOrder } from './time-order.js';
+import { AppendSender } from './write/append-sender.js';
+import { AppendWriter } from './write/append-writer.js';
 
 const PROGRESS_INTERVAL_MS = 200;
 
@@ -123,8 +123,8 @@ export async function importFile(
 /** Loads the code for a dry run only when it is needed. */
 async function openPreview(tally: ImportTally) {
   const [{ DryRun }, { ImportPreview }] = await Promise.all([
-    import('./dry-run/dry-run.js'),
-    import('./import-preview.js'),
+    import('./write/dry-run.js'),
+    import('./report/import-preview.js'),
   ]);
   const events = new ImportPreview();
   return {

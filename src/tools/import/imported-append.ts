@@ -1,8 +1,8 @@
 import type { AppendItem, CustomerHistory, NewEvent } from '../../client/types.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
-import type { ListRow } from './lists/list-row.js';
-import type { Person } from './people/person.js';
-import type { Movement } from './reconciliation/money-sums.js';
+import type { ListRow } from './compare/lists/list-row.js';
+import type { Movement } from './report/money-sums.js';
+import type { Person } from './resolve/person.js';
 
 /** The append that one line, or several export lines, ask for. */
 export interface ImportedAppend extends AppendItem {
@@ -68,8 +68,3 @@ export function recordOf(append: NumberedAppend): object {
 
 /** @throws BadLine */
 export type LineParser = (text: string) => ImportedAppend;
-
-/** A line that cannot be imported. */
-export class BadLine extends Error {
-  override readonly name = 'BadLine';
-}

@@ -1,12 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
-import { AppendGrouper } from './append-grouper.js';
-import type { FileNotes } from './file-notes.js';
-import type { ImportTally } from './import-tally.js';
+import type { LeftOutOrders } from './compare/sales/left-out-orders.js';
 import type { NumberedAppend } from './imported-append.js';
-import { type FileOptions, readFile } from './read-file.js';
-import { LeftOut, RefusedLine } from './read-lines.js';
-import type { LeftOutOrders } from './sales/left-out-orders.js';
-import type { TimeOrder } from './time-order.js';
+import { AppendGrouper } from './read/append-grouper.js';
+import type { FileNotes } from './read/file-notes.js';
+import { type FileOptions, readFile } from './read/read-file.js';
+import { LeftOut, RefusedLine } from './read/read-lines.js';
+import type { TimeOrder } from './read/time-order.js';
+import type { ImportTally } from './report/import-tally.js';
 
 /** Receives the appends of a file. */
 export interface ImportTarget {

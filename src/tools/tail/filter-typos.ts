@@ -1,4 +1,4 @@
-import { builtInModel } from '../../core/model/built-in-model.js';
+import { builtInModel } from '../../core/shop/built-in-model.js';
 import { similarName } from '../../lib/similar-name.js';
 
 /**

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ACTIVITY_STATE_LIMITS } from '../../../src/core/model/activity.js';
 import { type ActivityState, activity, customer } from '../../../src/core/model/index.js';
+import { ACTIVITY_STATE_LIMITS } from '../../../src/core/shop/activity.js';
 import { given, occurredAtMs, recorded } from '../../support/given.js';
 import { thrownBy } from '../../support/thrown-by.js';
 

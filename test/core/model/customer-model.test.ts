@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { CUSTOMER_STATE_LIMITS, noCustomer } from '../../../src/core/model/customer-state.js';
 import {
   type CustomerState,
   customer,
   type EventOf,
   type FoldedEvent,
 } from '../../../src/core/model/index.js';
+import { CUSTOMER_STATE_LIMITS, noCustomer } from '../../../src/core/shop/customer-state.js';
 import { given, occurredAtMs, recorded } from '../../support/given.js';
 import { thrownBy } from '../../support/thrown-by.js';
 

@@ -5,10 +5,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Definition, loadModel } from '../../../src/adapters/model-file.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import type { Aggregate } from '../../../src/core/model/aggregate.js';
-import { builtInModel } from '../../../src/core/model/built-in-model.js';
-import { customer } from '../../../src/core/model/customer.js';
 import type { ProjectedEvent } from '../../../src/core/model/derived.js';
 import type { Model } from '../../../src/core/model/index.js';
+import { builtInModel } from '../../../src/core/shop/built-in-model.js';
+import { customer } from '../../../src/core/shop/customer.js';
 import { recorded } from '../../support/given.js';
 import { thrownBy } from '../../support/thrown-by.js';
 

@@ -2,8 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ErrorCode, RingfoldError } from '../../../src/core/errors.js';
-import { customerEvents } from '../../../src/core/model/customer-events.js';
-import { customerIndexes } from '../../../src/core/model/customer-indexes.js';
 import {
   type CustomerState,
   customer,
@@ -11,6 +9,8 @@ import {
   type Money,
   z,
 } from '../../../src/core/model/index.js';
+import { customerEvents } from '../../../src/core/shop/customer-events.js';
+import { customerIndexes } from '../../../src/core/shop/customer-indexes.js';
 import { occurredAtMs, recorded } from '../../support/given.js';
 
 const label = fc.constantFrom('vip', 'b2b', 'email-marketing', 'analytics', 'constructor');

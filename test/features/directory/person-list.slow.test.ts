@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import { OPEN_GATE } from '../../../src/core/access/gate.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { builtInModel } from '../../../src/core/model/built-in-model.js';
+import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { Directory } from '../../../src/features/directory/directory.js';
 import { DIRECTORY_LIMITS, type DirectoryLimits } from '../../../src/features/directory/limits.js';
 import { startHttpServer } from '../../../src/server/http/http-server.js';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { activity } from '../../../src/core/model/activity.js';
-import { customer } from '../../../src/core/model/customer.js';
 import { createModel } from '../../../src/core/model/model.js';
+import { activity } from '../../../src/core/shop/activity.js';
+import { customer } from '../../../src/core/shop/customer.js';
 import { WRITE_KEYS_STREAM } from '../../../src/core/write-keys.js';
 import { newWriteKey } from '../../../src/lib/write-key-text.js';
 import { MemoryCluster } from '../../support/memory-cluster.js';

@@ -1,8 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
-import { activity } from '../../../src/core/model/activity.js';
 import { createModel, customer } from '../../../src/core/model/index.js';
+import { activity } from '../../../src/core/shop/activity.js';
 import { TRACKING_LIMITS } from '../../../src/features/tracking/limits.js';
 import { newWriteKey } from '../../../src/lib/write-key-text.js';
 import { ManualClock } from '../../support/manual-clock.js';

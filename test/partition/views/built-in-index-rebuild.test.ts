@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { MemoryStore } from '../../../src/adapters/memory/memory-store.js';
-import { builtInModel } from '../../../src/core/model/built-in-model.js';
 import { createModel, customer } from '../../../src/core/model/index.js';
+import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { onceBuilt } from '../../support/once-built.js';
 import { anyCall, openTestNode } from '../../support/open-node.js';

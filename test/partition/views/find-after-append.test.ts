@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { builtInModel } from '../../../src/core/model/built-in-model.js';
+import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { MemoryCluster } from '../../support/memory-cluster.js';
 import { anyCall } from '../../support/open-node.js';
 import { anAppend, anEvent } from '../../support/store-requests.js';

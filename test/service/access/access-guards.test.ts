@@ -7,7 +7,7 @@ import { Caller } from '../../../src/core/access/caller.js';
 import { OPEN_GATE } from '../../../src/core/access/gate.js';
 import type { TakeRequest } from '../../../src/core/consumers.js';
 import type { RecordedEvent, WriteRequest } from '../../../src/core/customer-store.js';
-import { customerModel as model } from '../../../src/core/model/customer.js';
+import { customerModel as model } from '../../../src/core/shop/customer.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../../src/lib/bytes.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
 

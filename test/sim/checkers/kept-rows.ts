@@ -7,8 +7,8 @@ import {
 } from '../../../src/codec/derived-rows.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../../src/core/hash.js';
 import type { KeyRange } from '../../../src/core/key-range.js';
-import { CUSTOMER_STATE_LIMITS } from '../../../src/core/model/customer-state.js';
 import { decodeKey } from '../../../src/core/model/ordered-key.js';
+import { CUSTOMER_STATE_LIMITS } from '../../../src/core/shop/customer-state.js';
 import { asBuffer } from '../../../src/lib/bytes.js';
 import { kindAndSlotOf, parseDerivedKey, ROW_KINDS } from '../../../src/partition/rows/keys.js';
 import { kindsWhere } from '../../../src/partition/rows/row-kinds.js';

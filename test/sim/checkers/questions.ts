@@ -1,4 +1,4 @@
-import { CUSTOMER_STATE_LIMITS } from '../../../src/core/model/customer-state.js';
+import { CUSTOMER_STATE_LIMITS } from '../../../src/core/shop/customer-state.js';
 import type { AppendRecord, FinalStreams, History, QuestionRecord } from '../history.js';
 import { parityOf } from '../sim-questions.js';
 import { lengthBefore } from './known-lengths.js';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { DryRunStore } from '../../../src/tools/import/dry-run/dry-run-store.js';
+import { DryRunStore } from '../../../src/tools/import/write/dry-run-store.js';
 import { collect } from '../../support/collect.js';
 import { run } from '../../support/command-line.js';
 import { FakeClient } from '../../support/fake-client.js';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { CustomerState } from '../../../src/core/model/customer-state.js';
+import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { startRealNode } from '../../support/real-node.js';
 import { ImportedFiles } from '../imported-files.js';
 

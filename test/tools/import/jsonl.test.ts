@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { AppendGrouper } from '../../../src/tools/import/append-grouper.js';
 import { AppendIds } from '../../../src/tools/import/append-ids.js';
-import { guessFormat } from '../../../src/tools/import/format.js';
 import type { NumberedAppend } from '../../../src/tools/import/imported-append.js';
-import { jsonlParser } from '../../../src/tools/import/jsonl.js';
+import { AppendGrouper } from '../../../src/tools/import/read/append-grouper.js';
+import { guessFormat } from '../../../src/tools/import/read/format.js';
+import { jsonlParser } from '../../../src/tools/import/read/jsonl.js';
 
 const APPEND_ID = '7c0e6a3e-52a1-4f7e-9a39-0f6d5c1e2b11';
 const parse = (value: unknown) =>

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { ORDER_ITEMS_MAX } from '../../../src/core/model/customer-events.js';
+import { ORDER_ITEMS_MAX } from '../../../src/core/shop/customer-events.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
 import { ImportedShop, shopifyOrder, stripePayment, table } from '../../support/shop-exports.js';
 import { storeUnmarked } from './earlier-version.js';

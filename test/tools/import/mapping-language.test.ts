@@ -1,9 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { jsonTableOf } from '../../../src/tools/import/rows/json-table.js';
-import { ROWS_OF_RECORD_MAX, RowGatherer } from '../../../src/tools/import/rows/row-gatherer.js';
-import { Spool } from '../../../src/tools/import/rows/spool.js';
+import { jsonTableOf } from '../../../src/tools/import/read/rows/json-table.js';
+import { ROWS_OF_RECORD_MAX, RowGatherer } from '../../../src/tools/import/read/rows/row-gatherer.js';
+import { Spool } from '../../../src/tools/import/read/rows/spool.js';
 import { run } from '../../support/command-line.js';
 import { FakeClient } from '../../support/fake-client.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';

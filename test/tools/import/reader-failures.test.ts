@@ -1,16 +1,16 @@
 import { Readable } from 'node:stream';
 import { expect, it, vi } from 'vitest';
+import { Columns } from '../../../src/sources/columns.js';
+import { MappedRecord } from '../../../src/sources/mapped-record.js';
+import { MAPPING } from '../../../src/sources/mapping.js';
+import { priceIn } from '../../../src/sources/ready/shop-order.js';
 import { AppendIds } from '../../../src/tools/import/append-ids.js';
-import { FileNotes } from '../../../src/tools/import/file-notes.js';
-import { jsonlParser } from '../../../src/tools/import/jsonl.js';
-import { MappedRecord } from '../../../src/tools/import/mapping/mapped-record.js';
-import { MAPPING } from '../../../src/tools/import/mapping/mapping.js';
-import { priceIn } from '../../../src/tools/import/mapping/ready/shop-order.js';
-import { readLines } from '../../../src/tools/import/read-lines.js';
-import { AmountEvidence } from '../../../src/tools/import/rows/amount-evidence.js';
-import { mapRows } from '../../../src/tools/import/rows/map-rows.js';
-import { RecordMapper, type RowFormat } from '../../../src/tools/import/rows/record-mapper.js';
-import { Columns } from '../../../src/tools/import/table/columns.js';
+import { FileNotes } from '../../../src/tools/import/read/file-notes.js';
+import { jsonlParser } from '../../../src/tools/import/read/jsonl.js';
+import { readLines } from '../../../src/tools/import/read/read-lines.js';
+import { AmountEvidence } from '../../../src/tools/import/read/rows/amount-evidence.js';
+import { mapRows } from '../../../src/tools/import/read/rows/map-rows.js';
+import { RecordMapper, type RowFormat } from '../../../src/tools/import/read/rows/record-mapper.js';
 import { collect } from '../../support/collect.js';
 
 const BUG = new TypeError('a mistake in the program');

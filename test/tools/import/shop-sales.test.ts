@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
-import type { Money } from '../../../src/core/model/customer-events.js';
+import type { Money } from '../../../src/core/shop/customer-events.js';
 import { run } from '../../support/command-line.js';
 import { FakeClient } from '../../support/fake-client.js';
 

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { TableRecords } from '../../../src/tools/import/table/table-records.js';
+import { TableRecords } from '../../../src/tools/import/read/table/table-records.js';
 import { run } from '../../support/command-line.js';
 import { FakeClient } from '../../support/fake-client.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';

@@ -3,14 +3,14 @@ import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { decimalsOf } from '../../../src/lib/money.js';
 import { timeZone } from '../../../src/lib/time-zone.js';
-import type { DecimalSign } from '../../../src/tools/import/choices.js';
+import { decimalSignOf, isOfOtherCurrency, parseDecimal } from '../../../src/sources/amounts.js';
+import { countryCode } from '../../../src/sources/countries.js';
+import { dateOrderOf, parseDate } from '../../../src/sources/dates.js';
+import { moneyOf } from '../../../src/sources/minor-units.js';
+import type { DecimalSign } from '../../../src/sources/notation.js';
 import type { NumberedAppend } from '../../../src/tools/import/imported-append.js';
-import { decimalSignOf, isOfOtherCurrency, parseDecimal } from '../../../src/tools/import/mapping/amounts.js';
-import { countryCode } from '../../../src/tools/import/mapping/countries.js';
-import { dateOrderOf, parseDate } from '../../../src/tools/import/mapping/dates.js';
-import { moneyOf } from '../../../src/tools/import/mapping/minor-units.js';
-import { explained } from '../../../src/tools/import/values/explain-refusal.js';
-import { looksOdd, mendedData } from '../../../src/tools/import/values/mend-values.js';
+import { explained } from '../../../src/tools/import/write/values/explain-refusal.js';
+import { looksOdd, mendedData } from '../../../src/tools/import/write/values/mend-values.js';
 
 const minorOf = (text: string, currency: string, sign?: DecimalSign) =>
   moneyOf(new Big(parseDecimal(text, decimalsOf(currency)!, sign)), currency).amountMinor;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { unzipSync, zipSync } from 'fflate';
 import { describe, expect, it } from 'vitest';
-import { workbookParts } from '../../../src/tools/import/workbook/archive.js';
+import { workbookParts } from '../../../src/tools/import/read/workbook/archive.js';
 import { run } from '../../support/command-line.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { STYLE, workbook, zipOf } from './workbook.js';

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { builtInModel } from '../../../../src/core/model/built-in-model.js';
 import type { Index, Projection } from '../../../../src/core/model/derived.js';
 import {
   createModel,
@@ -10,6 +9,7 @@ import {
   z,
 } from '../../../../src/core/model/index.js';
 import { type ModelSummary, summaryOf } from '../../../../src/core/model/model-summary.js';
+import { builtInModel } from '../../../../src/core/shop/built-in-model.js';
 import { Introductions } from '../../../../src/engines/raft/cluster/introductions.js';
 import { anIdentity, identifyingPeers, knownCluster } from '../../../support/known-cluster.js';
 import { ManualClock } from '../../../support/manual-clock.js';

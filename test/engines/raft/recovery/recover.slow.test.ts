@@ -7,7 +7,7 @@ import { utf8Text } from '../../../../src/lib/bytes.js';
 import type { Prng } from '../../../../src/lib/prng.js';
 import { type RecoveryReport, recover } from '../../../../src/recovery.js';
 import { AppendIds } from '../../../../src/tools/import/append-ids.js';
-import { jsonlParser } from '../../../../src/tools/import/jsonl.js';
+import { jsonlParser } from '../../../../src/tools/import/read/jsonl.js';
 import { damageSomewhere } from '../../../support/leveldb-files.js';
 import { anyCall, silentLogger } from '../../../support/open-node.js';
 import { seededPrng } from '../../../support/seeds.js';

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { encodeFoldedState } from '../../../../src/codec/rows.js';
 import { customerModel, defineAggregate, z } from '../../../../src/core/model/index.js';
 import { AppendIds } from '../../../../src/tools/import/append-ids.js';
-import { jsonlParser } from '../../../../src/tools/import/jsonl.js';
+import { jsonlParser } from '../../../../src/tools/import/read/jsonl.js';
 import { HurtStore, keysOf, verdictOf } from '../../../support/hurt-store.js';
 import * as jobs from '../../../support/job-rounds.js';
 import { anyCall } from '../../../support/open-node.js';

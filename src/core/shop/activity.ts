@@ -1,0 +1,68 @@
+import type { FoldedEvent } from '../model/aggregate.js';
+import { ownField } from '../model/by-label.js';
+import { ACTIVITY } from '../model/check-event.js';
+import { defineBuiltIn } from '../model/define-aggregate.js';
+import { isOutdated } from '../model/is-outdated.js';
+
+/** Counts of a customer's events. Times say when events occurred, in milliseconds since 1970. */
+export interface ActivityState {
+  /** The number of all events, including types that did not fit into `types`. */
+  readonly events: number;
+  readonly firstAtMs: number | null;
+  readonly lastAtMs: number | null;
+  readonly types: Readonly<Record<string, EventTypeActivity>>;
+}
+
+export interface EventTypeActivity {
+  readonly events: number;
+  readonly firstAtMs: number;
+  readonly lastAtMs: number;
+  /** The data of the event that occurred last. Absent if it is too long to keep here. */
+  readonly lastData?: unknown;
+}
+
+/** Limits of the state. The events themselves are always stored in full. */
+export const ACTIVITY_STATE_LIMITS = {
+  /** The first types get an entry. Events of later types only count in the total. */
+  typesMax: 32,
+  /** The longest `lastData` that is kept, in characters of JSON. */
+  lastDataLengthMax: 500,
+} as const;
+
+const nothing: ActivityState = { events: 0, firstAtMs: null, lastAtMs: null, types: {} };
+
+/**
+ * Accepts any event with any data, so the first append needs no model. A model file may define an aggregate of this
+ * type with schemas and folds, which then folds the events that are already stored.
+ */
+export const activity = defineBuiltIn({
+  type: ACTIVITY,
+  stateVersion: 1,
+  initial: nothing,
+  events: { '*': { fold: counted } },
+});
+
+function counted(state: ActivityState, event: FoldedEvent): ActivityState {
+  const { type, occurredAtMs: atMs } = event;
+  const known = ownField(state.types, type);
+  const hasRoom = known !== undefined || Object.keys(state.types).length < ACTIVITY_STATE_LIMITS.typesMax;
+  return {
+    events: state.events + 1,
+    firstAtMs: Math.min(state.firstAtMs ?? atMs, atMs),
+    lastAtMs: Math.max(state.lastAtMs ?? atMs, atMs),
+    types: hasRoom ? { ...state.types, [type]: countedOfType(known, event) } : state.types,
+  };
+}
+
+function countedOfType(known: EventTypeActivity | undefined, event: FoldedEvent): EventTypeActivity {
+  const { data, occurredAtMs: atMs } = event;
+  const isLast = !isOutdated(event, known?.lastAtMs);
+  const isShort = JSON.stringify(data).length <= ACTIVITY_STATE_LIMITS.lastDataLengthMax;
+  const lastData = isLast ? (isShort ? data : undefined) : known?.lastData;
+  return {
+    events: (known?.events ?? 0) + 1,
+    firstAtMs: Math.min(known?.firstAtMs ?? atMs, atMs),
+    lastAtMs: Math.max(known?.lastAtMs ?? atMs, atMs),
+    ...(lastData !== undefined && { lastData }),
+  };
+}

@@ -1,0 +1,154 @@
+import { shorten } from '../../lib/shorten.js';
+import type { FoldedEvent } from '../model/aggregate.js';
+import { ownField, withoutOldest } from '../model/by-label.js';
+import { isOutdated } from '../model/is-outdated.js';
+import type { CustomerEventData, CustomerEventName, Money } from './customer-events.js';
+import {
+  type Consent,
+  CUSTOMER_STATE_LIMITS,
+  type CustomerState,
+  changed,
+  type Spend,
+} from './customer-state.js';
+
+/**
+ * The longer folds of the built-in customer. Events are facts, so no fold refuses one: the cancellation of an unknown
+ * order counts, and so does an event after the closing.
+ */
+
+interface Event<Name extends CustomerEventName> extends FoldedEvent {
+  readonly data: CustomerEventData<Name>;
+}
+
+export function consentGiven(state: CustomerState, event: Event<'consentGiven'>): CustomerState {
+  const { occurredAtMs: atMs } = event;
+  const known = ownField(state.consents, event.data.purpose);
+  if (isOutdated(event, known?.givenAtMs)) return state;
+  const isWithdrawnSince = isOutdated(event, known?.withdrawnAtMs);
+  return withConsent(state, event, isWithdrawnSince ? { ...known, givenAtMs: atMs } : { givenAtMs: atMs });
+}
+
+export function consentWithdrawn(state: CustomerState, event: Event<'consentWithdrawn'>): CustomerState {
+  const known = ownField(state.consents, event.data.purpose);
+  if (known && isOutdated(event, lastTouchedAtMs(known))) return state;
+  return withConsent(state, event, { ...known, withdrawnAtMs: event.occurredAtMs });
+}
+
+function withConsent(
+  state: CustomerState,
+  event: Event<'consentGiven' | 'consentWithdrawn'>,
+  consent: Consent,
+): CustomerState {
+  const { purpose } = event.data;
+  const { [purpose]: _, ...others } = state.consents;
+  const consents = { ...others, [purpose]: consent };
+  return changed(state, {
+    consents: withoutOldest(consents, CUSTOMER_STATE_LIMITS.consentsMax, lastTouchedAtMs),
+  });
+}
+
+function lastTouchedAtMs({ givenAtMs, withdrawnAtMs }: Consent): number {
+  return withdrawnAtMs ?? givenAtMs ?? Number.NEGATIVE_INFINITY;
+}
+
+/** Imports may append old orders after newer ones, so first and last go by time, not by position. */
+export function orderPlaced(state: CustomerState, event: Event<'orderPlaced'>): CustomerState {
+  const { orders } = state;
+  const { itemCount, total } = event.data;
+  const atMs = event.occurredAtMs;
+  return changed(state, {
+    orders: {
+      placed: orders.placed + 1,
+      cancelled: orders.cancelled,
+      itemsPlaced: orders.itemsPlaced + itemCount,
+      itemsCancelled: orders.itemsCancelled,
+      firstAtMs: Math.min(orders.firstAtMs ?? atMs, atMs),
+      lastAtMs: Math.max(orders.lastAtMs ?? atMs, atMs),
+    },
+    spend: withSpend(state.spend, total, 'placedMinor'),
+  });
+}
+
+export function orderCancelled(state: CustomerState, event: Event<'orderCancelled'>): CustomerState {
+  const { orders } = state;
+  const { itemCount, total } = event.data;
+  return changed(state, {
+    orders: {
+      placed: orders.placed,
+      cancelled: orders.cancelled + 1,
+      itemsPlaced: orders.itemsPlaced,
+      itemsCancelled: orders.itemsCancelled + itemCount,
+      firstAtMs: orders.firstAtMs,
+      lastAtMs: orders.lastAtMs,
+    },
+    spend: withSpend(state.spend, total, 'cancelledMinor'),
+  });
+}
+
+/** Adds the differences, so the sums end up as if the order had been right at first. */
+export function orderCorrected(state: CustomerState, event: Event<'orderCorrected'>): CustomerState {
+  const { orders } = state;
+  const { itemCount, total } = event.data;
+  return changed(state, {
+    orders: {
+      placed: orders.placed,
+      cancelled: orders.cancelled,
+      itemsPlaced: orders.itemsPlaced + itemCount,
+      itemsCancelled: orders.itemsCancelled,
+      firstAtMs: orders.firstAtMs,
+      lastAtMs: orders.lastAtMs,
+    },
+    spend: withSpend(state.spend, total, 'placedMinor'),
+  });
+}
+
+export function paymentReceived(state: CustomerState, event: Event<'paymentReceived'>): CustomerState {
+  return changed(state, { spend: withSpend(state.spend, event.data.amount, 'paidMinor') });
+}
+
+export function paymentRefunded(state: CustomerState, event: Event<'paymentRefunded'>): CustomerState {
+  return changed(state, { spend: withSpend(state.spend, event.data.amount, 'refundedMinor') });
+}
+
+const NO_SPEND: Spend = { placedMinor: 0, cancelledMinor: 0, paidMinor: 0, refundedMinor: 0 };
+
+function withSpend(
+  spend: CustomerState['spend'],
+  { amountMinor, currency }: Money,
+  kind: keyof Spend,
+): CustomerState['spend'] {
+  const sums = spend[currency] ?? NO_SPEND;
+  const added = {
+    placedMinor: sums.placedMinor,
+    cancelledMinor: sums.cancelledMinor,
+    paidMinor: sums.paidMinor,
+    refundedMinor: sums.refundedMinor,
+  };
+  added[kind] += amountMinor;
+  const next = { ...spend };
+  next[currency] = added;
+  return next;
+}
+
+export function noteAdded(state: CustomerState, event: Event<'noteAdded'>): CustomerState {
+  const { text, author } = event.data;
+  const { count, last: known } = state.notes;
+  if (isOutdated(event, known?.atMs)) return changed(state, { notes: { count: count + 1, last: known } });
+  const last = {
+    text: shorten(text, CUSTOMER_STATE_LIMITS.noteTextLengthMax),
+    ...(author !== undefined && { author }),
+    atMs: event.occurredAtMs,
+  };
+  return changed(state, { notes: { count: count + 1, last } });
+}
+
+export function mergedInto(state: CustomerState, event: Event<'mergedInto'>): CustomerState {
+  if (isOutdated(event, state.mergedInto?.atMs)) return state;
+  return changed(state, { mergedInto: { customerId: event.data.customerId, atMs: event.occurredAtMs } });
+}
+
+export function closed(state: CustomerState, event: Event<'closed'>): CustomerState {
+  if (isOutdated(event, state.registeredAtMs) || isOutdated(event, state.closed?.atMs)) return state;
+  const { reason } = event.data;
+  return changed(state, { closed: { atMs: event.occurredAtMs, ...(reason !== undefined && { reason }) } });
+}

@@ -1,0 +1,175 @@
+import { MomentError, momentText, parseMoment } from '../../lib/moment.js';
+import { RingfoldError } from '../errors.js';
+import { FEATURE_LEVELS } from '../feature-levels.js';
+import { LIMITS } from '../limits.js';
+import { defineBuiltInIndex } from '../model/define-index.js';
+import type { Index, Key, KeySelection } from '../model/derived.js';
+import {
+  foldedTag,
+  normalEmail,
+  normalOrderId,
+  normalPhone,
+  trimmed,
+  trimmedStart,
+} from '../model/normal-forms.js';
+import { selectKeys } from '../model/ordered-key.js';
+import { customer } from './customer.js';
+import { nameKeys, selectNames, writtenName } from './name-keys.js';
+
+/** Creates one version of an index whose keys are texts passed through `normalize`. */
+type Versions = (version: number, normalize: (text: string) => string) => Index;
+
+const emailIndex: Versions = (version, normalize) =>
+  defineBuiltInIndex({
+    name: 'email',
+    version,
+    of: customer,
+    normalize,
+    keys: (state) => [state.profile.email],
+    events: ['registered', 'email-changed'],
+  });
+
+const phoneIndex: Versions = (version, normalize) =>
+  defineBuiltInIndex({
+    name: 'phone',
+    version,
+    of: customer,
+    normalize,
+    keys: (state) => [state.profile.phone],
+    events: ['registered', 'phone-changed'],
+  });
+
+const orderIndex: Versions = (version, normalize) =>
+  defineBuiltInIndex({
+    name: 'order',
+    version,
+    of: customer,
+    normalize,
+    eventKeys: (event) => (event.type === 'order-placed' ? [event.data.orderId] : []),
+    events: ['order-placed'],
+  });
+
+function tagIndex(version: number, keysOf: (tags: readonly string[]) => readonly string[]): Index {
+  return defineBuiltInIndex({
+    name: 'tag',
+    version,
+    of: customer,
+    keys: (state) => keysOf(state.tags),
+    events: ['tagged', 'untagged'],
+  });
+}
+
+const lastOrderIndex = defineBuiltInIndex({
+  name: 'last-order',
+  version: 1,
+  of: customer,
+  keys: ({ orders: { lastAtMs } }) => [lastAtMs === null ? undefined : momentText(lastAtMs)],
+  events: ['order-placed'],
+});
+
+/** A model's own index of this name replaces it, so the search compares with this object. */
+export const nameIndex: Index = {
+  ...defineBuiltInIndex({
+    name: 'name',
+    version: 1,
+    of: customer,
+    keys: (state) => nameKeys(state.profile.name),
+    events: ['registered', 'name-changed'],
+  }),
+  select: selectNames,
+  shownKey: writtenName,
+};
+
+/** Earlier versions, which nodes of an earlier release still maintain and query. Their keys must not change. */
+const earlierIndexes: Index[] = [
+  emailIndex(1, (text) => text.toLowerCase()),
+  phoneIndex(1, (text) => text.replace(/[^+0-9]/g, '').replace(/^00/, '+')),
+  tagIndex(1, (tags) => tags),
+  orderIndex(1, (text) => text),
+].map((index) => ({ ...index, retiredAtLevel: FEATURE_LEVELS.normalKeys }));
+
+/** The built-in indexes. Raise an index's version when its keys change. */
+export const customerIndexes: readonly Index[] = [
+  emailIndex(2, normalEmail),
+  { ...phoneIndex(2, normalPhone), select: selectPhones },
+  { ...tagIndex(2, tagKeys), select: selectTags, shownKey: tagOf },
+  orderIndex(2, normalOrderId),
+  { ...lastOrderIndex, select: selectTimes },
+  nameIndex,
+  ...earlierIndexes,
+];
+
+function selectPhones({ prefix, ...others }: KeySelection) {
+  // Normalizing `ana` would leave an empty prefix, which matches every number.
+  const digits = (text: string) => (/\p{L}/u.test(text) ? text : normalPhone(text));
+  return selectKeys(mapTexts(others, normalPhone), mapTexts({ prefix }, digits));
+}
+
+/** Ends the case-folded tag in a key. The original spelling follows if it differs. Tags have no control characters. */
+const SPELLING = '\0';
+/** The type byte, the escaped separator and the end byte of a stored key. */
+const TAG_KEY_OVERHEAD_BYTES = 4;
+const encoder = new TextEncoder();
+
+/** A customer with several spellings of a tag gets one key, with the first spelling. */
+function tagKeys(tags: readonly string[]): string[] {
+  const keys = new Map<string, string>();
+  for (const tag of tags) {
+    const folded = foldedTag(trimmed(tag));
+    if (keys.has(folded)) continue;
+    const isSpelt =
+      tag !== folded && encoder.encode(folded + tag).length + TAG_KEY_OVERHEAD_BYTES <= LIMITS.keyBytesMax;
+    keys.set(folded, `${folded}${SPELLING}${isSpelt ? tag : ''}`);
+  }
+  return [...keys.values()];
+}
+
+function tagOf(key: Key): Key {
+  const [folded, spelling] = String(key).split(SPELLING);
+  return spelling || folded!;
+}
+
+function selectTags({ equals, prefix, from, to }: KeySelection) {
+  const whole = (text: string) => foldedTag(trimmed(text));
+  return selectKeys(
+    typeof equals === 'string' ? { prefix: whole(equals) + SPELLING } : { equals },
+    mapTexts({ prefix }, (text) => foldedTag(trimmedStart(text))),
+    mapTexts({ from, to }, whole),
+  );
+}
+
+/** A year, a month or a day, in UTC. */
+const PERIOD = /^\d{4}(?:-\d{2}){0,2}$/;
+/** The form of every key, with 0 for each digit. */
+const KEY_FORM = '0000-00-00T00:00:00.000Z';
+
+/** Keys are times in UTC, which sort as texts. Any other spelling of a time is converted first. */
+function selectTimes({ equals, prefix, from, to }: KeySelection) {
+  const keyOf = (key: Key | undefined) => (key === undefined ? undefined : timeKey(key));
+  const isKeyStart = typeof prefix === 'string' && KEY_FORM.startsWith(prefix.replace(/\d/g, '0'));
+  const period = typeof equals === 'string' ? PERIOD.exec(trimmed(equals))?.[0] : undefined;
+  return selectKeys(
+    period === undefined ? { equals: keyOf(equals) } : { prefix: timeKey(period).slice(0, period.length) },
+    { prefix: isKeyStart ? prefix : keyOf(prefix), from: keyOf(from), to: keyOf(to) },
+  );
+}
+
+function timeKey(key: Key): string {
+  try {
+    if (typeof key !== 'string') throw new MomentError();
+    const text = trimmed(key);
+    const time = momentText(parseMoment(PERIOD.test(text) ? `${text}-01-01`.slice(0, 10) : text).getTime());
+    // The sign of a year after 9999 would sort before all digits.
+    return time.startsWith('+') ? `~${time}` : time;
+  } catch (thrown) {
+    if (!(thrown instanceof MomentError)) throw thrown;
+    const message = `index 'last-order' cannot be searched for ${JSON.stringify(key)}: it ${thrown.message}`;
+    throw new RingfoldError('INVALID_ARGUMENT', message, { cause: thrown });
+  }
+}
+
+function mapTexts(keys: KeySelection, change: (text: string) => string): KeySelection {
+  return Object.fromEntries(
+    Object.entries(keys).map(([part, key]) => [part, typeof key === 'string' ? change(key) : key]),
+  );
+}

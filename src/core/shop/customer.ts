@@ -1,0 +1,52 @@
+import { defineBuiltIn } from '../model/define-aggregate.js';
+import { createModel } from '../model/model.js';
+import { customerEvents as data } from './customer-events.js';
+import * as folds from './customer-folds.js';
+import { profileChanged, registered } from './customer-profile.js';
+import { type CustomerState, changed, noCustomer } from './customer-state.js';
+import { tagged, untagged } from './customer-tags.js';
+
+/** The built-in aggregate: a shop's customer. A model file may replace it with its own aggregate of type `customer`. */
+export const customer = defineBuiltIn({
+  type: 'customer',
+  stateVersion: 2,
+  initial: noCustomer as CustomerState,
+  // Personal details, and free text that may contain them.
+  mask: ['profile.*', 'notes.last.text', 'closed.reason'],
+  events: {
+    registered: { schema: data.registered, mask: ['name', 'email', 'phone', 'address'], fold: registered },
+    'name-changed': { schema: data.nameChanged, mask: ['name'], fold: profileChanged },
+    'email-changed': { schema: data.emailChanged, mask: ['email'], fold: profileChanged },
+    'phone-changed': { schema: data.phoneChanged, mask: ['phone'], fold: profileChanged },
+    'address-changed': { schema: data.addressChanged, mask: ['address'], fold: profileChanged },
+    'consent-given': { schema: data.consentGiven, mask: ['source'], fold: folds.consentGiven },
+    'consent-withdrawn': { schema: data.consentWithdrawn, mask: [], fold: folds.consentWithdrawn },
+    'order-placed': { schema: data.orderPlaced, mask: [], fold: folds.orderPlaced },
+    'order-itemized': { schema: data.orderItemized, mask: [], fold: (state) => state },
+    'order-cancelled': { schema: data.orderCancelled, mask: ['reason'], fold: folds.orderCancelled },
+    'order-corrected': { schema: data.orderCorrected, mask: ['reason'], fold: folds.orderCorrected },
+    'payment-received': { schema: data.paymentReceived, mask: [], fold: folds.paymentReceived },
+    // Payments and their corrections add to the same sum.
+    'payment-corrected': { schema: data.paymentCorrected, mask: ['reason'], fold: folds.paymentReceived },
+    'payment-refunded': { schema: data.paymentRefunded, mask: ['reason'], fold: folds.paymentRefunded },
+    'refund-corrected': { schema: data.refundCorrected, mask: ['reason'], fold: folds.paymentRefunded },
+    'loyalty-points-earned': {
+      schema: data.loyaltyPointsEarned,
+      mask: ['reason'],
+      fold: (state, { data: { points } }) => changed(state, { points: state.points + points }),
+    },
+    'loyalty-points-spent': {
+      schema: data.loyaltyPointsSpent,
+      mask: ['reason'],
+      fold: (state, { data: { points } }) => changed(state, { points: state.points - points }),
+    },
+    tagged: { schema: data.tagged, mask: [], fold: tagged },
+    untagged: { schema: data.untagged, mask: [], fold: untagged },
+    'note-added': { schema: data.noteAdded, mask: ['text'], fold: folds.noteAdded },
+    'merged-into': { schema: data.mergedInto, mask: [], fold: folds.mergedInto },
+    closed: { schema: data.closed, mask: ['reason'], fold: folds.closed },
+  },
+});
+
+/** A model with only the customer, so a typed client need not name the aggregate. */
+export const customerModel = createModel([customer]);

@@ -1,0 +1,69 @@
+import type { Names } from './columns.js';
+import type { AmountValue, Mapping, Value } from './mapping.js';
+import type { NamedMapping } from './ready/index.js';
+
+export const COLUMN_IN_KEY = /\{([^{}]+)\}/g;
+
+/** All columns that a mapping names. */
+export function columnsOf(mapping: Mapping): Names[] {
+  const { customerId, rowsOf, events } = mapping;
+  const ofEvents = events.flatMap(({ key, time, when = [], forEach }) => [
+    ...Array.from(key.matchAll(COLUMN_IN_KEY), ([, name]) => name!).filter((name) => name !== 'item'),
+    ...when.map(({ column }) => column),
+    time,
+    forEach?.column,
+  ]);
+  const named = [customerId, rowsOf, ...ofEvents, ...valuesOf(mapping).flatMap(columnsIn)];
+  return named.filter((names) => names !== undefined);
+}
+
+/** The columns that show how a file writes amounts. */
+export function amountColumnsOf({ mapping, sales }: NamedMapping): string[] {
+  const named = valuesOf(mapping).filter(isAmount);
+  return [...(sales?.amounts ?? []), ...named.flatMap(({ amount }) => amount)];
+}
+
+/** The columns that show how a file writes dates. */
+export function dateColumnsOf({ mapping, sales }: NamedMapping): string[] {
+  const cells = valuesOf(mapping).flatMap((value) =>
+    typeof value !== 'string' && 'column' in value && value.as === 'date' ? value.column : [],
+  );
+  return [...(sales?.dates ?? []), ...mapping.events.flatMap(({ time = [] }) => time), ...cells];
+}
+
+/** The columns that the mapping itself adds up over the rows of a record. */
+export function summedColumnsOf(mapping: Mapping): string[] {
+  return valuesOf(mapping).flatMap((value) => {
+    if (!isAmount(value)) return typeof value !== 'string' && 'sum' in value ? value.sum : [];
+    return value.times ?? (value.per === 'row' ? value.amount : []);
+  });
+}
+
+/** The amounts of a record as a whole, that is, outside of lists. */
+export function recordAmountsOf(mapping: Mapping): AmountValue[] {
+  return valuesOf(mapping, false).filter(isAmount);
+}
+
+function valuesOf({ metadata, events }: Mapping, withLists = true): Value[] {
+  const withParts = (value: Value): Value[] => {
+    if (typeof value === 'string') return [value];
+    if ('firstOf' in value) return value.firstOf.flatMap(withParts);
+    if ('list' in value) return withLists ? Object.values(value.list).flatMap(withParts) : [];
+    return 'members' in value ? Object.values(value.members).flatMap(withParts) : [value];
+  };
+  return [metadata, ...events.map(({ data }) => data)].flatMap((data) =>
+    Object.values(data).flatMap(withParts),
+  );
+}
+
+function isAmount(value: Value): value is AmountValue {
+  return typeof value !== 'string' && 'amount' in value;
+}
+
+function columnsIn(value: Value): (Names | undefined)[] {
+  if (typeof value === 'string') return [value];
+  if ('column' in value) return [value.column];
+  if ('join' in value) return value.join;
+  if ('sum' in value) return [value.sum];
+  return 'amount' in value ? [value.amount, value.currency, value.times] : [];
+}

@@ -1,0 +1,153 @@
+import { MomentError, parseMoment } from '../lib/moment.js';
+import type { TimeZone } from '../lib/time-zone.js';
+import type { DateOrder } from './notation.js';
+import { plainWord } from './words.js';
+
+export interface DateRules {
+  /** How to read dates like 03/04/2025. Undefined if it is not known. */
+  readonly order?: DateOrder;
+  /** The zone for times that do not name one. */
+  readonly zone?: TimeZone;
+}
+
+/** Its message follows the value: `"03/04/2025" is March 4 or April 3: …`. */
+export class DateError extends Error {
+  override readonly name = 'DateError';
+}
+
+const SLASHED = /^(\d{1,2})([/-])(\d{1,2})\2(\d{4}|\d{2})(?=$|[\s,T])/;
+const DOTTED = /^(\d{1,2})\.\s?(\d{1,2})\.\s?(\d{4}|\d{2})(?=$|[\s,T])/;
+const YEAR_FIRST = /^(\d{4})[/.](\d{1,2})[/.](\d{1,2})(?=$|[\s,T])/;
+const DAY_MONTH_NAME =
+  /^(?:\p{L}+\.?,\s+)?(\d{1,2})(?:st|nd|rd|th|\.)?[\s-]+(?:de\s+)?(\p{L}+)\.?,?[\s-]+(?:de\s+)?(\d{4}|\d{2})(?=$|[\s,T])/u;
+const MONTH_NAME_DAY =
+  /^(?:\p{L}+\.?,\s+)?(\p{L}+)\.?\s+(\d{1,2})(?:st|nd|rd|th)?,?\s+(\d{4}|\d{2})(?=$|[\s,T])/u;
+const TIME = /^[\s,T]*(?:at\s+)?(\d{1,2}):(\d{2})(?::(\d{2}(?:\.\d+)?))?\s*([ap])?\.?m?\.?\s*(.*)$/i;
+/** No date is longer, and the patterns here are slow on long texts. */
+const DATE_LENGTH_MAX = 100;
+/** Seconds since 1970 from 2001 to 2286, and milliseconds for the same years. */
+const EPOCH = /^\d{10}(?:\d{3})?(?:\.\d+)?$/;
+
+/** Parses a time as people, shops and spreadsheets write it. @throws DateError */
+export function parseDate(text: string, rules: DateRules): Date {
+  const plain = text.normalize('NFKC').trim();
+  if (plain.length > DATE_LENGTH_MAX) throw new DateError('is too long for a date');
+  if (EPOCH.test(plain))
+    return new Date(Math.round(Number(plain) * (plain.split('.')[0]!.length === 10 ? 1000 : 1)));
+  const { day, rest } = dayOf(plain, rules);
+  try {
+    return parseMoment(day === undefined ? plain : `${day}${timeOf(rest)}`, rules.zone);
+  } catch (thrown) {
+    if (!(thrown instanceof MomentError)) throw thrown;
+    const advice =
+      rules.zone === undefined && /no time zone/.test(thrown.message)
+        ? '; name one with --time-zone Europe/Berlin'
+        : '';
+    throw new DateError(`${thrown.message}${advice}`);
+  }
+}
+
+/**
+ * Returns the order of day and month that a date proves, `either` if it is ambiguous, or undefined for other formats.
+ */
+export function dateOrderOf(text: string): DateOrder | 'either' | undefined {
+  const parts = SLASHED.exec(text.normalize('NFKC').trim());
+  if (parts === null) return undefined;
+  const [first, second] = [Number(parts[1]), Number(parts[3])];
+  // 24/03/27 may begin with its year.
+  if (first > 12 && parts[4]!.length === 2) return 'either';
+  if (first > 12 && second <= 12) return 'day-first';
+  return second > 12 && first <= 12 ? 'month-first' : 'either';
+}
+
+/**
+ * Returns the day as `YYYY-MM-DD` and the rest of the text. The day is absent if `parseMoment` reads the text itself.
+ */
+function dayOf(text: string, { order }: DateRules): { day?: string; rest: string } {
+  const found = (pattern: RegExp) => pattern.exec(text);
+  let parts = found(YEAR_FIRST);
+  if (parts !== null) return dated(text, parts, parts[1], parts[2], parts[3]);
+  parts = found(DOTTED);
+  if (parts?.[3]?.length === 2) return inOrder(text, parts, [parts[1]!, parts[2]!, parts[3]!], order);
+  if (parts !== null) return dated(text, parts, parts[3], parts[2], parts[1]);
+  parts = found(DAY_MONTH_NAME);
+  if (parts !== null) return dated(text, parts, parts[3], monthOf(parts[2]!), parts[1]);
+  parts = found(MONTH_NAME_DAY);
+  if (parts !== null) return dated(text, parts, parts[3], monthOf(parts[1]!), parts[2]);
+  parts = found(SLASHED);
+  return parts === null ? yearFirst(text) : inOrder(text, parts, [parts[1]!, parts[3]!, parts[4]!], order);
+}
+
+function inOrder(
+  text: string,
+  parts: RegExpExecArray,
+  [first, second, year]: [string, string, string],
+  order: DateOrder | undefined,
+): { day: string; rest: string } {
+  if (order === undefined && (first !== second || year.length === 2)) {
+    throw new DateError('can be read in two ways: say --dates day-first or --dates month-first');
+  }
+  const [day, month] = order === 'month-first' ? [second, first] : [first, second];
+  if (Number(month) > 12)
+    throw new DateError(`has no month when it is read ${order}; --dates names the other order`);
+  return dated(text, parts, year, month, day);
+}
+
+/** `parseMoment` cannot read the time in `2025-03-04 4:29 PM`. */
+function yearFirst(text: string): { day?: string; rest: string } {
+  const parts = /^(\d{4}-\d{2}-\d{2})(?=[\s,T]+\d{1,2}:)/i.exec(text);
+  return parts === null ? { rest: '' } : { day: parts[1], rest: text.slice(parts[0].length) };
+}
+
+function dated(
+  text: string,
+  parts: RegExpExecArray,
+  year = '',
+  month = '',
+  day = '',
+): { day: string; rest: string } {
+  return {
+    day: `${fullYear(year)}-${month.padStart(2, '0')}-${day.padStart(2, '0')}`,
+    rest: text.slice(parts[0].length),
+  };
+}
+
+/** Two digits are a year from 1950 to 2049, as in RFC 5322, section 4.3. */
+function fullYear(year: string): string {
+  return year.length === 2 ? `${Number(year) < 50 ? 20 : 19}${year}` : year;
+}
+
+function timeOf(rest: string): string {
+  if (rest.trim() === '') return '';
+  const parts = TIME.exec(rest);
+  if (parts === null) throw new DateError('has a time that is none like 16:29 or 4:29 PM');
+  const [, hours, minutes, seconds = '00', half, zone = ''] = parts;
+  const hour =
+    half === undefined ? Number(hours) : (Number(hours) % 12) + (half.toLowerCase() === 'p' ? 12 : 0);
+  return `T${String(hour).padStart(2, '0')}:${minutes}:${seconds}${zone.replace(/^GMT(?=[+-])/i, '').replace(/^GMT$/i, 'UTC')}`;
+}
+
+const LANGUAGES = ['en', 'de', 'fr', 'es', 'it', 'nl', 'pt', 'sv', 'da', 'pl'];
+let months: Map<string, string> | undefined;
+
+function monthOf(name: string): string {
+  months ??= monthsByName();
+  const word = plainWord(name);
+  const month = months.get(word) ?? months.get(word.slice(0, 3));
+  if (month === undefined) throw new DateError(`has no month that is known: ${name}`);
+  return month;
+}
+
+function monthsByName(): Map<string, string> {
+  const found = new Map<string, string>();
+  for (const style of ['short', 'long'] as const) {
+    for (const language of LANGUAGES) {
+      const format = new Intl.DateTimeFormat(language, { month: style, timeZone: 'UTC' });
+      for (let month = 0; month < 12; month++) {
+        const word = plainWord(format.format(Date.UTC(2025, month, 1)));
+        if (!found.has(word)) found.set(word, String(month + 1));
+      }
+    }
+  }
+  return found;
+}

@@ -1,0 +1,20 @@
+import { BadLine } from './bad-line.js';
+import type { MappedRecord } from './mapped-record.js';
+
+/** An event with the key that identifies it across imports. */
+export interface KeyedEvent {
+  type: string;
+  data: unknown;
+  occurredAt?: Date;
+  metadata?: Record<string, unknown>;
+  readonly key: string;
+  /** Returns the data that earlier versions made from the same record, or undefined if they could not. */
+  readonly formerData?: () => unknown;
+}
+
+/** The code in a column that identifies an event. @throws BadLine if there is none */
+export function keyPart(record: MappedRecord, name: string): string {
+  const code = record.code(name);
+  if (code === '') throw new BadLine(`its column "${name}" is empty, which should tell it from others`);
+  return code;
+}

@@ -1,0 +1,117 @@
+import { z } from 'zod';
+import { DATE_ORDERS, DECIMAL_SIGNS } from './notation.js';
+
+const name = z.string().min(1, 'it is empty');
+/** A column, or a list of columns of which the first with a value is used. */
+const columns = z.union([name, z.array(name).min(1)], {
+  error: 'it should be the name of a column, or a list of them',
+});
+
+const CELL_KINDS = [
+  'text',
+  'code',
+  'email',
+  'integer',
+  'number',
+  'boolean',
+  'label',
+  'country',
+  'date',
+  'json',
+] as const;
+export type CellKind = (typeof CELL_KINDS)[number];
+
+/** A condition on a cell. Words are compared without regard to case, spaces and signs. */
+const condition = z.union([
+  z.strictObject({ column: columns, is: z.array(z.string()) }),
+  z.strictObject({ column: columns, isNot: z.array(z.string()) }),
+  z.strictObject({ column: columns, given: z.boolean() }),
+  z.strictObject({ column: columns, above: z.number() }),
+  z.strictObject({ column: columns, below: z.number() }),
+]);
+
+const amount = z
+  .strictObject({
+    amount: columns,
+    currency: columns.optional(),
+    /** Whether each row has an amount to add, or the rows repeat one. By default this is inferred from the file. */
+    per: z.enum(['row', 'record']).optional(),
+    /** The amount is a price, and this is its quantity. The products of the rows are added. */
+    times: columns.optional(),
+    negate: z.boolean().optional(),
+    /** Rounds half up to the minor unit, after the rows are added. */
+    round: z.boolean().optional(),
+  })
+  .refine(({ per, times }) => per !== 'record' || times === undefined, '"times" needs an amount per row');
+export type AmountValue = z.output<typeof amount>;
+export type Per = NonNullable<AmountValue['per']>;
+
+/** The source of a field in an event's data. Values that are empty in the file are omitted. */
+export type Value =
+  | string
+  | { column: string | string[]; as?: CellKind }
+  | { join: string[]; with?: string }
+  | { sum: string | string[]; default?: number; negate?: boolean }
+  | AmountValue
+  | { list: Record<string, Value> }
+  | { item: true; as?: CellKind }
+  | { value: unknown }
+  | { firstOf: Value[] }
+  | { members: Record<string, Value>; needs?: string[] };
+
+const value: z.ZodType<Value> = z.lazy(() =>
+  z.union(
+    [
+      name,
+      z.strictObject({ column: columns, as: z.enum(CELL_KINDS).optional() }),
+      z.strictObject({ join: z.array(name), with: z.string().optional() }),
+      z.strictObject({ sum: columns, default: z.int().optional(), negate: z.boolean().optional() }),
+      amount,
+      z.strictObject({ list: z.record(z.string(), value) }),
+      z.strictObject({ item: z.literal(true), as: z.enum(CELL_KINDS).optional() }),
+      z.strictObject({ value: z.unknown() }),
+      z.strictObject({ firstOf: z.array(value).min(1) }),
+      z.strictObject({ members: z.record(z.string(), value), needs: z.array(name).optional() }),
+    ],
+    {
+      error:
+        'it should be the name of a column, or an object with column, join, sum, amount, list, item, value, firstOf or members',
+    },
+  ),
+);
+
+const event = z.strictObject({
+  type: name,
+  /** Identifies the event even if its data changes. `order-{number}` includes the value of the column `number`. */
+  key: name,
+  /** When the event happened. If this is absent or the cell is empty, the time of recording is used. */
+  time: columns.optional(),
+  /** All of them must hold. */
+  when: z.array(condition).optional(),
+  /** One event for each item of a list in a cell. */
+  forEach: z.strictObject({ column: columns, separator: name.default(',') }).optional(),
+  data: z.record(z.string(), value),
+});
+
+export const MAPPING = z.strictObject({
+  /** Names for columns, each with the headers that it has in different files. */
+  columns: z.record(z.string(), columns).default({}),
+  /** The customer that the events belong to. */
+  customerId: columns,
+  aggregate: name.default('customer'),
+  /** Rows with the same value here form one record, wherever they are. A row without one continues the row above. */
+  rowsOf: columns.optional(),
+  dates: z.enum(DATE_ORDERS).optional(),
+  /** The decimal sign: `1,049.00` has a point, `1.049,00` a comma. */
+  decimal: z.enum(DECIMAL_SIGNS).optional(),
+  /** The zone for times that do not name one. */
+  timeZone: name.optional(),
+  /** The currency for amounts that do not name one. */
+  currency: name.optional(),
+  metadata: z.record(z.string(), value).default({}),
+  events: z.array(event).min(1, 'there are none'),
+});
+
+export type Mapping = z.output<typeof MAPPING>;
+export type MappedEvent = Mapping['events'][number];
+export type Condition = z.output<typeof condition>;

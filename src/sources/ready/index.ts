@@ -1,0 +1,76 @@
+import type { Columns, Names } from '../columns.js';
+import { MAPPING, type Mapping } from '../mapping.js';
+import { HUBSPOT_CONTACTS } from './hubspot-contacts.js';
+import { HUBSPOT_DEALS } from './hubspot-deals.js';
+import type { ReadyMapping, SalesReader } from './ready-mapping.js';
+import { SHOPIFY_CUSTOMERS } from './shopify-customers.js';
+import { SHOPIFY_ORDERS } from './shopify-orders.js';
+import { STRIPE_CUSTOMERS } from './stripe-customers.js';
+import { STRIPE_PAYMENTS } from './stripe-payments.js';
+import { WOOCOMMERCE_CUSTOMERS } from './woocommerce-customers.js';
+import { WOOCOMMERCE_ORDERS } from './woocommerce-orders.js';
+
+export interface NamedMapping {
+  readonly name: string;
+  readonly mapping: Mapping;
+  /** The columns that identify its files, or that it cannot work without. */
+  readonly needs: readonly Names[];
+  readonly sales?: SalesReader;
+  /** Whether `--customer-id` has replaced the mapping's own columns. */
+  readonly isIdChosen?: boolean;
+}
+
+/** Order matters: each mapping comes before the more general ones that would also recognise its files. */
+const READY: Readonly<Record<string, ReadyMapping>> = {
+  'shopify-orders': SHOPIFY_ORDERS,
+  'shopify-customers': SHOPIFY_CUSTOMERS,
+  'stripe-payments': STRIPE_PAYMENTS,
+  'stripe-customers': STRIPE_CUSTOMERS,
+  'hubspot-deals': HUBSPOT_DEALS,
+  'hubspot-contacts': HUBSPOT_CONTACTS,
+  'woocommerce-orders': WOOCOMMERCE_ORDERS,
+  'woocommerce-customers': WOOCOMMERCE_CUSTOMERS,
+};
+
+let parsed: readonly NamedMapping[] | undefined;
+
+export const READY_MAPPING_NAMES: readonly string[] = Object.keys(READY);
+
+/** A ready mapping may leave all events to its code. */
+const READY_MAPPING = MAPPING.extend({ events: MAPPING.shape.events.element.array() });
+
+/** A table with one of these has a row for each sale or ticket, even if it has all columns of a customer list. */
+const NOT_IN_CUSTOMER_LISTS = [
+  ...['Order ID', 'Order Number', 'Order No', 'Order Date', 'Order Total', 'Order Status', 'Bestellnummer'],
+  ...[
+    'Invoice',
+    'Invoice ID',
+    'Invoice No',
+    'Invoice Number',
+    'Rechnungsnummer',
+    'Transaction ID',
+    'Payment ID',
+  ],
+  ...['SKU', 'Product', 'Product ID', 'Product Name', 'Quantity', 'Qty', 'line_items', 'Lineitem quantity'],
+  ...['Amount', 'Total Amount', 'Grand Total', 'total_price', 'Ticket ID', 'Subscription ID', 'Booking ID'],
+];
+
+export function readyMappings(): readonly NamedMapping[] {
+  parsed ??= Object.entries(READY).map(([name, { recognisedBy, sales, ...mapping }]) => ({
+    name,
+    needs: recognisedBy,
+    sales,
+    mapping: READY_MAPPING.parse(mapping),
+  }));
+  return parsed;
+}
+
+export function hasNeededColumns({ needs }: NamedMapping, columns: Columns): boolean {
+  return needs.every((names) => columns.has(names));
+}
+
+/** Whether a file with these columns is of the mapping's kind. */
+export function isRecognised(named: NamedMapping, columns: Columns): boolean {
+  const isCustomerList = /-(?:customers|contacts)$/.test(named.name);
+  return hasNeededColumns(named, columns) && !(isCustomerList && columns.has(NOT_IN_CUSTOMER_LISTS));
+}

@@ -1,0 +1,33 @@
+import type { z } from 'zod';
+import type { Names } from '../columns.js';
+import type { KeyedEvent } from '../keyed-event.js';
+import type { MappedRecord } from '../mapped-record.js';
+import type { MAPPING } from '../mapping.js';
+
+/** A mapping that is chosen automatically when a file has the columns in `recognisedBy`. */
+export type ReadyMapping = z.input<typeof MAPPING> & {
+  readonly recognisedBy: readonly Names[];
+  readonly sales?: SalesReader;
+};
+
+/** Derives the money events of a shop's records from statuses and balances, which a mapping cannot express. */
+export interface SalesReader {
+  /** Returns the events that come after the ones that the mapping describes. @throws BadLine */
+  eventsOf(record: MappedRecord): KeyedEvent[];
+  /** Says why a record is not a sale, in words that read well after "3 rows". @throws BadLine */
+  reasonToLeaveOut?(record: MappedRecord): string | undefined;
+  /** Returns the object to read in place of a JSON record, if there is one. */
+  unwrap?(object: object): object | undefined;
+  /** The customer id that the shop gives to all guests. */
+  readonly guestId?: string;
+  /** The columns that show how the file writes amounts. */
+  readonly amounts: readonly string[];
+  /** The columns that show how the file writes dates. */
+  readonly dates: readonly string[];
+  /** The columns that describe the order as a whole. Distant rows that differ here are two versions of it. */
+  readonly facts?: readonly string[];
+  /** Matches the columns that it reads besides the mapping's own. */
+  readonly numberedColumns?: RegExp;
+  /** The columns that describe an item. */
+  readonly lines?: readonly string[];
+}

@@ -1,0 +1,169 @@
+import Big from 'big.js';
+import { ITEM_NAME_LENGTH_MAX, type Money } from '../../core/shop/customer-events.js';
+import { counted } from '../../lib/printable.js';
+import { shorten } from '../../lib/shorten.js';
+import { BadLine } from '../bad-line.js';
+import type { Names } from '../columns.js';
+import { type KeyedEvent, keyPart } from '../keyed-event.js';
+import type { MappedRecord } from '../mapped-record.js';
+import { moneyOf, priceOf } from '../minor-units.js';
+import type { Remark } from '../remark.js';
+import { labelOf } from '../words.js';
+
+const SKU_LENGTH_MAX = 256;
+
+/** A line of an order. */
+export interface ShopItem {
+  readonly sku?: string;
+  readonly name?: string;
+  readonly quantity?: Big;
+  /** The price of one unit, in the major unit of the currency. */
+  readonly price?: Big;
+  /** The price of all units. */
+  readonly total?: Big;
+}
+
+/** What a shop reports about an order, in a table or through its API. */
+export interface ShopOrder {
+  readonly placedAt: Date | undefined;
+  readonly total: Money;
+  readonly items: readonly ShopItem[];
+  /** Default: the sum of the items' quantities. */
+  readonly itemCount?: Big;
+  readonly payment?: { readonly amount: Money; readonly at: Date | undefined };
+  /** The sum of all refunds. */
+  readonly refund?: { readonly amount: Money; readonly at: Date | undefined };
+  readonly cancellation?: { readonly at: Date | undefined };
+}
+
+const UNREADABLE_ITEM: Remark = {
+  code: 'unreadable-item',
+  text: (orders) =>
+    `${counted(orders, 'order')} had items whose price could not be read. These prices were left out; totals are not affected.`,
+};
+
+/** Returns the events of an order. Reads the columns `number` and `method`, and the columns in `references`. */
+export function orderEvents(
+  record: MappedRecord,
+  order: ShopOrder,
+  references: readonly string[],
+): KeyedEvent[] {
+  const { placedAt, total, payment, refund, cancellation } = order;
+  const orderId = keyPart(record, 'number');
+  const itemCount = itemCountOf(order);
+  const items = order.items.flatMap((item) => itemData(item, total.currency) ?? []);
+  const method = labelOf(record.text('method'));
+  const paymentReference = [...new Set(references.map((name) => record.text(name)).filter(Boolean))].join(
+    ' ',
+  );
+  const event = (type: string, key: string, at: Date | undefined, data: object): KeyedEvent => ({
+    type,
+    key: `${key}-${orderId}`,
+    data: { orderId, ...data },
+    ...(at && { occurredAt: at }),
+    ...(type.startsWith('payment') && paymentReference !== '' && { metadata: { paymentReference } }),
+  });
+  const paidAt = payment?.at ?? placedAt;
+  const events = [
+    event('order-placed', 'order', placedAt, { itemCount, total, ...(items.length > 0 && { items }) }),
+    // A free order needs no payment, unless the shop has recorded one.
+    payment &&
+      (payment.amount.amountMinor !== 0 || payment.at !== undefined) &&
+      event('payment-received', 'payment', paidAt, {
+        amount: payment.amount,
+        ...(method !== '' && { method }),
+      }),
+    refund &&
+      event('payment-refunded', 'refund', refund.at ?? cancellation?.at ?? paidAt, { amount: refund.amount }),
+    cancellation &&
+      event('order-cancelled', 'cancellation', cancellation.at ?? placedAt, { itemCount, total }),
+  ];
+  return events.filter((found) => typeof found === 'object');
+}
+
+/** The amount in the column `total`, with its currency. @throws BadLine */
+export function totalOf(record: MappedRecord): Money {
+  const currency = record.currency('total', 'currency');
+  if (currency === undefined) throw new BadLine('it has no total: the first row of the order may be missing');
+  const total = moneyIn(record, 'total', currency)!;
+  if (total.amountMinor < 0)
+    throw new BadLine(
+      'its total is negative. If it is a refund, export the refunded amount as a column of its order',
+    );
+  return total;
+}
+
+/** An amount of the record as a whole. */
+export function moneyIn(record: MappedRecord, names: Names, currency: string): Money | undefined {
+  const amountMinor = record.agreed(
+    names,
+    (text) => moneyOf(record.parseAmount(text, currency), currency).amountMinor,
+    'if these are the amounts of lines, write a mapping that adds them up (docs/reference/import-mappings.md)',
+  );
+  return amountMinor === undefined ? undefined : { amountMinor, currency };
+}
+
+/** Adds up refunds, which shops write with either sign. Returns undefined if the sum is zero. */
+export function refundOf(amounts: readonly (Money | undefined)[]): Money | undefined {
+  const given = amounts.filter((amount) => amount !== undefined);
+  const amountMinor = given.reduce((sum, amount) => sum + Math.abs(amount.amountMinor), 0);
+  return amountMinor === 0 ? undefined : { amountMinor, currency: given[0]!.currency };
+}
+
+/** One item for each row. Reads the columns `sku`, `itemName`, `itemPrice` and `itemTotal`. */
+export function itemsOfRows(record: MappedRecord, quantity: Names, currency: string): ShopItem[] {
+  return record.rows.flatMap((row) => {
+    const item = {
+      sku: row.text('sku'),
+      name: row.text('itemName'),
+      quantity: row.sum(quantity),
+      price: priceIn(row, 'itemPrice', currency),
+      total: priceIn(row, 'itemTotal', currency),
+    };
+    return Object.values(item).some(Boolean) ? [item] : [];
+  });
+}
+
+/** No sum depends on the price of an item, so an unreadable price does not stop its order. */
+export function priceIn(record: MappedRecord, name: string, currency: string): Big | undefined {
+  try {
+    return record.first(name, (text) => {
+      const amount = record.parseAmount(text, currency);
+      priceOf(amount, currency);
+      return amount;
+    });
+  } catch (thrown) {
+    if (!(thrown instanceof BadLine)) throw thrown;
+    record.remark(UNREADABLE_ITEM);
+    return undefined;
+  }
+}
+
+/** An order counts at least one item, even if all were refunded or the quantity is half a kilo. */
+function itemCountOf({ itemCount, items }: ShopOrder): number {
+  const count = itemCount ?? items.reduce((sum, { quantity }) => sum.plus(quantity ?? 1), new Big(0));
+  return Math.max(1, Math.ceil(count.toNumber()));
+}
+
+function itemData(
+  { sku, name, quantity = new Big(1), price, total }: ShopItem,
+  currency: string,
+): object | undefined {
+  const unitPrice = price ?? (quantity.eq(0) ? undefined : total?.div(quantity));
+  if (!sku && !name && unitPrice === undefined) return undefined;
+  return {
+    ...(sku && { sku: shorten(sku, SKU_LENGTH_MAX) }),
+    ...(name && { name: shorten(name, ITEM_NAME_LENGTH_MAX) }),
+    quantity: quantity.toNumber() + 0,
+    ...(unitPrice && { price: priceOf(unitPrice, currency) }),
+  };
+}
+
+/** An unknown status does not imply a payment. */
+export function unknownStatus(status: string): Remark {
+  return {
+    code: 'unknown-status',
+    text: (orders) =>
+      `${counted(orders, 'order')} had an unknown status, such as "${shorten(status, 30)}", and no time of payment, and counted as unpaid. If such orders are paid, change the status in the file or write a mapping.`,
+  };
+}

@@ -1,0 +1,195 @@
+import Big from 'big.js';
+import type { Money } from '../../core/shop/customer-events.js';
+import { counted } from '../../lib/printable.js';
+import { BadLine } from '../bad-line.js';
+import type { MappedRecord } from '../mapped-record.js';
+import { roundedMoneyOf } from '../minor-units.js';
+import type { Remark } from '../remark.js';
+import { plainWord } from '../words.js';
+import type { ReadyMapping } from './ready-mapping.js';
+import {
+  itemsOfRows,
+  moneyIn,
+  orderEvents,
+  refundOf,
+  type ShopOrder,
+  totalOf,
+  unknownStatus,
+} from './shop-order.js';
+
+/** https://shopify.dev/docs/api/admin-graphql/latest/enums/OrderDisplayFinancialStatus */
+const PAID = ['paid', 'partiallyrefunded', 'refunded'];
+const UNPAID = ['pending', 'authorized', 'voided', 'expired', 'unpaid', 'due'];
+
+/** A field of an item in the REST API, and in both forms of a GraphQL connection. */
+const ofItem = (field: string) => [
+  `line_items.${field}`,
+  `lineItems.nodes.${field}`,
+  `lineItems.edges.node.${field}`,
+];
+
+/** https://help.shopify.com/en/manual/fulfillment/managing-orders/exporting-orders, and orders of the Admin APIs. */
+export const SHOPIFY_ORDERS: ReadyMapping = {
+  recognisedBy: ['number', 'createdAt', 'total', ['quantity', 'status'], 'currency'],
+  columns: {
+    number: 'Name',
+    email: ['Email', 'contact_email', 'customer.email', 'customer.defaultEmailAddress.emailAddress'],
+    customerNumber: ['customer.id', 'customer.legacyResourceId'],
+    phone: ['Phone', 'customer.phone', 'Billing Phone'],
+    billingName: ['Billing Name', 'billing_address.name'],
+    createdAt: ['Created at', 'processed_at'],
+    paidAt: 'Paid at',
+    cancelledAt: 'Cancelled at',
+    status: ['Financial Status', 'displayFinancialStatus'],
+    currency: ['Currency', 'currencyCode', 'totalPriceSet.shopMoney.currencyCode'],
+    total: ['Total', 'total_price', 'totalPriceSet.shopMoney.amount'],
+    presentedTotal: 'total_price_set.presentment_money.amount',
+    outstanding: ['Outstanding Balance', 'total_outstanding', 'totalOutstandingSet.shopMoney.amount'],
+    refunded: ['Refunded Amount', 'totalRefundedSet.shopMoney.amount'],
+    refundedAt: ['refunds.processed_at', 'refunds.created_at'],
+    transactionKind: 'refunds.transactions.kind',
+    transactionStatus: 'refunds.transactions.status',
+    transactionAmount: 'refunds.transactions.amount',
+    transactionCurrency: 'refunds.transactions.currency',
+    quantity: ['Lineitem quantity', ...ofItem('quantity')],
+    sku: ['Lineitem sku', ...ofItem('sku')],
+    itemName: ['Lineitem name', ...ofItem('name'), ...ofItem('title')],
+    itemPrice: ['Lineitem price', ...ofItem('price'), ...ofItem('originalUnitPriceSet.shopMoney.amount')],
+    itemTotal: ofItem('originalTotalSet.shopMoney.amount'),
+    method: ['Payment Method', 'payment_gateway_names'],
+    bulkParent: '__parentId',
+    isTest: 'test',
+    reference: 'Payment Reference',
+    paymentId: 'Payment ID',
+    references: 'Payment References',
+  },
+  customerId: ['email', 'customerNumber', 'phone'],
+  rowsOf: 'number',
+  metadata: { source: { value: 'shopify' }, customerNumber: { column: 'customerNumber', as: 'code' } },
+  events: [
+    {
+      type: 'name-changed',
+      key: 'name-{billingName}',
+      time: 'createdAt',
+      when: [{ column: 'billingName', given: true }],
+      data: { name: 'billingName' },
+    },
+    {
+      type: 'email-changed',
+      key: 'email-{email}',
+      time: 'createdAt',
+      when: [{ column: 'email', given: true }],
+      data: { email: { column: 'email', as: 'email' } },
+    },
+  ],
+  sales: {
+    eventsOf: (record) => orderEvents(record, orderOf(record), ['reference', 'paymentId', 'references']),
+    reasonToLeaveOut,
+    unwrap: withCustomerNumber,
+    amounts: ['total', 'refunded', 'outstanding', 'itemPrice'],
+    dates: ['createdAt', 'paidAt', 'cancelledAt'],
+    facts: ['total', 'status', 'refunded', 'createdAt'],
+    lines: ['quantity', 'sku', 'itemName', 'itemPrice'],
+  },
+};
+
+const NO_ITEMS: Remark = {
+  code: 'no-items',
+  text: (orders) => `${counted(orders, 'order')} came without line items, and counted as one item each.`,
+};
+const PAID_WITH_BALANCE: Remark = {
+  code: 'paid-with-balance',
+  text: (orders) =>
+    `${counted(orders, 'order')} had the status of a paid order and an outstanding balance, as after an edit. The status decides: the whole total counts as paid.`,
+};
+const PART_UNKNOWN: Remark = {
+  code: 'part-unknown',
+  text: (orders) =>
+    `${counted(orders, 'order')} had the status partially paid or partially refunded, but no amount for that part, which is therefore missing. Export the outstanding balance and the refunds too.`,
+};
+const REFUND_CONVERTED: Remark = {
+  code: 'refund-converted',
+  text: (orders) =>
+    `${counted(orders, 'order')} had refunds in the buyer's currency. They were converted to the shop's currency at the rate of the order.`,
+};
+
+/** GraphQL writes a customer number as `gid://shopify/Customer/7`. The other exports have the plain number. */
+function withCustomerNumber(order: {
+  readonly customer?: { readonly id?: unknown } | null;
+}): object | undefined {
+  const id = /^gid:\/\/shopify\/Customer\/(\d+)$/.exec(`${order.customer?.id}`)?.[1];
+  return id === undefined ? undefined : { ...order, customer: { ...order.customer, id } };
+}
+
+function reasonToLeaveOut(record: MappedRecord): string | undefined {
+  if (record.text('bulkParent') !== '') return 'with a part of an order from a bulk operation';
+  return record.text('isTest') === 'true' ? 'with a test order' : undefined;
+}
+
+function orderOf(record: MappedRecord): ShopOrder {
+  if (record.text('quantity') === '') record.remark(NO_ITEMS);
+  const total = totalOf(record);
+  const status = record.agreed('status', plainWord) ?? '';
+  const refunded =
+    refundOf([moneyIn(record, 'refunded', total.currency)]) ??
+    refundedByTransactions(record, total) ??
+    (status === 'refunded' && record.text('refunded') === '' ? refundOf([total]) : undefined);
+  if (status === 'partiallyrefunded' && refunded === undefined) record.remark(PART_UNKNOWN);
+  const paid = paidOf(record, status, total, refunded);
+  const cancelledAt = record.date('cancelledAt');
+  return {
+    placedAt: record.date('createdAt'),
+    total,
+    items: itemsOfRows(record, 'quantity', total.currency),
+    payment: paid && { amount: paid, at: record.date('paidAt') },
+    refund: refunded && { amount: refunded, at: record.date('refundedAt') },
+    cancellation: cancelledAt && { at: cancelledAt },
+  };
+}
+
+function paidOf(
+  record: MappedRecord,
+  status: string,
+  total: Money,
+  refunded: Money | undefined,
+): Money | undefined {
+  const outstanding = moneyIn(record, 'outstanding', total.currency)?.amountMinor;
+  if (status === 'partiallypaid') {
+    if (outstanding !== undefined)
+      return { ...total, amountMinor: Math.max(0, total.amountMinor - outstanding) };
+    record.remark(PART_UNKNOWN);
+    return undefined;
+  }
+  if (PAID.includes(status) && (outstanding ?? 0) > 0) record.remark(PAID_WITH_BALANCE);
+  if (UNPAID.includes(status)) return undefined;
+  if (PAID.includes(status) || record.text('paidAt') !== '' || refunded !== undefined) return total;
+  if (status !== '') record.remark(unknownStatus(record.text('status')));
+  return undefined;
+}
+
+/** A refund of the REST API may only restock items. Money has moved if it has a successful transaction. */
+function refundedByTransactions(record: MappedRecord, total: Money): Money | undefined {
+  const transactions = record.rows.filter(
+    (row) =>
+      ['refund', ''].includes(row.text('transactionKind')) &&
+      ['success', ''].includes(row.text('transactionStatus')),
+  );
+  const sum = transactions.reduce(
+    (before, row) => before.plus(inShopCurrency(row, record, total)),
+    new Big(0),
+  );
+  return refundOf([roundedMoneyOf(sum, total.currency)]);
+}
+
+function inShopCurrency(transaction: MappedRecord, order: MappedRecord, { currency }: Money): Big {
+  const amount = transaction.sum('transactionAmount') ?? new Big(0);
+  const paidIn = transaction.text('transactionCurrency').toUpperCase();
+  if (paidIn === '' || paidIn === currency) return amount;
+  const presented = order.sum('presentedTotal');
+  if (presented === undefined || presented.eq(0))
+    throw new BadLine(
+      `it is in ${currency} and has a refund in ${paidIn}: fetch it with the field total_price_set`,
+    );
+  order.remark(REFUND_CONVERTED);
+  return amount.times(order.sum('total')!).div(presented);
+}

@@ -1,0 +1,157 @@
+import Big from 'big.js';
+import type { Money } from '../../core/shop/customer-events.js';
+import { counted } from '../../lib/printable.js';
+import { shorten } from '../../lib/shorten.js';
+import { BadLine } from '../bad-line.js';
+import { type KeyedEvent, keyPart } from '../keyed-event.js';
+import type { MappedRecord } from '../mapped-record.js';
+import { moneyOf } from '../minor-units.js';
+import type { Remark } from '../remark.js';
+import { labelOf, plainWord, yesOrNo } from '../words.js';
+import type { ReadyMapping } from './ready-mapping.js';
+import { moneyIn } from './shop-order.js';
+
+const RECEIVED = ['paid', 'succeeded', 'refunded', 'partiallyrefunded', 'partialrefund', 'disputed'];
+
+/**
+ * The API's amounts have two decimals except in these currencies: https://docs.stripe.com/currencies. That differs
+ * from ISO 4217 for MGA, which has none here, and for ISK and UGX, which have two.
+ */
+const NO_DECIMALS = 'BIF CLP DJF GNF JPY KMF KRW MGA PYG RWF VND VUV XAF XOF XPF'.split(' ');
+const THREE_DECIMALS = 'BHD JOD KWD OMR TND'.split(' ');
+
+const ofMetadata = (...keys: string[]) => keys.flatMap((key) => [`${key} (metadata)`, `metadata.${key}`]);
+
+/** Payments as Stripe's dashboard exports them, and the charges, payment intents and refunds of its API. */
+export const STRIPE_PAYMENTS: ReadyMapping = {
+  recognisedBy: ['id', ['createdAt', 'object'], 'amount', 'currency', 'status'],
+  columns: {
+    id: 'id',
+    object: 'object',
+    createdAt: ['Created date (UTC)', 'Created (UTC)'],
+    createdSeconds: 'created',
+    refundedAt: ['Refunded date (UTC)', 'Refunded at (UTC)', 'refunds.data.created'],
+    amount: 'Amount',
+    received: ['amount_captured', 'amount_received'],
+    refunded: 'Amount Refunded',
+    currency: 'Currency',
+    status: 'Status',
+    captured: 'Captured',
+    method: ['Payment Method Type', 'Card Brand', 'Payment Source Type', 'payment_method_details.type'],
+    customerNumber: ['Customer ID', 'customer'],
+    email: ['Customer Email', 'Email', 'receipt_email', 'billing_details.email'],
+    charge: 'latest_charge',
+    intent: ['PaymentIntent ID', 'payment_intent', 'payment_intent.id'],
+    shopPayment: ofMetadata('payment_id'),
+    order: ofMetadata('order_id', 'order_number', 'order_name'),
+    description: 'Description',
+  },
+  customerId: ['email', 'customerNumber'],
+  timeZone: 'UTC',
+  metadata: { source: { value: 'stripe' }, customerNumber: 'customerNumber' },
+  events: [],
+  sales: {
+    eventsOf,
+    reasonToLeaveOut,
+    unwrap: chargeOf,
+    amounts: ['amount', 'refunded'],
+    dates: ['createdAt', 'refundedAt'],
+  },
+};
+
+const INTENT_WITHOUT_REFUNDS: Remark = {
+  code: 'intent-without-refunds',
+  text: (intents) =>
+    `${counted(intents, 'payment intent')} came without the charge, which is where refunds show. Fetch them with expand[]=data.latest_charge, or import the charges.`,
+};
+
+interface StripeObject {
+  readonly object?: unknown;
+  readonly charge?: unknown;
+  readonly latest_charge?: unknown;
+  readonly charges?: { readonly data?: readonly unknown[] } | null;
+  readonly customer?: unknown;
+  readonly receipt_email?: unknown;
+}
+
+/** A charge lists all of its refunds. Reading intents and refunds as their charges makes each payment count once. */
+function chargeOf(outer: StripeObject): object | undefined {
+  if (outer.object !== 'payment_intent' && outer.object !== 'refund') return undefined;
+  const charge: StripeObject | undefined = [outer.latest_charge, outer.charge, outer.charges?.data?.[0]].find(
+    (inner) => inner instanceof Object,
+  );
+  if (charge === undefined) return undefined;
+  const customer = outer.customer instanceof Object ? outer.customer : (charge.customer ?? outer.customer);
+  return { ...charge, customer, receipt_email: charge.receipt_email ?? outer.receipt_email };
+}
+
+function reasonToLeaveOut(record: MappedRecord): string | undefined {
+  const kind = record.text('object');
+  if (kind === 'refund') {
+    throw new BadLine(
+      'it is a refund of Stripe, which names no customer. Import the charges, which include their refunds, or fetch the refunds with expand[]=data.charge',
+    );
+  }
+  if (!['', 'charge', 'payment_intent'].includes(kind))
+    throw new BadLine(
+      `it is Stripe's object "${shorten(kind, 40)}" and no payment. Import the charges instead`,
+    );
+  const status = record.text('status');
+  if (!RECEIVED.includes(plainWord(status))) return `with status "${shorten(status, 30)}"`;
+  // The dashboard lists some payments a second time, as the intent without its charge.
+  if (record.text('id') === '') return 'without the id of a charge';
+  return yesOrNo(record.text('captured')) === false ? 'with a payment that was not captured' : undefined;
+}
+
+function eventsOf(record: MappedRecord): KeyedEvent[] {
+  const isIntent = record.text('object') === 'payment_intent';
+  if (isIntent) record.remark(INTENT_WITHOUT_REFUNDS);
+  const id = (isIntent && record.text('charge')) || keyPart(record, 'id');
+  const { paid, refundedMinor } = amountsOf(record);
+  const paidAt = record.date(['createdAt', 'createdSeconds']);
+  const method = labelOf(record.text('method'));
+  const references = [id, record.text(isIntent ? 'id' : 'intent'), record.text('shopPayment')];
+  const facts = {
+    paymentReference: [...new Set(references.filter(Boolean))].join(' '),
+    orderReference: record.text('order'),
+    description: shorten(record.text('description'), 200),
+  };
+  const metadata = Object.fromEntries(Object.entries(facts).filter(([, text]) => text !== ''));
+  const event = (type: string, key: string, at: Date | undefined, data: object): KeyedEvent => ({
+    type,
+    key: `${key}-${id}`,
+    data,
+    metadata,
+    ...(at && { occurredAt: at }),
+  });
+  const payment = event('payment-received', 'payment', paidAt, {
+    amount: paid,
+    ...(method !== '' && { method }),
+  });
+  if (refundedMinor <= 0) return [payment];
+  const amount = { ...paid, amountMinor: refundedMinor };
+  return [payment, event('payment-refunded', 'refund', record.date('refundedAt') ?? paidAt, { amount })];
+}
+
+function amountsOf(record: MappedRecord): { paid: Money; refundedMinor: number } {
+  const currency = record.currency('amount', 'currency');
+  if (currency === undefined) throw new BadLine('it has no amount');
+  const read = record.hasColumn('createdAt') ? moneyIn : apiMoneyIn;
+  const amount = read(record, 'amount', currency)!;
+  const received = read(record, 'received', currency);
+  const paid = received?.amountMinor ? received : amount;
+  const isRefunded = plainWord(record.text('status')) === 'refunded';
+  const refundedMinor =
+    read(record, 'refunded', currency)?.amountMinor ?? (isRefunded ? amount.amountMinor : 0);
+  // Older versions of the API count the part that was not captured as refunded.
+  const releasedMinor = amount.amountMinor - paid.amountMinor;
+  const includesReleased = refundedMinor === releasedMinor || refundedMinor > paid.amountMinor;
+  return { paid, refundedMinor: refundedMinor - (includesReleased ? releasedMinor : 0) };
+}
+
+function apiMoneyIn(record: MappedRecord, name: string, currency: string): Money | undefined {
+  const decimals = NO_DECIMALS.includes(currency) ? 0 : THREE_DECIMALS.includes(currency) ? 3 : 2;
+  return record.first(name, (text) =>
+    moneyOf(record.parseNumber(text, 0).div(new Big(10).pow(decimals)), currency),
+  );
+}

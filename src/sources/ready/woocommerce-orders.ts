@@ -1,0 +1,248 @@
+import type { Money } from '../../core/shop/customer-events.js';
+import { shorten } from '../../lib/shorten.js';
+import type { MappedRecord } from '../mapped-record.js';
+import { plainWord } from '../words.js';
+import type { ReadyMapping } from './ready-mapping.js';
+import { moneyIn, orderEvents, refundOf, type ShopOrder, totalOf, unknownStatus } from './shop-order.js';
+import { itemsOf, packedRefunds } from './woocommerce-items.js';
+
+const metadata = {
+  source: { value: 'woocommerce' },
+  customerNumber: { column: 'customerNumber', as: 'code' },
+} as const;
+
+/** WooCommerce's statuses as its translations and common extensions write them. */
+const STATUS_WORDS = {
+  completed:
+    'completed complete paid delivered abgeschlossen fertiggestellt terminée terminé completado completato afgerond voltooid',
+  processing: 'processing shipped inBearbeitung enCours procesando inLavorazione inBehandeling',
+  refunded: 'refunded erstattet rückerstattet remboursée remboursé reembolsado rimborsato terugbetaald',
+  unpaid:
+    'pending pendingPayment onHold zahlungAusstehend inWartestellung wartend enAttente attentePaiement pendienteDePago enEspera inAttesaDiPagamento inSospeso wachtendOpBetaling inDeWacht',
+  cancelled: 'cancelled canceled storniert annulée annulé cancelado annullato geannuleerd',
+  /** Orders that were never placed. */
+  notPlaced: 'failed fehlgeschlagen échouée fallido fallito mislukt checkout-draft auto-draft draft trash',
+};
+type Status = keyof typeof STATUS_WORDS;
+
+const STATUSES: ReadonlyMap<string, Status> = new Map(
+  Object.entries(STATUS_WORDS).flatMap(([status, words]) =>
+    words.split(' ').map((word) => [plainWord(word), status as Status] as const),
+  ),
+);
+const PAID_ON_DELIVERY =
+  /^cod$|cashondelivery|nachnahme|alalivraison|contra?r?eembolso|contrassegno|rembours$/;
+
+/** https://woocommerce.com/document/import-and-export-of-woocommerce-orders, and orders of the REST API. */
+export const WOOCOMMERCE_ORDERS: ReadyMapping = {
+  recognisedBy: ['number', 'date', 'status', 'total'],
+  columns: {
+    number: [
+      'order_number',
+      'order_id',
+      'Order',
+      'number',
+      'Bestellnummer',
+      'Bestell-Nr.',
+      'Numéro de commande',
+      'Número de pedido',
+      'Numero ordine',
+      'Bestelnummer',
+    ],
+    date: [
+      'order_date',
+      'date_created_gmt',
+      'date_created',
+      'Date',
+      'Datum',
+      'Bestelldatum',
+      'Date de commande',
+      'Fecha',
+      'Fecha del pedido',
+      'Data',
+      'Data ordine',
+      'Besteldatum',
+    ],
+    paidAt: ['paid_date', 'date_paid_gmt', 'date_paid', 'Bezahlt am', 'Zahlungsdatum', 'Date de paiement'],
+    status: ['status', 'order_status', 'Bestellstatus', 'État', 'Statut', 'Estado', 'Stato'],
+    total: [
+      'order_total',
+      'total',
+      'Order Total Amount',
+      'Summe',
+      'Gesamtsumme',
+      'Gesamt',
+      'Gesamtbetrag',
+      'Bestellsumme',
+      'Montant total',
+      'Total de la commande',
+      'Total del pedido',
+      'Totale',
+      'Totale ordine',
+      'Totaal',
+      'Total Amount',
+      'N. Revenue (formatted)',
+    ],
+    currency: ['order_currency', 'currency', 'Währung', 'Devise', 'Moneda', 'Valuta'],
+    refunded: [
+      'refunded_total',
+      'order_refund',
+      'total_refunded',
+      'Order Refund Amount',
+      'Refund Amount',
+      'Refunded Amount',
+      'Refund Total',
+      'Erstattet',
+      'Rückerstattung',
+    ],
+    refunds: 'refunds.total',
+    packedRefunds: ['refund_items', 'refunds'],
+    reference: 'transaction_id',
+    method: [
+      'payment_method',
+      'payment_method_title',
+      'Zahlungsmethode',
+      'Zahlungsart',
+      'Mode de paiement',
+      'Método de pago',
+    ],
+    customerNumber: ['customer_id', 'customer_user', 'Kundennummer', 'Kunden-Nr.'],
+    email: [
+      'customer_email',
+      'billing_email',
+      'billing.email',
+      'Email (Billing)',
+      'Email',
+      'E-Mail',
+      'E-Mail-Adresse',
+      'Adresse e-mail',
+      'Correo electrónico',
+      'Indirizzo email',
+      'E-mailadres',
+    ],
+    firstName: [
+      'billing_first_name',
+      'billing.first_name',
+      'First Name (Billing)',
+      'First Name',
+      'Vorname',
+      'Prénom',
+      'Nombre',
+      'Nome',
+      'Voornaam',
+    ],
+    lastName: [
+      'billing_last_name',
+      'billing.last_name',
+      'Last Name (Billing)',
+      'Last Name',
+      'Nachname',
+      'Nom',
+      'Apellidos',
+      'Cognome',
+      'Achternaam',
+    ],
+    sku: ['line_items.sku', 'item_sku', 'SKU', 'Artikelnummer'],
+    itemName: ['line_items.name', 'item_name', 'Product Name', 'Produktname', 'Artikelname'],
+    itemPrice: ['line_items.price', 'Item Cost', 'Item Price', 'Product Price', 'Artikelpreis'],
+    itemTotal: ['line_items.total', 'item_total', 'Order Line Total', 'Line Total'],
+    packedItems: 'line_items',
+    products: 'Product(s)',
+    name: ['Customer', 'Customer Name'],
+    quantity: [
+      'line_items_count',
+      'line_items.quantity',
+      'item_quantity',
+      'Items Sold',
+      'Items',
+      'Quantity',
+      'Qty',
+      'Quantity (- Refund)',
+      'Artikel',
+      'Artikelanzahl',
+      'Anzahl',
+      'Menge',
+      'Articles',
+      'Quantité',
+      'Artículos',
+      'Cantidad',
+      'Articoli',
+      'Quantità',
+      'Aantal',
+    ],
+  },
+  customerId: ['email', 'customerNumber'],
+  rowsOf: 'number',
+  timeZone: 'UTC',
+  metadata,
+  events: [
+    {
+      type: 'name-changed',
+      key: 'name-{firstName}-{lastName}',
+      time: 'date',
+      when: [
+        { column: 'firstName', given: true },
+        { column: 'lastName', given: true },
+      ],
+      data: { name: { join: ['firstName', 'lastName'] } },
+    },
+    {
+      type: 'email-changed',
+      key: 'email-{email}',
+      time: 'date',
+      when: [{ column: 'email', given: true }],
+      data: { email: { column: 'email', as: 'email' } },
+    },
+  ],
+  sales: {
+    eventsOf: (record) => orderEvents(record, orderOf(record), ['reference']),
+    reasonToLeaveOut: (record) =>
+      statusOf(record) === 'notPlaced' ? `with status "${shorten(record.text('status'), 30)}"` : undefined,
+    guestId: '0',
+    numberedColumns: /^line_item_\d+$|^Product Item \d+ (?:Name|SKU|Quantity|Total)$/i,
+    amounts: ['total', 'refunded', 'itemPrice'],
+    dates: ['date', 'paidAt'],
+    facts: ['total', 'status', 'refunded', 'date', 'paidAt'],
+    lines: ['quantity', 'sku', 'itemName', 'itemPrice'],
+  },
+};
+
+function statusOf(record: MappedRecord): Status | undefined {
+  return record.agreed('status', (text) => STATUSES.get(plainWord(text.replace(/^wc-/i, ''))));
+}
+
+function orderOf(record: MappedRecord): ShopOrder {
+  const total = totalOf(record);
+  const status = statusOf(record);
+  const paidAt = record.date('paidAt');
+  const refund = refundsOf(record, status, total);
+  const isPaid = paidAt !== undefined || refund !== undefined || isPaidByStatus(record, status);
+  if (!isPaid && status === undefined) record.remark(unknownStatus(record.text('status')));
+  return {
+    placedAt: record.date('date'),
+    total,
+    items: itemsOf(record, total.currency),
+    itemCount: record.sum('quantity'),
+    payment: isPaid ? { amount: total, at: paidAt } : undefined,
+    refund,
+    cancellation: status === 'cancelled' ? { at: undefined } : undefined,
+  };
+}
+
+/** An order is processed once it is paid, unless it is paid on delivery. */
+function isPaidByStatus(record: MappedRecord, status: Status | undefined): boolean {
+  if (status === 'processing') return !PAID_ON_DELIVERY.test(plainWord(record.text('method')));
+  return status === 'completed' || status === 'refunded';
+}
+
+function refundsOf(record: MappedRecord, status: Status | undefined, total: Money): ShopOrder['refund'] {
+  const { currency } = total;
+  const packed = packedRefunds(record, currency);
+  const amount =
+    refundOf([moneyIn(record, 'refunded', currency)]) ??
+    refundOf(record.rows.map((row) => moneyIn(row, 'refunds', currency))) ??
+    refundOf(packed.map((refund) => refund.amount)) ??
+    // The status alone means that everything was refunded.
+    (status === 'refunded' ? refundOf([total]) : undefined);
+  return amount && { amount, at: packed[0]?.at };
+}

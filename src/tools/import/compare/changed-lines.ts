@@ -1,0 +1,167 @@
+import type { CallOptions, NewEvent } from '../../../client/types.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { mapInBatches } from '../../../lib/batches.js';
+import { counted } from '../../../lib/printable.js';
+import type { Remark } from '../../../sources/remark.js';
+import type { OnChange } from '../choices.js';
+import type { Fate, Fates } from '../fate.js';
+import type { ImportStore } from '../import-store.js';
+import type { NumberedAppend } from '../imported-append.js';
+import type { Remarks } from '../report/remarks.js';
+import type { GuardedWrites } from '../write/guarded-writes.js';
+import { correctingEvents } from './correcting-events.js';
+import { changeOf, type Statement, withoutItems } from './event-difference.js';
+import { RecordedStatements } from './recorded-statements.js';
+
+const AT_ONCE_MAX = 64;
+/** With more than this waiting, corrections are written before the end of the file. */
+const WAITING_MAX = 50_000;
+
+const MISREAD_STAYS: Remark = {
+  code: 'misread-stays',
+  text: (count) =>
+    `An earlier version stored ${counted(count, 'event')} of this file with less or other data, such as without an ` +
+    'object. No event corrects that, so the stored data stays. To replace it, remove the customer and import all ' +
+    'their files with --on-removed restore.',
+};
+
+/**
+ * Compares named lines with the events recorded under their names. Corrections wait for the end of the file, because
+ * the last version of an event in the file wins.
+ */
+export class ChangedLines {
+  readonly #recorded: RecordedStatements;
+  readonly #onChange: OnChange;
+  readonly #remarks: Remarks;
+  readonly #waiting = new Map<string, [NumberedAppend, bigint]>();
+
+  constructor(
+    client: ImportStore,
+    callOptions: CallOptions,
+    writes: GuardedWrites,
+    onChange: OnChange,
+    remarks: Remarks,
+  ) {
+    this.#recorded = new RecordedStatements(client, callOptions, writes);
+    this.#onChange = onChange;
+    this.#remarks = remarks;
+  }
+
+  /**
+   * @param known the known appends, with the first revision of their recorded events
+   * @param reused the appends whose first recorded version differs from the file
+   */
+  async compare(
+    known: ReadonlyMap<NumberedAppend, bigint>,
+    reused: ReadonlyMap<NumberedAppend, RingfoldError>,
+    fates: Fates,
+  ): Promise<void> {
+    const toCompare = [...known].filter(([append]) => reused.has(append) && append.isNamed);
+    const repeated = [...known.keys()].filter((append) => !reused.has(append));
+    for (const append of repeated) fates.set(append, 'repeated');
+    if (this.#onChange === 'correct') {
+      const named = repeated.filter(({ isNamed }) => isNamed);
+      const corrected = await this.#recorded.correctedAmong(named);
+      for (const append of named) {
+        if (corrected.has(append)) toCompare.push([append, known.get(append)!]);
+        else this.#waiting.delete(nameOf(append));
+      }
+    }
+    const recorded = await mapInBatches(toCompare, AT_ONCE_MAX, async ([append, firstRevision]) => {
+      const { statements } = await this.#recorded.read(append, firstRevision);
+      return { append, firstRevision, statements };
+    });
+    // Keep the order of the file, because the last version wins.
+    for (const { append, firstRevision, statements } of recorded.sort(byLine)) {
+      fates.set(append, this.#judge(append, firstRevision, statements));
+    }
+    if (this.#waiting.size > WAITING_MAX) {
+      for (const [append, fate] of await this.correctAll()) fates.set(append, fate);
+    }
+  }
+
+  async correctAll(): Promise<Fates> {
+    const waiting = [...this.#waiting.values()];
+    this.#waiting.clear();
+    const fates: Fates = new Map();
+    await mapInBatches(waiting, AT_ONCE_MAX, async ([append, firstRevision]) => {
+      fates.set(append, await this.#correct(append, firstRevision));
+    });
+    return fates;
+  }
+
+  #judge(append: NumberedAppend, firstRevision: bigint, statements: readonly Statement[]): Fate {
+    const difference = changeOf(statements, append.events);
+    if (difference === undefined) {
+      this.#waiting.delete(nameOf(append));
+      return 'repeated';
+    }
+    if (this.#onChange === 'skip') return 'changed';
+    if (this.#onChange === 'fail') {
+      if (!wasMisread(statements, append)) return changedError(difference);
+      if (correctionsOf(statements, append) === undefined) {
+        this.#remarks.add(MISREAD_STAYS, append);
+        return 'changed';
+      }
+    }
+    this.#waiting.set(nameOf(append), [append, firstRevision]);
+    return 'waiting';
+  }
+
+  async #correct(append: NumberedAppend, firstRevision: bigint): Promise<Fate> {
+    try {
+      const recorded = await this.#recorded.read(append, firstRevision);
+      const difference = changeOf(recorded.statements, append.events);
+      if (difference === undefined) return 'repeated';
+      const events = correctionsOf(recorded.statements, append);
+      if (events === undefined) {
+        const advice = 'append what is right yourself, or keep what was recorded with --on-change skip';
+        const message = `it has changed, and no event corrects that: ${difference}; ${advice}`;
+        return new RingfoldError('APPEND_ID_REUSED', message);
+      }
+      await this.#recorded.correct(append, recorded, events);
+      return 'corrected';
+    } catch (thrown) {
+      return RingfoldError.from(thrown);
+    }
+  }
+}
+
+export function changedError(difference: string): RingfoldError {
+  const advice = '--on-change correct appends the difference, --on-change skip keeps what was recorded';
+  return new RingfoldError(
+    'APPEND_ID_REUSED',
+    `it was imported before and has changed: ${difference}; ${advice}`,
+  );
+}
+
+/** Whether the line is unchanged, but an earlier version of Ringfold read it differently. */
+function wasMisread(stored: readonly Statement[], { events, formerData }: NumberedAppend): boolean {
+  const former = [withoutItems({ type: events[0]!.type, data: formerData?.() })];
+  return changeOf(stored, former) === undefined && changeOf(events, former) !== undefined;
+}
+
+/** Corrections exist only for the built-in customer, because only there the meaning of a difference is known. */
+function correctionsOf(
+  before: readonly Statement[],
+  { aggregate, events }: NumberedAppend,
+): NewEvent[] | undefined {
+  if (aggregate !== 'customer' || before.length !== events.length) return undefined;
+  const corrections: NewEvent[] = [];
+  for (const [at, event] of events.entries()) {
+    if (changeOf([before[at]!], [event]) === undefined) continue;
+    const correcting = correctingEvents(before[at]!, event);
+    if (correcting === undefined || correcting.length === 0) return undefined;
+    // A correction has no time of its own: it happens now, whenever the original event happened.
+    corrections.push(...correcting);
+  }
+  return corrections;
+}
+
+function nameOf({ customerId, appendId }: NumberedAppend): string {
+  return JSON.stringify([customerId, appendId]);
+}
+
+function byLine(a: { append: NumberedAppend }, b: { append: NumberedAppend }): number {
+  return a.append.lineNumber - b.append.lineNumber;
+}

@@ -1,0 +1,55 @@
+import type { NumberedAppend } from '../../imported-append.js';
+import { recentEntries } from '../../recent-entries.js';
+import type { ImportTally } from '../../report/import-tally.js';
+import type { Comparison, Decision } from '../comparison.js';
+import type { StoredStreams } from '../stored-streams.js';
+import { consentEvents, deciding, GIVEN, WITHDRAWN } from './consent-difference.js';
+import { fieldOf } from './list-history.js';
+import { WITHDRAWAL_STANDS } from './list-remarks.js';
+
+const WITHDRAWALS_REMEMBERED_MAX = 100_000;
+
+/**
+ * Keeps a `consent-given` without a time from overriding a withdrawal, in files that are not lists. A withdrawal in an
+ * earlier line of the same file is known to be older.
+ */
+export class UndatedConsents implements Comparison {
+  readonly #tally: ImportTally;
+  readonly #withdrawalsOfFile = recentEntries<true>(WITHDRAWALS_REMEMBERED_MAX);
+
+  constructor(tally: ImportTally) {
+    this.#tally = tally;
+  }
+
+  async decide(batch: readonly NumberedAppend[], streams: StoredStreams) {
+    const decisions = new Map<NumberedAppend, Decision>();
+    const undated = batch.filter(isUndatedConsent);
+    const stored = undated.length === 0 ? undefined : await streams.readIfAllowed(undated);
+    for (const append of batch) {
+      const { customerId, appendId, events } = append;
+      if (events.some(({ type }) => type === WITHDRAWN))
+        this.#withdrawalsOfFile.set(customerId + appendId, true);
+      const stream = stored?.get(append);
+      if (stream === undefined || stream.events.some((event) => event.appendId === appendId)) continue;
+      const last = deciding(consentEvents(stream.events, fieldOf(events[0]!, 'purpose')));
+      if (last?.type !== WITHDRAWN || this.#withdrawalsOfFile.has(customerId + last.appendId)) continue;
+      this.#tally.skip(WITHDRAWAL_STANDS, append);
+      decisions.set(append, []);
+    }
+    return decisions;
+  }
+}
+
+/** A line with an expected revision states its own place in the stream, so it needs no check. */
+function isUndatedConsent({ aggregate, events, expected, row }: NumberedAppend): boolean {
+  const [event] = events;
+  return (
+    event?.type === GIVEN &&
+    event.occurredAt === undefined &&
+    events.length === 1 &&
+    aggregate === 'customer' &&
+    row === undefined &&
+    typeof expected !== 'number' &&
+    typeof expected !== 'bigint'
+  );
+}

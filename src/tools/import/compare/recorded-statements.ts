@@ -1,0 +1,102 @@
+import type { AppendItem, CallOptions, NewEvent } from '../../../client/types.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { CORRECTED_TO_FIELD } from '../../../core/names.js';
+import { followingId } from '../append-ids.js';
+import type { ImportStore } from '../import-store.js';
+import type { ImportedAppend, NumberedAppend } from '../imported-append.js';
+import type { GuardedWrites } from '../write/guarded-writes.js';
+import { type Statement, withoutItems } from './event-difference.js';
+import { firstRevisionOf, question } from './impossible-revision.js';
+
+/** The stored version of a named append. */
+export interface Recorded {
+  /** The content of its events, including corrections. */
+  readonly statements: readonly Statement[];
+  readonly corrections: number;
+}
+
+/**
+ * @limit import Corrections of one event by `--on-change correct`. `RESOURCE_EXHAUSTED`. Append an event for the
+ * difference instead.
+ */
+const CORRECTIONS_MAX = 1000;
+
+/** Reads and corrects the events that earlier imports wrote under the names that a file uses again. */
+export class RecordedStatements {
+  readonly #writes: GuardedWrites;
+  readonly #client: ImportStore;
+  readonly #callOptions: CallOptions;
+
+  constructor(client: ImportStore, callOptions: CallOptions, writes: GuardedWrites) {
+    this.#writes = writes;
+    this.#client = client;
+    this.#callOptions = callOptions;
+  }
+
+  /** @param firstRevision where the original events begin */
+  async read(append: ImportedAppend, firstRevision: bigint): Promise<Recorded> {
+    let last: bigint | undefined;
+    let corrections = 0;
+    while (corrections < CORRECTIONS_MAX) {
+      const next = await this.#findCorrection(append, corrections + 1);
+      if (next === undefined) break;
+      last = next;
+      corrections++;
+    }
+    const events = await this.#eventsFrom(append, last ?? firstRevision);
+    const corrected = last === undefined ? undefined : events[0]?.metadata[CORRECTED_TO_FIELD];
+    return { statements: (corrected as Statement[] | undefined) ?? events, corrections };
+  }
+
+  /** Returns the appends that were corrected after their first version, which matches the file, was stored. */
+  async correctedAmong<Append extends ImportedAppend>(appends: readonly Append[]): Promise<Set<Append>> {
+    const questions = appends.map((append) => question(append, correctionId(append, 1)));
+    const outcomes = await this.#client.appendMany(questions, this.#callOptions);
+    return new Set(appends.filter((_, at) => firstRevisionOf(outcomes[at]!) !== undefined));
+  }
+
+  /** Appends the events that turn the recorded version into the file's version. */
+  async correct(
+    append: NumberedAppend,
+    { corrections }: Recorded,
+    events: readonly NewEvent[],
+  ): Promise<void> {
+    if (corrections >= CORRECTIONS_MAX) {
+      const message = `it was corrected ${CORRECTIONS_MAX} times, which is the most; append an event for the difference`;
+      throw new RingfoldError('RESOURCE_EXHAUSTED', message);
+    }
+    // The items have their own event, and a second copy might not fit into the request.
+    const correctedTo = append.events.map(({ type, data }) => withoutItems({ type, data }));
+    const { customerId, aggregate } = append;
+    const item: AppendItem = {
+      customerId,
+      aggregate,
+      appendId: correctionId(append, corrections + 1),
+      events: events.map((event) => ({ ...event, metadata: { [CORRECTED_TO_FIELD]: correctedTo } })),
+    };
+    const [outcome] = await this.#writes.append([append], [item]);
+    if (outcome?.ok === false) throw outcome.error;
+  }
+
+  async #findCorrection(append: ImportedAppend, number: number): Promise<bigint | undefined> {
+    const questions = [question(append, correctionId(append, number))];
+    const [outcome] = await this.#client.appendMany(questions, this.#callOptions);
+    return firstRevisionOf(outcome!);
+  }
+
+  async #eventsFrom(append: ImportedAppend, firstRevision: bigint) {
+    const options = { ...this.#callOptions, aggregate: append.aggregate, fromRevision: firstRevision };
+    const events = [];
+    let appendId: string | undefined;
+    for await (const event of this.#client.read(append.customerId, options)) {
+      appendId ??= event.appendId;
+      if (event.appendId !== appendId) break;
+      events.push(event);
+    }
+    return events;
+  }
+}
+
+function correctionId({ appendId }: ImportedAppend, number: number): string {
+  return followingId(appendId, 'correction', number);
+}

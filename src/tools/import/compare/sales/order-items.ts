@@ -1,0 +1,66 @@
+import { LIMITS } from '../../../../core/limits.js';
+import { customerEvents, ORDER_ITEMS_MAX } from '../../../../core/shop/customer-events.js';
+import type { Remark } from '../../../../sources/remark.js';
+import type { NumberedAppend } from '../../imported-append.js';
+import { withoutItems } from '../event-difference.js';
+import type { ModelProbe } from './model-probe.js';
+import { ITEMS_LEFT_OUT, TOO_MANY_ITEMS } from './sales-remarks.js';
+
+/** Leaves room in a request for the rest of the order and its metadata. */
+const ITEMS_BYTES_MAX = LIMITS.requestBytesMax - 64 * 1024;
+
+/** Undefined unless the append is one order with items. */
+export function itemsOf({ events }: NumberedAppend): unknown {
+  const [event] = events;
+  return events.length === 1 && event!.type === 'order-placed' ? Object(event!.data).items : undefined;
+}
+
+export function itemsLeftOut(append: NumberedAppend): NumberedAppend {
+  return itemsOf(append) === undefined ? append : { ...append, events: append.events.map(withoutItems) };
+}
+
+/** The orders whose items the cluster cannot store, each with the reason. */
+export async function unstorableItems(
+  appends: readonly NumberedAppend[],
+  probe: ModelProbe,
+): Promise<Map<NumberedAppend, Remark>> {
+  const unstorable = new Map<NumberedAppend, Remark>();
+  const orders = appends.filter((append) => itemsOf(append) !== undefined);
+  if (orders.length === 0) return unstorable;
+  // Only table rows are checked: the author of an event can split it, but the user of a shop's export cannot.
+  for (const order of orders)
+    if (order.record !== undefined && areTooMany(itemsOf(order))) unstorable.set(order, TOO_MANY_ITEMS);
+  const support = await probe.supports('order-placed', orders[0]!);
+  if (support === 'yes') return unstorable;
+  // Items in another form are mistakes, or are meant for a user's own model. The node decides.
+  const valid = orders.filter((order) => !unstorable.has(order) && areBuiltInItems(itemsOf(order)));
+  // A model that refuses the sample may still accept these items.
+  const answers = support === 'level' ? valid.map(() => support) : await probe.ask(valid);
+  for (const [at, answer] of answers.entries())
+    if (answer !== 'yes') unstorable.set(valid[at]!, ITEMS_LEFT_OUT[answer]);
+  return unstorable;
+}
+
+function areTooMany(items: unknown): boolean {
+  if (!Array.isArray(items)) return false;
+  return items.length > ORDER_ITEMS_MAX || Buffer.byteLength(JSON.stringify(items)) > ITEMS_BYTES_MAX;
+}
+
+function areBuiltInItems(items: unknown): boolean {
+  return customerEvents.orderItemized.shape.items.safeParse(items).success;
+}
+
+/**
+ * Whether two exports of a shop list the same goods. Their names, prices and order may differ: products are renamed, and a
+ * table and the API differ in what a price includes.
+ */
+export function areSameGoods(stored: unknown, now: unknown): boolean {
+  if (!Array.isArray(stored) || !Array.isArray(now)) return false;
+  const haveSkus = [...stored, ...now].every((item) => Object(item).sku !== undefined);
+  const goods = (items: unknown[]) =>
+    items
+      .map((item) => `${Object(item).quantity} ${haveSkus ? Object(item).sku : ''}`)
+      .sort()
+      .join('\n');
+  return goods(stored) === goods(now);
+}

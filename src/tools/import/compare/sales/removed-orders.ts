@@ -1,0 +1,34 @@
+import type { CallOptions } from '../../../../client/types.js';
+import type { OnRemoved } from '../../choices.js';
+import type { ImportStore } from '../../import-store.js';
+import type { NumberedAppend, SourceRecord } from '../../imported-append.js';
+import { isKnownIn, question } from '../impossible-revision.js';
+import type { StoredStream } from '../stored-streams.js';
+
+/** Prevents a new payment or refund for a removed customer's order from bringing that customer back. */
+export class RemovedOrders {
+  readonly #store: ImportStore;
+  readonly #callOptions: CallOptions;
+  readonly #onRemoved: OnRemoved | undefined;
+  /** An order and its payment may be in different batches. */
+  readonly #records = new WeakSet<SourceRecord>();
+
+  constructor(store: ImportStore, callOptions: CallOptions, onRemoved: OnRemoved | undefined) {
+    this.#store = store;
+    this.#callOptions = callOptions;
+    this.#onRemoved = onRemoved;
+  }
+
+  /** @returns the removed orders among the sales, and the other sales of their records */
+  async among(sales: ReadonlyMap<NumberedAppend, StoredStream>): Promise<NumberedAppend[]> {
+    if (this.#onRemoved === 'restore') return [];
+    const orders = [...sales.keys()].filter(
+      (sale) => sales.get(sale)!.status === 'removed' && sale.events[0]!.type === 'order-placed',
+    );
+    const questions = orders.map((order) => question(order, order.appendId));
+    const outcomes = orders.length === 0 ? [] : await this.#store.appendMany(questions, this.#callOptions);
+    for (const [at, { record }] of orders.entries())
+      if (record !== undefined && isKnownIn(outcomes[at]!)) this.#records.add(record);
+    return [...sales.keys()].filter(({ record }) => record !== undefined && this.#records.has(record));
+  }
+}

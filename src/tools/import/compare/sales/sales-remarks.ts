@@ -1,0 +1,149 @@
+import { ORDER_ITEMS_MAX } from '../../../../core/shop/customer-events.js';
+import { counted } from '../../../../lib/printable.js';
+import type { Remark } from '../../../../sources/remark.js';
+
+export const ITEMS_LEFT_OUT: Readonly<Record<'level' | 'model', Remark>> = {
+  level: {
+    code: 'items-need-upgrade',
+    text: (count) =>
+      `The items of ${counted(count, 'order')} were left out, because the cluster cannot keep items yet. ` +
+      'Run `ringfold upgrade`, then import the file again to add them.',
+  },
+  model: {
+    code: 'items-not-in-model',
+    text: (count) =>
+      `The items of ${counted(count, 'order')} were left out, because the node's model does not take them. ` +
+      'Update an older node and run `ringfold upgrade`, or give your own model "items" in order-placed and the ' +
+      'event order-itemized. Then import the file again to add them.',
+  },
+};
+
+export const TOO_MANY_ITEMS: Remark = {
+  code: 'too-many-items',
+  text: (count) =>
+    `The items of ${counted(count, 'order')} were left out, because one event holds at most ` +
+    `${ORDER_ITEMS_MAX} items and 1 MiB. Item counts and totals are stored.`,
+};
+
+export const ITEMS_ADDED: Remark = {
+  code: 'items-added',
+  text: (count) => `Items were added to ${counted(count, 'stored order')}. No sum of money has changed.`,
+};
+
+const IMPORT_ANEW = 'remove the customer and import all their files with --on-removed restore';
+
+export const ITEM_COUNT_STAYS: Remark = {
+  code: 'item-count-stays',
+  text: (count) =>
+    `The file has another item count for ${counted(count, 'cancelled order')}. The stored count stays, ` +
+    `because no event corrects a cancellation. To change it, ${IMPORT_ANEW}.`,
+};
+
+export const CANCELLATION_STAYS: Remark = {
+  code: 'cancellation-stays',
+  text: (count) =>
+    `The file has ${counted(count, 'order')} as open that the store has as cancelled. The cancellation stays, ` +
+    `because the file may be an older export. If the order was reopened, ${IMPORT_ANEW}.`,
+};
+
+export const ORDER_STAYS: Remark = {
+  code: 'order-stays',
+  text: (count) =>
+    `The file has ${counted(count, 'order')} as failed, deleted or not won that the store has as placed. The order stays, ` +
+    'because the file may be an older export. If it has not come about, append an order-cancelled event.',
+};
+
+export const PAYMENT_STAYS: Remark = {
+  code: 'payment-stays',
+  text: (count) =>
+    `The file has ${counted(count, 'order')} as unpaid that the store has as paid. The payment stays, because ` +
+    'the file may be an older export. If it was never made, append a payment-corrected event.',
+};
+
+export const TIME_STAYS: Remark = {
+  code: 'time-stays',
+  text: (count) =>
+    `The file has another time for ${counted(count, 'stored event')}. ` +
+    `The stored time stays, because no event corrects a time. To change it, ${IMPORT_ANEW}. ` +
+    'If the file is from another shop with the same order numbers, name that shop with --source.',
+};
+
+/** WooCommerce gives all guests the customer number 0, which earlier versions treated as a real customer. */
+export const GUESTS_AS_CUSTOMER: Remark = {
+  code: 'guests-as-customer',
+  text: () =>
+    'An earlier import stored orders of guests as one customer with the id 0, who does not exist. ' +
+    'Delete them with `ringfold remove 0`.',
+};
+
+export const AMOUNT_MISREAD: Remark = {
+  code: 'amount-misread',
+  text: (count) =>
+    `An earlier import had stored ${counted(count, 'amount')} too high. This is now corrected.`,
+};
+
+export const REFUND_STAYS: Remark = {
+  code: 'refund-stays',
+  text: (count) =>
+    `The store has a higher amount for ${counted(count, 'refund')}. It stays, because the file seems to be ` +
+    'an older export. If the stored amount is wrong, append a refund-corrected event.',
+};
+
+export const COUNTED_ONCE: Remark = {
+  code: 'counted-once',
+  text: (count) =>
+    `Another source has also reported ${paymentsOrRefunds(count)} of this file. The money counts once.`,
+};
+
+export const PAID_BY_OTHER_ID: Remark = {
+  code: 'paid-by-other-id',
+  text: (count) =>
+    `Two files name different customers for ${paymentsOrRefunds(count)}. The money counts once: for the ` +
+    'customer who has the order, or else for the one who had it first.',
+};
+
+export const PAYMENTS_NOT_SEARCHED: Remark = {
+  code: 'payments-not-searched',
+  text: () =>
+    'The import could not search all stored payments, so one that another file has under another customer may ' +
+    "count twice. Importing the provider's file after the shop's corrects those that name an order.",
+};
+
+export const COUNTED_TWICE_BEFORE: Remark = {
+  code: 'counted-twice-before',
+  text: (count) =>
+    `Earlier imports had counted ${paymentsOrRefunds(count)} twice, once ` +
+    'for each source. This is now corrected.',
+};
+
+export const MAY_COUNT_TWICE: Remark = {
+  code: 'may-count-twice',
+  text: (count) =>
+    `${paymentsOrRefunds(count)} may count twice already: another ` +
+    'source has reported the same money at about the same time. If it is the same, import the file again ' +
+    'with --on-overlap merge.',
+};
+
+export const NOT_COMPARED: Remark = {
+  code: 'sales-not-compared',
+  text: () =>
+    'Orders and payments were not compared with the stored ones, because this account cannot read them ' +
+    'unmasked. A change may be missing, and a payment that two sources report may count twice. To correct ' +
+    'that, import the file again with an account that can.',
+};
+
+function paymentsOrRefunds(count: number): string {
+  return `${counted(count, 'payment')} or ${count === 1 ? 'refund' : 'refunds'}`;
+}
+
+export const TRACKED_BEFORE: Remark = {
+  code: 'tracked-before',
+  text: (count) => `Tracking had already stored ${counted(count, 'order')} of the file. Each counts once.`,
+};
+
+export const TRACKED_TOTAL_STAYS: Remark = {
+  code: 'tracked-total-stays',
+  text: (count) =>
+    `Tracking had already stored ${counted(count, 'order')} of the file, with another total. The tracked total ` +
+    'stays. To change it, append an order-corrected event.',
+};

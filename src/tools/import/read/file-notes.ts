@@ -1,0 +1,26 @@
+import { ColumnUse } from '../report/column-use.js';
+import { Remarks } from '../report/remarks.js';
+
+/** What the reader assumed or left out, to be reported to the user. */
+export class FileNotes {
+  /** The name or path of the mapping that reads the file. Undefined for a file of events. */
+  mapping: string | undefined;
+  /** The workbook sheet that is read. `otherSheets` lists the remaining sheets that have cells. */
+  sheet: string | undefined;
+  otherSheets: readonly string[] = [];
+  readonly columns = new ColumnUse();
+  /** The lines taken from the input, including lines that were read ahead and are not imported yet. */
+  linesRead = 0;
+  /** The file is one page of an API response, and says that more pages follow. */
+  hasMorePages = false;
+  /** Further lists of records in a JSON file, which are not read. */
+  otherLists: readonly string[] = [];
+  /** The first line that was read as Windows-1252 because it is not UTF-8. */
+  legacyLine: number | undefined;
+  /** The mapping's time zone. Set once it was applied to a time without a zone. */
+  assumedZone: string | undefined;
+  /** What the mapping had to decide about records. */
+  readonly remarks = new Remarks();
+  /** The first lines of a table, up to and including the column names. */
+  header: string | undefined;
+}

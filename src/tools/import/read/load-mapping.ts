@@ -1,0 +1,43 @@
+import { RingfoldError } from '../../../core/errors.js';
+import { similarName } from '../../../lib/similar-name.js';
+import { columnsOf } from '../../../sources/column-roles.js';
+import { MAPPING } from '../../../sources/mapping.js';
+import { type NamedMapping, READY_MAPPING_NAMES, readyMappings } from '../../../sources/ready/index.js';
+import { firstIssue } from '../../input/event-input.js';
+import { jsonFaultOf } from '../../input/json-fault.js';
+import { readTextFile } from '../../input/text-file.js';
+
+/** @limit import Size of a mapping file. The file is refused. */
+const MAPPING_BYTES_MAX = 1024 * 1024;
+/** @limit import Nesting depth of a mapping file. The file is refused. */
+const MAPPING_DEPTH_MAX = 64;
+
+/**
+ * Returns a ready mapping, or reads one from a file.
+ * @param nameOrPath the value of `--mapping`
+ * @throws INVALID_ARGUMENT
+ */
+export async function loadMapping(nameOrPath: string): Promise<NamedMapping> {
+  const ready = readyMappings().find(({ name }) => name === nameOrPath);
+  if (ready !== undefined) return ready;
+  if (/^[a-z-]+$/.test(nameOrPath)) {
+    const meant = similarName(nameOrPath, READY_MAPPING_NAMES);
+    const advice =
+      meant === undefined
+        ? `Use a file, or one of ${READY_MAPPING_NAMES.join(', ')}`
+        : `Did you mean '${meant}'?`;
+    throw new RingfoldError('INVALID_ARGUMENT', `there is no mapping '${nameOrPath}'. ${advice}`);
+  }
+  const result = MAPPING.safeParse(parseJson(await readTextFile(nameOrPath, MAPPING_BYTES_MAX), nameOrPath));
+  if (!result.success)
+    throw new RingfoldError('INVALID_ARGUMENT', `${nameOrPath}: ${firstIssue(result.error)}`);
+  // Require every column that the mapping names. Otherwise a misspelt name would silently drop data.
+  return { name: nameOrPath, mapping: result.data, needs: columnsOf(result.data) };
+}
+
+function parseJson(text: string, path: string): unknown {
+  const fault = jsonFaultOf(text, MAPPING_DEPTH_MAX);
+  if (fault === undefined) return JSON.parse(text);
+  const { line, column, reason } = fault;
+  throw new RingfoldError('INVALID_ARGUMENT', `${path} line ${line}, column ${column}: ${reason}`);
+}

@@ -1,0 +1,143 @@
+import { RingfoldError } from '../../../core/errors.js';
+import { utf8Text } from '../../../lib/bytes.js';
+import { BadLine } from '../../../sources/bad-line.js';
+import { decompressed, isZip, peek } from '../../input/decompressed.js';
+import { LineDecoder } from '../../input/line-decoder.js';
+import { type Line, LineReader } from '../../input/line-reader.js';
+import { checkEncoding, utf8Input } from '../../input/utf8-input.js';
+import { AppendIds } from '../append-ids.js';
+import type { ImportFormat } from '../choices.js';
+import { cdnowParser } from './cdnow.js';
+import type { FileNotes } from './file-notes.js';
+import { foreignJsonReason } from './foreign-json.js';
+import { cleaned, guessFormat } from './format.js';
+import { JsonElements } from './json-elements.js';
+import { envelopeOf, unwrapped } from './json-envelope.js';
+import { parseRecord } from './json-record.js';
+import { jsonlParser } from './jsonl.js';
+import { allOf, lookAhead } from './look-ahead.js';
+import { type ReadLines, readLines } from './read-lines.js';
+import type { WorkbookOptions } from './workbook/read-workbook.js';
+
+export interface FileOptions extends WorkbookOptions {
+  /** Guessed if undefined. */
+  format?: ImportFormat;
+  /** A name like `windows-1251`. Detected if undefined. */
+  encoding?: string;
+}
+
+/**
+ * A line of an export can hold the largest event together with the largest state.
+ * @limit import Size of a line or JSON record. The line is refused.
+ */
+const LINE_BYTES_MAX = 6 * 1024 * 1024;
+/** Enough to detect a file's format. */
+const BEGINNING_BYTES = 64 * 1024;
+
+/** Reads a file as a stream, with bounded memory. @throws INVALID_ARGUMENT if its format is not recognised */
+export async function* readFile(options: FileOptions, notes: FileNotes): AsyncGenerator<ReadLines> {
+  const { fileName, encoding, mapping } = options;
+  if (encoding !== undefined) checkEncoding(encoding);
+  const named =
+    mapping === undefined ? undefined : await (await import('./load-mapping.js')).loadMapping(mapping);
+  const { beginning, all: input } = await peek(decompressed(options.input, fileName), BEGINNING_BYTES);
+  if (isZip(beginning)) {
+    const { readWorkbook } = await import('./workbook/read-workbook.js');
+    yield* await readWorkbook({ ...options, input, named }, notes);
+  } else if (options.format === 'xlsx' || options.sheet !== undefined) {
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      `${fileName}: it is no xlsx workbook; leave out --format and --sheet`,
+    );
+  } else yield* readText({ ...options, input, named }, notes);
+}
+
+async function* readText(options: FileOptions, notes: FileNotes): AsyncGenerator<ReadLines> {
+  const { input, fileName, encoding } = options;
+  const decoder = new LineDecoder(encoding !== undefined);
+  const { beginning, all } = await peek(utf8Input(input, fileName, encoding), BEGINNING_BYTES);
+  const sample = cleaned(utf8Text(beginning.subarray(0, BEGINNING_BYTES)));
+  const recordFields = await recordFieldsOf(options);
+  const envelope = envelopeOf(sample, recordFields);
+  const format = options.format ?? (envelope === undefined ? guessFormat(fileName, sample) : 'json');
+  const lines =
+    format === 'json'
+      ? new JsonElements(all, LINE_BYTES_MAX, decoder, envelope)
+      : new LineReader(all, LINE_BYTES_MAX, decoder);
+  async function* recorded(): AsyncGenerator<Line[]> {
+    for await (const some of lines) {
+      notes.legacyLine = decoder.legacyLine;
+      notes.linesRead = some.at(-1)?.number ?? notes.linesRead;
+      yield format === 'json' || format === 'jsonl'
+        ? some.map((line) => unwrapped(line, recordFields))
+        : some;
+    }
+    if (!(lines instanceof JsonElements)) return;
+    notes.hasMorePages = lines.hasMore;
+    notes.otherLists = [...lines.otherLists];
+  }
+  yield* await linesOf(recorded(), format, options, notes);
+}
+
+/** The code for mapped files is loaded only when it is needed. */
+async function linesOf(
+  lines: AsyncIterable<Line[]>,
+  format: ImportFormat,
+  options: FileOptions,
+  notes: FileNotes,
+): Promise<AsyncIterable<ReadLines>> {
+  const appendIds = new AppendIds(options.source);
+  if (format === 'cdnow') return readLines(lines, cdnowParser(appendIds));
+  if (format === 'csv') {
+    const { readMappedTable } = await import('./read-mapped.js');
+    return await readMappedTable(lines, options, appendIds, notes);
+  }
+  const seen = await lookAhead(lines, (newest) => newest.some(isRecord));
+  const first = seen.seen.find(isRecord)?.text;
+  if (options.mapping !== undefined || (first !== undefined && !OWN_FIELD.test(first))) {
+    const { readMappedRecords } = await import('./read-mapped.js');
+    const mapped = await readMappedRecords(seen, first ?? '', options, appendIds, notes);
+    if (mapped !== undefined) return mapped;
+  }
+  refuseForeignJson(seen.seen.filter(isRecord), options.fileName);
+  return readLines(allOf(seen), jsonlParser(appendIds, { order: options.dates, zone: options.timeZone }));
+}
+
+function isRecord({ text }: Line): boolean {
+  return text.trim() !== '' && !text.startsWith('```');
+}
+
+/**
+ * Returns the fields in which the user's mapping finds the customer. An object with one of them is a record, not an
+ * envelope.
+ */
+async function recordFieldsOf({ named, customerId }: FileOptions): Promise<string[]> {
+  if (named === undefined) return [];
+  const { READY_MAPPING_NAMES } = await import('../../../sources/ready/index.js');
+  if (READY_MAPPING_NAMES.includes(named.name)) return [];
+  const own = named.mapping;
+  return [customerId ?? own.customerId]
+    .flat()
+    .flatMap((name) => (Object.hasOwn(own.columns, name) ? own.columns[name]! : name))
+    .map((path) => path.split('.')[0]!);
+}
+
+/** Refuses a file as a whole if none of its first records was meant as an event. */
+function refuseForeignJson(lines: readonly Line[], fileName: string): void {
+  const reasonOf = ({ text }: Line) => {
+    try {
+      return foreignJsonReason(parseRecord(text));
+    } catch (thrown) {
+      if (thrown instanceof BadLine) return undefined;
+      throw thrown;
+    }
+  };
+  if (lines.length > 0 && lines.every(reasonOf))
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      `${fileName} line ${lines[0]!.number}: ${reasonOf(lines[0]!)}`,
+    );
+}
+
+/** Only Ringfold's own event lines have this field. */
+const OWN_FIELD = /"customerId"\s*:/;

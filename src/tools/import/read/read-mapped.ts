@@ -1,0 +1,122 @@
+import { RingfoldError } from '../../../core/errors.js';
+import { shorten } from '../../../lib/shorten.js';
+import { type TimeZone, timeZone } from '../../../lib/time-zone.js';
+import type { Spelling } from '../../../sources/mapped-record.js';
+import { type NamedMapping, READY_MAPPING_NAMES, readyMappings } from '../../../sources/ready/index.js';
+import { plainWord } from '../../../sources/words.js';
+import type { Line } from '../../input/line-reader.js';
+import type { AppendIds } from '../append-ids.js';
+import type { MappingOptions } from '../choices.js';
+import type { FileNotes } from './file-notes.js';
+import { allOf, type Seen } from './look-ahead.js';
+import type { ReadLines } from './read-lines.js';
+import { columnsOfRecords, mappingOf, readRecords } from './read-records.js';
+import { readTable } from './table/read-table.js';
+
+/** How many records are searched for the customer's field. */
+const FIRST_RECORDS = 1000;
+
+export interface MappedOptions extends MappingOptions {
+  /** The mapping that `mapping` names. */
+  named?: NamedMapping;
+}
+
+/** Reads a table through the mapping that knows its columns. @throws INVALID_ARGUMENT */
+export async function readMappedTable(
+  lines: AsyncIterable<Line[]>,
+  options: MappedOptions & { fileName: string },
+  appendIds: AppendIds,
+  notes: FileNotes,
+): Promise<AsyncIterable<ReadLines>> {
+  const mappings = mappingsFor(options);
+  const spellingFor = (named: NamedMapping) => spellingOf(named, options, notes);
+  return readTable(lines, {
+    fileName: options.fileName,
+    mappings,
+    appendIds,
+    notes,
+    keepGoing: options.keepGoing,
+    spellingOf: spellingFor,
+  });
+}
+
+/** Returns undefined if no mapping recognises the first record. @throws INVALID_ARGUMENT */
+export async function readMappedRecords(
+  seen: Seen,
+  first: string,
+  options: MappedOptions,
+  appendIds: AppendIds,
+  notes: FileNotes,
+): Promise<AsyncIterable<ReadLines> | undefined> {
+  const mappings = mappingsFor(options);
+  const chosen = options.mapping === undefined ? mappingOf(first, mappings) : mappings[0];
+  if (chosen === undefined) return undefined;
+  checkCustomerField(seen, chosen, options);
+  const { decimal = 'point', ...spelling } = spellingOf(chosen, options, notes);
+  return readRecords(allOf(seen), {
+    chosen,
+    spelling: { ...spelling, decimal },
+    appendIds,
+    notes,
+    keepGoing: options.keepGoing,
+  });
+}
+
+/** Records without a customer are left out, so a misspelt field would leave out all of them. @throws INVALID_ARGUMENT */
+function checkCustomerField({ seen }: Seen, chosen: NamedMapping, options: MappingOptions): void {
+  if (options.customerId === undefined && READY_MAPPING_NAMES.includes(chosen.name)) return;
+  const columns = columnsOfRecords(
+    seen.slice(0, FIRST_RECORDS).map(({ text }) => text),
+    chosen,
+  );
+  const { customerId } = chosen.mapping;
+  if (columns.names.length === 0 || columns.has(customerId)) return;
+  const message = `the first records have no field "${[customerId].flat().join('" or "')}" for the customer: name it with --customer-id. Their fields are ${shorten(columns.names.join(', '), 300)}`;
+  throw new RingfoldError('INVALID_ARGUMENT', message);
+}
+
+export function mappingsFor({ named: given, customerId }: MappedOptions): readonly NamedMapping[] {
+  const mappings = given === undefined ? readyMappings() : [given];
+  if (customerId === undefined) return mappings;
+  return mappings.map((named) => {
+    // Shopify's order export lacks this column of its customer export. Its orders find their customers in the store.
+    if (named.name === 'shopify-orders' && plainWord(customerId) === 'customerid') {
+      const columns = [customerId, 'customerNumber', 'email', 'phone'];
+      return { ...named, mapping: { ...named.mapping, customerId: columns } };
+    }
+    return {
+      ...named,
+      mapping: { ...named.mapping, customerId },
+      needs: [...named.needs, customerId],
+      isIdChosen: true,
+    };
+  });
+}
+
+function spellingOf({ name, mapping }: NamedMapping, options: MappingOptions, notes: FileNotes): Spelling {
+  const { dates = mapping.dates, decimal = mapping.decimal, currency = mapping.currency } = options;
+  const zone = options.timeZone ?? zoneOf(name, mapping.timeZone, notes);
+  return { order: dates, decimal, currency, zone };
+}
+
+/**
+ * Returns a mapping's time zone, which records in `notes` that it was used.
+ * @throws INVALID_ARGUMENT if the zone does not exist
+ */
+function zoneOf(mapping: string, name: string | undefined, notes: FileNotes): TimeZone | undefined {
+  if (name === undefined) return undefined;
+  const zone = timeZone(name);
+  if (zone === undefined) {
+    const message = `${mapping}: there is no time zone ${name}; there are Europe/Berlin, UTC, +02:00 and others`;
+    throw new RingfoldError('INVALID_ARGUMENT', message);
+  }
+  // A user's own mapping states its zone. A ready mapping only assumes one, which is worth a warning.
+  if (!READY_MAPPING_NAMES.includes(mapping)) return zone;
+  return {
+    name,
+    instantsAt(clockMs) {
+      notes.assumedZone = name;
+      return zone.instantsAt(clockMs);
+    },
+  };
+}

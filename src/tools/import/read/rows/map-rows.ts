@@ -1,0 +1,134 @@
+import { setImmediate } from 'node:timers/promises';
+import { RingfoldError } from '../../../../core/errors.js';
+import { BadLine } from '../../../../sources/bad-line.js';
+import { recordAmountsOf } from '../../../../sources/column-roles.js';
+import type { Names } from '../../../../sources/columns.js';
+import type { MappedRecord } from '../../../../sources/mapped-record.js';
+import type { ReadItem, ReadLines } from '../read-lines.js';
+import { AmountEvidence } from './amount-evidence.js';
+import { type MapperOptions, RecordMapper, type RowFormat } from './record-mapper.js';
+import { type GatheredRecord, type Row, RowGatherer } from './row-gatherer.js';
+import { runSplitter } from './split-runs.js';
+
+/** After this many gathered rows, the event loop gets a turn to handle signals and the node's answers. */
+const ROWS_PER_CHUNK = 1000;
+
+export interface TableChunk {
+  readonly rows: readonly Row[];
+  /** The number of lines from the start of the file to the end of this chunk. */
+  readonly lineCount: number;
+}
+
+/** Maps the rows of a file. With `rowsOf`, no record is known to be complete before the file has ended. */
+export async function* mapRows(
+  chunks: AsyncIterable<TableChunk>,
+  format: RowFormat,
+  options: MapperOptions,
+): AsyncGenerator<ReadLines> {
+  const mapper = new RecordMapper(format, options);
+  const { mapping, sales } = options.chosen;
+  // An order from a shop's API is one complete object, so it needs no gathering.
+  if (mapping.rowsOf !== undefined && !(format.isJson && sales !== undefined)) {
+    yield* mapGathered(chunks, mapping.rowsOf, mapper, options);
+    return;
+  }
+  for await (const { rows, lineCount } of chunks)
+    yield { items: rows.flatMap((row) => mapper.itemsOf({ rows: [row], rowCount: 1 })), lineCount };
+}
+
+async function* mapGathered(
+  chunks: AsyncIterable<TableChunk>,
+  rowsOf: Names,
+  mapper: RecordMapper,
+  options: MapperOptions,
+): AsyncGenerator<ReadLines> {
+  const split = runSplitter(options.chosen, (run) => mapper.recordOf(run));
+  let gatherer = new RowGatherer(split);
+  let mayRefuseEarly = options.keepGoing !== true;
+  let lineCount = 0;
+  try {
+    for await (const chunk of chunks) {
+      for (const row of chunk.rows) {
+        // The rest of such a line may be endless, and earlier records may have more rows after it.
+        if (row.isPartial && options.keepGoing !== true)
+          throw new RingfoldError('INVALID_ARGUMENT', `line ${row.lineNumber}: ${row.problem}`);
+        const name = nameOf(row, rowsOf, mapper);
+        if (gatherer.isFullFor(name)) {
+          yield* mapRecords(gatherer, mapper, options);
+          gatherer.close();
+          gatherer = new RowGatherer(split);
+        }
+        gatherer.add(row, name);
+      }
+      lineCount = chunk.lineCount;
+      let refusal: ReadItem | undefined;
+      if (mayRefuseEarly) {
+        // A wrong option shows in the first record. No earlier record needs importing, so it can be refused at once.
+        const { rows, isClosed } = gatherer.beginning;
+        refusal = rows.length === 0 ? undefined : mapper.certainRefusalOf(rows);
+        mayRefuseEarly = !isClosed && rows.length < ROWS_PER_CHUNK;
+      }
+      yield { items: refusal ? [refusal] : [], lineCount: 0 };
+      if (refusal) return;
+    }
+    yield* mapRecords(gatherer, mapper, options);
+    yield { items: [], lineCount };
+  } finally {
+    gatherer.close();
+  }
+}
+
+function nameOf(row: Row, rowsOf: Names, mapper: RecordMapper): string {
+  // Broken JSON is a record of its own.
+  return readableRecordOf([row], mapper)?.text(rowsOf) ?? `\0${row.lineNumber}`;
+}
+
+/** Returns undefined for broken JSON, which is refused later, when it is mapped. */
+function readableRecordOf(rows: readonly Row[], mapper: RecordMapper): MappedRecord | undefined {
+  try {
+    return mapper.recordOf(rows);
+  } catch (thrown) {
+    if (!(thrown instanceof BadLine)) throw thrown;
+    return undefined;
+  }
+}
+
+async function* mapRecords(
+  gatherer: RowGatherer,
+  mapper: RecordMapper,
+  { chosen }: MapperOptions,
+): AsyncGenerator<ReadLines> {
+  const open = recordAmountsOf(chosen.mapping).filter(
+    ({ per, times }) => per === undefined && times === undefined,
+  );
+  const evidence = new AmountEvidence(open.map(({ amount }) => amount));
+  for (const records of open.length === 0 ? [] : chunksOf(gatherer)) {
+    for (const { rows } of records) {
+      const record = rows.length > 1 ? readableRecordOf(rows, mapper) : undefined;
+      if (record !== undefined) evidence.add(record);
+    }
+    // The import can stop between chunks.
+    yield { items: [], lineCount: 0 };
+  }
+  for (const records of chunksOf(gatherer)) {
+    const items: ReadItem[] = records.flatMap((record) =>
+      mapper.itemsOf(record, (column) => evidence.perOf(column)),
+    );
+    yield { items, lineCount: records.at(-1)!.rows[0]!.lineNumber };
+    await setImmediate();
+  }
+}
+
+function* chunksOf(gatherer: RowGatherer): Generator<GatheredRecord[]> {
+  let records: GatheredRecord[] = [];
+  let rowCount = 0;
+  for (const record of gatherer.records()) {
+    records.push(record);
+    rowCount += record.rows.length;
+    if (rowCount < ROWS_PER_CHUNK) continue;
+    yield records;
+    records = [];
+    rowCount = 0;
+  }
+  if (records.length > 0) yield records;
+}

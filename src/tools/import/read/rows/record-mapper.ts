@@ -1,0 +1,147 @@
+import { BadLine } from '../../../../sources/bad-line.js';
+import { columnsOf, summedColumnsOf } from '../../../../sources/column-roles.js';
+import type { Columns } from '../../../../sources/columns.js';
+import { BadCell, MappedRecord, type RecordTable, type Spelling } from '../../../../sources/mapped-record.js';
+import type { Per } from '../../../../sources/mapping.js';
+import type { NamedMapping } from '../../../../sources/ready/index.js';
+import type { AppendIds } from '../../append-ids.js';
+import type { FileNotes } from '../file-notes.js';
+import { LeftOut, type ReadItem, RefusedLine } from '../read-lines.js';
+import { mapRecord } from './map-record.js';
+import { type GatheredRecord, ROWS_OF_RECORD_MAX, type Row } from './row-gatherer.js';
+
+/** What differs between tables and JSON. */
+export interface RowFormat {
+  /** Whether a row is a JSON object, whose lists never repeat a total. */
+  readonly isJson: boolean;
+  /** Why a row cannot be used. */
+  problemOf(row: Row): string | undefined;
+  /** @throws BadLine */
+  tableOf(rows: readonly Row[]): RecordTable;
+}
+
+export interface MapperOptions {
+  readonly chosen: NamedMapping;
+  readonly spelling: Spelling;
+  readonly appendIds: AppendIds;
+  readonly notes: FileNotes;
+  /** Whether the import continues after a bad line. */
+  readonly keepGoing?: boolean;
+}
+
+type PerOf = (column: string) => Per | undefined;
+
+/** Turns the rows of a record into appends, or into the reason why there are none. */
+export class RecordMapper {
+  readonly #format: RowFormat;
+  readonly #options: MapperOptions;
+  readonly #usedColumns: readonly string[];
+  readonly #summedColumns: readonly string[];
+  #marked: Columns | undefined;
+
+  constructor(format: RowFormat, options: MapperOptions) {
+    const { mapping, sales, name } = options.chosen;
+    this.#format = format;
+    this.#options = options;
+    this.#usedColumns = [
+      ...new Set([...columnsOf(mapping).flat(), ...Object.keys(sales ? mapping.columns : {})]),
+    ];
+    this.#summedColumns = summedColumnsOf(mapping);
+    options.notes.mapping = name;
+  }
+
+  /** @throws BadLine */
+  recordOf(rows: readonly Row[]): MappedRecord {
+    return new MappedRecord(this.#format.tableOf(rows), this.#options.spelling);
+  }
+
+  /** @param perOf what the file shows about amounts for which the mapping has no `per` */
+  itemsOf({ rows, rowCount }: GatheredRecord, perOf: PerOf = () => undefined): ReadItem[] {
+    const { lineNumber } = rows[0]!;
+    const text = textOf(rows);
+    const refusal = this.#refusalOf({ rows, rowCount });
+    if (refusal !== undefined) return [refusal];
+    try {
+      const { mapped, remarks } = this.#map(rows, perOf);
+      if ('leftOut' in mapped)
+        return [new LeftOut(lineNumber, mapped.leftOut, rowCount, mapped.events, mapped.order)];
+      const { customerId } = mapped.appends[0]!;
+      for (const remark of remarks) this.#options.notes.remarks.add(remark, { lineNumber, customerId });
+      const record = { rowCount };
+      return mapped.appends.map((append) => ({ ...append, lineNumber, text, record }));
+    } catch (thrown) {
+      if (!(thrown instanceof BadLine)) throw thrown;
+      return [new RefusedLine(lineNumber, text, thrown.message, false, rowCount)];
+    }
+  }
+
+  /** Refuses an incomplete record if no further rows could make it valid. */
+  certainRefusalOf(rows: readonly Row[]): RefusedLine | undefined {
+    const refusal = this.#refusalOf({ rows, rowCount: rows.length });
+    try {
+      if (refusal === undefined) this.#map(rows, () => 'row');
+      return refusal;
+    } catch (thrown) {
+      if (!(thrown instanceof BadLine)) throw thrown;
+      if (!(thrown instanceof BadCell)) return undefined;
+      return new RefusedLine(rows[0]!.lineNumber, textOf(rows), thrown.message, false, rows.length);
+    }
+  }
+
+  #map(rows: readonly Row[], perOfFile: PerOf) {
+    const { chosen, appendIds, spelling } = this.#options;
+    const table = this.#format.tableOf(rows);
+    const { columns } = table;
+    this.#account(table);
+    const isOneObject = this.#format.isJson && rows.length === 1;
+    const isSummed = (column: string) =>
+      this.#summedColumns.some((name) =>
+        columns.placesOf(name).some((place) => columns.names[place] === column),
+      );
+    const perOf = (column: string) => (isOneObject || isSummed(column) ? 'row' : perOfFile(column));
+    const record = new MappedRecord(table, spelling);
+    return { mapped: mapRecord({ record, perOf }, chosen, appendIds), remarks: record.remarks };
+  }
+
+  #account({ columns, rows, values }: RecordTable): void {
+    const use = this.#options.notes.columns;
+    // JSON rows are sparse and may be as numerous as the columns, so they are merged into one.
+    for (const cells of values === undefined
+      ? rows
+      : [Object.assign([], ...rows.slice(0, ROWS_OF_RECORD_MAX))])
+      use.see(columns.names, cells);
+    if (columns === this.#marked) return;
+    this.#marked = columns;
+    const places = this.#usedColumns.flatMap((name) => columns.placesOf(name));
+    const used = places.map((place) => columns.names[place]!);
+    // If an object is kept whole, its fields count as used.
+    const kept = this.#options.chosen.sales === undefined && values !== undefined ? used : [];
+    const inner = columns.names.filter((name) => kept.some((outer) => name.startsWith(`${outer}.`)));
+    const numbered = columns.names.filter((name) => this.#options.chosen.sales?.numberedColumns?.test(name));
+    for (const name of [...used, ...inner, ...numbered]) use.markUsed(name);
+  }
+
+  /** A record is refused as a whole if one row cannot be read, since the other rows would understate it. */
+  #refusalOf({ rows, rowCount }: GatheredRecord): RefusedLine | undefined {
+    const first = rows[0]!;
+    if (rowCount > ROWS_OF_RECORD_MAX) {
+      const reason = this.#format.problemOf(first) ?? `more than ${ROWS_OF_RECORD_MAX} rows belong to it`;
+      return new RefusedLine(first.lineNumber, first.text, reason, true, rowCount);
+    }
+    const faulty = rows.find((row) => this.#format.problemOf(row) !== undefined);
+    if (faulty === undefined) return undefined;
+    const place = faulty === first ? '' : `line ${faulty.lineNumber} belongs to it: `;
+    const isPartial = rows.some((row) => row.isPartial);
+    return new RefusedLine(
+      first.lineNumber,
+      textOf(rows),
+      `${place}${this.#format.problemOf(faulty)}`,
+      isPartial,
+      rowCount,
+    );
+  }
+}
+
+function textOf(rows: readonly Row[]): string {
+  return rows.map(({ text }) => text).join('\n');
+}

@@ -1,0 +1,59 @@
+import { recordAmountsOf } from '../../../../sources/column-roles.js';
+import type { MappedRecord } from '../../../../sources/mapped-record.js';
+import type { NamedMapping } from '../../../../sources/ready/index.js';
+import type { Run, Splitter } from './row-gatherer.js';
+
+interface Group {
+  readonly indexes: number[];
+  /** The customer and the facts of the order, as far as its runs have them. */
+  facts: readonly string[];
+}
+
+/**
+ * Runs with the same name are usually parts of one record. They are not if they belong to different customers, or if
+ * the file has a record twice, as when two exports were joined: adding those up would double it.
+ */
+export function runSplitter(
+  { mapping, sales }: NamedMapping,
+  recordOf: (run: Run) => MappedRecord,
+): Splitter {
+  const factColumns = [mapping.customerId, ...(sales?.facts ?? [])];
+  const addsLines = recordAmountsOf(mapping).some(({ per, times }) => per === 'row' || times !== undefined);
+  const linesOf = (run: Run) =>
+    JSON.stringify(
+      sales?.lines === undefined
+        ? run.map(({ text }) => text)
+        : recordOf(run).rows.map((row) => sales.lines!.map((name) => row.text(name))),
+    );
+  const isRepeated = (runs: readonly Run[]) => {
+    // An invoice may well have the same line twice.
+    if (addsLines && runs[0]!.length === 1) return false;
+    const first = linesOf(runs[0]!);
+    return runs.every((run) => linesOf(run) === first);
+  };
+  return (runs) => {
+    const facts = runs
+      .map(recordOf)
+      .map((record) => factColumns.map((names) => record.text(names).toLowerCase()));
+    return groupsOf(facts).flatMap(({ indexes }) =>
+      isRepeated(indexes.map((index) => runs[index]!)) ? indexes.map((index) => [index]) : [indexes],
+    );
+  };
+}
+
+/** @param factsOfRuns each starts with the customer */
+function groupsOf(factsOfRuns: readonly (readonly string[])[]): Group[] {
+  const groups: Group[] = [];
+  const lastByCustomer = new Map<string, Group>();
+  for (const [index, facts] of factsOfRuns.entries()) {
+    let group = lastByCustomer.get(facts[0]!) ?? groups.at(-1);
+    if (group === undefined || group.facts.some((fact, at) => fact && facts[at] && fact !== facts[at])) {
+      group = { indexes: [], facts };
+      groups.push(group);
+    }
+    group.indexes.push(index);
+    group.facts = group.facts.map((fact, at) => fact || facts[at]!);
+    if (facts[0] !== '') lastByCustomer.set(facts[0]!, group);
+  }
+  return groups;
+}

@@ -1,0 +1,155 @@
+import { setImmediate } from 'node:timers/promises';
+import { RingfoldError } from '../../../../core/errors.js';
+import { batchesOf } from '../../../../lib/batches.js';
+import { decimalSignOf } from '../../../../sources/amounts.js';
+import { amountColumnsOf, dateColumnsOf } from '../../../../sources/column-roles.js';
+import type { Columns } from '../../../../sources/columns.js';
+import { dateOrderOf } from '../../../../sources/dates.js';
+import type { Spelling } from '../../../../sources/mapped-record.js';
+import type { DateOrder, DecimalSign } from '../../../../sources/notation.js';
+import type { NamedMapping } from '../../../../sources/ready/index.js';
+import { plainWord } from '../../../../sources/words.js';
+import type { Line } from '../../../input/line-reader.js';
+import { lookAhead } from '../look-ahead.js';
+import type { ReadLines } from '../read-lines.js';
+import { mapRows, type TableChunk } from '../rows/map-rows.js';
+import type { MapperOptions, RowFormat } from '../rows/record-mapper.js';
+import type { Row } from '../rows/row-gatherer.js';
+import { type Layout, layoutOf } from './layout.js';
+import { TableRecords } from './table-records.js';
+
+/**
+ * @limit import Sample used to detect the formats of dates and numbers. The rest of the table is read with the same
+ * formats.
+ */
+const SAMPLE_LENGTH = 16 * 1024 * 1024;
+/** Each line costs memory, however short it is. */
+const SAMPLE_LINES_MAX = 400_000;
+/** After this many lines of the sample, the event loop gets a turn to handle signals and the progress bar. */
+const LINES_PER_CHUNK = 2000;
+
+export interface TableOptions extends Omit<MapperOptions, 'chosen' | 'spelling'> {
+  readonly fileName: string;
+  readonly mappings: readonly NamedMapping[];
+  /** The formats that the user and the mapping state. They take precedence over the ones inferred from the file. */
+  spellingOf(chosen: NamedMapping): Spelling;
+}
+
+/** Reads a table, and maps each record of one or more rows to events. */
+export async function* readTable(
+  chunks: AsyncIterable<readonly Line[]>,
+  options: TableOptions,
+): AsyncGenerator<ReadLines> {
+  let length = 0;
+  const { seen: sample, rest } = await lookAhead(chunks, (lines) => {
+    for (const { text } of lines) length += text.length;
+    return length >= SAMPLE_LENGTH || (lines.at(-1)?.number ?? 0) >= SAMPLE_LINES_MAX;
+  });
+  if (sample.every(({ text }) => text.trim() === '')) return;
+  const layout = layoutOf(sample, options.mappings, options.fileName);
+  const { chosen, columns } = layout;
+  options.notes.header = headerOf(sample, layout);
+  checkCustomerColumn(layout, options.fileName);
+  const body = sample.filter(({ number }) => number > layout.headerLine);
+  const spelling = await spellingFor(layout, body, options);
+  const format: RowFormat = {
+    isJson: false,
+    problemOf: (row) => problemOf(row, columns.names.length),
+    tableOf: (rows) => ({ columns, rows: rows.map(({ cells }) => cells) }),
+  };
+  yield* mapRows(rowsOf(layout, body, rest), format, { ...options, chosen, spelling });
+}
+
+/** Sales without a customer are left out, but a whole file of them is a mistake. @throws INVALID_ARGUMENT */
+function checkCustomerColumn({ columns, chosen }: Layout, fileName: string): void {
+  if (columns.has(chosen.mapping.customerId)) return;
+  const [name] = ['name', 'billingName'].flatMap((alias) =>
+    alias in chosen.mapping.columns ? columns.placesOf(alias) : [],
+  );
+  const reason =
+    name === undefined
+      ? 'no known column tells the customer: name it with --customer-id'
+      : `it has only the names of customers, and two people may share a name. Export the orders with e-mail addresses, or use the names as ids with --customer-id "${columns.names[name]}"`;
+  throw new RingfoldError('INVALID_ARGUMENT', `${fileName} (mapping ${chosen.name}): ${reason}`);
+}
+
+async function* rowsOf(
+  { separator, columns, headerLine }: Layout,
+  sample: readonly Line[],
+  rest: AsyncIterable<readonly Line[]> | readonly [] = [],
+): AsyncGenerator<TableChunk> {
+  const records = new TableRecords(separator, columns.names.length);
+  let lineCount = headerLine;
+  const chunkOf = (lines: readonly Line[]) => {
+    lineCount = lines.at(-1)?.number ?? lineCount;
+    return { rows: records.add(lines), lineCount };
+  };
+  for (const lines of batchesOf(sample, LINES_PER_CHUNK)) {
+    yield chunkOf(lines);
+    await setImmediate();
+  }
+  for await (const lines of rest) yield chunkOf(lines);
+  yield { rows: records.end(), lineCount };
+}
+
+/** Includes the `sep=` line, if there is one. */
+function headerOf(sample: readonly Line[], { headerLine, separator }: Layout): string {
+  const lines = sample.filter(({ number }) => number <= headerLine).map(({ text }) => text);
+  const [first = ''] = lines;
+  const header = lines.slice(
+    lines.findLastIndex((line) => line.includes(separator) && !/^"?sep=/i.test(line)),
+  );
+  return /^"?sep=/i.test(first) ? [first, ...header].join('\n') : header.join('\n');
+}
+
+async function spellingFor(
+  layout: Layout,
+  sample: readonly Line[],
+  options: TableOptions,
+): Promise<Spelling> {
+  const learnt = new SpellingOfFile(layout.chosen, layout.columns);
+  for await (const { rows } of rowsOf(layout, sample)) {
+    if (rows.some(({ cells, problem }) => problem === undefined && learnt.learn(cells))) break;
+    // A table that is broken throughout reveals no formats, and should be refused without delay.
+    if (rows.length > LINES_PER_CHUNK / 2 && rows.every(({ problem }) => problem !== undefined)) break;
+  }
+  const stated = options.spellingOf(layout.chosen);
+  return { ...stated, order: stated.order ?? learnt.order, decimal: stated.decimal ?? learnt.decimal };
+}
+
+/** Labels that spreadsheets and reports put before the sums below a table. */
+const TOTALS: ReadonlySet<string> = new Set(
+  'total totals grandtotal subtotal sum summe gesamt gesamtsumme totale somme'.split(' '),
+);
+
+/** Missing cells at the end count as empty. Extra cells have no column, so they must be empty. */
+function problemOf({ cells, problem }: Row, columnCount: number): string | undefined {
+  const first = cells.find(Boolean) ?? '';
+  if (/^\D{3,20}$/.test(first) && TOTALS.has(plainWord(first)))
+    return 'it seems to hold totals and no record: delete it';
+  if (problem !== undefined || cells.slice(columnCount).every((cell) => cell === '')) return problem;
+  return `it has ${cells.length} cells under ${columnCount} names of columns; a value with a separator in it needs quotes`;
+}
+
+/** Infers from the whole file how to read dates and numbers that are ambiguous in a single cell. */
+class SpellingOfFile {
+  order: DateOrder | undefined;
+  decimal: DecimalSign | undefined;
+  readonly #dateColumns: readonly number[];
+  readonly #amountColumns: readonly number[];
+
+  constructor(chosen: NamedMapping, columns: Columns) {
+    this.#amountColumns = amountColumnsOf(chosen).flatMap((name) => columns.placesOf(name));
+    this.#dateColumns = dateColumnsOf(chosen).flatMap((name) => columns.placesOf(name));
+  }
+
+  /** @returns whether there is nothing more to learn */
+  learn(cells: readonly string[]): boolean {
+    for (const place of this.#dateColumns) {
+      const order = dateOrderOf(cells[place] ?? '');
+      if (order !== undefined && order !== 'either') this.order ??= order;
+    }
+    for (const place of this.#amountColumns) this.decimal ??= decimalSignOf(cells[place] ?? '');
+    return this.order !== undefined && this.decimal !== undefined;
+  }
+}

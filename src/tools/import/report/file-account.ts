@@ -1,0 +1,110 @@
+import { moneyText } from '../../../lib/money.js';
+import type { NumberedAppend, SourceRecord } from '../imported-append.js';
+import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
+import type { LeftOut, RefusedLine } from '../read/read-lines.js';
+import { MoneySums, movementOf } from './money-sums.js';
+import { OrderBalances } from './order-balances.js';
+
+const REASONS_MAX = 20;
+const OTHER_REASONS = 'for other reasons';
+/**
+ * @limit import Events with a key that are checked for repeats within the file. The summary does not count further
+ * repeats. Each key takes about 20 bytes of memory.
+ */
+const KEYS_MAX = 10_000_000;
+
+/** The rows that were left out for one reason. */
+export interface LeftOutRows {
+  rowCount: number;
+  readonly firstLine: number;
+  readonly sums: MoneySums;
+}
+
+/** Accounts for every row of a file (it is used, left out for a reason, or bad), and for the money in the rows used. */
+export class FileAccount {
+  rowsRead = 0;
+  rowsBad = 0;
+  eventsRead = 0;
+  readonly leftOut = new Map<string, LeftOutRows>();
+  /** Includes the events that the store already has. */
+  readonly sums = new MoneySums();
+  readonly #balances = new OrderBalances();
+  readonly #keys = new OccurrenceCounter();
+  #keyCount = 0;
+  readonly #refused = new WeakSet<SourceRecord>();
+  #last: SourceRecord | undefined;
+
+  get rowsUsed(): number {
+    return [...this.leftOut.values()].reduce(
+      (rest, { rowCount }) => rest - rowCount,
+      this.rowsRead - this.rowsBad,
+    );
+  }
+
+  /** Counts an append, and sets its `record` and `isRepeatInFile`. The appends of one record follow each other. */
+  use(append: NumberedAppend): void {
+    append.record ??= { rowCount: 1 };
+    const { record, customerId, lineNumber } = append;
+    if (record !== this.#last) this.rowsRead += record.rowCount;
+    this.#last = record;
+    this.eventsRead += append.events.length;
+    if (this.#isRepeat(append)) append.isRepeatInFile = true;
+    if (append.isRepeatInFile || append.aggregate !== 'customer' || this.#refused.has(record)) return;
+    for (const event of append.events) {
+      const movement = movementOf(event);
+      if (movement === undefined) continue;
+      this.sums.addMovement(movement, 1n);
+      this.#balances.add(customerId, movement, lineNumber);
+      record.movements ??= [];
+      record.movements.push(movement);
+    }
+  }
+
+  leaveOut({ lineNumber, reason, rowCount, events }: LeftOut): void {
+    const name = this.leftOut.size < REASONS_MAX || this.leftOut.has(reason) ? reason : OTHER_REASONS;
+    const rows = this.leftOut.get(name) ?? { rowCount: 0, firstLine: lineNumber, sums: new MoneySums() };
+    this.leftOut.set(name, rows);
+    this.rowsRead += rowCount;
+    rows.rowCount += rowCount;
+    rows.sums.add(events);
+  }
+
+  addUnreadable({ record }: RefusedLine): void {
+    this.rowsRead += record.rowCount;
+  }
+
+  /**
+   * Counts a record's rows as bad, once, however many of its events are refused.
+   * @returns false if they were already counted
+   */
+  refuse(record: SourceRecord = { rowCount: 1 }): boolean {
+    if (this.#refused.has(record)) return false;
+    this.#refused.add(record);
+    this.rowsBad += record.rowCount;
+    for (const movement of record.movements ?? []) this.sums.addMovement(movement, -1n);
+    return true;
+  }
+
+  /** Returns warnings about sums that cannot be right. Call it at the end of the file. */
+  impossibilities(): string[] {
+    const inTotal = this.sums.byCurrency
+      .filter(([, { paid, refunded }]) => refunded > paid)
+      .map(
+        ([currency, { paid, refunded }]) =>
+          `refunded ${moneyText(refunded, currency)}, paid ${moneyText(paid, currency)}`,
+      );
+    const total =
+      inTotal.length === 0 ? [] : [`More refunded than paid in the whole file: ${inTotal.join('; ')}.`];
+    return [...total, ...this.#balances.warnings()];
+  }
+
+  /** Several rows may state the same fact, such as the name in each order of a customer. */
+  #isRepeat({ isNamed, stored, exportedRevision, customerId, appendId }: NumberedAppend): boolean {
+    // The lines of one exported append share their id.
+    if (!isNamed || stored !== undefined || exportedRevision !== undefined || this.#keyCount === KEYS_MAX)
+      return false;
+    if (this.#keys.next(digestOf(`${customerId}\0${appendId}`)) > 1) return true;
+    this.#keyCount++;
+    return false;
+  }
+}

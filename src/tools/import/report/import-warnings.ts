@@ -1,0 +1,74 @@
+import type { RingfoldError } from '../../../core/errors.js';
+import { counted } from '../../../lib/printable.js';
+import { shorten } from '../../../lib/shorten.js';
+import type { FileNotes } from '../read/file-notes.js';
+import type { TimeOrder } from '../read/time-order.js';
+import type { ImportTally } from './import-tally.js';
+import { type Reconciliation, remarkText } from './reconciliation.js';
+import type { RefusedFile } from './refused-file.js';
+
+interface Imported {
+  reconciliation: Reconciliation;
+  tally: ImportTally;
+  notes: FileNotes;
+  times: TimeOrder;
+  refused: RefusedFile | undefined;
+  /** Why the refused lines could not be saved. */
+  refusedFailure: RingfoldError | undefined;
+  /** The user has said what to do with events of removed customers. */
+  isRemovalExpected: boolean;
+}
+
+/** Returns the warnings of an import. Each says what was done and how to change it. */
+export function warningsOf({
+  reconciliation: { account, remarks },
+  tally,
+  notes,
+  times,
+  refused,
+  refusedFailure,
+  isRemovalExpected,
+}: Imported): string[] {
+  const { otherSheets, legacyLine, assumedZone } = notes;
+  const { backwards, backwardsCount, future, futureCount } = times;
+  const { mended, mendedEvents, removedCustomers, revivedCustomers } = tally;
+  const removedEvents = tally.removedEvents - tally.suppressedEvents;
+  const warnings: (string | false | undefined)[] = [
+    ...(account?.impossibilities() ?? []),
+    account?.rowsUsed === 0 &&
+      account.leftOut.size > 0 &&
+      'No row was used. Check the mapping, and --customer-id.',
+    account?.rowsRead === 0 && 'The file has no records.',
+    ...notes.otherLists.map((name) => `The list "${name}" was not imported. Put it into a file of its own.`),
+    ...remarks.map(remarkText),
+    otherSheets.length > 0 &&
+      `The workbook has ${counted(otherSheets.length, 'other sheet')}, not imported: ${shorten(`"${otherSheets.join('", "')}"`, 200)}.`,
+    legacyLine !== undefined &&
+      `The file is not UTF-8 (line ${legacyLine}) and was read as Windows-1252. If letters are wrong, set --encoding.`,
+    notes.hasMorePages &&
+      'The file says "has_more": true, so it is only a part of the list. Import the next pages too.',
+    assumedZone !== undefined &&
+      `Times without a time zone were read as ${assumedZone}. To change that, set --time-zone.`,
+    mended &&
+      `${counted(mendedEvents, 'event')} had values that were converted to fit the model, first in line ${mended.lineNumber}: ${mended.mending}.`,
+    backwards &&
+      `${counted(backwardsCount, 'event')} happened earlier than a line above for the same customer, first in line ${backwards.lineNumber} (${backwards.customerId}). ` +
+        'The built-in model uses the time, not the order. For your own model, see docs/reference/models.md.',
+    future &&
+      `${counted(futureCount, 'event')} have a time in the future, first in line ${future.lineNumber} (${future.customerId}).`,
+    removedEvents > 0 &&
+      !isRemovalExpected &&
+      `${counted(removedEvents, 'event')} skipped, because these customers were removed: ${removedCustomers}. ` +
+        'To add them again, import the file with --on-removed restore.',
+    !revivedCustomers.isEmpty &&
+      `These removed customers are stored again, because the file has new events of them: ${revivedCustomers}. ` +
+        'If you do not want that, remove them again.',
+    refusedFailure &&
+      `The bad lines could not be saved: ${refusedFailure.message}. Set another file with --refused.`,
+    refused !== undefined &&
+      refusedFailure === undefined &&
+      refused.lineCount > 0 &&
+      `${counted(refused.lineCount, 'bad line')} saved in ${refused.path}. Correct that file and import it.`,
+  ];
+  return warnings.filter((warning) => typeof warning === 'string');
+}

@@ -1,0 +1,130 @@
+/** The report at the end of an import, as text and as JSON. */
+import { moneyText } from '../../../lib/money.js';
+import { printable } from '../../../lib/printable.js';
+import { shorten } from '../../../lib/shorten.js';
+import type { FileNotes } from '../read/file-notes.js';
+import type { FileAccount } from './file-account.js';
+import { MONEY_KINDS, type MoneySums, type Sums } from './money-sums.js';
+import type { CountedRemark } from './remarks.js';
+
+const COLUMNS = 80;
+const INDENT = ' '.repeat(10);
+const UNUSED_COLUMNS_SHOWN_MAX = 12;
+
+export interface Reconciliation {
+  readonly notes: FileNotes;
+  /** Undefined when the import ended before the file did. */
+  readonly account: FileAccount | undefined;
+  readonly remarks: readonly CountedRemark[];
+}
+
+export function reconciliationLines({ notes, account }: Reconciliation): string[] {
+  const { mapping, sheet } = notes;
+  const chosen = [mapping ?? 'none', ...(sheet === undefined ? [] : [`sheet "${sheet}"`])];
+  if (account === undefined) return mapping === undefined ? [] : section('Mapping', [chosen]);
+  const leftOut = [...account.leftOut].map(([reason, { rowCount, firstLine, sums }]) => {
+    const rows = `${numberText(rowCount)} ${rowCount === 1 ? 'row' : 'rows'} ${reason} (first in line ${firstLine})`;
+    return [rows, ...sumTexts(sums)];
+  });
+  const unused = notes.columns.unused.map(({ name, examples }) => `${shorten(name, 40)} (${examples[0]})`);
+  const more = unused.splice(UNUSED_COLUMNS_SHOWN_MAX).length;
+  return [
+    ...section('Mapping', [chosen]),
+    ...section('Rows', [[rowsText(account)]]),
+    ...section('Left out', leftOut),
+    ...section(
+      'Sums',
+      account.sums.byCurrency.map(([currency, sums]) => allSumTexts(currency, sums)),
+    ),
+    ...section('Not used', [more === 0 ? unused : [...unused, `and ${more} more (--json lists all)`]]),
+  ];
+}
+
+export function reconciliationJson({ notes, account, remarks }: Reconciliation): object {
+  return {
+    mapping: notes.mapping ?? null,
+    sheet: notes.sheet,
+    ...(account && {
+      rows: {
+        read: account.rowsRead,
+        used: account.rowsUsed,
+        leftOut: rowsLeftOut(account),
+        bad: account.rowsBad,
+      },
+      leftOut: [...account.leftOut].map(([reason, { rowCount, firstLine, sums }]) => ({
+        reason,
+        rows: rowCount,
+        firstLine,
+        sums: sumsJson(sums),
+      })),
+      sums: sumsJson(account.sums),
+      unusedColumns: notes.columns.unused,
+    }),
+    remarks: remarks.map(({ remark, count, firstLine, sums }) => ({
+      code: remark.code,
+      count,
+      firstLine,
+      sums: sumsJson(sums),
+    })),
+  };
+}
+
+export function remarkText({ remark, count, firstLine, firstCustomerId, sums }: CountedRemark): string {
+  const money = sumTexts(sums);
+  const place = `${count === 1 ? 'See' : 'The first is in'} line ${firstLine}${firstCustomerId && ` (${firstCustomerId})`}.`;
+  return `${remark.text(count)} ${place}${money.length === 0 ? '' : ` In all: ${money.join(', ')}.`}`;
+}
+
+function rowsLeftOut({ rowsRead, rowsUsed, rowsBad }: FileAccount): number {
+  return rowsRead - rowsUsed - rowsBad;
+}
+
+function rowsText(account: FileAccount): string {
+  const { rowsRead, rowsUsed, rowsBad } = account;
+  const bad = rowsBad === 0 ? '' : ` + ${numberText(rowsBad)} bad`;
+  return `${numberText(rowsRead)} read = ${numberText(rowsUsed)} used + ${numberText(rowsLeftOut(account))} left out${bad}`;
+}
+
+/** Includes zeros, because the user should see that nothing was paid. */
+function allSumTexts(currency: string, sums: Sums): string[] {
+  return MONEY_KINDS.filter((kind) => kind !== 'cancelled' || sums[kind] !== 0n).map(
+    (kind) => `${kind} ${moneyText(sums[kind], currency)}`,
+  );
+}
+
+function sumTexts({ byCurrency }: MoneySums): string[] {
+  return byCurrency.flatMap(([currency, sums]) =>
+    MONEY_KINDS.filter((kind) => sums[kind] !== 0n).map(
+      (kind) => `${kind} ${moneyText(sums[kind], currency)}`,
+    ),
+  );
+}
+
+/** In minor units. A sum that a JSON number cannot hold exactly is a string of digits. */
+function sumsJson({ byCurrency }: MoneySums): object {
+  const exact = (sum: bigint) => (Number.isSafeInteger(Number(sum)) ? Number(sum) : String(sum));
+  return Object.fromEntries(
+    byCurrency.map(([currency, sums]) => [
+      currency,
+      Object.fromEntries(MONEY_KINDS.map((kind) => [`${kind}Minor`, exact(sums[kind])])),
+    ]),
+  );
+}
+
+/** Each paragraph begins a line and is broken only between its items. */
+function section(title: string, paragraphs: readonly (readonly string[])[]): string[] {
+  const lines: string[] = [];
+  for (const items of paragraphs) {
+    for (const [at, item] of items.entries()) {
+      const text = printable(at === items.length - 1 ? item : `${item},`);
+      const fits = at > 0 && lines.at(-1)!.length + 1 + text.length <= COLUMNS;
+      if (fits) lines[lines.length - 1] += ` ${text}`;
+      else lines.push(`${lines.length === 0 ? title.padEnd(INDENT.length) : INDENT}${text}`);
+    }
+  }
+  return lines;
+}
+
+function numberText(count: number): string {
+  return count.toLocaleString('en-US');
+}

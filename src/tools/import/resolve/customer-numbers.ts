@@ -1,0 +1,69 @@
+import type { CallOptions, Client, RecordedEvent } from '../../../client/types.js';
+import { AppendIds } from '../append-ids.js';
+import { fieldOf } from '../compare/lists/list-history.js';
+import { LIST_FIELD } from '../compare/lists/list-row.js';
+import { readStoredFeed } from '../compare/stored-feed.js';
+import type { KnownCustomer } from './known-customer.js';
+import type { Person } from './person.js';
+
+/**
+ * @limit import Stored customer numbers per shop that an import loads. The remaining customers are not recognised by
+ * their number after a change of email address.
+ */
+const NUMBERS_MAX = 2_000_000;
+
+/** The stored customers by their number in the shop. No index has these numbers, so they are read from the feed. */
+export interface CustomerNumbers {
+  readonly customerIds: ReadonlyMap<string, string>;
+  /** A second customer with the same number. Earlier versions created one when the email address changed. */
+  readonly doubles: ReadonlyMap<string, string>;
+  /** False if the account may not read the feed, or there are too many numbers. */
+  readonly isComplete: boolean;
+}
+
+export async function readCustomerNumbers(
+  client: Pick<Client, 'subscribe'>,
+  callOptions: CallOptions,
+  { vendor, source }: Person,
+): Promise<CustomerNumbers> {
+  const customerIds = new Map<string, string>();
+  const doubles = new Map<string, string>();
+  const ids = new AppendIds(source);
+  // Stripe's payments come without an event about the profile.
+  const eventTypes = ['registered', vendor === 'stripe' ? 'payment-received' : 'email-changed'];
+  const isComplete = await readStoredFeed(client, callOptions, eventTypes, (event) => {
+    const { metadata, customerId, type } = event;
+    const number = metadata.customerNumber;
+    if (typeof number !== 'string' || metadata.source !== vendor || !isOfSource(event, ids)) return true;
+    const other = customerIds.get(number) ?? customerId;
+    if (other !== customerId) doubles.set(number, type === 'registered' ? other : customerId);
+    // Prefer a customer list, because an order may be billed to somebody else.
+    if (type === 'registered' || !customerIds.has(number)) customerIds.set(number, customerId);
+    return customerIds.size <= NUMBERS_MAX;
+  });
+  return { customerIds, doubles, isComplete };
+}
+
+/** Whether this customer was created by orders without an email address, with the person's number as its id. */
+export function isNamedByNumber({ customerId, events }: KnownCustomer, { vendor, source }: Person): boolean {
+  const ids = new AppendIds(source);
+  return events.some(
+    (event) =>
+      event.type === 'order-placed' &&
+      event.metadata.source === vendor &&
+      event.metadata.customerNumber === customerId &&
+      event.appendId === ids.ofKey('customer', `order-${fieldOf(event, 'orderId')}`),
+  );
+}
+
+/** Two shops may use the same numbers. The append id shows which `--source` an event was imported with. */
+function isOfSource(event: RecordedEvent, ids: AppendIds): boolean {
+  const { type, metadata, appendId } = event;
+  if (LIST_FIELD in metadata) return (Object(metadata[LIST_FIELD]).source ?? '') === ids.source;
+  // Stripe's numbers are unique among all of its accounts.
+  if (type === 'payment-received') return true;
+  return (
+    appendId ===
+    ids.ofKey('customer', type === 'registered' ? 'customer' : `email-${fieldOf(event, 'email')}`)
+  );
+}

@@ -1,0 +1,176 @@
+import type { CallOptions, Client } from '../../../client/types.js';
+import { LIMITS } from '../../../core/limits.js';
+import { normalEmail, normalOrderId } from '../../../core/model/normal-forms.js';
+import { fieldOf } from '../compare/lists/list-history.js';
+import type { StoredStreams } from '../compare/stored-streams.js';
+import type { NumberedAppend } from '../imported-append.js';
+import { type CustomerNumbers, isNamedByNumber, readCustomerNumbers } from './customer-numbers.js';
+import { IndexLookup } from './index-lookup.js';
+import { type KnownCustomer, storedCustomer } from './known-customer.js';
+import type { Person } from './person.js';
+import { phoneEnding } from './phone-numbers.js';
+
+/** The appends of one record of the file. */
+export interface PersonRecord {
+  readonly person: Person;
+  readonly appends: NumberedAppend[];
+}
+
+/** The stored customers that a record may belong to. */
+export interface Evidence {
+  /** The customer with the record's own id. */
+  readonly own: KnownCustomer | 'removed' | undefined;
+  /** Other customers who have an order with the same number. */
+  readonly byOrder: readonly KnownCustomer[];
+  readonly byNumber: KnownCustomer | undefined;
+  /** Other customers with the number that the record's own customer has too. */
+  readonly doubles: readonly KnownCustomer[];
+  readonly byEmail: readonly KnownCustomer[];
+  readonly byPhone: readonly KnownCustomer[];
+}
+
+export const NO_EVIDENCE: Evidence = {
+  own: undefined,
+  byOrder: [],
+  byNumber: undefined,
+  doubles: [],
+  byEmail: [],
+  byPhone: [],
+};
+
+export function orderOf({ appends }: PersonRecord): NumberedAppend | undefined {
+  return appends.find(({ events }) => events[0]?.type === 'order-placed');
+}
+
+/** Looks up what the store knows about the persons of many records at once. */
+export class EvidenceFinder {
+  /** Whether the account could not see all evidence. */
+  isIncomplete = false;
+  readonly #client: Pick<Client, 'find' | 'subscribe'>;
+  readonly #callOptions: CallOptions;
+  readonly #streams: StoredStreams;
+  readonly #orders: IndexLookup;
+  readonly #emails: IndexLookup;
+  readonly #phones: IndexLookup;
+  #numbers: CustomerNumbers | undefined;
+
+  constructor(client: Pick<Client, 'find' | 'subscribe'>, callOptions: CallOptions, streams: StoredStreams) {
+    this.#client = client;
+    this.#callOptions = callOptions;
+    this.#streams = streams;
+    this.#orders = new IndexLookup(client, callOptions, 'order', normalOrderId);
+    this.#emails = new IndexLookup(client, callOptions, 'email', normalEmail);
+    this.#phones = new IndexLookup(client, callOptions, 'phone', phoneEnding);
+  }
+
+  get hasPhoneIndex(): boolean {
+    return this.#phones.refusal === undefined;
+  }
+
+  async find(records: readonly PersonRecord[]): Promise<Evidence[]> {
+    const { vendor } = records[0]!.person;
+    const customers = new Map<string, KnownCustomer | 'removed' | undefined>();
+    const found = (id: string | undefined) => {
+      const customer = id === undefined ? undefined : customers.get(id);
+      return customer === undefined || customer === 'removed' ? [] : [customer];
+    };
+    await this.#load(records.map(idOf), vendor, customers);
+    const wanted = records.map((record) => keysToLookUp(record, found(idOf(record))[0]));
+    const dependsOnPhone = records.some(
+      ({ person, appends }, at) =>
+        wanted[at]!.phone !== '' && (person.email === '' || appends[0]!.row !== undefined),
+    );
+    const [orders, emails, phones] = await Promise.all([
+      this.#orders.find(wanted.map(({ order }) => order)),
+      this.#emails.find(wanted.map(({ email }) => email)),
+      this.#phones.find(
+        wanted.map(({ phone }) => phone),
+        dependsOnPhone,
+      ),
+    ]);
+    if (wanted.some(({ number, ownNumber }) => number !== '' || ownNumber !== ''))
+      this.#numbers ??= await readCustomerNumbers(this.#client, this.#callOptions, records[0]!.person);
+    this.isIncomplete ||=
+      this.#numbers?.isComplete === false ||
+      [this.#orders, this.#emails, this.#phones].some(({ refusal }) => refusal?.code === 'PERMISSION_DENIED');
+
+    const candidates = wanted.map(({ order, email, phone, number, ownNumber }, at) => {
+      const record = records[at]!;
+      const others = (ids: readonly (string | undefined)[] = []) =>
+        [...new Set(ids)].filter((id): id is string => id !== undefined && id !== idOf(record));
+      // Older versions stored the phone number of an order only as the customer id.
+      const phoneIds = phone === '' ? [] : [...(phones.get(phone) ?? []), phone, record.person.writtenPhone];
+      return {
+        order: others(orders.get(order)),
+        email: others(emails.get(email)),
+        phone: others(phoneIds),
+        number: others([this.#numbers?.customerIds.get(number) ?? number]),
+        doubles: others([this.#numbers?.customerIds.get(ownNumber), this.#numbers?.doubles.get(ownNumber)]),
+      };
+    });
+    await this.#load(
+      candidates.flatMap((ids) => Object.values(ids).flat()),
+      vendor,
+      customers,
+    );
+    return candidates.map(({ order, email, phone, number, doubles }, at) => ({
+      own: customers.get(idOf(records[at]!)),
+      byOrder: order.flatMap(found),
+      byNumber: number
+        .flatMap(found)
+        .find(
+          (customer) =>
+            this.#numbers?.customerIds.has(wanted[at]!.number) ||
+            isNamedByNumber(customer, records[at]!.person),
+        ),
+      doubles: doubles.flatMap(found),
+      byEmail: email.flatMap(found),
+      byPhone: phone.flatMap(found),
+    }));
+  }
+
+  async #load(
+    customerIds: readonly string[],
+    vendor: string | undefined,
+    customers: Map<string, KnownCustomer | 'removed' | undefined>,
+  ): Promise<void> {
+    const ids = [...new Set(customerIds)].filter((id) => !customers.has(id) && isCustomerId(id));
+    const streams = await this.#streams.readIfAllowed(
+      ids.map((customerId) => ({ customerId, aggregate: 'customer' })),
+    );
+    this.isIncomplete ||= streams === undefined;
+    for (const [{ customerId }, { status, events }] of streams ?? []) {
+      const customer = status === 'found' ? storedCustomer(customerId, events, vendor) : undefined;
+      customers.set(customerId, status === 'removed' ? status : customer);
+    }
+  }
+}
+
+function idOf({ appends }: PersonRecord): string {
+  return appends[0]!.customerId;
+}
+
+/** Other ids are not looked up. The node refuses their lines when they are sent, and says why. */
+function isCustomerId(text: string): boolean {
+  return text !== '' && Buffer.byteLength(text) <= LIMITS.customerIdBytesMax && !/\p{Cc}/u.test(text);
+}
+
+/** A key is empty if the record's own customer makes its lookup unnecessary. */
+function keysToLookUp(record: PersonRecord, own: KnownCustomer | undefined) {
+  const { email, phone, number } = record.person;
+  const order = orderOf(record);
+  const orderId = order && fieldOf(order.events[0]!, 'orderId');
+  const hasOrder = own?.events.some(
+    (event) => event.type === 'order-placed' && fieldOf(event, 'orderId') === orderId,
+  );
+  // Older versions did not mark their events, and did not look for the customer under other ids.
+  const mayBeDouble = own?.events[0] !== undefined && !own.events[0].imported;
+  const key = (text: unknown) => (typeof text === 'string' && isCustomerId(text) ? text : '');
+  return {
+    order: hasOrder && !mayBeDouble ? '' : key(orderId),
+    email: own === undefined ? key(email) : '',
+    phone: own === undefined || mayBeDouble ? key(phone) : '',
+    number: own?.numbers.includes(number) ? '' : number,
+    ownNumber: mayBeDouble && own.numbers.includes(number) ? number : '',
+  };
+}

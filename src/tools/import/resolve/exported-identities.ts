@@ -1,0 +1,98 @@
+import { RingfoldError } from '../../../core/errors.js';
+import { mapInBatches } from '../../../lib/batches.js';
+import { counted } from '../../../lib/printable.js';
+import type { Remark } from '../../../sources/remark.js';
+import type { NumberedAppend } from '../imported-append.js';
+import type { ImportTally } from '../report/import-tally.js';
+import type { ImportTarget } from '../run-import.js';
+import { type Identities, isUsable } from './identities.js';
+import { LINKED, refusedIdentifier } from './identity-remarks.js';
+
+/**
+ * @limit import Customers with identifiers in an export, if the export is partial or the cluster already has
+ * identifiers. The remaining customers do not get their identifiers, and the import says so. Split the file.
+ */
+const CUSTOMERS_MAX = 2_000_000;
+const CUSTOMERS_AT_ONCE_MAX = 1000;
+
+const MAY_NOT_CLAIM: Remark = {
+  code: 'identifiers-not-claimed',
+  text: () =>
+    "The file's customers cannot be found by their identifiers yet. Import it again with an account that also has " +
+    '--append customer and --read customer.',
+};
+const NOT_CLAIMED: Remark = {
+  code: 'too-many-identifiers-to-claim',
+  text: () =>
+    `Only the identifiers of the first ${counted(CUSTOMERS_MAX, 'customer')} were claimed. Import the rest of the ` +
+    'file by itself.',
+};
+
+/**
+ * Claims the identifiers of the customers in an export, once it is stored. An export of one customer has no claims, and
+ * in another cluster an identifier may belong to somebody already.
+ */
+export class ExportedIdentities implements ImportTarget {
+  readonly #target: ImportTarget;
+  readonly #tally: ImportTally;
+  readonly #identities: Identities;
+  /** By customer: the first line with an identifier. */
+  readonly #lineNumbers = new Map<string, number>();
+  #omitted: NumberedAppend | undefined;
+  #hasClaims = false;
+
+  constructor(target: ImportTarget, tally: ImportTally, identities: Identities) {
+    this.#target = target;
+    this.#tally = tally;
+    this.#identities = identities;
+  }
+
+  add(append: NumberedAppend): Promise<void> | undefined {
+    const { aggregate, customerId, events, lineNumber } = append;
+    if (aggregate === '$digest-keys') this.#hasClaims = true;
+    else if (aggregate === '$identity' && events.some(({ type }) => type === 'identifier-added')) {
+      if (this.#lineNumbers.size >= CUSTOMERS_MAX) this.#omitted ??= append;
+      else if (!this.#lineNumbers.has(customerId)) this.#lineNumbers.set(customerId, lineNumber);
+    }
+    return this.#target.add(append);
+  }
+
+  async settle(): Promise<void> {
+    await this.#target.settle();
+  }
+
+  async end(): Promise<void> {
+    await this.#target.end();
+    if (this.#lineNumbers.size === 0 || this.#identities.isDryRun || this.#tally.stoppedAt !== undefined)
+      return;
+    if (this.#hasClaims && !(await this.#identities.existed())) return;
+    const all = [...this.#lineNumbers];
+    try {
+      await mapInBatches(all, CUSTOMERS_AT_ONCE_MAX, (entry) => this.#claim(...entry));
+    } catch (thrown) {
+      if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
+      this.#tally.remarks.add(MAY_NOT_CLAIM, { customerId: all[0]![0], lineNumber: all[0]![1] });
+    }
+    if (this.#omitted !== undefined) this.#tally.remarks.add(NOT_CLAIMED, this.#omitted);
+  }
+
+  async #claim(customerId: string, lineNumber: number): Promise<void> {
+    const identities = this.#identities;
+    const { remarks } = this.#tally;
+    // The customer's lines were not stored if it has been removed here, and `identify` would create it again.
+    const own = await identities.ask({ customerId });
+    if (!isUsable(own) || own.status !== 'found') return;
+    const before = await identities.identifiersOf(customerId);
+    await identities.reclaim({ customerId });
+    const after = await identities.identifiersOf(customerId);
+    for (const { kind, value } of before) {
+      if (after.some((kept) => kept.kind === kind && kept.value === value)) continue;
+      // Another customer has the identifier. The guards decide whether the two are one person.
+      const answer = await identities.reclaim({ customerId, [kind]: value });
+      if (answer instanceof RingfoldError) throw answer;
+      if (answer.linked.length > 0) remarks.add(LINKED, { lineNumber, customerId });
+      for (const { reason } of answer.refusals)
+        remarks.add(refusedIdentifier(reason), { lineNumber, customerId });
+    }
+  }
+}

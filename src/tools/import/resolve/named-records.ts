@@ -1,0 +1,178 @@
+import type { Identifiers } from '../../../client/people-types.js';
+import { RingfoldError } from '../../../core/errors.js';
+import type { RefusalReason } from '../../../core/people.js';
+import type { StoredStreams } from '../compare/stored-streams.js';
+import type { NumberedAppend } from '../imported-append.js';
+import { recentEntries } from '../recent-entries.js';
+import type { Remarks } from '../report/remarks.js';
+import type { PersonRecord } from './evidence.js';
+import { type Answer, type Identities, removedAtMs } from './identities.js';
+import { refusedIdentifier } from './identity-remarks.js';
+import { type KnownCustomer, storedCustomer } from './known-customer.js';
+import { accountOf, type Person } from './person.js';
+import { isEmail, isGuestId, PHONE_ID, personOf } from './record-facts.js';
+
+const REMEMBERED_MAX = 200_000;
+
+/** A record whose appends have the id of the customer that its identifiers name, or else a provisional id. */
+export interface NamedRecord extends PersonRecord {
+  /** The customer id in the file. */
+  readonly fileId: string;
+  /** The id only stands for a new customer, which gets its real id from the node. */
+  readonly isProvisional: boolean;
+  /** When the person with the file's id was removed; 0 if never. */
+  readonly removedAtMs: number;
+  /** The customer that has the phone number. Empty if it is free. */
+  readonly phoneHolderId: string;
+  /** Why the record names nobody. */
+  readonly failure: RingfoldError | undefined;
+}
+
+/** What the node knows about the ids of a record. Each id is empty if nobody has it. */
+interface Holders {
+  readonly appends: NumberedAppend[];
+  /** Without the identifiers that are junk or blocked. */
+  readonly person: Person;
+  readonly ofId: Answer;
+  readonly ownId: string;
+  readonly byAccount: string;
+  readonly byEmail: string;
+  readonly byPhone: string;
+  readonly refusal: RingfoldError | undefined;
+}
+
+/** Looks up the customers that the ids and identifiers of records name. It stores nothing. */
+export class RecordNames {
+  readonly #identities: Identities;
+  readonly #streams: StoredStreams;
+  readonly #remarks: Remarks;
+  readonly #source: string;
+  /** By customer: the first shop account that the file gives it. */
+  readonly #accounts = recentEntries<string>(REMEMBERED_MAX);
+
+  constructor(identities: Identities, streams: StoredStreams, remarks: Remarks, source: string) {
+    this.#identities = identities;
+    this.#streams = streams;
+    this.#remarks = remarks;
+    this.#source = source;
+  }
+
+  /** @param provisionalIdOf the provisional id of a customer that this import has created */
+  async name(
+    records: readonly NumberedAppend[][],
+    provisionalIdOf: (customerId: string) => string | undefined,
+  ): Promise<NamedRecord[]> {
+    const asked = new Map<string, Promise<Answer>>();
+    const ask = (ids: Identifiers) => {
+      const key = JSON.stringify(ids);
+      if (!asked.has(key)) asked.set(key, this.#identities.ask(ids));
+      return asked.get(key)!;
+    };
+    const all = await Promise.all(records.map((appends) => this.#holdersOf(appends, ask)));
+    const stored = await this.#storedCustomers(all);
+    return all.map((holders) => {
+      const { appends, person, ofId, byPhone, refusal } = holders;
+      const fileId = appends[0]!.customerId;
+      const holderId = this.#holderOf(holders, stored);
+      const madeId = holderId === undefined ? this.#newId(holders, stored) : provisionalIdOf(holderId);
+      const customerId = madeId ?? holderId ?? fileId;
+      if (accountOf(person) !== undefined && !this.#accounts.has(customerId))
+        this.#accounts.set(customerId, person.number);
+      const isNameless = holderId === undefined && madeId === undefined;
+      const failure = ofId instanceof RingfoldError ? ofId : refusal;
+      return {
+        person,
+        fileId,
+        removedAtMs: removedAtMs(ofId),
+        isProvisional: madeId !== undefined,
+        appends: customerId === fileId ? appends : appends.map((append) => ({ ...append, customerId })),
+        phoneHolderId: provisionalIdOf(byPhone) ?? byPhone,
+        failure: isNameless && (isAddress(fileId, person) || failure === ofId) ? failure : undefined,
+      };
+    });
+  }
+
+  /** Whether the shop knows the customer under another account than the record's. */
+  isRival({ customerId, numbers }: Pick<KnownCustomer, 'customerId' | 'numbers'>, person: Person): boolean {
+    if (accountOf(person) === undefined) return false;
+    const all = [...numbers, this.#accounts.get(customerId) ?? []].flat();
+    return all.length > 0 && !all.includes(person.number);
+  }
+
+  async #holdersOf(appends: NumberedAppend[], ask: (ids: Identifiers) => Promise<Answer>): Promise<Holders> {
+    const person = personOf(appends, this.#source);
+    const [ofId, ...others] = await Promise.all([
+      ask({ customerId: appends[0]!.customerId }),
+      ...[accountOf(person), { email: person.email }, { phone: person.phone }].map((ids) =>
+        ids === undefined || Object.values(ids)[0] === '' ? undefined : ask(ids),
+      ),
+    ]);
+    const refusals = others.map((answer) => (answer instanceof RingfoldError ? answer : undefined));
+    const refusal = refusals.find((error) => error !== undefined);
+    if (refusal !== undefined)
+      this.#remarks.add(refusedIdentifier((refusal.details.reason ?? 'junk') as RefusalReason), appends[0]!);
+    const [ownId = '', byAccount = '', byEmail = '', byPhone = ''] = [ofId, ...others].map((answer) =>
+      answer instanceof RingfoldError || answer?.status !== 'found' ? '' : answer.customerId,
+    );
+    const usable = {
+      ...person,
+      ...(refusals[0] && { number: '' }),
+      ...(refusals[1] && { email: '' }),
+      ...(refusals[2] && { phone: '' }),
+    };
+    return { appends, person: usable, ofId, ownId, byAccount, byEmail, byPhone, refusal };
+  }
+
+  /** Reads only the customers whose shop accounts or email addresses matter. */
+  async #storedCustomers(all: readonly Holders[]): Promise<Map<string, KnownCustomer>> {
+    const ids = all.flatMap(({ person, ownId, byEmail, byPhone }) => [
+      ...(accountOf(person) === undefined ? [] : [ownId, byEmail]),
+      person.email === '' ? byPhone : '',
+    ]);
+    const streams = await this.#streams.readIfAllowed(
+      [...new Set(ids)]
+        .filter((id) => id !== '')
+        .map((customerId) => ({ customerId, aggregate: 'customer' })),
+    );
+    const { vendor } = all[0]!.person;
+    return new Map(
+      [...(streams ?? [])].map(([{ customerId }, { events }]) => [
+        customerId,
+        storedCustomer(customerId, events, vendor),
+      ]),
+    );
+  }
+
+  /** The customer with the file's own id comes first, because an earlier import has stored the record there. */
+  #holderOf(holders: Holders, stored: ReadonlyMap<string, KnownCustomer>): string | undefined {
+    const { appends, person, ownId, byAccount, byEmail, byPhone } = holders;
+    const fileId = appends[0]!.customerId;
+    if (!isGuestId(fileId, person)) return ownId || undefined;
+    // The resolver decides on a phone number by the name, unless the number is all that names its holder.
+    const ofPhone = stored.get(byPhone);
+    const isPhoneAlone = person.number === '' && ofPhone?.hasEmail === false && ofPhone.numbers.length === 0;
+    const fits = (id: string) =>
+      id === byAccount || !this.isRival(stored.get(id) ?? { customerId: id, numbers: [] }, person);
+    return [ownId, byAccount, byEmail, person.email === '' && isPhoneAlone ? byPhone : ''].find(
+      (id) => id !== '' && fits(id),
+    );
+  }
+
+  /** Undefined if the file's id is kept, or if nothing names the customer. */
+  #newId({ appends, person }: Holders, stored: ReadonlyMap<string, KnownCustomer>): string | undefined {
+    const fileId = appends[0]!.customerId;
+    const hasAccount = accountOf(person) !== undefined;
+    if (!isAddress(fileId, person)) return hasAccount && !person.isIdChosen ? fileId : undefined;
+    const isUsable = isEmail(fileId) ? person.email !== '' : person.phone !== '';
+    if (isUsable && !this.isRival(stored.get(fileId) ?? { customerId: fileId, numbers: [] }, person))
+      return fileId;
+    if (hasAccount) return `${person.vendor} ${person.number}`;
+    return person.email || person.phone || undefined;
+  }
+}
+
+/** Whether the id is an email address or a phone number, which no new customer may have as its id. */
+function isAddress(customerId: string, { isIdChosen, number, writtenPhone }: Person): boolean {
+  if (isEmail(customerId)) return true;
+  return !isIdChosen && customerId !== number && (PHONE_ID.test(customerId) || customerId === writtenPhone);
+}

@@ -1,0 +1,55 @@
+import type { Remark } from '../../../sources/remark.js';
+import type { NumberedAppend } from '../imported-append.js';
+import type { ImportTally } from '../report/import-tally.js';
+import type { ImportTarget } from '../run-import.js';
+import type { Identities } from './identities.js';
+import { RecordWindows } from './record-windows.js';
+import type { Suppressions } from './suppressions.js';
+
+const NOT_CHECKED: Remark = {
+  code: 'removed-persons-not-checked',
+  text: () =>
+    'The import could not check for data of removed persons. That needs an account with --append customer.',
+};
+
+/** The cluster's first removal of a person may come during the import. */
+const PROBE_INTERVAL_MS = 100;
+
+/** Drops the records of removed persons. It asks about no record while the cluster has never had an identifier. */
+export class SuppressingTarget extends RecordWindows {
+  readonly #identities: Identities;
+  readonly #suppressions: Suppressions;
+  /** Undefined until the node has answered. */
+  #isNeeded: boolean | undefined;
+  #probeAtMs = 0;
+
+  constructor(target: ImportTarget, tally: ImportTally, identities: Identities, suppressions: Suppressions) {
+    super(target, tally);
+    this.#identities = identities;
+    this.#suppressions = suppressions;
+  }
+
+  override add(append: NumberedAppend): Promise<void> | undefined {
+    if (this.#isNeeded) return super.add(append);
+    if (performance.now() < this.#probeAtMs) return this.target.add(append);
+    return this.#probe(append).then(() => (this.#isNeeded ? super.add(append) : this.target.add(append)));
+  }
+
+  async #probe(append: NumberedAppend): Promise<void> {
+    const identities = this.#identities;
+    this.#isNeeded = await (this.#isNeeded === undefined ? identities.existed() : identities.exist());
+    if (identities.isDenied) this.tally.remarks.add(NOT_CHECKED, { ...append, customerId: '' });
+    // An export brings identifiers of its own. Its lines name customers only by id, which their guards cover.
+    const isFinal = identities.isDenied || append.stored !== undefined;
+    this.#probeAtMs = isFinal ? Number.POSITIVE_INFINITY : performance.now() + PROBE_INTERVAL_MS;
+  }
+
+  protected async pass(records: readonly NumberedAppend[][]): Promise<void> {
+    const answers = await this.#suppressions.ask(records);
+    for (const [at, appends] of records.entries()) {
+      if (this.isAfterStop(appends)) return;
+      if (await this.#suppressions.drops(appends, answers[at])) this.tally.suppress(appends);
+      else for (const append of appends) await this.target.add(append);
+    }
+  }
+}

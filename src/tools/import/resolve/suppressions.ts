@@ -1,0 +1,92 @@
+import { RingfoldError } from '../../../core/errors.js';
+import { HIDDEN_ID_PREFIX } from '../../../core/reserved.js';
+import type { Remark } from '../../../sources/remark.js';
+import type { NumberedAppend } from '../imported-append.js';
+import type { ImportTally } from '../report/import-tally.js';
+import { type Answer, type Identities, isUsable, removedAtMs } from './identities.js';
+import { accountOf } from './person.js';
+import { isGuestId, occurrenceOf, personOf } from './record-facts.js';
+
+const IDS_ONLY: Remark = {
+  code: 'removed-persons-by-id-only',
+  text: () =>
+    'The import recognised removed persons only by their customer ids. To recognise their email addresses and ' +
+    'phone numbers, use an account that is not masked.',
+};
+
+/** Decides whether a record belongs to a removed person. */
+export class Suppressions {
+  readonly #identities: Identities;
+  readonly #tally: ImportTally;
+  readonly #source: string;
+  #maySearch = true;
+
+  constructor(identities: Identities, tally: ImportTally, source: string) {
+    this.#identities = identities;
+    this.#tally = tally;
+    this.#source = source;
+  }
+
+  /** Asks about all records at once, and returns an answer for each. */
+  ask(records: readonly (readonly NumberedAppend[])[]): Promise<(Answer | undefined)[]> {
+    const asked = new Map<string, Promise<Answer>>();
+    return Promise.all(
+      records.map((appends) => {
+        const ids = this.#idsOf(appends);
+        if (ids === undefined || this.#identities.isDenied) return undefined;
+        const key = JSON.stringify(ids);
+        if (!asked.has(key)) asked.set(key, this.#ask(ids, appends[0]!));
+        return asked.get(key);
+      }),
+    );
+  }
+
+  /** Undefined for a line of an export that has no personal data. */
+  #idsOf(appends: readonly NumberedAppend[]) {
+    const { customerId, stored, aggregate, events } = appends[0]!;
+    if (stored === undefined) {
+      const person = personOf(appends, this.#source);
+      return { customerId, email: person.email, phone: person.phone, ...accountOf(person) };
+    }
+    // The claim of an identifier and the record of a removal name their customer.
+    if (aggregate === '$claim' || aggregate === '$removal')
+      return { customerId: String(Object(events[0]?.data).customerId) };
+    const hasData = events.length > 0 || stored.values !== undefined;
+    return hasData && !customerId.startsWith(HIDDEN_ID_PREFIX) ? { customerId } : undefined;
+  }
+
+  async #ask(ids: { customerId: string }, append: NumberedAppend): Promise<Answer> {
+    try {
+      if (this.#maySearch) return await this.#identities.ask(ids);
+    } catch (thrown) {
+      if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
+      this.#maySearch = false;
+      this.#tally.remarks.add(IDS_ONLY, append);
+    }
+    return await this.#identities.ask({ customerId: ids.customerId });
+  }
+
+  /** Call it in file order, because a record may let its person begin anew. */
+  async drops(appends: readonly NumberedAppend[], answer: Answer | undefined): Promise<boolean> {
+    if (answer === undefined || removedAtMs(answer) <= (appends[0]!.followsRemovalAtMs ?? 0)) return false;
+    if (await this.#isSuppressed(appends, answer)) return true;
+    for (const append of appends) append.followsRemovalAtMs = removedAtMs(answer);
+    return false;
+  }
+
+  async #isSuppressed(appends: readonly NumberedAppend[], answer: Answer): Promise<boolean> {
+    const sinceMs = removedAtMs(answer);
+    const { customerId, stored } = appends[0]!;
+    // An export may have the events of a person who began anew, whenever they occurred. A value has no time.
+    if (stored !== undefined)
+      return stored.events[0] === undefined ? !isUsable(answer) : stored.events[0].recordedAtMs <= sinceMs;
+    const when = occurrenceOf(appends);
+    if (when.atMs <= sinceMs) return true;
+    if (isUsable(answer)) return false;
+    // Only `identify` lets the person begin anew. Without it, the payment of this order would be dropped later.
+    const person = personOf(appends, this.#source);
+    const ids = { customerId, email: person.email, phone: person.email === '' ? person.phone : '' };
+    const named = this.#maySearch || !this.#identities.isDryRun ? ids : { customerId };
+    return !isUsable(await this.#identities.identify(named, isGuestId(customerId, person), when, customerId));
+  }
+}

@@ -1,0 +1,83 @@
+import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
+import { customerHash } from '../../../core/hash.js';
+import { isReserved } from '../../../core/reserved.js';
+import { removalPositionOf } from '../../../core/stream/removal-guard.js';
+import { groupBy } from '../../../lib/group-by.js';
+import type { Fates } from '../fate.js';
+import { type NumberedAppend, recordOf } from '../imported-append.js';
+import type { ImportTally } from '../report/import-tally.js';
+import type { ImportTarget } from '../run-import.js';
+import { AppendLane } from './append-lane.js';
+import type { AppendWriter } from './append-writer.js';
+
+/** The number of batches in flight at a time. */
+const LANE_COUNT = 8;
+
+/** Errors that every other line would get too. Retryable errors also count: the client has retried long enough. */
+const FATAL_CODES: readonly ErrorCode[] = ['CANCELLED', 'CLOSED', 'STORAGE_FAILED'];
+
+/** Sends the appends of a file, several batches at a time, and counts their outcomes. */
+export class AppendSender implements ImportTarget {
+  readonly #writer: AppendWriter;
+  readonly #tally: ImportTally;
+  readonly #onWritten: ((append: NumberedAppend) => void) | undefined;
+  /** All appends of a customer go through one lane, which keeps their order. */
+  readonly #lanes: readonly AppendLane[];
+
+  constructor(writer: AppendWriter, tally: ImportTally, onWritten?: (append: NumberedAppend) => void) {
+    this.#onWritten = onWritten;
+    this.#writer = writer;
+    this.#tally = tally;
+    this.#lanes = Array.from({ length: LANE_COUNT }, () => new AppendLane((batch) => this.#send(batch)));
+  }
+
+  /** Ignores appends after a line that stops the import. */
+  add(append: NumberedAppend): Promise<void> | undefined {
+    // A removed customer has a hash but may have no id.
+    const hash = append.stored?.customerHash ?? customerHash('', append.customerId);
+    return this.#lanes[hash % LANE_COUNT]!.add(append);
+  }
+
+  /**
+   * Waits for all answers, then writes the corrections that waited for the end of the file.
+   * @throws the error of a failed batch
+   */
+  async end(): Promise<void> {
+    await this.settle();
+    if (this.#tally.stoppedAt === undefined) this.#count(await this.#writer.end());
+  }
+
+  /** Waits until all batches in flight are answered. @throws the error of a failed batch */
+  async settle(): Promise<void> {
+    const ends = await Promise.allSettled(this.#lanes.map((lane) => lane.end()));
+    for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  }
+
+  async #send(batch: readonly NumberedAppend[]): Promise<void> {
+    this.#count(await this.#writer.write(batch));
+  }
+
+  #count(fates: Fates): void {
+    let fatal: RingfoldError | undefined;
+    const suppressed: NumberedAppend[] = [];
+    for (const [append, fate] of fates) {
+      if ((fate === 'written' || fate === 'revived') && !isReserved(append.aggregate))
+        this.#onWritten?.(append);
+      if (!(fate instanceof RingfoldError)) this.#tally.add(fate, append);
+      else if (removalPositionOf(fate) !== undefined) suppressed.push(append);
+      else if (isFatal(fate)) fatal ??= fate;
+      else this.#fail(append, fate);
+    }
+    for (const record of groupBy(suppressed, recordOf).values()) this.#tally.suppress(record);
+    if (fatal !== undefined) throw fatal;
+  }
+
+  #fail({ lineNumber, text, record }: NumberedAppend, error: RingfoldError): void {
+    const goesOn = this.#tally.fail({ lineNumber, text, error, record });
+    if (!goesOn) for (const lane of this.#lanes) lane.endBefore(lineNumber);
+  }
+}
+
+function isFatal(error: RingfoldError): boolean {
+  return error.retryable || FATAL_CODES.includes(error.code);
+}

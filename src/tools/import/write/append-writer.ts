@@ -1,0 +1,209 @@
+import type { AppendItem, AppendOutcome, CallOptions } from '../../../client/types.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { followingId } from '../append-ids.js';
+import { alreadyRecorded } from '../compare/already-recorded.js';
+import { ChangedLines } from '../compare/changed-lines.js';
+import type { Comparison, WritePolicy } from '../compare/comparison.js';
+import { EarlierImports } from '../compare/earlier-imports.js';
+import { question } from '../compare/impossible-revision.js';
+import { ListComparison } from '../compare/lists/list-comparison.js';
+import { UndatedConsents } from '../compare/lists/undated-consents.js';
+import { RemovedStreams } from '../compare/removed-streams.js';
+import { SalesComparison } from '../compare/sales/sales-comparison.js';
+import { StoredStreams } from '../compare/stored-streams.js';
+import type { Fates } from '../fate.js';
+import type { ImportStore } from '../import-store.js';
+import type { NumberedAppend } from '../imported-append.js';
+import type { ImportTally } from '../report/import-tally.js';
+import { GuardedWrites, type PeopleChecks } from './guarded-writes.js';
+import { StoredAppends } from './stored-appends.js';
+import { explained } from './values/explain-refusal.js';
+import { ValueMender } from './values/value-mender.js';
+
+/** How often an append is compared, at most, if other writers keep changing its stream. */
+const COMPARISONS_MAX = 20;
+
+/** Writes appends, and decides what to do with the ones that the store already knows. */
+export class AppendWriter {
+  readonly streams: StoredStreams;
+  readonly #client: ImportStore;
+  readonly #callOptions: CallOptions;
+  readonly #writes: GuardedWrites;
+  readonly #policy: WritePolicy;
+  readonly #mender: ValueMender;
+  readonly #earlierImports: EarlierImports;
+  readonly #removedStreams: RemovedStreams;
+  readonly #changedLines: ChangedLines;
+  readonly #storedAppends: StoredAppends;
+  /** Each comparison gets the appends that the previous one left to send. */
+  readonly #comparisons: readonly Comparison[];
+
+  constructor(
+    client: ImportStore,
+    callOptions: CallOptions,
+    policy: WritePolicy,
+    tally: ImportTally,
+    people?: PeopleChecks,
+  ) {
+    this.#client = client;
+    this.#callOptions = callOptions;
+    this.#policy = policy;
+    this.#writes = new GuardedWrites(client, callOptions, people);
+    this.#storedAppends = new StoredAppends(this.#writes);
+    this.#mender = new ValueMender(client, callOptions);
+    this.#earlierImports = new EarlierImports(client, callOptions);
+    this.#removedStreams = new RemovedStreams(client, callOptions);
+    this.#changedLines = new ChangedLines(client, callOptions, this.#writes, policy.onChange, tally.remarks);
+    this.streams = new StoredStreams(client, callOptions);
+    this.#comparisons = [
+      new UndatedConsents(tally),
+      new ListComparison(client, callOptions, policy, tally),
+      new SalesComparison(client, callOptions, policy, tally.remarks),
+    ];
+  }
+
+  async write(batch: readonly NumberedAppend[]): Promise<Fates> {
+    const fates = await this.#storedAppends.restore(batch);
+    const others = batch.filter(
+      (append) => !fates.has(append) && (append.events.length > 0 || append.row !== undefined),
+    );
+    const restoredNot = [...fates].filter(([, fate]) => fate === 'removed').map(([append]) => append);
+    if (restoredNot.length > 0) await this.#followRemoved(restoredNot, fates);
+    await this.#mender.mend(others);
+    let left: readonly NumberedAppend[] = others;
+    for (let round = 1; left.length > 0; round++)
+      left = await this.#compareAndAppend(left, fates, round < COMPARISONS_MAX);
+    return fates;
+  }
+
+  /** @returns the appends to compare again, because their streams have changed since they were read */
+  async #compareAndAppend(
+    batch: readonly NumberedAppend[],
+    fates: Fates,
+    mayRepeat: boolean,
+  ): Promise<NumberedAppend[]> {
+    const originals = new Map<NumberedAppend, NumberedAppend>();
+    let toSend = batch;
+    for (const comparison of this.#comparisons) {
+      const decisions = await comparison.decide(toSend, this.streams);
+      if (decisions.size === 0) continue;
+      toSend = toSend.flatMap((append) => {
+        const decision = decisions.get(append) ?? [append];
+        if (typeof decision === 'string' || decision instanceof RingfoldError) {
+          fates.set(append, decision);
+          return [];
+        }
+        for (const other of decision)
+          if (other !== append) originals.set(other, originals.get(append) ?? append);
+        return decision;
+      });
+    }
+    if (toSend.length === 0) return [];
+    const overtaken = new Set<NumberedAppend>();
+    for (const [append, fate] of await this.#append(toSend)) {
+      const original = originals.get(append);
+      const code = fate instanceof RingfoldError ? fate.code : undefined;
+      // Another list may have taken a key that was free.
+      const isConflict =
+        code === 'REVISION_CONFLICT' || (code === 'APPEND_ID_REUSED' && original?.row !== undefined);
+      if (isConflict && mayRepeat && original !== undefined && original.expected === undefined)
+        overtaken.add(original);
+      else fates.set(append, fate === 'written' ? (append.writtenAs ?? fate) : fate);
+    }
+    return batch.filter((append) => overtaken.has(append));
+  }
+
+  async #append(batch: readonly NumberedAppend[]): Promise<Fates> {
+    const known = await this.#earlierImports.among(batch);
+    const others = known.size === 0 ? batch : batch.filter((append) => !known.has(append));
+    const outcomes = await this.#writes.append(others, others.map(requestOf));
+    const fates: Fates = new Map();
+    const reused = new Map<NumberedAppend, RingfoldError>();
+    for (const [at, append] of others.entries()) {
+      const outcome = outcomes[at]!;
+      if (countFiltered(append, outcome)) fates.set(append, 'filtered');
+      else if (outcome.ok && !outcome.repeated) {
+        this.streams.recordWritten(append, outcome);
+        // Only a removed stream can begin again at a revision above 0.
+        const isRevived = outcome.beganStream && outcome.firstRevision > 0n;
+        fates.set(append, isRevived && this.#policy.onRemoved !== 'restore' ? 'revived' : 'written');
+      } else if (outcome.ok) known.set(append, outcome.firstRevision);
+      else {
+        fates.set(append, explained(outcome.error, append));
+        if (outcome.error.code === 'APPEND_ID_REUSED') reused.set(append, outcome.error);
+      }
+    }
+    if (reused.size > 0) await this.#compareExported(reused, fates);
+    for (const [append, error] of reused) {
+      if (error.details.firstRevision !== undefined)
+        known.set(append, BigInt(String(error.details.firstRevision)));
+    }
+    if (known.size > 0) await this.#judgeKnown(known, reused, fates);
+    return fates;
+  }
+
+  /** Writes the corrections that waited for the end of the file. */
+  async end(): Promise<Fates> {
+    return await this.#changedLines.correctAll();
+  }
+
+  /** Compares export lines with the stored events, and removes them from `reused`, which is compared by name. */
+  async #compareExported(reused: Map<NumberedAppend, RingfoldError>, fates: Fates): Promise<void> {
+    const exported = [...reused.keys()].filter(({ exportedRevision }) => exportedRevision !== undefined);
+    for (const append of exported) reused.delete(append);
+    for (const append of await alreadyRecorded(this.#client, exported, this.#callOptions)) {
+      fates.set(append, 'repeated');
+    }
+  }
+
+  async #judgeKnown(
+    known: Map<NumberedAppend, bigint>,
+    reused: ReadonlyMap<NumberedAppend, RingfoldError>,
+    fates: Fates,
+  ): Promise<void> {
+    const removed = await this.#removedStreams.among(known);
+    for (const append of removed) known.delete(append);
+    await this.#followRemoved([...removed], fates);
+    await this.#changedLines.compare(known, reused, fates);
+  }
+
+  /**
+   * Checks which removed events were restored later, under an id derived from the original one. Restores the others if
+   * the policy asks for it.
+   */
+  async #followRemoved(removed: readonly NumberedAppend[], fates: Fates): Promise<void> {
+    const isToRestore = this.#policy.onRemoved === 'restore';
+    let left = removed;
+    for (let number = 1; left.length > 0; number++) {
+      const items = left.map((append) => {
+        const appendId = followingId(append.appendId, 'restored', number);
+        return isToRestore ? { ...requestOf(append), appendId } : question(append, appendId);
+      });
+      const outcomes = await this.#writes.append(left, items);
+      const known = new Map<NumberedAppend, bigint>();
+      for (const [at, append] of left.entries()) {
+        const outcome = outcomes[at]!;
+        if (countFiltered(append, outcome)) fates.set(append, 'filtered');
+        else if (outcome.ok && outcome.repeated) known.set(append, outcome.firstRevision);
+        else if (outcome.ok) fates.set(append, 'written');
+        else fates.set(append, isToRestore ? outcome.error : 'removed');
+        if (outcome.ok && !outcome.repeated) this.#removedStreams.forget(append);
+      }
+      // If they were restored and removed again after that, the next id is free.
+      const removedAgain = await this.#removedStreams.among(known);
+      for (const append of known.keys()) if (!removedAgain.has(append)) fates.set(append, 'repeated');
+      left = [...removedAgain];
+    }
+  }
+}
+
+/** Records how many events the model's filters dropped, and returns whether they dropped all. */
+function countFiltered(append: NumberedAppend, outcome: AppendOutcome): boolean {
+  if (!outcome.ok || outcome.filteredEvents === undefined) return false;
+  append.filteredEvents = outcome.filteredEvents;
+  return outcome.filteredEvents === append.events.length;
+}
+
+function requestOf({ customerId, aggregate, appendId, expected, events }: NumberedAppend): AppendItem {
+  return { customerId, aggregate, appendId, expected, events };
+}

@@ -1,0 +1,92 @@
+import type { AppendItem, CallOptions, Client } from '../../../client/types.js';
+import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
+import { customer } from '../../../core/shop/customer.js';
+import type { Session } from '../../terminal/session.js';
+import type { ImportStore } from '../import-store.js';
+import { DryRunStore } from './dry-run-store.js';
+
+const NO_SUCH_REVISION = new RingfoldError('REVISION_CONFLICT', 'the stream has no events');
+
+/** Stands in for the node when a dry run reaches none. It has the built-in model and no customers. */
+const EMPTY_STORE: ImportStore = {
+  appendMany: async (items) =>
+    items.map((item) => ({ ok: false, error: refusalOf(item) ?? NO_SUCH_REVISION })),
+  getMany: async (customerIds) => customerIds.map(() => ({ status: 'not_found', sessionToken: '' })),
+  read: () => Object.assign(nothing(), { lastRevision: undefined }),
+  find: () => Object.assign(nothing(), { toArray: async () => [], nextPageToken: undefined }),
+  subscribe: () => Object.assign(nothing(), { checkpoint: '', close: () => {} }),
+  restore: async () => [],
+  person: async () => undefined,
+};
+
+/** How long a dry run waits for a node, unless `--deadline` is given. */
+const NODE_DEADLINE_MS = 3000;
+const NO_NODE_CODES: readonly ErrorCode[] = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'UNAUTHENTICATED'];
+
+/** Gives an import a store that writes nothing. */
+export class DryRun {
+  /** Why no node is used. The file is then checked as if the store were empty. */
+  #withoutNode: RingfoldError | undefined;
+  #store: DryRunStore | undefined;
+
+  /** As `session.withClient`, but works without a client if no node answers. */
+  async withClient<Result>(session: Session, work: (client?: Client) => Promise<Result>): Promise<Result> {
+    let hasBegun = false;
+    try {
+      return await session.withClient(async (client) => {
+        await probe(client, { deadlineMs: NODE_DEADLINE_MS, ...session.callOptions });
+        hasBegun = true;
+        return await work(client);
+      });
+    } catch (thrown) {
+      const error = RingfoldError.from(thrown);
+      if (hasBegun || !NO_NODE_CODES.includes(error.code)) throw thrown;
+      this.#withoutNode = error;
+      return await work();
+    }
+  }
+
+  storeFor(client: Client | undefined, callOptions: CallOptions): ImportStore {
+    this.#store = new DryRunStore(client ?? EMPTY_STORE, callOptions);
+    return this.#store;
+  }
+
+  get warnings(): string[] {
+    const reason =
+      this.#withoutNode?.code === 'UNAUTHENTICATED' ? 'the node needs a valid token' : 'no node answered';
+    const warnings = [
+      this.#withoutNode !== undefined &&
+        `The file was not compared with a store, because ${reason}. The result holds for an empty store with the built-in model.`,
+      this.#store?.hasForgotten === true &&
+        'The file is too large to compare all of its lines with each other. Lines that repeat much earlier ones were counted as new.',
+    ];
+    return warnings.filter((warning) => warning !== false);
+  }
+}
+
+/** @throws if no node is usable. An account without the right to read can still check appends. */
+async function probe(client: Client, options: CallOptions): Promise<void> {
+  try {
+    const [lookup] = await client.getMany(['dry-run'], options);
+    if (lookup?.status === 'failed') throw lookup.error;
+  } catch (thrown) {
+    if (NO_NODE_CODES.includes(RingfoldError.from(thrown).code)) throw thrown;
+  }
+}
+
+async function* nothing(): AsyncGenerator<never> {}
+
+/** An unknown type that resembles no built-in one may belong to the user's own model. */
+function refusalOf({ aggregate, events }: AppendItem): RingfoldError | undefined {
+  if (aggregate !== 'customer') return undefined;
+  for (const { type, version, data } of [events].flat()) {
+    try {
+      customer.check(type, version, data);
+    } catch (thrown) {
+      const error = RingfoldError.from(thrown);
+      const isTypo = error.code === 'UNKNOWN_EVENT' && error.details.meant !== undefined;
+      if (error.code === 'INVALID_EVENT' || isTypo) return error;
+    }
+  }
+  return undefined;
+}
