@@ -1,14 +1,11 @@
 import type { Command } from 'commander';
 import { RingfoldError } from '../../core/errors.js';
-import { generateShop, type ShopAppend, type ShopPlan } from '../../tools/generate/generate-shop.js';
-import { BATCH_DEADLINE_MS } from '../../tools/import/batch-deadline.js';
-import type { NumberedAppend } from '../../tools/import/imported-append.js';
+import { generateShop, type ShopPlan } from '../../tools/generate/generate-shop.js';
 import { failureError, stopError } from '../../tools/import/report/import-errors.js';
 import { progressNote, summaryJson, summaryText } from '../../tools/import/report/import-summary.js';
-import { ImportTally } from '../../tools/import/report/import-tally.js';
 import { parseCount, parseSeed, parseTime } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
-import { type Progress, startProgress } from '../../tools/terminal/progress.js';
+import { startProgress } from '../../tools/terminal/progress.js';
 import type { Session } from '../../tools/terminal/session.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
@@ -71,60 +68,22 @@ async function printShop(session: Session, plan: ShopPlan): Promise<ExitCode> {
 }
 
 async function sendShop(session: Session, plan: ShopPlan): Promise<ExitCode> {
-  const tally = new ImportTally(false);
+  // Loaded lazily, because printing does not need the import's stages.
+  const { appendShop } = await import('../../tools/generate/append-shop.js');
   const progress = startProgress(session, 'generate', plan.customers);
-  const failure = await sendAll(session, plan, tally, progress).catch((thrown: unknown) => thrown);
+  const { totals, failure } = await appendShop(session, plan, (customers, soFar) =>
+    progress.update(customers, progressNote(soFar)),
+  );
   progress.stop();
   await session.out.line(
     session.settings.json
-      ? JSON.stringify(summaryJson(SHOP_NAME, tally))
-      : summaryText(tally, 'append', session.colours),
+      ? JSON.stringify(summaryJson(SHOP_NAME, totals))
+      : summaryText(totals, 'append', session.colours),
   );
-  if (failure !== undefined) throw failureError(failure, SHOP_NAME, tally, session.stopped);
-  if (tally.stoppedAt !== undefined) throw stopError(tally.stoppedAt, SHOP_NAME, tally);
+  if (failure !== undefined) throw failureError(failure, SHOP_NAME, totals, session.stopped);
+  if (totals.stoppedAt !== undefined) throw stopError(totals.stoppedAt, SHOP_NAME, totals);
   return EXIT.ok;
 }
 
 /** Stands in messages where an import would name its file. */
 const SHOP_NAME = 'generated shop';
-
-async function sendAll(
-  session: Session,
-  plan: ShopPlan,
-  tally: ImportTally,
-  progress: Progress,
-): Promise<void> {
-  const [{ AppendSender }, { AppendWriter }] = await Promise.all([
-    import('../../tools/import/write/append-sender.js'),
-    import('../../tools/import/write/append-writer.js'),
-  ]);
-  const callOptions = { deadlineMs: BATCH_DEADLINE_MS, ...session.callOptions };
-  await session.withClient(async (client) => {
-    const sender = new AppendSender(
-      new AppendWriter(client, callOptions, { onChange: 'fail' }, tally),
-      tally,
-    );
-    let customers = 0;
-    let customerId = '';
-    try {
-      for (const append of generateShop(plan)) {
-        if (tally.stoppedAt !== undefined) break;
-        await sender.add(numbered(append, ++tally.lines));
-        if (append.customerId !== customerId) progress.update(customers++, progressNote(tally));
-        customerId = append.customerId;
-      }
-    } finally {
-      await sender.end();
-    }
-  });
-}
-
-/** The average size of an event on the wire. */
-const EVENT_BYTES = 300;
-
-function numbered(append: ShopAppend, lineNumber: number): NumberedAppend {
-  const { customerId, events } = append;
-  const text = `${customerId}: ${events.map((event) => event.type).join(', ')}`;
-  const sizeBytes = events.length * EVENT_BYTES;
-  return { ...append, aggregate: 'customer', isNamed: false, lineNumber, text, sizeBytes };
-}

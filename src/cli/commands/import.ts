@@ -2,7 +2,8 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type TimeZone, timeZone } from '../../lib/time-zone.js';
 import { DATE_ORDERS, DECIMAL_SIGNS } from '../../sources/notation.js';
 import { IMPORT_FORMATS, ON_CHANGE, ON_OVERLAP, ON_REMOVED } from '../../tools/import/choices.js';
-import type { ImportCommandOptions } from '../../tools/import/import-file.js';
+import type { ImportOptions } from '../../tools/import/import-file.js';
+import { parseTime } from '../../tools/input/arguments.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
 
@@ -28,7 +29,16 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
     .option('--dry-run', 'show the first events and the reconciliation; change nothing')
     .option('--keep-going', 'continue after bad lines and list them at the end')
     .option('--refused <file>', 'like --keep-going; write the bad lines to this file')
-    .option('--source <name>', 'name of the source; identical lines from two sources are separate events', '')
+    .option(
+      '--source <name>',
+      'name of the shop or source; identical lines from two sources are separate events',
+      '',
+    )
+    .option(
+      '--as-of <time>',
+      'when the file was exported; the latest report of an order or payment wins',
+      parseAsOf,
+    )
     .addOption(
       new Option('--on-change <what>', 'what to do if an event differs from the one imported before')
         .choices(ON_CHANGE)
@@ -49,11 +59,19 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
       ).choices(ON_REMOVED),
     )
     .addHelpText('after', EXAMPLES);
-  setAction<ImportCommandOptions, [string]>(command, parts, async (session, options, file) => {
+  setAction<ImportOptions, [string]>(command, parts, async (session, options, file) => {
     // Loaded lazily, because other commands do not need the file readers.
-    const { importFile } = await import('../../tools/import/import-file.js');
-    return await importFile(session, options, file);
+    const { importAndPrint } = await import('../output/print-import.js');
+    return await importAndPrint(session, options, file);
   });
+}
+
+/** A file that is dated in the future would outrank every later report. */
+function parseAsOf(text: string): Date {
+  const asOf = parseTime(text);
+  if (asOf.getTime() > Date.now())
+    throw new InvalidArgumentError('It is in the future. Give the time of the export, with its time zone.');
+  return asOf;
 }
 
 function parseTimeZone(name: string): TimeZone {
@@ -67,6 +85,7 @@ const EXAMPLES = `
 Examples:
   $ ringfold import events.jsonl
   $ ringfold import shopify-orders.csv --dry-run
+  $ ringfold import shopify-orders.csv --as-of 2026-01-31T18:00:00+01:00
   $ ringfold import shopify-customers.csv --identify
   $ ringfold import loans.csv --mapping my-columns.json --on-change correct
   $ ringfold import CDNOW_sample.txt

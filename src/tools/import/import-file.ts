@@ -1,43 +1,34 @@
 import { resolve } from 'node:path';
 import type { Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { printable } from '../../lib/printable.js';
-import { type InputSource, openInput } from '../input/input-source.js';
-import { EXIT, type ExitCode } from '../terminal/exit-codes.js';
-import { startProgress } from '../terminal/progress.js';
-import type { Session } from '../terminal/session.js';
+import type { InputSource } from '../input/input-source.js';
+import { BadLines } from './bad-lines.js';
 import { BATCH_DEADLINE_MS } from './batch-deadline.js';
 import type { ImportFormat, MappingOptions, OnChange, OnOverlap, OnRemoved } from './choices.js';
+import type { WritePolicy } from './compare/comparison.js';
 import { LeftOutOrders } from './compare/sales/left-out-orders.js';
-import { FileNotes } from './read/file-notes.js';
-import { TimeOrder } from './read/time-order.js';
+import type { Connection } from './import-store.js';
+import type { FileNotes } from './read/file-notes.js';
 import { ImportAudience } from './report/import-audience.js';
-import { failureError, foreseenStopError, stopError } from './report/import-errors.js';
-import {
-  previewJson,
-  previewLines,
-  progressNote,
-  summaryJson,
-  summaryText,
-  writeReports,
-} from './report/import-summary.js';
-import { ImportTally } from './report/import-tally.js';
+import { ImportPreview } from './report/import-preview.js';
+import { emptyResults, type ImportTotals, totalsOf } from './report/import-totals.js';
 import { warningsOf } from './report/import-warnings.js';
-import { reconciliationJson, reconciliationLines } from './report/reconciliation.js';
+import type { Reconciliation } from './report/reconciliation.js';
 import { RefusedFile, refusedPathFor } from './report/refused-file.js';
+import { Remarks } from './report/remarks.js';
 import { peopleChecks, peopleTarget } from './resolve/people-target.js';
 import { type ImportParts, runImport } from './run-import.js';
 import { AppendSender } from './write/append-sender.js';
 import { AppendWriter } from './write/append-writer.js';
-
-const PROGRESS_INTERVAL_MS = 200;
+import type { DryRun } from './write/dry-run.js';
 
 /** The options of `ringfold import`. */
-export interface ImportCommandOptions extends MappingOptions {
+export interface ImportOptions extends MappingOptions {
   format?: ImportFormat;
   encoding?: string;
   sheet?: string;
   source: string;
+  asOf?: Date;
   dryRun?: boolean;
   identify?: boolean;
   refused?: string;
@@ -46,97 +37,155 @@ export interface ImportCommandOptions extends MappingOptions {
   onOverlap?: OnOverlap;
 }
 
-type Target = Pick<ImportParts, 'target' | 'leftOutOrders'>;
-
-/** Runs `ringfold import`. */
-export async function importFile(
-  session: Session,
-  options: ImportCommandOptions,
-  file: string,
-): Promise<ExitCode> {
-  const source = await openInput(file, session.terminal.stdin, session.stopped);
-  const notes = new FileNotes();
-  const refused = refusedFile(options, file, notes);
-  const keepGoing = options.keepGoing === true || options.refused !== undefined;
-  const tally = new ImportTally(keepGoing || options.dryRun === true, refused);
-  const times = new TimeOrder(Date.now());
-  const fileOptions = {
-    ...options,
-    input: source.input,
-    fileName: source.name,
-    stopped: session.stopped,
-    keepGoing: keepGoing || options.dryRun === true,
-  };
-  const run = (target: Target) => runImport(fileOptions, { ...target, tally, notes, times });
-  const preview = options.dryRun === true ? await openPreview(tally) : undefined;
-  const stopProgress = showImportProgress(session, source, notes, tally);
-  const audience = new ImportAudience((text) => session.notes.prose(printable(text)));
-  let failure: unknown;
-  try {
-    const work = async (client: Client | undefined) =>
-      run(await targetOf(client, session, options, tally, audience, preview));
-    const outcome = await (preview?.dryRun.withClient(session, work) ?? session.withClient(work));
-    failure = outcome.failure;
-  } finally {
-    stopProgress();
-  }
-  const refusedFailure = await refused?.end().then(() => undefined, RingfoldError.from);
-  const isWhole = failure === undefined && tally.stoppedAt === undefined;
-  const remarks = [...notes.remarks.all, ...tally.remarks.all];
-  const reconciliation = { notes, account: isWhole ? tally.account : undefined, remarks };
-  const warnings = warningsOf({
-    reconciliation,
-    tally,
-    notes,
-    times,
-    refused,
-    refusedFailure,
-    isRemovalExpected: options.onRemoved !== undefined,
-  });
-  warnings.push(...audience.warnings, ...(preview?.dryRun.warnings ?? []));
-  // If the whole file was refused, there is nothing to summarise.
-  const isRefused = failure !== undefined && tally.lines === 0 && !session.stopped.aborted;
-  if (session.settings.json) {
-    const summary = { ...summaryJson(source.name, tally, warnings), ...preview?.json() };
-    await session.out.line(
-      JSON.stringify({
-        ...summary,
-        ...(audience.consumers.length > 0 && { consumers: audience.consumers }),
-        reconciliation: reconciliationJson(reconciliation),
-      }),
-    );
-  } else if (!isRefused) {
-    const summary = preview?.lines() ?? [summaryText(tally, 'line', session.colours)];
-    for (const line of [...summary, ...reconciliationLines(reconciliation)]) await session.out.line(line);
-  }
-  await writeReports(session, source.name, tally);
-  if (!session.settings.json) for (const warning of warnings) await session.notes.prose(printable(warning));
-  if (failure !== undefined) throw failureError(failure, source.name, tally, session.stopped);
-  if (tally.stoppedAt !== undefined) throw stopError(tally.stoppedAt, source.name, tally);
-  if (!keepGoing && tally.firstFailure !== undefined)
-    throw foreseenStopError(tally.firstFailure, source.name);
-  const unexpected = { skip: 0, restore: tally.suppressedEvents, none: tally.removedEvents };
-  const isIncomplete = tally.failed > 0 || unexpected[options.onRemoved ?? 'none'] > 0;
-  return isIncomplete ? EXIT.failed : EXIT.ok;
+/** How an import ended. */
+export interface ImportReport {
+  readonly totals: ImportTotals;
+  readonly reconciliation: Reconciliation;
+  readonly warnings: readonly string[];
+  readonly badLines: BadLines;
+  /** The consumers that receive the imported events. */
+  readonly consumers: ImportAudience['consumers'];
+  /** What a dry run would have written. */
+  readonly preview: ImportPreview | undefined;
+  /** What ended the import early, other than a bad line. */
+  readonly failure: unknown;
 }
 
-/** Loads the code for a dry run only when it is needed. */
-async function openPreview(tally: ImportTally) {
-  const [{ DryRun }, { ImportPreview }] = await Promise.all([
-    import('./write/dry-run.js'),
-    import('./report/import-preview.js'),
-  ]);
-  const events = new ImportPreview();
-  return {
-    dryRun: new DryRun(),
-    events,
-    json: () => previewJson(events),
-    lines: () => previewLines(events, tally),
-  };
+/** Connects the stages for one file: read, resolve, compare, write and report. */
+export class FileImport {
+  readonly #connection: Connection;
+  readonly #source: InputSource;
+  readonly #options: ImportOptions;
+  readonly #results = emptyResults();
+  readonly #badLines: BadLines;
+  readonly #refused: RefusedFile | undefined;
+  readonly #preview: ImportPreview | undefined;
+  readonly #startedAtMs = performance.now();
+
+  /** @param file the path of the source, or `-` */
+  constructor(connection: Connection, file: string, source: InputSource, options: ImportOptions) {
+    const { notes, account } = this.#results.read;
+    const isDryRun = options.dryRun === true;
+    this.#connection = connection;
+    this.#source = source;
+    this.#options = options;
+    this.#preview = isDryRun ? new ImportPreview() : undefined;
+    this.#refused = refusedFile(options, file, notes);
+    this.#badLines = new BadLines(keepsGoing(options) || isDryRun, ({ record, text, isPartial }) => {
+      account.refuse(record);
+      if (isPartial !== true) this.#refused?.add(text);
+    });
+  }
+
+  get totals(): ImportTotals {
+    return totalsOf(this.#results, this.#badLines, performance.now() - this.#startedAtMs);
+  }
+
+  /**
+   * The share of the bytes read that is imported, or undefined before the first record. Tables are read far ahead,
+   * and thousands of events wait for the node.
+   */
+  get importedShare(): number | undefined {
+    const { lines, notes, account } = this.#results.read;
+    if (account.rowsRead === 0) return undefined;
+    const {
+      doneEvents,
+      filteredEvents,
+      correctedEvents,
+      changedEvents,
+      removedEvents,
+      skippedEvents,
+      failed,
+    } = this.totals;
+    const answered =
+      doneEvents + filteredEvents + correctedEvents + changedEvents + removedEvents + skippedEvents + failed;
+    return (
+      Math.min(lines / Math.max(notes.linesRead, 1), 1) *
+      Math.min((answered + 1) / (account.eventsRead + 1), 1)
+    );
+  }
+
+  /** @param announce receives what the user should know before events are written */
+  async run(announce: (text: string) => Promise<void>): Promise<ImportReport> {
+    const audience = new ImportAudience(announce);
+    // The code of a dry run is loaded only when it is needed.
+    const dryRun =
+      this.#options.dryRun === true ? new (await import('./write/dry-run.js')).DryRun() : undefined;
+    const fileOptions = {
+      ...this.#options,
+      input: this.#source.input,
+      fileName: this.#source.name,
+      stopped: this.#connection.stopped,
+      keepGoing: this.#badLines.keepsGoing,
+    };
+    const work = (client?: Client) => runImport(fileOptions, this.#stages(client, audience, dryRun));
+    const { failure } = await (dryRun?.withClient(this.#connection, work) ??
+      this.#connection.withClient(work));
+    const reconciliation = this.#reconciliation(
+      failure === undefined && this.#badLines.stoppedAt === undefined,
+    );
+    const warnings = warningsOf({
+      reconciliation,
+      results: this.#results,
+      refused: this.#refused,
+      refusedFailure: await this.#refused?.end().then(() => undefined, RingfoldError.from),
+      isRemovalExpected: this.#options.onRemoved !== undefined,
+    });
+    return {
+      totals: this.totals,
+      reconciliation,
+      warnings: [...warnings, ...audience.warnings, ...(dryRun?.warnings ?? [])],
+      badLines: this.#badLines,
+      consumers: audience.consumers,
+      preview: this.#preview,
+      failure,
+    };
+  }
+
+  /** @param client undefined in a dry run that reaches no node */
+  #stages(client: Client | undefined, audience: ImportAudience, dryRun: DryRun | undefined): ImportParts {
+    const options = this.#options;
+    const badLines = this.#badLines;
+    const { read, resolved, compared, written } = this.#results;
+    const callOptions = { deadlineMs: BATCH_DEADLINE_MS, ...this.#connection.callOptions };
+    const store = dryRun?.storeFor(client, callOptions) ?? client!;
+    const announced = client ? audience.around(store, client, callOptions) : store;
+    const people = client && peopleChecks(client, callOptions, resolved, options);
+    const writer = new AppendWriter(announced, callOptions, policyOf(options), compared, people);
+    const sender = new AppendSender(writer, written, badLines, (append) => this.#preview?.add(append));
+    const { streams } = writer;
+    const output = { result: resolved, badLines };
+    return {
+      read,
+      badLines,
+      target: peopleTarget(sender, { client, people, callOptions, streams, output }, options),
+      leftOutOrders: new LeftOutOrders(store, callOptions, streams, compared.remarks),
+    };
+  }
+
+  #reconciliation(isWhole: boolean): Reconciliation {
+    const { read, resolved, compared, written } = this.#results;
+    const { notes, account } = read;
+    const laterRemarks = Remarks.merged([resolved.remarks, compared.remarks, written.remarks]);
+    return {
+      notes,
+      account: isWhole ? account : undefined,
+      remarks: [...notes.remarks.all, ...laterRemarks],
+    };
+  }
+}
+
+/** Whether the user has asked to continue after bad lines. */
+export function keepsGoing({ keepGoing, refused }: ImportOptions): boolean {
+  return keepGoing === true || refused !== undefined;
+}
+
+function policyOf({ source, asOf, onChange, onRemoved, onOverlap }: ImportOptions): WritePolicy {
+  return { shop: source, asOfMs: asOf?.getTime(), onChange, onRemoved, onOverlap };
 }
 
 /** Bad lines are saved beside the file, unless the user names another path. */
-function refusedFile(options: ImportCommandOptions, file: string, notes: FileNotes): RefusedFile | undefined {
+function refusedFile(options: ImportOptions, file: string, notes: FileNotes): RefusedFile | undefined {
   if (options.dryRun === true) return undefined;
   const beside = options.keepGoing === true && file !== '-' ? refusedPathFor(file) : undefined;
   const path = options.refused ?? beside;
@@ -145,62 +194,4 @@ function refusedFile(options: ImportCommandOptions, file: string, notes: FileNot
     throw new RingfoldError('INVALID_ARGUMENT', message);
   }
   return path === undefined ? undefined : new RefusedFile(path, notes);
-}
-
-async function targetOf(
-  /** Undefined in a dry run that reaches no node. */
-  client: Client | undefined,
-  session: Session,
-  options: ImportCommandOptions,
-  tally: ImportTally,
-  audience: ImportAudience,
-  preview: Awaited<ReturnType<typeof openPreview>> | undefined,
-): Promise<Target> {
-  const { onChange, onRemoved, onOverlap } = options;
-  const callOptions = { deadlineMs: BATCH_DEADLINE_MS, ...session.callOptions };
-  const store = preview?.dryRun.storeFor(client, callOptions) ?? client!;
-  const announced = client ? audience.around(store, client, callOptions) : store;
-  const people = client && peopleChecks(client, callOptions, tally, options);
-  const writer = new AppendWriter(announced, callOptions, { onChange, onRemoved, onOverlap }, tally, people);
-  const sender = new AppendSender(writer, tally, (append) => preview?.events.add(append));
-  const target = peopleTarget(
-    sender,
-    { client, people, callOptions, streams: writer.streams, tally },
-    options,
-  );
-  return { target, leftOutOrders: new LeftOutOrders(store, callOptions, writer.streams, tally.remarks) };
-}
-
-/**
- * Shows the progress of an import. The bytes read would overstate it: tables are read far ahead, and thousands of
- * events wait for the node.
- * @returns a function that stops the display
- */
-function showImportProgress(
-  session: Session,
-  source: InputSource,
-  notes: FileNotes,
-  tally: ImportTally,
-): () => void {
-  const progress = startProgress(session, 'import', source.sizeBytes);
-  const timer = setInterval(() => {
-    if (tally.account.rowsRead === 0) {
-      progress.update(0, `reading, ${(source.bytesRead() / 2 ** 20).toFixed(1)} MiB so far`);
-      return;
-    }
-    const share = Math.min(tally.lines / Math.max(notes.linesRead, 1), 1);
-    progress.update(source.bytesRead() * share * answeredShare(tally), progressNote(tally));
-  }, PROGRESS_INTERVAL_MS);
-  return () => {
-    clearInterval(timer);
-    progress.stop();
-  };
-}
-
-function answeredShare(tally: ImportTally): number {
-  const { doneEvents, filteredEvents, correctedEvents, changedEvents, removedEvents, skippedEvents, failed } =
-    tally;
-  const answered =
-    doneEvents + filteredEvents + correctedEvents + changedEvents + removedEvents + skippedEvents + failed;
-  return Math.min((answered + 1) / (tally.account.eventsRead + 1), 1);
 }

@@ -5,7 +5,7 @@ import type { Movement } from './report/money-sums.js';
 import type { Person } from './resolve/person.js';
 
 /** The append that one line, or several export lines, ask for. */
-export interface ImportedAppend extends AppendItem {
+export interface ImportedAppend extends Pick<AppendItem, 'customerId' | 'expected'> {
   aggregate: string;
   appendId: string;
   events: NewEvent[];
@@ -32,7 +32,7 @@ export interface ImportedAppend extends AppendItem {
   sizeBytes: number;
 }
 
-/** The rows of a table that produced one or more appends. Those appends share this object. */
+/** The line, or the rows of a table, that produced one or more appends. Those appends share this object. */
 export interface SourceRecord {
   readonly rowCount: number;
   /** The money that it has added to the file's sums. It is subtracted if the store refuses the record. */
@@ -45,25 +45,17 @@ export interface NumberedAppend extends ImportedAppend {
   lineNumber: number;
   /** Its lines, which are shown and saved if the node refuses it. */
   text: string;
-  /** Undefined when the append is a row of its own. */
-  record?: SourceRecord;
+  record: SourceRecord;
   /** An earlier row of the file produced an event with the same key. */
-  isRepeatInFile?: boolean;
+  isRepeatInFile: boolean;
   /** Describes how its values were converted to fit the model. Undefined if they were not. */
   mending?: string;
-  /** How many of its events the model's filters dropped. */
-  filteredEvents?: number;
-  /** Its person was removed at this time, and the import has found that it may be stored all the same. */
-  followsRemovalAtMs?: number | undefined;
-  /** With `--identify`: gives the customer its identifiers again after a removal, unless its person is suppressed. */
-  identifyAgain?: () => Promise<'identified' | 'suppressed'>;
   /** How it is counted once it is written; default `written`. */
   writtenAs?: 'corrected';
 }
 
-/** Returns an object that the appends of one record share. */
-export function recordOf(append: NumberedAppend): object {
-  return append.person ?? append.record ?? append;
+export function recordOf(append: NumberedAppend): SourceRecord {
+  return append.record;
 }
 
 /** @throws BadLine */

@@ -1,9 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { progressNote } from '../../../src/tools/import/report/import-summary.js';
-import { ImportTally } from '../../../src/tools/import/report/import-tally.js';
 import { run } from '../../support/command-line.js';
 import { FakeClient } from '../../support/fake-client.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -56,9 +55,19 @@ describe('ringfold import', () => {
   });
 
   it('writes a rate of one event in the singular', () => {
-    const tally = new ImportTally(false);
-    vi.spyOn(tally, 'eventsPerSecond', 'get').mockReturnValue(1.2);
-    expect(progressNote(tally)).toBe('0 events  1 event/s');
+    expect(progressNote({ doneEvents: 0, failed: 0, eventsPerSecond: 1.2 })).toBe('0 events  1 event/s');
+  });
+
+  it.each([
+    ['2999-01-01', 'in the future'],
+    ['2025-01-31T10:00', 'zone'],
+  ])('refuses --as-of %s', async (asOf, reason) => {
+    const client = new FakeClient();
+    const { exitCode, stderr } = await importing(file([line(1, 1)]), client, '--as-of', asOf);
+    expect(exitCode).toBe(2);
+    expect(stderr.replace(/\s+/g, ' ')).toMatch(new RegExp(`--as-of.*${reason}`));
+    expect(client.log).toEqual([]);
+    expect((await importing(file([line(1, 1)]), client, '--as-of', '2025-01-31')).exitCode).toBe(0);
   });
 
   it('keeps the order of each customer over many batches, with several under way', async () => {

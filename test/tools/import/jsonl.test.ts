@@ -142,7 +142,7 @@ describe('the lines of an export', () => {
       recordedAt: '2026-01-01T00:00:00.000Z',
       ...more,
     };
-    return { ...parse(value), lineNumber: number, text: '' };
+    return { ...parse(value), lineNumber: number, text: '', record: { rowCount: 1 }, isRepeatInFile: false };
   };
   const group = (lines: readonly NumberedAppend[]) => {
     const grouper = new AppendGrouper();

@@ -4,6 +4,10 @@ import type { NumberedAppend } from '../imported-append.js';
 import type { StoredStreams } from './stored-streams.js';
 
 export interface WritePolicy {
+  /** The shop that the file comes from (`--source`), or empty. */
+  shop: string;
+  /** When the file was exported (`--as-of`). Undefined for an undated file. */
+  asOfMs?: number;
   onChange: OnChange;
   /** If undefined, the events are skipped and a warning says how to restore them. */
   onRemoved?: OnRemoved;

@@ -8,7 +8,7 @@ import { EVENT_INPUT, EVENT_INPUT_SHAPE, firstIssue, newEventOf } from '../../in
 import type { AppendIds } from '../append-ids.js';
 import { canonicalJson } from '../canonical-json.js';
 import type { ImportedAppend, LineParser } from '../imported-append.js';
-import { storedAppend } from '../write/stored-appends.js';
+import { storedAppend } from './export-line.js';
 import { foreignJsonReason } from './foreign-json.js';
 import { parseRecord } from './json-record.js';
 import { plainLine, withPlainTimes } from './plain-line.js';

@@ -89,7 +89,7 @@ function readLine(parse: LineParser, line: Line): NumberedAppend | RefusedLine {
   const text = onOneLine(line.text);
   try {
     if (problem !== undefined) throw new BadLine(problem);
-    return Object.assign(parse(text), { lineNumber, text });
+    return Object.assign(parse(text), { lineNumber, text, record: { rowCount: 1 }, isRepeatInFile: false });
   } catch (thrown) {
     if (!(thrown instanceof BadLine)) throw thrown;
     const incomplete = terminated

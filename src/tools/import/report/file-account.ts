@@ -41,9 +41,8 @@ export class FileAccount {
     );
   }
 
-  /** Counts an append, and sets its `record` and `isRepeatInFile`. The appends of one record follow each other. */
+  /** Counts an append, and sets its `isRepeatInFile`. The appends of one record follow each other. */
   use(append: NumberedAppend): void {
-    append.record ??= { rowCount: 1 };
     const { record, customerId, lineNumber } = append;
     if (record !== this.#last) this.rowsRead += record.rowCount;
     this.#last = record;
@@ -73,16 +72,11 @@ export class FileAccount {
     this.rowsRead += record.rowCount;
   }
 
-  /**
-   * Counts a record's rows as bad, once, however many of its events are refused.
-   * @returns false if they were already counted
-   */
-  refuse(record: SourceRecord = { rowCount: 1 }): boolean {
-    if (this.#refused.has(record)) return false;
+  /** Counts a record's rows as bad, and takes its money out of the sums. Call it once for a record. */
+  refuse(record: SourceRecord): void {
     this.#refused.add(record);
     this.rowsBad += record.rowCount;
     for (const movement of record.movements ?? []) this.sums.addMovement(movement, -1n);
-    return true;
   }
 
   /** Returns warnings about sums that cannot be right. Call it at the end of the file. */

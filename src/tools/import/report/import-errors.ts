@@ -1,20 +1,21 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { fileError } from '../../input/text-file.js';
-import type { BadLineReport, ImportTally } from './import-tally.js';
+import type { BadLineReport } from '../bad-lines.js';
+import type { ImportTotals } from './import-totals.js';
 
 const AGAIN = 'import the file again: nothing is stored twice.';
 
 /** The import stopped at a bad line. */
-export function stopError(stoppedAt: BadLineReport, fileName: string, tally: ImportTally): RingfoldError {
+export function stopError(stoppedAt: BadLineReport, fileName: string, totals: ImportTotals): RingfoldError {
   const { lineNumber, error, text } = stoppedAt;
-  const message = `${fileName} line ${lineNumber}: ${error.message}\n${text}\n${outcomeBefore(stoppedAt, tally)}`;
+  const message = `${fileName} line ${lineNumber}: ${error.message}\n${text}\n${outcomeBefore(stoppedAt, totals)}`;
   const details = { ...error.details, file: fileName, line: lineNumber };
   return new RingfoldError(error.code, message, { details, cause: error });
 }
 
-function outcomeBefore({ lineNumber, error }: BadLineReport, tally: ImportTally): string {
-  if (tally.doneEvents + tally.correctedEvents === 0) return 'Nothing was imported.';
-  const after = tally.lines > lineNumber ? `, and perhaps some after it (up to ${tally.lines})` : '';
+function outcomeBefore({ lineNumber, error }: BadLineReport, totals: ImportTotals): string {
+  if (totals.doneEvents + totals.correctedEvents === 0) return 'Nothing was imported.';
+  const after = totals.lines > lineNumber ? `, and perhaps some after it (up to ${totals.lines})` : '';
   const remedy = error.code === 'APPEND_ID_REUSED' ? 'Settle the conflict' : 'Correct the line';
   return `The lines before it were imported${after}. ${remedy} and ${AGAIN}`;
 }
@@ -32,13 +33,13 @@ export function foreseenStopError({ lineNumber, error }: BadLineReport, fileName
 export function failureError(
   failure: unknown,
   fileName: string,
-  tally: ImportTally,
+  totals: ImportTotals,
   stopped: AbortSignal,
 ): RingfoldError {
   if (stopped.aborted) return new RingfoldError('CANCELLED', `the import of ${fileName} was interrupted`);
   const { code, message, details, retryAfterMs } = RingfoldError.from(fileError(fileName, failure));
   // A failure before the first line means that the file itself is wrong.
   const advice =
-    tally.lines === 0 ? '' : `\nThe import of ${fileName} is not complete. To continue, ${AGAIN}`;
+    totals.lines === 0 ? '' : `\nThe import of ${fileName} is not complete. To continue, ${AGAIN}`;
   return new RingfoldError(code, `${message}${advice}`, { details, retryAfterMs, cause: failure });
 }

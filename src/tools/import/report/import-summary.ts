@@ -1,50 +1,55 @@
 import type { Colors } from 'picocolors/types.js';
 import { moneyText } from '../../../lib/money.js';
 import { counted, printable } from '../../../lib/printable.js';
-import type { Session } from '../../terminal/session.js';
 import type { ImportPreview } from './import-preview.js';
-import type { ImportTally } from './import-tally.js';
+import type { ImportTotals } from './import-totals.js';
 
 /** The text beside the progress bar. */
-export function progressNote(tally: ImportTally): string {
-  const events = counted(tally.doneEvents, 'event');
-  const failed = tally.failed > 0 ? `  ${tally.failed} failed` : '';
-  return `${events}  ${rate(tally)}${failed}`;
+export function progressNote(
+  totals: Pick<ImportTotals, 'doneEvents' | 'failed' | 'eventsPerSecond'>,
+): string {
+  const events = counted(totals.doneEvents, 'event');
+  const failed = totals.failed > 0 ? `  ${totals.failed} failed` : '';
+  return `${events}  ${rate(totals)}${failed}`;
 }
 
-/** @param unit the word for what `tally.lines` counts */
-export function summaryText(tally: ImportTally, unit: string, colours: Colors): string {
+/** @param unit the word for what `totals.lines` counts */
+export function summaryText(totals: ImportTotals, unit: string, colours: Colors): string {
   const { lines, events, repeatedEvents, correctedEvents, changedEvents, removedEvents, failed, seconds } =
-    tally;
+    totals;
   const parts = [
     counted(lines, unit),
     colours.green(`${counted(events, 'event')} imported`),
-    tally.identityEvents > 0 &&
-      `${counted(tally.identityEvents, 'event')} of identifiers, links and segments`,
+    totals.identityEvents > 0 &&
+      `${counted(totals.identityEvents, 'event')} of identifiers, links and segments`,
     repeatedEvents > 0 && `${counted(repeatedEvents, 'event')} already stored`,
-    tally.repeatsInFile > 0 && `${counted(tally.repeatsInFile, 'repeat')} in the file`,
-    tally.skippedEvents > 0 && `${counted(tally.skippedEvents, 'event')} skipped`,
-    tally.filteredEvents > 0 && `${counted(tally.filteredEvents, 'event')} filtered out`,
+    totals.repeatsInFile > 0 && `${counted(totals.repeatsInFile, 'repeat')} in the file`,
+    totals.skippedEvents > 0 && `${counted(totals.skippedEvents, 'event')} skipped`,
+    totals.filteredEvents > 0 && `${counted(totals.filteredEvents, 'event')} filtered out`,
     correctedEvents > 0 && `${counted(correctedEvents, 'event')} corrected`,
     changedEvents > 0 && `${counted(changedEvents, 'event')} changed, but kept as stored`,
     removedEvents > 0 && colours.red(`${counted(removedEvents, 'event')} of removed customers skipped`),
     failed > 0 && colours.red(counted(failed, `bad ${unit}`)),
-    colours.dim(`${seconds.toFixed(1)} s, ${rate(tally)}`),
+    colours.dim(`${seconds.toFixed(1)} s, ${rate(totals)}`),
   ];
   return parts.filter(Boolean).join(', ');
 }
 
-export function summaryJson(fileName: string, tally: ImportTally, warnings: readonly string[] = []): object {
-  const { lines, events, repeatedEvents, failed, seconds, eventsPerSecond, stoppedAt } = tally;
-  const { correctedEvents, changedEvents, removedEvents, filteredEvents } = tally;
+export function summaryJson(
+  fileName: string,
+  totals: ImportTotals,
+  warnings: readonly string[] = [],
+): object {
+  const { lines, events, repeatedEvents, failed, seconds, eventsPerSecond, stoppedAt } = totals;
+  const { correctedEvents, changedEvents, removedEvents, filteredEvents } = totals;
   return {
     file: fileName,
     lines,
     events,
     repeatedEvents,
-    ...(tally.identityEvents > 0 && { identityEvents: tally.identityEvents }),
-    ...(tally.repeatsInFile > 0 && { repeatsInFile: tally.repeatsInFile }),
-    ...(tally.skippedEvents > 0 && { skippedEvents: tally.skippedEvents }),
+    ...(totals.identityEvents > 0 && { identityEvents: totals.identityEvents }),
+    ...(totals.repeatsInFile > 0 && { repeatsInFile: totals.repeatsInFile }),
+    ...(totals.skippedEvents > 0 && { skippedEvents: totals.skippedEvents }),
     ...(filteredEvents > 0 && { filteredEvents }),
     ...(correctedEvents > 0 && { correctedEvents }),
     ...(changedEvents > 0 && { changedEvents }),
@@ -57,30 +62,8 @@ export function summaryJson(fileName: string, tally: ImportTally, warnings: read
   };
 }
 
-/** Prints the reason and the beginning of each bad line. */
-export async function writeReports(session: Session, fileName: string, tally: ImportTally): Promise<void> {
-  const { reports, failed } = tally;
-  const { notes, settings } = session;
-  for (const { lineNumber, error, text } of reports) {
-    const { code, message } = error;
-    if (settings.json)
-      await notes.line(
-        JSON.stringify({ badLine: { file: fileName, line: lineNumber, code, message, text } }),
-      );
-    else
-      await notes.prose(
-        `${fileName} line ${lineNumber}: ${printable(message)} (${code})\n  ${printable(text)}`,
-      );
-  }
-  // A line has one report for each of its refused events.
-  const more = failed - new Set(reports.map(({ lineNumber }) => lineNumber)).size;
-  if (reports.length > 0 && more > 0 && !settings.json) {
-    await notes.line(`… and ${counted(more, 'more bad line')}`);
-  }
-}
-
-function rate(tally: ImportTally): string {
-  return `${counted(Math.round(tally.eventsPerSecond), 'event')}/s`;
+function rate(totals: Pick<ImportTotals, 'eventsPerSecond'>): string {
+  return `${counted(Math.round(totals.eventsPerSecond), 'event')}/s`;
 }
 
 /** The fields that a dry run adds to the summary of an import. */
@@ -91,9 +74,9 @@ export function previewJson({ customers, counts, sums, firstEvents }: ImportPrev
 /** Shows what an import would do. */
 export function previewLines(
   { firstEvents, customers, counts, sums }: ImportPreview,
-  tally: ImportTally,
+  totals: ImportTotals,
 ): string[] {
-  const { lines, events, failed } = tally;
+  const { lines, events, failed } = totals;
   const shown = firstEvents.map(
     ({ customerId, type, occurredAt, data }) =>
       `${customerId}  ${occurredAt ?? 'now'}  ${type}  ${JSON.stringify(data)}`,
@@ -107,12 +90,12 @@ export function previewLines(
     shown.push([type, counted(count, 'event'), ...amounts].join('  '));
   }
   const others: [number, string][] = [
-    [tally.identityEvents, 'of identifiers, links and segments'],
-    [tally.repeatedEvents, 'already stored'],
-    [tally.skippedEvents, 'to skip'],
-    [tally.correctedEvents, 'to correct'],
-    [tally.changedEvents, 'changed, but kept as stored'],
-    [tally.removedEvents, 'of removed customers'],
+    [totals.identityEvents, 'of identifiers, links and segments'],
+    [totals.repeatedEvents, 'already stored'],
+    [totals.skippedEvents, 'to skip'],
+    [totals.correctedEvents, 'to correct'],
+    [totals.changedEvents, 'changed, but kept as stored'],
+    [totals.removedEvents, 'of removed customers'],
   ];
   const parts = [
     counted(lines, 'line'),

@@ -1,17 +1,13 @@
 import type { RingfoldError } from '../../../core/errors.js';
 import { counted } from '../../../lib/printable.js';
 import { shorten } from '../../../lib/shorten.js';
-import type { FileNotes } from '../read/file-notes.js';
-import type { TimeOrder } from '../read/time-order.js';
-import type { ImportTally } from './import-tally.js';
+import type { StageResults } from './import-totals.js';
 import { type Reconciliation, remarkText } from './reconciliation.js';
 import type { RefusedFile } from './refused-file.js';
 
 interface Imported {
   reconciliation: Reconciliation;
-  tally: ImportTally;
-  notes: FileNotes;
-  times: TimeOrder;
+  results: StageResults;
   refused: RefusedFile | undefined;
   /** Why the refused lines could not be saved. */
   refusedFailure: RingfoldError | undefined;
@@ -22,17 +18,18 @@ interface Imported {
 /** Returns the warnings of an import. Each says what was done and how to change it. */
 export function warningsOf({
   reconciliation: { account, remarks },
-  tally,
-  notes,
-  times,
+  results: { read, compared, written },
   refused,
   refusedFailure,
   isRemovalExpected,
 }: Imported): string[] {
+  const { notes, times } = read;
   const { otherSheets, legacyLine, assumedZone } = notes;
   const { backwards, backwardsCount, future, futureCount } = times;
-  const { mended, mendedEvents, removedCustomers, revivedCustomers } = tally;
-  const removedEvents = tally.removedEvents - tally.suppressedEvents;
+  const { fates, removedCustomers, revivedCustomers } = written;
+  const mended = compared.unsent.firstMended ?? fates.firstMended;
+  const mendedEvents = compared.unsent.mendedCount + fates.mendedCount;
+  const removedEvents = fates.of('removed');
   const warnings: (string | false | undefined)[] = [
     ...(account?.impossibilities() ?? []),
     account?.rowsUsed === 0 &&

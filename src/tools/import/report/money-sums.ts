@@ -54,9 +54,18 @@ export class MoneySums {
   }
 
   addMovement({ kind, amountMinor, currency }: Movement, sign: 1n | -1n): void {
+    this.#of(currency)[kind] += sign * BigInt(amountMinor);
+  }
+
+  addSums(other: MoneySums): void {
+    for (const [currency, sums] of other.#sums)
+      for (const kind of MONEY_KINDS) this.#of(currency)[kind] += sums[kind];
+  }
+
+  #of(currency: string): Sums {
     const sums = this.#sums.get(currency) ?? { placed: 0n, cancelled: 0n, paid: 0n, refunded: 0n };
-    sums[kind] += sign * BigInt(amountMinor);
     this.#sums.set(currency, sums);
+    return sums;
   }
 
   get byCurrency(): [currency: string, sums: Sums][] {

@@ -2,7 +2,6 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { AtomicFile } from '../../atomic-file.js';
-import type { SourceRecord } from '../imported-append.js';
 import type { FileNotes } from '../read/file-notes.js';
 
 const NAMES_TRIED_MAX = 1000;
@@ -18,7 +17,6 @@ export class RefusedFile {
   readonly path: string;
   lineCount = 0;
   readonly #notes: FileNotes;
-  readonly #written = new WeakSet<SourceRecord>();
   #file: Promise<AtomicFile> | undefined;
   /** The chain of writes, in the order of `add`. */
   #writing: Promise<void> = Promise.resolve();
@@ -29,10 +27,7 @@ export class RefusedFile {
     this.#notes = notes;
   }
 
-  /** Writes a record only once, even if several of its events are refused. */
-  add(text: string, record: SourceRecord = { rowCount: 1 }): void {
-    if (this.#written.has(record)) return;
-    this.#written.add(record);
+  add(text: string): void {
     const { header } = this.#notes;
     const isFirst = this.lineCount++ === 0;
     this.#file ??= AtomicFile.create(this.path);

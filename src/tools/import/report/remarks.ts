@@ -20,21 +20,30 @@ export class Remarks {
     { lineNumber, customerId }: Pick<NumberedAppend, 'lineNumber' | 'customerId'>,
     events: readonly MoneyEvent[] = [],
   ): void {
-    const before = this.#byCode.get(remark.code);
-    const counted = {
+    this.#count(remark, 1, lineNumber, customerId).add(events);
+  }
+
+  /** Adds up the remarks of several stages. */
+  static merged(parts: readonly Remarks[]): CountedRemark[] {
+    const merged = new Remarks();
+    for (const { remark, count, firstLine, firstCustomerId, sums } of parts.flatMap((part) => part.all))
+      merged.#count(remark, count, firstLine, firstCustomerId).addSums(sums);
+    return merged.all;
+  }
+
+  #count(remark: Remark, count: number, firstLine: number, firstCustomerId: string): MoneySums {
+    const counted = this.#byCode.get(remark.code) ?? {
       remark,
       count: 0,
       sums: new MoneySums(),
-      firstLine: lineNumber,
-      firstCustomerId: customerId,
-      ...before,
+      firstLine,
+      firstCustomerId,
     };
     // Batches are answered in any order.
-    if (lineNumber < counted.firstLine)
-      Object.assign(counted, { firstLine: lineNumber, firstCustomerId: customerId });
-    counted.count++;
-    counted.sums.add(events);
+    if (firstLine < counted.firstLine) Object.assign(counted, { firstLine, firstCustomerId });
+    counted.count += count;
     this.#byCode.set(remark.code, counted);
+    return counted.sums;
   }
 
   get all(): CountedRemark[] {

@@ -2,11 +2,11 @@ import { RingfoldError } from '../../../core/errors.js';
 import { mapInBatches } from '../../../lib/batches.js';
 import { counted } from '../../../lib/printable.js';
 import type { Remark } from '../../../sources/remark.js';
+import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
-import type { ImportTally } from '../report/import-tally.js';
-import type { ImportTarget } from '../run-import.js';
 import { type Identities, isUsable } from './identities.js';
 import { LINKED, refusedIdentifier } from './identity-remarks.js';
+import type { ResolveOutput } from './resolve-result.js';
 
 /**
  * @limit import Customers with identifiers in an export, if the export is partial or the cluster already has
@@ -34,16 +34,16 @@ const NOT_CLAIMED: Remark = {
  */
 export class ExportedIdentities implements ImportTarget {
   readonly #target: ImportTarget;
-  readonly #tally: ImportTally;
+  readonly #output: ResolveOutput;
   readonly #identities: Identities;
   /** By customer: the first line with an identifier. */
   readonly #lineNumbers = new Map<string, number>();
   #omitted: NumberedAppend | undefined;
   #hasClaims = false;
 
-  constructor(target: ImportTarget, tally: ImportTally, identities: Identities) {
+  constructor(target: ImportTarget, output: ResolveOutput, identities: Identities) {
     this.#target = target;
-    this.#tally = tally;
+    this.#output = output;
     this.#identities = identities;
   }
 
@@ -63,7 +63,11 @@ export class ExportedIdentities implements ImportTarget {
 
   async end(): Promise<void> {
     await this.#target.end();
-    if (this.#lineNumbers.size === 0 || this.#identities.isDryRun || this.#tally.stoppedAt !== undefined)
+    if (
+      this.#lineNumbers.size === 0 ||
+      this.#identities.isDryRun ||
+      this.#output.badLines.stoppedAt !== undefined
+    )
       return;
     if (this.#hasClaims && !(await this.#identities.existed())) return;
     const all = [...this.#lineNumbers];
@@ -71,14 +75,14 @@ export class ExportedIdentities implements ImportTarget {
       await mapInBatches(all, CUSTOMERS_AT_ONCE_MAX, (entry) => this.#claim(...entry));
     } catch (thrown) {
       if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
-      this.#tally.remarks.add(MAY_NOT_CLAIM, { customerId: all[0]![0], lineNumber: all[0]![1] });
+      this.#output.result.remarks.add(MAY_NOT_CLAIM, { customerId: all[0]![0], lineNumber: all[0]![1] });
     }
-    if (this.#omitted !== undefined) this.#tally.remarks.add(NOT_CLAIMED, this.#omitted);
+    if (this.#omitted !== undefined) this.#output.result.remarks.add(NOT_CLAIMED, this.#omitted);
   }
 
   async #claim(customerId: string, lineNumber: number): Promise<void> {
     const identities = this.#identities;
-    const { remarks } = this.#tally;
+    const { remarks } = this.#output.result;
     // The customer's lines were not stored if it has been removed here, and `identify` would create it again.
     const own = await identities.ask({ customerId });
     if (!isUsable(own) || own.status !== 'found') return;

@@ -1,10 +1,9 @@
 import type { Identifiers } from '../../../client/people-types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import type { OnRemoved } from '../choices.js';
+import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { recentEntries } from '../recent-entries.js';
-import type { ImportTally } from '../report/import-tally.js';
-import type { ImportTarget } from '../run-import.js';
 import type { Evidence, EvidenceFinder } from './evidence.js';
 import { type Answer, type Identities, isUsable, removedAtMs } from './identities.js';
 import { LINKED, refusedIdentifier } from './identity-remarks.js';
@@ -15,11 +14,14 @@ import { accountOf } from './person.js';
 import { PersonResolver } from './person-resolver.js';
 import { isEmail, isGuestId, occurrenceOf } from './record-facts.js';
 import { RecordWindows } from './record-windows.js';
+import type { ResolveOutput } from './resolve-result.js';
+import type { Clearance, Suppressions } from './suppressions.js';
 
 const REMEMBERED_MAX = 200_000;
 
 export interface IdentifyingParts {
   readonly identities: Identities;
+  readonly suppressions: Suppressions;
   readonly names: RecordNames;
   readonly finder: EvidenceFinder;
   /** Gets the identified records. */
@@ -40,7 +42,7 @@ interface Choice {
 
 /** The real id of the record's customer, or why the record is not stored there. */
 type Outcome =
-  | Pick<NumberedAppend, 'customerId' | 'followsRemovalAtMs' | 'identifyAgain'>
+  | { readonly customerId: string; readonly clearance: Clearance }
   | 'suppressed'
   | 'unidentified'
   | RingfoldError;
@@ -69,11 +71,14 @@ export class IdentifyingTarget extends RecordWindows {
    * @param target gets what is not identified, and passes it to the sender: lines of an export, and records of customers
    * that plain `remove` has deleted
    */
-  constructor(target: ImportTarget, tally: ImportTally, parts: IdentifyingParts) {
-    super(target, tally);
+  constructor(target: ImportTarget, output: ResolveOutput, parts: IdentifyingParts) {
+    super(target, output);
     this.#parts = parts;
-    this.#resolver = new PersonResolver(tally.remarks, parts.onRemoved === 'restore', (record, customerId) =>
-      this.#doubleIds.set(record, [...(this.#doubleIds.get(record) ?? []), customerId]),
+    this.#resolver = new PersonResolver(
+      output.result.remarks,
+      parts.onRemoved === 'restore',
+      (record, customerId) =>
+        this.#doubleIds.set(record, [...(this.#doubleIds.get(record) ?? []), customerId]),
     );
   }
 
@@ -84,25 +89,26 @@ export class IdentifyingTarget extends RecordWindows {
   }
 
   protected async pass(window: readonly NumberedAppend[][]): Promise<void> {
-    const { names, finder, identities, sender } = this.#parts;
+    const { names, finder, identities, suppressions, sender } = this.#parts;
     await identities.existed();
     const records = await names.name(window, (customerId) => this.#provisionalIds.get(customerId));
     const evidence = (await finder.find(records)).map((found, at) => this.#narrowed(found, records[at]!));
-    if (finder.isIncomplete) this.tally.remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
+    if (finder.isIncomplete) this.result.remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
     const outcomes = await this.#outcomesOf(records, evidence);
     for (const [at, outcome] of outcomes.entries()) {
       const record = records[at]!;
       if (this.isAfterStop(record.appends)) return;
       const { lineNumber, text, record: rows } = record.appends[0]!;
       if (outcome instanceof RingfoldError)
-        this.tally.fail({ lineNumber, text, record: rows, error: outcome });
-      else if (outcome === 'suppressed') this.tally.suppress(record.appends);
+        this.badLines.add({ lineNumber, text, record: rows, error: outcome });
+      else if (outcome === 'suppressed') this.result.suppressed.add(record.appends);
       else if (outcome === 'unidentified') for (const append of record.appends) await this.target.add(append);
       else {
-        const { customerId } = outcome;
+        const { customerId, clearance } = outcome;
+        suppressions.admit(rows, clearance);
         const isNew = evidence[at]!.own === undefined && finder.hasPhoneIndex;
         const phone = isNew ? phoneOf(record, this.#namedBy(record, customerId)) : [];
-        for (const append of [...phone, ...record.appends]) await sender.add({ ...append, ...outcome });
+        for (const append of [...phone, ...record.appends]) await sender.add({ ...append, customerId });
       }
     }
   }
@@ -148,7 +154,7 @@ export class IdentifyingTarget extends RecordWindows {
       if (chosen instanceof RingfoldError) decided.push(chosen);
       else if (evidence[at]!.own === 'removed' && chosen === record.fileId) decided.push('unidentified');
       else decided.push(this.#choiceOf(record, chosen));
-      if (chosen instanceof RingfoldError && !this.tally.keepsGoing) break;
+      if (chosen instanceof RingfoldError && !this.badLines.keepsGoing) break;
     }
     // Records that share a customer or an identifier take turns in file order, so that the result does not depend on timing.
     const lastOf = new Map<string, Promise<unknown>>();
@@ -200,7 +206,7 @@ export class IdentifyingTarget extends RecordWindows {
       if (this.#realIds.get(doubleId) !== '') await this.#call(record, doubleId, ids);
     const customerId = this.#realIds.get(chosenId) ?? chosenId;
     for (const reason of new Set(answer.refusals.map((refusal) => refusal.reason)))
-      this.tally.remarks.add(refusedIdentifier(reason), { ...record.appends[0]!, customerId });
+      this.result.remarks.add(refusedIdentifier(reason), { ...record.appends[0]!, customerId });
     const isGuest = this.#realIds.has(chosenId) || this.#isGuest(chosenId, record.person);
     const identifyAgain = async () => {
       const when = occurrenceOf(record.appends);
@@ -208,7 +214,7 @@ export class IdentifyingTarget extends RecordWindows {
       if (again instanceof RingfoldError) throw again;
       return isUsable(again) ? 'identified' : 'suppressed';
     };
-    return { customerId, followsRemovalAtMs: removedAtMs(answer), identifyAgain };
+    return { customerId, clearance: { followsRemovalAtMs: removedAtMs(answer), identifyAgain } };
   }
 
   #isGuest(chosenId: string, person: NamedRecord['person']): boolean {
@@ -238,7 +244,7 @@ export class IdentifyingTarget extends RecordWindows {
     );
     if (!isUsable(answer)) return answer;
     for (const linkedId of answer.linked)
-      this.tally.remarks.add(LINKED, { ...appends[0]!, customerId: linkedId });
+      this.result.remarks.add(LINKED, { ...appends[0]!, customerId: linkedId });
     // For a person who was removed, the answer depends on the record's time.
     if (answer.removedAt === undefined) this.#answers.set(key, answer);
     return answer;

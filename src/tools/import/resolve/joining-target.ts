@@ -3,12 +3,12 @@ import { customerEvents } from '../../../core/shop/customer-events.js';
 import type { Remark } from '../../../sources/remark.js';
 import { AppendIds } from '../append-ids.js';
 import type { OnRemoved } from '../choices.js';
+import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
-import type { ImportTally } from '../report/import-tally.js';
-import type { ImportTarget } from '../run-import.js';
 import { type EvidenceFinder, NO_EVIDENCE, type PersonRecord } from './evidence.js';
 import { PersonResolver } from './person-resolver.js';
 import { RecordWindows } from './record-windows.js';
+import type { ResolveOutput } from './resolve-result.js';
 
 export const NOT_CHECKED: Remark = {
   code: 'people-not-checked',
@@ -25,13 +25,13 @@ export class JoiningTarget extends RecordWindows {
   /** @param finder undefined without a node, in which case the file is the only evidence */
   constructor(
     target: ImportTarget,
-    tally: ImportTally,
+    output: ResolveOutput,
     finder: EvidenceFinder | undefined,
     onRemoved?: OnRemoved,
   ) {
-    super(target, tally);
+    super(target, output);
     this.#finder = finder;
-    this.#resolver = new PersonResolver(tally.remarks, onRemoved === 'restore');
+    this.#resolver = new PersonResolver(output.result.remarks, onRemoved === 'restore');
   }
 
   override add(append: NumberedAppend): Promise<void> | undefined {
@@ -41,13 +41,13 @@ export class JoiningTarget extends RecordWindows {
   protected async pass(window: readonly NumberedAppend[][]): Promise<void> {
     const records = window.map((appends) => ({ person: appends[0]!.person!, appends }));
     const evidence = (await this.#finder?.find(records)) ?? records.map(() => NO_EVIDENCE);
-    if (this.#finder?.isIncomplete === true) this.tally.remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
+    if (this.#finder?.isIncomplete === true) this.result.remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
     for (const [at, customerId] of this.#resolver.resolve(records, evidence).entries()) {
       const record = records[at]!;
       if (this.isAfterStop(record.appends)) return;
       const { lineNumber, text, record: rows } = record.appends[0]!;
       if (customerId instanceof RingfoldError) {
-        this.tally.fail({ lineNumber, text, record: rows, error: customerId });
+        this.badLines.add({ lineNumber, text, record: rows, error: customerId });
         continue;
       }
       const isNew = evidence[at]!.own === undefined && this.#finder?.hasPhoneIndex !== false;

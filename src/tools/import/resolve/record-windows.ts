@@ -1,6 +1,7 @@
+import type { BadLines } from '../bad-lines.js';
+import type { ImportTarget } from '../import-target.js';
 import { type NumberedAppend, recordOf } from '../imported-append.js';
-import type { ImportTally } from '../report/import-tally.js';
-import type { ImportTarget } from '../run-import.js';
+import type { ResolveOutput, ResolveResult } from './resolve-result.js';
 
 /** This many records are resolved together, because one stored order can identify the customer of the others. */
 const WINDOW_RECORDS_MAX = 2000;
@@ -9,13 +10,15 @@ const WINDOW_BYTES_MAX = 8 * 1024 * 1024;
 /** Gathers the appends of each record, and many records, so that their customers can be looked up together. */
 export abstract class RecordWindows implements ImportTarget {
   protected readonly target: ImportTarget;
-  protected readonly tally: ImportTally;
+  protected readonly result: ResolveResult;
+  protected readonly badLines: BadLines;
   #waiting: NumberedAppend[][] = [];
   #waitingBytes = 0;
 
-  constructor(target: ImportTarget, tally: ImportTally) {
+  constructor(target: ImportTarget, output: ResolveOutput) {
     this.target = target;
-    this.tally = tally;
+    this.result = output.result;
+    this.badLines = output.badLines;
   }
 
   add(append: NumberedAppend): Promise<void> | undefined {
@@ -44,7 +47,7 @@ export abstract class RecordWindows implements ImportTarget {
   protected abstract pass(records: readonly NumberedAppend[][]): Promise<void>;
 
   protected isAfterStop([first]: readonly NumberedAppend[]): boolean {
-    return first!.lineNumber > (this.tally.stoppedAt?.lineNumber ?? Number.POSITIVE_INFINITY);
+    return first!.lineNumber > (this.badLines.stoppedAt?.lineNumber ?? Number.POSITIVE_INFINITY);
   }
 
   async #flush(): Promise<void> {

@@ -1,9 +1,9 @@
 import type { Remark } from '../../../sources/remark.js';
+import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
-import type { ImportTally } from '../report/import-tally.js';
-import type { ImportTarget } from '../run-import.js';
 import type { Identities } from './identities.js';
 import { RecordWindows } from './record-windows.js';
+import type { ResolveOutput } from './resolve-result.js';
 import type { Suppressions } from './suppressions.js';
 
 const NOT_CHECKED: Remark = {
@@ -23,8 +23,13 @@ export class SuppressingTarget extends RecordWindows {
   #isNeeded: boolean | undefined;
   #probeAtMs = 0;
 
-  constructor(target: ImportTarget, tally: ImportTally, identities: Identities, suppressions: Suppressions) {
-    super(target, tally);
+  constructor(
+    target: ImportTarget,
+    output: ResolveOutput,
+    identities: Identities,
+    suppressions: Suppressions,
+  ) {
+    super(target, output);
     this.#identities = identities;
     this.#suppressions = suppressions;
   }
@@ -38,7 +43,7 @@ export class SuppressingTarget extends RecordWindows {
   async #probe(append: NumberedAppend): Promise<void> {
     const identities = this.#identities;
     this.#isNeeded = await (this.#isNeeded === undefined ? identities.existed() : identities.exist());
-    if (identities.isDenied) this.tally.remarks.add(NOT_CHECKED, { ...append, customerId: '' });
+    if (identities.isDenied) this.result.remarks.add(NOT_CHECKED, { ...append, customerId: '' });
     // An export brings identifiers of its own. Its lines name customers only by id, which their guards cover.
     const isFinal = identities.isDenied || append.stored !== undefined;
     this.#probeAtMs = isFinal ? Number.POSITIVE_INFINITY : performance.now() + PROBE_INTERVAL_MS;
@@ -48,7 +53,7 @@ export class SuppressingTarget extends RecordWindows {
     const answers = await this.#suppressions.ask(records);
     for (const [at, appends] of records.entries()) {
       if (this.isAfterStop(appends)) return;
-      if (await this.#suppressions.drops(appends, answers[at])) this.tally.suppress(appends);
+      if (await this.#suppressions.drops(appends, answers[at])) this.result.suppressed.add(appends);
       else for (const append of appends) await this.target.add(append);
     }
   }

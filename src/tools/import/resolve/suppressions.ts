@@ -1,8 +1,8 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { HIDDEN_ID_PREFIX } from '../../../core/reserved.js';
 import type { Remark } from '../../../sources/remark.js';
-import type { NumberedAppend } from '../imported-append.js';
-import type { ImportTally } from '../report/import-tally.js';
+import type { NumberedAppend, SourceRecord } from '../imported-append.js';
+import type { Remarks } from '../report/remarks.js';
 import { type Answer, type Identities, isUsable, removedAtMs } from './identities.js';
 import { accountOf } from './person.js';
 import { isGuestId, occurrenceOf, personOf } from './record-facts.js';
@@ -14,16 +14,25 @@ const IDS_ONLY: Remark = {
     'phone numbers, use an account that is not masked.',
 };
 
+/** The finding that a record may be stored. */
+export interface Clearance {
+  /** The last removal of its person that the finding takes into account, or 0. */
+  readonly followsRemovalAtMs: number;
+  /** With `--identify`: gives the customer its identifiers again after a removal, unless its person is suppressed. */
+  readonly identifyAgain?: () => Promise<'identified' | 'suppressed'>;
+}
+
 /** Decides whether a record belongs to a removed person. */
 export class Suppressions {
   readonly #identities: Identities;
-  readonly #tally: ImportTally;
+  readonly #remarks: Remarks;
   readonly #source: string;
+  readonly #clearances = new WeakMap<SourceRecord, Clearance>();
   #maySearch = true;
 
-  constructor(identities: Identities, tally: ImportTally, source: string) {
+  constructor(identities: Identities, remarks: Remarks, source: string) {
     this.#identities = identities;
-    this.#tally = tally;
+    this.#remarks = remarks;
     this.#source = source;
   }
 
@@ -61,17 +70,30 @@ export class Suppressions {
     } catch (thrown) {
       if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
       this.#maySearch = false;
-      this.#tally.remarks.add(IDS_ONLY, append);
+      this.#remarks.add(IDS_ONLY, append);
     }
     return await this.#identities.ask({ customerId: ids.customerId });
   }
 
   /** Call it in file order, because a record may let its person begin anew. */
   async drops(appends: readonly NumberedAppend[], answer: Answer | undefined): Promise<boolean> {
-    if (answer === undefined || removedAtMs(answer) <= (appends[0]!.followsRemovalAtMs ?? 0)) return false;
+    const { record } = appends[0]!;
+    const clearance = this.#clearances.get(record);
+    if (answer === undefined || removedAtMs(answer) <= (clearance?.followsRemovalAtMs ?? 0)) return false;
     if (await this.#isSuppressed(appends, answer)) return true;
-    for (const append of appends) append.followsRemovalAtMs = removedAtMs(answer);
+    this.admit(record, { ...clearance, followsRemovalAtMs: removedAtMs(answer) });
     return false;
+  }
+
+  /** Like `drops`, for a record that the node has refused because its customer was removed. */
+  async dropsRefused(appends: readonly NumberedAppend[], answer: Answer | undefined): Promise<boolean> {
+    if (await this.drops(appends, answer)) return true;
+    // The removal has freed the customer's identifiers. Without them, no access request would find the record.
+    return (await this.#clearances.get(appends[0]!.record)?.identifyAgain?.()) === 'suppressed';
+  }
+
+  admit(record: SourceRecord, clearance: Clearance): void {
+    this.#clearances.set(record, clearance);
   }
 
   async #isSuppressed(appends: readonly NumberedAppend[], answer: Answer): Promise<boolean> {

@@ -3,12 +3,13 @@ import { customerHash } from '../../../core/hash.js';
 import { isReserved } from '../../../core/reserved.js';
 import { removalPositionOf } from '../../../core/stream/removal-guard.js';
 import { groupBy } from '../../../lib/group-by.js';
+import type { BadLines } from '../bad-lines.js';
 import type { Fates } from '../fate.js';
+import type { ImportTarget } from '../import-target.js';
 import { type NumberedAppend, recordOf } from '../imported-append.js';
-import type { ImportTally } from '../report/import-tally.js';
-import type { ImportTarget } from '../run-import.js';
 import { AppendLane } from './append-lane.js';
 import type { AppendWriter } from './append-writer.js';
+import type { WriteResult } from './write-result.js';
 
 /** The number of batches in flight at a time. */
 const LANE_COUNT = 8;
@@ -19,15 +20,22 @@ const FATAL_CODES: readonly ErrorCode[] = ['CANCELLED', 'CLOSED', 'STORAGE_FAILE
 /** Sends the appends of a file, several batches at a time, and counts their outcomes. */
 export class AppendSender implements ImportTarget {
   readonly #writer: AppendWriter;
-  readonly #tally: ImportTally;
+  readonly #result: WriteResult;
+  readonly #badLines: BadLines;
   readonly #onWritten: ((append: NumberedAppend) => void) | undefined;
   /** All appends of a customer go through one lane, which keeps their order. */
   readonly #lanes: readonly AppendLane[];
 
-  constructor(writer: AppendWriter, tally: ImportTally, onWritten?: (append: NumberedAppend) => void) {
+  constructor(
+    writer: AppendWriter,
+    result: WriteResult,
+    badLines: BadLines,
+    onWritten?: (append: NumberedAppend) => void,
+  ) {
     this.#onWritten = onWritten;
     this.#writer = writer;
-    this.#tally = tally;
+    this.#result = result;
+    this.#badLines = badLines;
     this.#lanes = Array.from({ length: LANE_COUNT }, () => new AppendLane((batch) => this.#send(batch)));
   }
 
@@ -44,7 +52,7 @@ export class AppendSender implements ImportTarget {
    */
   async end(): Promise<void> {
     await this.settle();
-    if (this.#tally.stoppedAt === undefined) this.#count(await this.#writer.end());
+    if (this.#badLines.stoppedAt === undefined) this.#count(await this.#writer.end());
   }
 
   /** Waits until all batches in flight are answered. @throws the error of a failed batch */
@@ -63,18 +71,19 @@ export class AppendSender implements ImportTarget {
     for (const [append, fate] of fates) {
       if ((fate === 'written' || fate === 'revived') && !isReserved(append.aggregate))
         this.#onWritten?.(append);
-      if (!(fate instanceof RingfoldError)) this.#tally.add(fate, append);
+      if (!(fate instanceof RingfoldError))
+        this.#result.add(fate, append, this.#writer.filteredEventsOf(append));
       else if (removalPositionOf(fate) !== undefined) suppressed.push(append);
       else if (isFatal(fate)) fatal ??= fate;
       else this.#fail(append, fate);
     }
-    for (const record of groupBy(suppressed, recordOf).values()) this.#tally.suppress(record);
+    for (const record of groupBy(suppressed, recordOf).values()) this.#result.suppressed.add(record);
     if (fatal !== undefined) throw fatal;
   }
 
   #fail({ lineNumber, text, record }: NumberedAppend, error: RingfoldError): void {
-    const goesOn = this.#tally.fail({ lineNumber, text, error, record });
-    if (!goesOn) for (const lane of this.#lanes) lane.endBefore(lineNumber);
+    this.#badLines.add({ lineNumber, text, error, record });
+    if (!this.#badLines.keepsGoing) for (const lane of this.#lanes) lane.endBefore(lineNumber);
   }
 }
 

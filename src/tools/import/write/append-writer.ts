@@ -3,6 +3,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import { followingId } from '../append-ids.js';
 import { alreadyRecorded } from '../compare/already-recorded.js';
 import { ChangedLines } from '../compare/changed-lines.js';
+import type { CompareResult } from '../compare/compare-result.js';
 import type { Comparison, WritePolicy } from '../compare/comparison.js';
 import { EarlierImports } from '../compare/earlier-imports.js';
 import { question } from '../compare/impossible-revision.js';
@@ -14,7 +15,6 @@ import { StoredStreams } from '../compare/stored-streams.js';
 import type { Fates } from '../fate.js';
 import type { ImportStore } from '../import-store.js';
 import type { NumberedAppend } from '../imported-append.js';
-import type { ImportTally } from '../report/import-tally.js';
 import { GuardedWrites, type PeopleChecks } from './guarded-writes.js';
 import { StoredAppends } from './stored-appends.js';
 import { explained } from './values/explain-refusal.js';
@@ -37,12 +37,13 @@ export class AppendWriter {
   readonly #storedAppends: StoredAppends;
   /** Each comparison gets the appends that the previous one left to send. */
   readonly #comparisons: readonly Comparison[];
+  readonly #filteredEvents = new WeakMap<NumberedAppend, number>();
 
   constructor(
     client: ImportStore,
     callOptions: CallOptions,
     policy: WritePolicy,
-    tally: ImportTally,
+    compared: CompareResult,
     people?: PeopleChecks,
   ) {
     this.#client = client;
@@ -53,12 +54,18 @@ export class AppendWriter {
     this.#mender = new ValueMender(client, callOptions);
     this.#earlierImports = new EarlierImports(client, callOptions);
     this.#removedStreams = new RemovedStreams(client, callOptions);
-    this.#changedLines = new ChangedLines(client, callOptions, this.#writes, policy.onChange, tally.remarks);
+    this.#changedLines = new ChangedLines(
+      client,
+      callOptions,
+      this.#writes,
+      policy.onChange,
+      compared.remarks,
+    );
     this.streams = new StoredStreams(client, callOptions);
     this.#comparisons = [
-      new UndatedConsents(tally),
-      new ListComparison(client, callOptions, policy, tally),
-      new SalesComparison(client, callOptions, policy, tally.remarks),
+      new UndatedConsents(compared),
+      new ListComparison(client, callOptions, policy, compared),
+      new SalesComparison(client, callOptions, policy, compared.remarks),
     ];
   }
 
@@ -121,7 +128,7 @@ export class AppendWriter {
     const reused = new Map<NumberedAppend, RingfoldError>();
     for (const [at, append] of others.entries()) {
       const outcome = outcomes[at]!;
-      if (countFiltered(append, outcome)) fates.set(append, 'filtered');
+      if (this.#countFiltered(append, outcome)) fates.set(append, 'filtered');
       else if (outcome.ok && !outcome.repeated) {
         this.streams.recordWritten(append, outcome);
         // Only a removed stream can begin again at a revision above 0.
@@ -145,6 +152,18 @@ export class AppendWriter {
   /** Writes the corrections that waited for the end of the file. */
   async end(): Promise<Fates> {
     return await this.#changedLines.correctAll();
+  }
+
+  /** How many events of an answered append the model's filters dropped. */
+  filteredEventsOf(append: NumberedAppend): number {
+    return this.#filteredEvents.get(append) ?? 0;
+  }
+
+  /** Records how many events the model's filters dropped, and returns whether they dropped all. */
+  #countFiltered(append: NumberedAppend, outcome: AppendOutcome): boolean {
+    if (!outcome.ok || outcome.filteredEvents === undefined) return false;
+    this.#filteredEvents.set(append, outcome.filteredEvents);
+    return outcome.filteredEvents === append.events.length;
   }
 
   /** Compares export lines with the stored events, and removes them from `reused`, which is compared by name. */
@@ -183,7 +202,7 @@ export class AppendWriter {
       const known = new Map<NumberedAppend, bigint>();
       for (const [at, append] of left.entries()) {
         const outcome = outcomes[at]!;
-        if (countFiltered(append, outcome)) fates.set(append, 'filtered');
+        if (this.#countFiltered(append, outcome)) fates.set(append, 'filtered');
         else if (outcome.ok && outcome.repeated) known.set(append, outcome.firstRevision);
         else if (outcome.ok) fates.set(append, 'written');
         else fates.set(append, isToRestore ? outcome.error : 'removed');
@@ -195,13 +214,6 @@ export class AppendWriter {
       left = [...removedAgain];
     }
   }
-}
-
-/** Records how many events the model's filters dropped, and returns whether they dropped all. */
-function countFiltered(append: NumberedAppend, outcome: AppendOutcome): boolean {
-  if (!outcome.ok || outcome.filteredEvents === undefined) return false;
-  append.filteredEvents = outcome.filteredEvents;
-  return outcome.filteredEvents === append.events.length;
 }
 
 function requestOf({ customerId, aggregate, appendId, expected, events }: NumberedAppend): AppendItem {

@@ -1,8 +1,7 @@
 import type { AppendItem, CallOptions, Client } from '../../../client/types.js';
 import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
 import { customer } from '../../../core/shop/customer.js';
-import type { Session } from '../../terminal/session.js';
-import type { ImportStore } from '../import-store.js';
+import type { Connection, ImportStore } from '../import-store.js';
 import { DryRunStore } from './dry-run-store.js';
 
 const NO_SUCH_REVISION = new RingfoldError('REVISION_CONFLICT', 'the stream has no events');
@@ -29,12 +28,15 @@ export class DryRun {
   #withoutNode: RingfoldError | undefined;
   #store: DryRunStore | undefined;
 
-  /** As `session.withClient`, but works without a client if no node answers. */
-  async withClient<Result>(session: Session, work: (client?: Client) => Promise<Result>): Promise<Result> {
+  /** As `connection.withClient`, but works without a client if no node answers. */
+  async withClient<Result>(
+    connection: Connection,
+    work: (client?: Client) => Promise<Result>,
+  ): Promise<Result> {
     let hasBegun = false;
     try {
-      return await session.withClient(async (client) => {
-        await probe(client, { deadlineMs: NODE_DEADLINE_MS, ...session.callOptions });
+      return await connection.withClient(async (client) => {
+        await probe(client, { deadlineMs: NODE_DEADLINE_MS, ...connection.callOptions });
         hasBegun = true;
         return await work(client);
       });

@@ -89,9 +89,7 @@ export class GuardedWrites {
     const answers = await suppressions.ask(records);
     const dropped: NumberedAppend[] = [];
     for (const [at, record] of records.entries()) {
-      const isSuppressed = await suppressions.drops(record, answers[at]);
-      // The removal has freed the customer's identifiers. Without them, no access request would find the record.
-      if (isSuppressed || (await record[0]!.identifyAgain?.()) === 'suppressed') dropped.push(...record);
+      if (await suppressions.dropsRefused(record, answers[at])) dropped.push(...record);
     }
     return new Set(dropped);
   }

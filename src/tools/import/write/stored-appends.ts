@@ -1,58 +1,9 @@
-import type { NewEvent, RestoreOutcome } from '../../../client/types.js';
-import type { CustomerHistory, RecordedEvent } from '../../../core/customer-store.js';
+import type { RestoreOutcome } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
-import { LIMITS } from '../../../core/limits.js';
-import { parseJsonBytes } from '../../../lib/bytes.js';
-import { uuidText } from '../../../lib/uuid.js';
-import { BadLine } from '../../../sources/bad-line.js';
-import { parseHistoryLine } from '../../histories/history-lines.js';
 import type { Fate, Fates } from '../fate.js';
-import type { ImportedAppend, NumberedAppend } from '../imported-append.js';
+import type { NumberedAppend } from '../imported-append.js';
 import type { GuardedWrites } from './guarded-writes.js';
-
-/** Parses an export line. Returns undefined for any other line. @throws BadLine */
-export function storedAppend(text: string): ImportedAppend | undefined {
-  const stored = parseHistoryLine(text);
-  if (stored === undefined) return undefined;
-  checkVersions(stored);
-  const [event] = stored.events;
-  return {
-    customerId: stored.customerId,
-    aggregate: event?.aggregateType ?? '',
-    appendId: event === undefined ? '' : uuidText(event.appendId),
-    events: stored.events.map(newEventOf),
-    isNamed: true,
-    exportedRevision: event?.revision,
-    stored,
-    sizeBytes: text.length,
-  };
-}
-
-/** The node checks this too, but a number beyond 2^53 would make the whole request undecodable. */
-function checkVersions({ values = [], knownAppends = [] }: CustomerHistory): void {
-  const versions = [
-    ...values.map(({ version }) => version),
-    ...knownAppends.map(({ valueVersion }) => valueVersion),
-  ];
-  const tooHigh = versions.find((version) => version > LIMITS.restoredVersionMax);
-  if (tooHigh !== undefined)
-    throw new BadLine(
-      `${tooHigh} is no version of a value: use one up to ${LIMITS.restoredVersionMax}, or 0 for a new one`,
-    );
-}
-
-/** Used if the cluster cannot restore histories yet, or if the event is to be appended again. */
-function newEventOf({ type, version, data, metadata, occurredAtMs }: RecordedEvent): NewEvent {
-  const event: NewEvent = {
-    type,
-    version,
-    data: parseJsonBytes(data),
-    occurredAt: new Date(occurredAtMs),
-  };
-  if (metadata.length > 0) event.metadata = parseJsonBytes(metadata);
-  return event;
-}
 
 /** Restores export lines unchanged, if the cluster can. */
 export class StoredAppends {

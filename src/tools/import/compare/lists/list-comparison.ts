@@ -5,7 +5,7 @@ import { canonicalJson } from '../../canonical-json.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../../occurrence-counter.js';
-import type { ImportTally } from '../../report/import-tally.js';
+import type { CompareResult } from '../compare-result.js';
 import type { Comparison, Decision, WritePolicy } from '../comparison.js';
 import { isKnownIn, question } from '../impossible-revision.js';
 import { asRecorded, type StoredStreams } from '../stored-streams.js';
@@ -20,7 +20,7 @@ const UNDATED_AT = new Date(UNDATED_AT_MS);
 
 /** Turns each row of a customer list into the events by which it differs from the store. */
 export class ListComparison implements Comparison {
-  readonly #tally: ImportTally;
+  readonly #result: CompareResult;
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
   readonly #policy: WritePolicy;
@@ -28,10 +28,10 @@ export class ListComparison implements Comparison {
   readonly #counted = new WeakSet<NumberedAppend>();
   readonly #occurrences = new OccurrenceCounter();
 
-  constructor(store: ImportStore, callOptions: CallOptions, policy: WritePolicy, tally: ImportTally) {
+  constructor(store: ImportStore, callOptions: CallOptions, policy: WritePolicy, result: CompareResult) {
     this.#store = store;
     this.#callOptions = callOptions;
-    this.#tally = tally;
+    this.#result = result;
     this.#policy = policy;
   }
 
@@ -158,9 +158,9 @@ export class ListComparison implements Comparison {
   #count(append: NumberedAppend, { repeated, kept, skipped, remarks }: RowDifference): void {
     if (this.#counted.has(append)) return;
     this.#counted.add(append);
-    if (repeated.length > 0) this.#tally.add('repeated', { ...append, events: repeated });
-    if (kept.length > 0) this.#tally.add('changed', { ...append, events: kept });
-    for (const [remark, event] of skipped) this.#tally.skip(remark, { ...append, events: [event] });
-    for (const remark of remarks) this.#tally.remarks.add(remark, append);
+    if (repeated.length > 0) this.#result.unsent.add('repeated', append, repeated.length);
+    if (kept.length > 0) this.#result.unsent.add('changed', append, kept.length);
+    for (const [remark, event] of skipped) this.#result.skip(remark, { ...append, events: [event] });
+    for (const remark of remarks) this.#result.remarks.add(remark, append);
   }
 }

@@ -1,6 +1,6 @@
 import type { NumberedAppend } from '../../imported-append.js';
 import { recentEntries } from '../../recent-entries.js';
-import type { ImportTally } from '../../report/import-tally.js';
+import type { CompareResult } from '../compare-result.js';
 import type { Comparison, Decision } from '../comparison.js';
 import type { StoredStreams } from '../stored-streams.js';
 import { consentEvents, deciding, GIVEN, WITHDRAWN } from './consent-difference.js';
@@ -14,11 +14,11 @@ const WITHDRAWALS_REMEMBERED_MAX = 100_000;
  * earlier line of the same file is known to be older.
  */
 export class UndatedConsents implements Comparison {
-  readonly #tally: ImportTally;
+  readonly #result: CompareResult;
   readonly #withdrawalsOfFile = recentEntries<true>(WITHDRAWALS_REMEMBERED_MAX);
 
-  constructor(tally: ImportTally) {
-    this.#tally = tally;
+  constructor(result: CompareResult) {
+    this.#result = result;
   }
 
   async decide(batch: readonly NumberedAppend[], streams: StoredStreams) {
@@ -33,7 +33,7 @@ export class UndatedConsents implements Comparison {
       if (stream === undefined || stream.events.some((event) => event.appendId === appendId)) continue;
       const last = deciding(consentEvents(stream.events, fieldOf(events[0]!, 'purpose')));
       if (last?.type !== WITHDRAWN || this.#withdrawalsOfFile.has(customerId + last.appendId)) continue;
-      this.#tally.skip(WITHDRAWAL_STANDS, append);
+      this.#result.skip(WITHDRAWAL_STANDS, append);
       decisions.set(append, []);
     }
     return decisions;

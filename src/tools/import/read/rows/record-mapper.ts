@@ -68,7 +68,9 @@ export class RecordMapper {
       const { customerId } = mapped.appends[0]!;
       for (const remark of remarks) this.#options.notes.remarks.add(remark, { lineNumber, customerId });
       const record = { rowCount };
-      return mapped.appends.map((append) => ({ ...append, lineNumber, text, record }));
+      return mapped.appends.map((append) =>
+        Object.assign(append, { lineNumber, text, record, isRepeatInFile: false }),
+      );
     } catch (thrown) {
       if (!(thrown instanceof BadLine)) throw thrown;
       return [new RefusedLine(lineNumber, text, thrown.message, false, rowCount)];

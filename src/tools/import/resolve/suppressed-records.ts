@@ -1,0 +1,31 @@
+import { isReserved } from '../../../core/reserved.js';
+import { counted } from '../../../lib/printable.js';
+import type { Remark } from '../../../sources/remark.js';
+import type { NumberedAppend } from '../imported-append.js';
+import type { Remarks } from '../report/remarks.js';
+
+const SUPPRESSED: Remark = {
+  code: 'removed-person',
+  text: (count) =>
+    `${counted(count, 'record')} of removed persons dropped. Their older and undated data stays out, even with ` +
+    '--on-removed restore. A later order or registration begins a new customer.',
+};
+
+/** Counts the dropped records of removed persons. No option imports them. */
+export class SuppressedRecords {
+  eventCount = 0;
+  readonly #remarks: Remarks;
+
+  constructor(remarks: Remarks) {
+    this.#remarks = remarks;
+  }
+
+  /** @param appends those of one record */
+  add(appends: readonly NumberedAppend[]): void {
+    const first = appends[0]!;
+    if (isReserved(first.aggregate)) return;
+    const events = appends.flatMap((append) => append.events);
+    this.eventCount += events.length;
+    this.#remarks.add(SUPPRESSED, { lineNumber: first.lineNumber, customerId: '' }, events);
+  }
+}
