@@ -57,6 +57,8 @@ export const FEATURE_LEVELS = {
   removalRecords: 8,
   /** Placement spreads votes over zones even if that loads nodes unevenly. */
   zonesBeforeBalance: 8,
+  /** The built-in customer can keep reports, void orders and correct cancellations, and has the index `payment`. */
+  ledger: 8,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

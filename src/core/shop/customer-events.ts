@@ -59,6 +59,11 @@ const reason = text(500).optional();
  * the sums stay right for any number of orders.
  */
 const order = { orderId: id, itemCount: z.int().min(1).max(ITEM_COUNT_MAX), total: money };
+const orderDifference = {
+  orderId: id,
+  itemCount: z.int().min(-ITEM_COUNT_MAX).max(ITEM_COUNT_MAX),
+  total: moneyDifference,
+};
 
 /**
  * The largest invoices of wholesalers have about a thousand lines. An event must also fit into one request.
@@ -105,12 +110,13 @@ export const customerEvents = {
   orderItemized: z.strictObject({ orderId: id, items }),
   orderCancelled: z.strictObject({ ...order, reason }),
   /** Corrects the sums of an order by these differences, without counting another order. */
-  orderCorrected: z.strictObject({
-    orderId: id,
-    itemCount: z.int().min(-ITEM_COUNT_MAX).max(ITEM_COUNT_MAX),
-    total: moneyDifference,
-    reason,
-  }),
+  orderCorrected: z.strictObject({ ...orderDifference, reason }),
+  /** Takes back an `order-placed` that was a copy, count included. It is no cancellation. */
+  orderVoided: z.strictObject(order),
+  /** Keeps a report that changes no sum, in its metadata. It has items only while their order is unknown. */
+  orderReported: z.strictObject({ orderId: id.optional(), items: items.optional() }),
+  /** Like `orderCorrected`, for a cancellation. With `reopened`, one order fewer counts as cancelled. */
+  cancellationCorrected: z.strictObject({ ...orderDifference, reopened: z.literal(true).optional() }),
   paymentReceived: z.strictObject({ amount: money, orderId: id.optional(), method: label.optional() }),
   /** Like `orderCorrected`, for payments. */
   paymentCorrected: z.strictObject({ amount: moneyDifference, orderId: id.optional(), reason }),

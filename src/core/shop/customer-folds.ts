@@ -102,6 +102,29 @@ export function orderCorrected(state: CustomerState, event: Event<'orderCorrecte
   });
 }
 
+/** The times of the first and the last order stay, because the state cannot know what they were before. */
+export function orderVoided(state: CustomerState, event: Event<'orderVoided'>): CustomerState {
+  const { orders } = state;
+  const { itemCount, total } = event.data;
+  return changed(state, {
+    orders: { ...orders, placed: orders.placed - 1, itemsPlaced: orders.itemsPlaced - itemCount },
+    spend: withSpend(state.spend, { ...total, amountMinor: -total.amountMinor }, 'placedMinor'),
+  });
+}
+
+export function cancellationCorrected(
+  state: CustomerState,
+  event: Event<'cancellationCorrected'>,
+): CustomerState {
+  const { orders } = state;
+  const { itemCount, total, reopened } = event.data;
+  const cancelled = orders.cancelled - (reopened ? 1 : 0);
+  return changed(state, {
+    orders: { ...orders, cancelled, itemsCancelled: orders.itemsCancelled + itemCount },
+    spend: withSpend(state.spend, total, 'cancelledMinor'),
+  });
+}
+
 export function paymentReceived(state: CustomerState, event: Event<'paymentReceived'>): CustomerState {
   return changed(state, { spend: withSpend(state.spend, event.data.amount, 'paidMinor') });
 }

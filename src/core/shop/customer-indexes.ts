@@ -15,6 +15,7 @@ import {
 import { selectKeys } from '../model/ordered-key.js';
 import { customer } from './customer.js';
 import { nameKeys, selectNames, writtenName } from './name-keys.js';
+import { paymentKeysOf, REFERENCING_EVENTS } from './sales/evidence.js';
 
 /** Creates one version of an index whose keys are texts passed through `normalize`. */
 type Versions = (version: number, normalize: (text: string) => string) => Index;
@@ -48,6 +49,14 @@ const orderIndex: Versions = (version, normalize) =>
     eventKeys: (event) => (event.type === 'order-placed' ? [event.data.orderId] : []),
     events: ['order-placed'],
   });
+
+const paymentIndex = defineBuiltInIndex({
+  name: 'payment',
+  version: 1,
+  of: customer,
+  eventKeys: paymentKeysOf,
+  events: REFERENCING_EVENTS,
+});
 
 function tagIndex(version: number, keysOf: (tags: readonly string[]) => readonly string[]): Index {
   return defineBuiltInIndex({
@@ -96,6 +105,7 @@ export const customerIndexes: readonly Index[] = [
   orderIndex(2, normalOrderId),
   { ...lastOrderIndex, select: selectTimes },
   nameIndex,
+  { ...paymentIndex, fromLevel: FEATURE_LEVELS.ledger },
   ...earlierIndexes,
 ];
 

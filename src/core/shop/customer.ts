@@ -25,6 +25,13 @@ export const customer = defineBuiltIn({
     'order-itemized': { schema: data.orderItemized, mask: [], fold: (state) => state },
     'order-cancelled': { schema: data.orderCancelled, mask: ['reason'], fold: folds.orderCancelled },
     'order-corrected': { schema: data.orderCorrected, mask: ['reason'], fold: folds.orderCorrected },
+    'order-voided': { schema: data.orderVoided, mask: [], fold: folds.orderVoided },
+    'order-reported': { schema: data.orderReported, mask: [], fold: (state) => state },
+    'cancellation-corrected': {
+      schema: data.cancellationCorrected,
+      mask: [],
+      fold: folds.cancellationCorrected,
+    },
     'payment-received': { schema: data.paymentReceived, mask: [], fold: folds.paymentReceived },
     // Payments and their corrections add to the same sum.
     'payment-corrected': { schema: data.paymentCorrected, mask: ['reason'], fold: folds.paymentReceived },

@@ -2,6 +2,7 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { isBuiltIn } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
+import { EVENT_LEVELS } from '../../core/shop/event-levels.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
 
@@ -19,13 +20,14 @@ interface EncodedStream {
  * @throws INVALID_ARGUMENT for an event that needs a higher feature level
  */
 export function checkEventLevels(streams: Iterable<EncodedStream>, model: Model, level: number): void {
-  if (level >= FEATURE_LEVELS.orderItems) return;
+  if (level >= FEATURE_LEVELS.ledger) return;
   for (const { aggregateType, events } of streams) {
     if (aggregateType !== 'customer' || !isBuiltIn(model.aggregate(aggregateType))) continue;
-    if (events.some(hasItems))
-      checkFeatureLevel(level, FEATURE_LEVELS.orderItems, 'keep the items of orders');
-    if (events.some(({ type }) => type === 'refund-corrected'))
-      checkFeatureLevel(level, FEATURE_LEVELS.refundCorrections, 'correct refunds');
+    for (const event of events) {
+      const isItemizing = level < FEATURE_LEVELS.orderItems && hasItems(event);
+      const needed = EVENT_LEVELS.get(isItemizing ? 'order-itemized' : event.type);
+      if (needed !== undefined) checkFeatureLevel(level, needed.level, needed.purpose);
+    }
   }
 }
 
@@ -40,7 +42,7 @@ export function checkRestoredEventLevels(
 }
 
 function hasItems({ type, data }: EncodedEvent): boolean {
-  if (type !== 'order-placed') return type === 'order-itemized';
+  if (type !== 'order-placed') return false;
   try {
     return Object(parseJsonBytes(data)).items !== undefined;
   } catch {

@@ -1,0 +1,152 @@
+/** Compares what the claims of a sale are worth with what their events have counted. */
+import { groupBy } from '../../../lib/group-by.js';
+import type { Money } from '../customer-events.js';
+import { type Claim, countedBy, isAffirming, isCharge, isLoose, isManual, voiceOf } from './claim.js';
+import { shares } from './evidence.js';
+import { itemsIn, moneyOfMajor, type OrderValue, orderValueOf } from './order-value.js';
+import { best } from './rank.js';
+import type { Fact } from './report.js';
+import type { Sale } from './same-money.js';
+import { minorIn, minus, NOTHING, plus, type Sums, sumsOf, total } from './sums.js';
+import { latestOfEach, looseSums, providerSums } from './voices.js';
+import type { WarningCode } from './warnings.js';
+
+/** One fact of an order, or all payments or all refunds of a sale. */
+export interface Balance {
+  readonly fact: Fact;
+  readonly claims: readonly Claim[];
+  /** What the events of the claims should add up to. */
+  readonly target: Sums;
+  /** For money, the sale's first order. */
+  readonly value: OrderValue | undefined;
+  readonly warnings: readonly WarningCode[];
+}
+
+/** The balances of the orders come first. Every order has one, even if nothing places it. */
+export function balancesOf(sale: Sale): Balance[] {
+  const values = sale.orders.map(orderValueOf);
+  const balances: Balance[] = [];
+  for (const value of values) {
+    const { order, placed, cancelled, currency } = value;
+    const claims = ofFact(order.claims, 'order');
+    const warnings: WarningCode[] = order.isDoubtful ? ['doubtful-order'] : [];
+    if (
+      order.heads.some(
+        ({ amount, line }) => currency && line.open === undefined && amount?.currency !== currency,
+      )
+    )
+      warnings.push('two-currencies');
+    balances.push({ fact: 'order', claims, target: placed, value, warnings });
+    const cancelling = ofFact(order.claims, 'cancellation');
+    if (cancelling.length > 0)
+      balances.push({ fact: 'cancellation', claims: cancelling, target: cancelled, value, warnings: [] });
+  }
+  for (const fact of ['payment', 'refund'] as const) {
+    const claims = ofFact(sale.claims, fact);
+    if (claims.length > 0) balances.push(moneyBalanceOf(fact, claims, values));
+  }
+  return balances;
+}
+
+export function ofFact(claims: readonly Claim[], fact: Fact): Claim[] {
+  return claims.filter((claim) => claim.fact === fact);
+}
+
+/** The source that reports the most is right: it has the newer export, or knows of a second charge or a gift card. */
+export function moneyBalanceOf(fact: Fact, claims: readonly Claim[], values: readonly OrderValue[]): Balance {
+  const value = values.find(({ winner }) => winner !== undefined) ?? values[0];
+  // A program's correction belongs to its own payments, if it has any.
+  const hasOwn = claims.some((claim) => isLoose(claim) && !isManual(claim)) || claims.every(isManual);
+  const byHand = hasOwn ? [] : claims.filter(isManual);
+  const stating = hasOwn ? claims : claims.filter((claim) => !isManual(claim));
+  const voices = [...groupBy(stating, voiceOf).values()];
+  const sums = voices.map((own) => sumsOfVoice(own, values)).filter(({ amounts }) => amounts.length > 0);
+  const warnings: WarningCode[] = [];
+  let target = sums[0] ?? NOTHING;
+  if (sums.length > 1) {
+    // Undated files keep the currency that was counted first.
+    const isUndated = stating.some(({ asOfMs }) => asOfMs === undefined);
+    const counted = isUndated ? countedBy(stating).amounts[0]?.currency : undefined;
+    const currencies = sums.flatMap(({ amounts }) => amounts.map(({ currency }) => currency));
+    const currency = best(currencies, (code) => [code === counted, code === value?.currency, code]);
+    target = best(sums, (one) => [minorIn(one, currency), one.amounts.length])!;
+    if (currencies.some((code) => minorIn(target, code) === 0)) warnings.push('two-currencies');
+    if (mayBeParts(stating.filter(isAffirming))) warnings.push('several-providers');
+  }
+  if (byHand.length > 0) target = withCorrections(target, countedBy(stating), countedBy(byHand));
+  return { fact, claims, target, value, warnings };
+}
+
+function sumsOfVoice(claims: readonly Claim[], values: readonly OrderValue[]): Sums {
+  const [first] = claims as [Claim];
+  if (isLoose(first))
+    return looseSums(
+      claims,
+      values.flatMap(({ order }) => order.heads),
+    );
+  const latest = latestOfEach(claims);
+  if (first.entrance !== 'tracking' || first.fact !== 'refund' || values.length === 0)
+    return providerSums(latest);
+  const counting = new Set(latest);
+  return total(
+    values.map((value) =>
+      trackedRefunds(
+        value.order.claims.filter((one) => counting.has(one)),
+        value,
+      ),
+    ),
+  );
+}
+
+/** A message may list prices before a discount, or be sent under two ids. So tracked refunds never exceed their order. */
+function trackedRefunds(claims: readonly Claim[], value: OrderValue): Sums {
+  const { amounts } = total(claims.map((claim) => sumsOf(amountOf(claim, value))));
+  const limitOf = (currency: string) =>
+    currency === value.currency ? Math.max(0, minorIn(value.placed, currency)) : Number.POSITIVE_INFINITY;
+  return total(
+    amounts.map(({ amountMinor, currency }) =>
+      sumsOf({ amountMinor: Math.min(amountMinor, limitOf(currency)), currency }),
+    ),
+  );
+}
+
+/** Resolves a refund whose amount depends on its order. Returns undefined while the order or a price is unknown. */
+export function amountOf(
+  { line: { open }, amount }: Claim,
+  value: OrderValue | undefined,
+): Money | undefined {
+  const currency = value?.currency;
+  if (open === undefined || value === undefined || currency === undefined) return amount;
+  const { major, products = [] } = open;
+  if (major === undefined && products.length === 0)
+    return { amountMinor: minorIn(value.placed, currency), currency };
+  // An edit may have removed the refunded product, so earlier lists count too.
+  const lists = products.length === 0 ? [] : ofFact(value.order.claims, 'order');
+  const items = lists.flatMap(({ line, events }) => [...events, line].flatMap((one) => itemsIn(one) ?? []));
+  let { amountMinor } = moneyOfMajor(major ?? 0, currency);
+  for (const { skus, quantity } of products) {
+    const item = items.find((one) => skus.includes(Object(one).sku) && one.price?.currency === currency);
+    if (item === undefined) return amount;
+    amountMinor += item.price!.amountMinor * quantity;
+  }
+  return { amountMinor: Math.max(0, Math.round(amountMinor)) || 0, currency };
+}
+
+/** Two providers may each have taken a part of the total. Only the shop's own sum can show that. */
+function mayBeParts(claims: readonly Claim[]): boolean {
+  const charge = claims.find(isCharge);
+  if (charge === undefined || claims.some(({ scope }) => scope === 'order')) return false;
+  const references = claims.flatMap((one) => (one.source === charge.source ? one.references : []));
+  const isOther = (one: Claim) => voiceOf(one) !== voiceOf(charge) && one.entrance !== 'tracking';
+  return claims.some((one) => isOther(one) && !shares(one.references, references));
+}
+
+/** A correction by hand stays. It counts towards a difference in the same direction, which it may have anticipated. */
+function withCorrections(target: Sums, counted: Sums, byHand: Sums): Sums {
+  const lacking = minus(target, counted).amounts.map(({ amountMinor, currency }) => {
+    const sign = Math.sign(amountMinor);
+    const doneMinor = Math.max(0, sign * minorIn(byHand, currency));
+    return sumsOf({ amountMinor: sign * Math.max(0, Math.abs(amountMinor) - doneMinor), currency });
+  });
+  return plus(plus(counted, byHand), total(lacking));
+}

@@ -1,0 +1,206 @@
+import type { Money } from '../customer-events.js';
+import { mentionsIn, orderKey, referencesIn, textOf } from './evidence.js';
+import { compareRanks, type Rank } from './rank.js';
+import {
+  type Entrance,
+  type Fact,
+  factOf,
+  isMoney,
+  isStating,
+  type Line,
+  type Report,
+  type SaleEvent,
+  type Scope,
+} from './report.js';
+import { effectOf, isSameMoney, itemCountIn, moneyIn, NOTHING, type Sums, total } from './sums.js';
+import { isKnownSource, isShop, STRIPE } from './vendors.js';
+
+/** The metadata field with the ids of other sources' claims to the same money. */
+export const SAME_AS = 'sameAs';
+/** The metadata field with the ids of similar claims that the user has declared to be different money. */
+export const SEPARATE_FROM = 'separateFrom';
+
+/** When a statement was stored. */
+export type Arrival = Pick<SaleEvent, 'recordedAtMs' | 'revision'>;
+
+/** What one source says about one fact, in one stream, with the events that were appended for it. */
+export interface Claim {
+  readonly id: string;
+  readonly customerId: string;
+  readonly fact: Fact;
+  readonly entrance: Entrance;
+  readonly source: string;
+  /** Undefined if it has no name, or if an earlier release has stored the claim. */
+  readonly shop: string | undefined;
+  readonly scope: Scope;
+  /** The statement that is in force. */
+  readonly line: Line;
+  readonly amount: Money | undefined;
+  readonly asOfMs: number | undefined;
+  /** Every amount that the source has stated. */
+  readonly amounts: readonly Money[];
+  /** The time of the order or payment. Undefined unless the source gave it. */
+  readonly atMs: number | undefined;
+  /** The same time, or else that of the arrival. */
+  readonly seenAtMs: number;
+  readonly orderId: string | undefined;
+  /** The `orderKey` of its order id. */
+  readonly key: string | undefined;
+  /** The `orderNumber` of its order id, and of the orders that it mentions. */
+  readonly numbers: readonly string[];
+  readonly references: readonly string[];
+  readonly sameAs: readonly string[];
+  readonly separateFrom: readonly string[];
+  /** With `out`, another customer has it now, and it claims nothing here. */
+  readonly move: Report['move'];
+  readonly first: Arrival;
+  /** The arrival of its latest amount or date. */
+  readonly changed: Arrival;
+  readonly events: SaleEvent[];
+}
+
+const NO_IDS: readonly string[] = [];
+
+export function claimOf(
+  report: Omit<Report, 'lines'>,
+  line: Line,
+  arrival: Arrival & Pick<SaleEvent, 'customerId' | 'occurredAtMs'>,
+): Claim {
+  const { entrance, source, shop, asOfMs, move } = report;
+  const { id, metadata = {} } = line;
+  const fact = factOf(line.type)!;
+  const orderId = textOf(Object(line.data).orderId);
+  const key = orderId === undefined ? undefined : orderKey(orderId);
+  const amount = moneyIn(line.data);
+  return {
+    id,
+    customerId: arrival.customerId,
+    fact,
+    entrance,
+    source,
+    shop,
+    scope: line.scope ?? defaultScope(report, fact),
+    line,
+    amount,
+    asOfMs,
+    amounts: amount === undefined ? [] : [amount],
+    atMs: line.occurredAtMs,
+    seenAtMs: line.occurredAtMs ?? arrival.occurredAtMs,
+    orderId,
+    key,
+    numbers: union(
+      key === undefined ? NO_IDS : [key.toLowerCase()],
+      isMoney(fact) ? mentionsIn(metadata) : NO_IDS,
+    ),
+    references: referencesIn(metadata),
+    sameAs: idsIn(metadata[SAME_AS]),
+    separateFrom: idsIn(metadata[SEPARATE_FROM]),
+    move,
+    first: arrival,
+    changed: arrival,
+    events: [],
+  };
+}
+
+export function defaultScope({ entrance, source }: Pick<Report, 'entrance' | 'source'>, fact: Fact): Scope {
+  if (entrance === 'report' || (entrance === 'file' && isShop(source))) return 'order';
+  return entrance === 'file' && source === STRIPE && fact === 'refund' ? 'payment' : 'single';
+}
+
+/** Among dated statements the latest wins, and in a tie the greater one. So their order of arrival does not matter. */
+export function rankByDate({ asOfMs, line, amount }: Claim): Rank {
+  const amountRank = [amount?.amountMinor ?? 0, amount?.currency ?? ''];
+  return [
+    asOfMs ?? Number.NEGATIVE_INFINITY,
+    line.role !== 'none',
+    ...amountRank,
+    itemCountIn(line.data) ?? 0,
+  ];
+}
+
+export function rankByArrival({ recordedAtMs, revision }: Arrival): Rank {
+  return [recordedAtMs, revision];
+}
+
+/** Whether a further statement of a source replaces its stored one. */
+export function replaces(fresh: Claim, stored: Claim): boolean {
+  if (fresh.line.role === 'repeat' || fresh.move === 'out') return false;
+  return fresh.asOfMs === undefined || compareRanks(rankByDate(fresh), rankByDate(stored)) > 0;
+}
+
+/** Returns a claim after a further statement. Even an older statement adds what the claim lacks. */
+export function restated(stored: Claim, fresh: Claim): Claim {
+  const isReplaced = replaces(fresh, stored);
+  const [current, other] = isReplaced ? [fresh, stored] : [stored, fresh];
+  const itemCount = itemCountIn(current.line.data) ?? itemCountIn(other.line.data);
+  const isChanged = isReplaced && (fresh.asOfMs !== undefined || !isSameMoney(fresh.amount, stored.amount));
+  const isKnownAmount =
+    fresh.line.role === 'repeat' || stored.amounts.some((amount) => isSameMoney(amount, fresh.amount));
+  const { entrance, scope } = stored.entrance === 'report' || fresh.source === '' ? stored : fresh;
+  const atMs = stored.atMs ?? fresh.atMs;
+  return {
+    ...stored,
+    entrance,
+    scope,
+    source: fresh.source || stored.source,
+    shop: stored.shop ?? fresh.shop,
+    line: {
+      ...current.line,
+      data: itemCount === undefined ? current.line.data : { ...Object(current.line.data), itemCount },
+      metadata: { ...other.line.metadata, ...current.line.metadata },
+    },
+    amount: current.amount,
+    asOfMs: current.asOfMs ?? stored.asOfMs,
+    amounts: isKnownAmount ? stored.amounts : [...stored.amounts, ...fresh.amounts],
+    atMs,
+    seenAtMs: atMs ?? stored.seenAtMs,
+    numbers: union(stored.numbers, fresh.numbers),
+    references: union(stored.references, fresh.references),
+    sameAs: union(stored.sameAs, fresh.sameAs),
+    separateFrom: union(stored.separateFrom, fresh.separateFrom),
+    move: fresh.move === 'out' || stored.move === 'out' ? fresh.move : stored.move,
+    changed: isChanged ? fresh.changed : stored.changed,
+  };
+}
+
+/** A program's append, or a line of a user's own file. Nothing says whether such claims are all that the source knows. */
+export function isLoose({ entrance, source }: Claim): boolean {
+  return entrance === 'append' || (entrance === 'file' && !isKnownSource(source));
+}
+
+/** A correction that somebody has appended by hand. */
+export function isManual({ line }: Claim): boolean {
+  return !isStating(line.type);
+}
+
+/** Whether it says that an order, cancellation, payment or refund exists. */
+export function isAffirming(claim: Claim): boolean {
+  return claim.move !== 'out' && claim.line.role !== 'none' && !isManual(claim);
+}
+
+/** A provider's payment or refund, which has an id of its own. */
+export function isCharge(claim: Claim): boolean {
+  return isMoney(claim.fact) && claim.scope !== 'order' && !isLoose(claim) && claim.entrance !== 'tracking';
+}
+
+/** The claims of one voice add up. Different voices describe the same money. */
+export function voiceOf(claim: Claim): string {
+  return isLoose(claim) ? '' : `${claim.scope === 'order' ? 'sum' : 'parts'} ${claim.source}`;
+}
+
+export function statedBy({ line, move }: Claim): Sums {
+  return move === 'out' || line.role === 'none' ? NOTHING : effectOf(line);
+}
+
+/** What the claims' events have added to the state. */
+export function countedBy(claims: readonly Claim[]): Sums {
+  return total(claims.flatMap(({ events }) => events.map(effectOf)));
+}
+
+function union(one: readonly string[], other: readonly string[]): readonly string[] {
+  return other.every((text) => one.includes(text)) ? one : [...new Set([...one, ...other])];
+}
+
+function idsIn(value: unknown): readonly string[] {
+  return Array.isArray(value) ? value.filter((id) => typeof id === 'string') : NO_IDS;
+}

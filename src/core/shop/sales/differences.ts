@@ -1,0 +1,168 @@
+/** Turns what a balance lacks into events. */
+import { decimalsOf } from '../../../lib/money.js';
+import type { Money, OrderItem } from '../customer-events.js';
+import type { Balance } from './balances.js';
+import { type Claim, isLoose } from './claim.js';
+import { itemsEventOf, itemsIn, type OrderValue } from './order-value.js';
+import { CORRECTING_EVENTS, isMoney, type NewSaleEvent, STATING_EVENTS } from './report.js';
+import { areEqual, effectOf, isNothing, minorIn, minus, type Sums } from './sums.js';
+
+/**
+ * Returns events without metadata and times, which add `lacking` to the sums.
+ * @param owner the claim that they are appended for
+ */
+export function differenceEvents(balance: Balance, lacking: Sums, owner: Claim): NewSaleEvent[] {
+  if (isNothing(lacking)) return [];
+  return isMoney(balance.fact)
+    ? lacking.amounts.map((amount) => moneyEvent(balance, amount, owner))
+    : orderEvents(balance, lacking, owner);
+}
+
+/** More money is a payment or refund like the owner's own. Zero or less is a correction. */
+export function moneyEvent(balance: Balance, amount: Money, owner: Claim): NewSaleEvent {
+  const { fact, claims } = balance;
+  if (amount.amountMinor > 0) {
+    const data = { ...Object(owner.line.data), amount };
+    if (owner.entrance === 'tracking') data.orderId = orderIdOf(balance, owner);
+    return { type: STATING_EVENTS[fact], data };
+  }
+  const orderId = [owner, ...claims].find((one) => one.orderId !== undefined)?.orderId;
+  const reason =
+    amount.amountMinor === 0
+      ? `${owner.source || 'the file'} reports a ${fact} that is already counted`
+      : `more was counted for this customer than the sources report`;
+  return {
+    type: CORRECTING_EVENTS[amount.amountMinor === 0 ? 'payment' : fact],
+    data: { amount, ...(orderId !== undefined && { orderId }), reason },
+  };
+}
+
+/** The id as the stored order spells it. */
+export function orderIdOf({ value }: Balance, owner: Claim): string | undefined {
+  const placing = value?.order.heads.find(({ events }) => events.some(({ type }) => type === 'order-placed'));
+  return (placing ?? owner).orderId;
+}
+
+function orderEvents(balance: Balance, lacking: Sums, owner: Claim): NewSaleEvent[] {
+  const { fact, claims, target, value } = balance;
+  const { type, data } = owner.line;
+  if (isLoose(owner) && type === STATING_EVENTS[fact] && areEqual(effectOf(owner.line), lacking))
+    return [{ type, data }];
+  const orderId = orderIdOf(balance, owner);
+  const currency =
+    value?.currency ?? lacking.amounts[0]?.currency ?? claims.find(({ amount }) => amount)?.amount?.currency;
+  const events: NewSaleEvent[] = [];
+  let rest = lacking;
+  const add = (type: string, data: object) => {
+    events.push({ type, data });
+    rest = minus(rest, effectOf({ type, data }));
+  };
+  while (rest.count > 0) {
+    const sums = target.count === 1 ? target : rest;
+    const total = { amountMinor: Math.max(0, minorIn(sums, currency)), currency };
+    const {
+      orderId: _id,
+      itemCount: _count,
+      total: _total,
+      items: _items,
+      reopened: _reopened,
+      ...others
+    } = Object(data);
+    add(STATING_EVENTS[fact], { orderId, itemCount: Math.max(1, sums.itemCount), total, ...others });
+  }
+  const copies = placementsOf(claims);
+  while (fact === 'order' && rest.count < 0 && copies.length > 0) {
+    const { orderId, itemCount, total } = Object(copies.pop()!.data);
+    add('order-voided', { orderId, itemCount, total });
+  }
+  while (!isNothing(fact === 'order' ? { ...rest, count: 0 } : rest)) {
+    const [total = { amountMinor: 0, currency }] = rest.amounts;
+    const reopens = fact === 'cancellation' && rest.count < 0;
+    const before = rest;
+    add(CORRECTING_EVENTS[fact], {
+      orderId,
+      itemCount: rest.itemCount,
+      total,
+      ...(reopens && { reopened: true }),
+    });
+    // A sum beyond the safe integers cannot be corrected. The model refuses the event.
+    if (areEqual(before, rest)) break;
+  }
+  return events;
+}
+
+/** The `order-placed` events of the claims that no later event has voided, in their order of arrival. */
+export function placementsOf(claims: readonly Claim[]) {
+  const events = claims
+    .flatMap((claim) => claim.events)
+    .sort((one, other) => one.recordedAtMs - other.recordedAtMs || one.revision - other.revision);
+  const placements: typeof events = [];
+  for (const event of events) {
+    if (event.type === 'order-placed') placements.push(event);
+    if (event.type !== 'order-voided') continue;
+    const at = placements.findLastIndex(({ customerId }) => customerId === event.customerId);
+    if (at >= 0) placements.splice(at, 1);
+  }
+  return placements;
+}
+
+/**
+ * Gives an order the items of its winner, or any items if it has none.
+ * @param offered the items of the line that is being decided
+ * @param wins whether that line is the winner's new statement
+ */
+export function withItems(
+  events: readonly NewSaleEvent[],
+  balance: Balance,
+  owner: Claim,
+  offered: readonly OrderItem[] | undefined,
+  wins: boolean,
+): readonly NewSaleEvent[] {
+  const value = balance.value!;
+  if (value.winner === undefined) return events;
+  const storedEvent = itemsEventOf(value);
+  const stored = storedEvent && itemsIn(storedEvent);
+  const [first, ...others] = events;
+  if (first?.type === 'order-placed') {
+    const items = wins ? (offered ?? stored) : (stored ?? offered);
+    if (items === undefined) return events;
+    const data = { ...Object(first.data), items: inCurrency(items, value) };
+    return [{ ...first, data }, ...others];
+  }
+  if (offered === undefined) return events;
+  const items = inCurrency(offered, value);
+  const pricesOf = (list: readonly OrderItem[]) => JSON.stringify(list.map((item) => item?.price));
+  const isEdited = (list: readonly OrderItem[]) =>
+    !areSameGoods(list, items) || (events.length > 0 && pricesOf(list) !== pricesOf(items));
+  if (stored !== undefined && !(wins && isEdited(stored))) return events;
+  return [...events, { type: 'order-itemized', data: { orderId: orderIdOf(balance, owner), items } }];
+}
+
+/** The prices of a message that names no currency are in the order's currency. */
+function inCurrency(items: readonly OrderItem[], { order, currency }: OrderValue): readonly OrderItem[] {
+  if (currency === undefined || !order.claims.some(({ fact, line }) => fact === 'order' && line.open))
+    return items;
+  return items.map((item) => {
+    if (typeof item?.price?.currency !== 'string' || item.price.currency === currency) return item;
+    const shift = (decimalsOf(currency) ?? 0) - (decimalsOf(item.price.currency) ?? 0);
+    return {
+      ...item,
+      price: { amountMinor: Number(`${Number(item.price.amountMinor).toFixed(8)}e${shift}`), currency },
+    };
+  });
+}
+
+/**
+ * Whether two lists have the same goods. Their names, prices and order may differ: products are renamed, names are
+ * redacted, and a table and the API differ in what a price includes.
+ */
+export function areSameGoods(stored: unknown, now: unknown): boolean {
+  if (!Array.isArray(stored) || !Array.isArray(now)) return false;
+  const haveSkus = [...stored, ...now].every((item) => Object(item).sku !== undefined);
+  const goods = (items: unknown[]) =>
+    items
+      .map((item) => `${Object(item).quantity} ${haveSkus ? Object(item).sku : ''}`)
+      .sort()
+      .join('\n');
+  return goods(stored) === goods(now);
+}

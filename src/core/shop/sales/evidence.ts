@@ -1,0 +1,82 @@
+/** The order numbers and payment references in an event, and the keys under which the index `payment` has them. */
+import { normalOrderId } from '../../model/normal-forms.js';
+import type { Metadata, NewSaleEvent } from './report.js';
+import { STRIPE, sourceOf } from './vendors.js';
+
+const ORDER_IN_TEXT =
+  /(?:^#|\b(?:order|bestellung|commande|pedido|ordine|bestelling)[\s_]*(?:no\b\.?|nr\b\.?|number|id\b)?[\s:]{0,3}#?)([a-z-]{0,20}\d[\w-]*)/gi;
+/** Stripe's descriptions have at most 1,000 characters. */
+const DESCRIPTION_LENGTH_MAX = 1000;
+/** A shorter reference may be a counter or a placeholder that unrelated customers share. */
+const REFERENCE_LENGTH_MIN = 10;
+export const STRIPE_ID = /^(?:ch|pi|py)_/;
+/** These two keep the keys of any event within the limits of an index. */
+const IDS_MAX = 100;
+const KEY_LENGTH_MAX = 160;
+
+/** The form in which sources compare order ids: one writes `#1001`, another `1001`. */
+export function orderKey(orderId: string): string {
+  return normalOrderId(orderId).replace(/^#/, '');
+}
+
+/** The form in which a payment names an order. People type descriptions, so the case does not count. */
+export function orderNumber(orderId: string): string {
+  return orderKey(orderId).toLowerCase();
+}
+
+/** The ids that a payment provider has given a payment. The event's own id comes first. */
+export function referencesIn({ paymentReference }: Metadata): string[] {
+  return (textOf(paymentReference)?.match(/[^\s,+]+/g) ?? []).slice(0, IDS_MAX);
+}
+
+/** The numbers of the orders that a provider mentions. */
+export function mentionsIn({ orderReference, description }: Metadata): string[] {
+  const named = textOf(orderReference);
+  const matches = textOf(description)?.slice(0, DESCRIPTION_LENGTH_MAX).matchAll(ORDER_IN_TEXT) ?? [];
+  const numbers = Array.from(matches, ([, number]) => number!);
+  return (named === undefined ? numbers : [named, ...numbers]).slice(0, IDS_MAX).map(orderNumber);
+}
+
+/** Whether a reference can prove a match between two customers. */
+export function isUnique(reference: string): boolean {
+  return reference.replace(/^refund:/, '').length >= REFERENCE_LENGTH_MIN || STRIPE_ID.test(reference);
+}
+
+/** The event types that `paymentKeysOf` reads. */
+export const REFERENCING_EVENTS = [
+  'order-placed',
+  'order-reported',
+  'payment-received',
+  'payment-corrected',
+  'payment-refunded',
+] as const;
+
+/** The keys of an event in the index `payment`. Raise the index's version when they change. */
+export function paymentKeysOf(event: NewSaleEvent): string[] {
+  const { metadata = {} } = event;
+  const references = referencesIn(metadata);
+  // Earlier releases stored Stripe's charges without their ids.
+  const isAnonymous = references.length === 0 && sourceOf(event) === STRIPE;
+  return paymentKeys(references, mentionsIn(metadata), isAnonymous ? event.occurredAtMs : undefined);
+}
+
+export function paymentKeys(
+  references: readonly string[],
+  mentions: readonly string[],
+  chargedAtMs: number | undefined,
+): string[] {
+  const keys = [
+    ...references.filter(isUnique),
+    ...mentions.map((number) => `order ${number}`),
+    ...(chargedAtMs === undefined ? [] : [`time ${chargedAtMs}`]),
+  ];
+  return keys.map((key) => key.slice(0, KEY_LENGTH_MAX).replace(/\p{Cs}/gu, ''));
+}
+
+export function textOf(value: unknown): string | undefined {
+  return (typeof value === 'string' && value !== '') || typeof value === 'number' ? String(value) : undefined;
+}
+
+export function shares(one: readonly string[], other: readonly string[]): boolean {
+  return one.some((text) => other.includes(text));
+}

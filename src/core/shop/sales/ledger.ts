@@ -1,0 +1,103 @@
+import { type Claim, claimOf, isCharge, restated } from './claim.js';
+import { ClaimIndex } from './claim-index.js';
+import { derivedId, followingName, type Sha256 } from './derived-ids.js';
+import { factOf, type Line, type Report, type SaleEvent } from './report.js';
+import { type StoredReport, storedReportOf } from './stored-report.js';
+
+/** Returns the orders and payments of one stream, or of a person's streams. Each stream's events must be in order. */
+export function ledgerOf(events: Iterable<SaleEvent>, sha256: Sha256): Ledger {
+  const ledger = new Ledger(sha256);
+  for (const event of events) ledger.add(event);
+  return ledger;
+}
+
+/** The append that began a claim, and the number of its next correction. */
+interface Chain {
+  readonly claim: Claim;
+  readonly appendId: string;
+  readonly number: number;
+}
+
+/** Reads stored events as claims. It stores no matches: they follow from the set of claims, whatever their order. */
+export class Ledger {
+  readonly index = new ClaimIndex();
+  readonly #sha256: Sha256;
+  /** By customer. */
+  readonly #previous = new Map<string, { readonly event: SaleEvent; readonly claim: Claim }>();
+  /** An import's correction names its claim only by a derived append id. Most streams never need these digests. */
+  readonly #unhashed: Chain[] = [];
+  readonly #byNextId = new Map<string, Chain>();
+
+  constructor(sha256: Sha256) {
+    this.#sha256 = sha256;
+  }
+
+  /** Ignores events that are not about sales. */
+  add(event: SaleEvent): void {
+    if (factOf(event.type) === undefined) return;
+    const report = storedReportOf(event);
+    const [line, ...companions] = report.lines as [Line, ...Line[]];
+    const known = this.#claimBehind(event, report);
+    const claim = known !== undefined && report.isMend ? known : this.#state(event, report, line, known);
+    if (claim.events.push(event) === 1) this.#unhashed.push({ claim, appendId: event.appendId, number: 1 });
+    for (const other of companions)
+      this.#state(event, report, other, this.find(event.customerId, report, other));
+    this.#previous.set(event.customerId, { event, claim });
+  }
+
+  /** Returns the claim that a line restates. Earlier releases stored some lines of files without their source. */
+  find(
+    customerId: string,
+    { source, entrance }: Omit<Report, 'lines'>,
+    { id, type }: Line,
+  ): Claim | undefined {
+    const claims = this.index
+      .withId(id)
+      .filter((one) => one.customerId === customerId && one.fact === factOf(type));
+    const isOfFile = (one: Claim) => entrance === 'file' && one.entrance === 'file';
+    return claims.find((one) => one.source === source) ?? claims.find(isOfFile);
+  }
+
+  #claimBehind(event: SaleEvent, report: StoredReport): Claim | undefined {
+    const { customerId, appendId } = event;
+    const previous = this.#previous.get(customerId);
+    if (report.isNamed) {
+      if (report.isQuoted && report.entrance === 'file') this.#correctedBy(event);
+      return this.find(customerId, report, report.lines[0]!);
+    }
+    if (previous?.event.appendId === appendId) return report.isQuoted ? previous.claim : undefined;
+    const corrected = report.isQuoted ? this.#correctedBy(event) : undefined;
+    return corrected ?? this.find(customerId, report, report.lines[0]!);
+  }
+
+  #correctedBy({ customerId, appendId }: SaleEvent): Claim | undefined {
+    for (const chain of this.#unhashed.splice(0)) {
+      const nextId = derivedId(this.#sha256, followingName(chain.appendId, 'correction', chain.number));
+      this.#byNextId.set(nextId + chain.claim.customerId, chain);
+    }
+    const chain = this.#byNextId.get(appendId + customerId);
+    this.#byNextId.delete(appendId + customerId);
+    if (chain !== undefined) this.#unhashed.push({ ...chain, number: chain.number + 1 });
+    return chain?.claim;
+  }
+
+  #state(event: SaleEvent, report: StoredReport, line: Line, known: Claim | undefined): Claim {
+    const fresh = claimOf(report, line, event);
+    if (known === undefined) return this.index.add(this.#inContext(fresh, event, report));
+    // Earlier releases marked a charge that had moved to another customer only by its amount.
+    const hasLeft = !report.isNamed && isCharge(known) && fresh.amount?.amountMinor === 0;
+    return this.index.replace(known, restated(known, hasLeft ? { ...fresh, move: 'out' } : fresh));
+  }
+
+  #inContext(claim: Claim, event: SaleEvent, { isNamed }: StoredReport): Claim {
+    const previous = this.#previous.get(event.customerId);
+    if (previous === undefined || isNamed) return claim;
+    if (previous.event.appendId === event.appendId) return { ...claim, id: `${claim.id}/${event.revision}` };
+    // Earlier releases stored a provider's refund without references, right after its payment.
+    const isAnonymous = (one: Claim) => isCharge(one) && one.references.length === 0;
+    const follows = claim.fact === 'refund' && previous.claim.fact === 'payment';
+    return follows && isAnonymous(claim) && isAnonymous(previous.claim)
+      ? { ...claim, sameAs: [...claim.sameAs, previous.claim.id] }
+      : claim;
+  }
+}

@@ -1,0 +1,253 @@
+/** Chooses the stream for a report, and finds what other customers hold of the same sale. */
+import { groupBy } from '../../../lib/group-by.js';
+import { CORRECTED_TO_FIELD } from '../../names.js';
+import { type Claim, isAffirming, isCharge, isLoose, SAME_AS, SEPARATE_FROM } from './claim.js';
+import { CLAIMS_PER_SALE_MAX } from './decision.js';
+import { claimsOf } from './draft.js';
+import { isUnique, paymentKeys, shares } from './evidence.js';
+import type { Ledger } from './ledger.js';
+import { TIME_TOLERANCE_MS } from './line-events.js';
+import { itemsEventOf, itemsIn, orderValueOf } from './order-value.js';
+import { areCompatible } from './overlaps.js';
+import { best } from './rank.js';
+import type { Line, Report } from './report.js';
+import { salesOf } from './same-money.js';
+import { areOtherShops, isHead, type Order, shareAmount } from './same-order.js';
+import { REPORTED_FIELD } from './stored-report.js';
+import { STRIPE } from './vendors.js';
+import type { WarningCode } from './warnings.js';
+
+/** A customer who may have the order or payment of a report. */
+export interface Holder {
+  readonly customerId: string;
+  /** Of this customer's stream alone. */
+  readonly ledger: Ledger;
+  /** Whether it is the report's customer, or the same person. */
+  readonly isLinked: boolean;
+}
+
+/** A report, and the customer on whose stream to decide it. */
+export interface Step {
+  readonly customerId: string;
+  readonly report: Report;
+}
+
+export interface Placement extends Step {
+  /**
+   * Stored claims that count for the wrong customer. Store each gift before its withdrawal, and neither if one of them is
+   * refused. The next report finishes an interrupted move.
+   */
+  readonly moves: readonly { readonly gift: Step; readonly withdrawal: Step }[];
+  readonly warnings: readonly WarningCode[];
+}
+
+/** The keys under which the indexes `order` and `payment` have the other holders of a report. */
+export function searchKeysOf(report: Report): { orders: string[]; payments: string[] } {
+  const claims = claimsOf(report, { customerId: '', nowMs: 0 });
+  const [head] = claims as [Claim];
+  const ids =
+    head.key === undefined ? head.numbers.flatMap((number) => [number, number.toUpperCase()]) : [head.key];
+  const chargedAtMs = head.source === STRIPE && head.entrance === 'file' ? head.atMs : undefined;
+  const references = claims.flatMap((claim) => claim.references);
+  return {
+    orders: [...new Set(ids)].flatMap((id) => [id, `#${id}`]),
+    payments: isLoose(head)
+      ? []
+      : [...new Set(paymentKeys(references, isCharge(head) ? [] : head.numbers, chargedAtMs))],
+  };
+}
+
+/** The claims of one customer that the report touches. */
+interface Holding extends Holder {
+  readonly claims: readonly Claim[];
+}
+
+/** @param own the customer that the report names */
+export function placementOf(
+  report: Report,
+  own: Holder,
+  others: readonly Holder[],
+  nowMs: number,
+): Placement {
+  if (others.length === 0) return { customerId: own.customerId, report, moves: [], warnings: [] };
+  const fresh = claimsOf(report, { customerId: own.customerId, nowMs });
+  const [head] = fresh as [Claim];
+  const holdings = [
+    own,
+    ...others.toSorted((one, other) => (one.customerId < other.customerId ? -1 : 1)),
+  ].map(
+    (holder): Holding => ({
+      ...holder,
+      claims: holder.ledger.index.around(fresh, CLAIMS_PER_SALE_MAX) ?? [],
+    }),
+  );
+  const home = holdings[0]!;
+  const holder = isCharge(head) ? buyerOf(fresh, home, holdings) : holderOfOrder(head, holdings);
+  const { customerId } = holder;
+  const moves = isCharge(head) ? [] : holdings.flatMap((from) => movesOfOrder(head, from, holder));
+  const warnings = new Set<WarningCode>();
+  const after = holdings.map((one) => (one === holder ? { ...one, claims: [...one.claims, ...fresh] } : one));
+  for (const from of holdings) {
+    for (const charge of chargesIn(from)) {
+      const isReported = isCharge(head) && charge.some((claim) => isSameCharge(claim, head));
+      const payer = after.find((one) => one.customerId === from.customerId)!;
+      const buyer = isReported ? holder : buyerOf(charge, payer, after);
+      if (buyer.customerId !== customerId || from === holder) {
+        if (from !== holder && !isCharge(head) && isUnproven(charge, buyer, after))
+          warnings.add('maybe-other-customer');
+        continue;
+      }
+      // A move may have ended after its withdrawal.
+      const isLost = ({ id }: Claim) =>
+        !holdings.some(({ claims }) => claims.some((one) => one.id === id && one.move !== 'out'));
+      for (const claim of charge)
+        if (claim.move !== 'out' || isLost(claim)) moves.push(moveOf(claim, holder));
+    }
+  }
+  if (isCharge(head) && isUnproven(fresh, holder, holdings)) warnings.add('maybe-other-customer');
+  if (holder !== home && !holder.isLinked) warnings.add('other-customer');
+  if (moves.length > 0) warnings.add('moved');
+  const isMarked = holder !== home && report.entrance === 'tracking';
+  return {
+    customerId,
+    report: isMarked ? { ...report, move: 'in' } : report,
+    moves,
+    warnings: [...warnings],
+  };
+}
+
+/** The customer's own stream if it has the order, else the one that a link or the report's own id proves. */
+function holderOfOrder(head: Claim, holdings: readonly Holding[]): Holding {
+  const home = holdings[0]!;
+  const twins = holdings.filter((one) => one.claims.some((claim) => isTwin(claim, head)));
+  // Writers who mend a race must agree on the customer, or each could take the order from the other.
+  if (twins.some((one) => one !== home && !one.isLinked)) return leastOf(twins);
+  const person = holdings.filter((one) => one === home || one.isLinked);
+  const isStored = ({ id, source, move }: Claim) =>
+    id === head.id && source === head.source && move !== 'out';
+  const retried = (head.entrance === 'tracking' ? person : [home]).find(({ claims }) =>
+    claims.some(isStored),
+  );
+  const placing = orderOf(head, [...person.flatMap(({ claims }) => claims), head])?.heads ?? [];
+  const holds = ({ claims }: Holding) =>
+    placing.some((claim) => isAffirming(claim) && claims.includes(claim));
+  return retried ?? person.find(holds) ?? home;
+}
+
+function orderOf(claim: Claim, claims: readonly Claim[]): Order | undefined {
+  return salesOf(claims)
+    .flatMap(({ orders }) => orders)
+    .find((order) => order.claims.includes(claim));
+}
+
+function leastOf(holdings: readonly Holding[]): Holding {
+  return holdings.reduce((one, other) => (other.customerId < one.customerId ? other : one));
+}
+
+/**
+ * One source has reported one order for two customers. A source may number each customer's orders from one, so the time
+ * must match too. Two undated files follow the import's own rules for customers.
+ */
+function isTwin(stored: Claim, head: Claim): boolean {
+  if (!isHead(stored) || !isHead(head) || !isAffirming(stored) || isLoose(stored) || isLoose(head))
+    return false;
+  if (head.entrance === 'tracking' || (stored.asOfMs === undefined && head.asOfMs === undefined))
+    return false;
+  const isOneName = stored.id === head.id || (stored.key === head.key && stored.shop === head.shop);
+  const toleranceMs = stored.entrance === 'report' && head.entrance === 'report' ? 0 : TIME_TOLERANCE_MS;
+  return isOneName && stored.source === head.source && Math.abs(stored.atMs! - head.atMs!) <= toleranceMs;
+}
+
+function movesOfOrder(head: Claim, from: Holding, to: Holding) {
+  const twin = from.claims.find((claim) => isTwin(claim, head));
+  if (twin === undefined || from === to || (from.isLinked && to.isLinked)) return [];
+  const order = orderOf(twin, from.claims)!;
+  const itemsEvent = itemsEventOf(orderValueOf(order));
+  const data = { ...Object(twin.line.data), ...(itemsEvent && { items: itemsIn(itemsEvent) }) };
+  // The twin leaves last, because it leads the next report to the rest.
+  const parts = order.claims.filter((claim) => claim !== twin && claim.move !== 'out' && !isLoose(claim));
+  return [...parts, { ...twin, line: { ...twin.line, data } }].map((claim) => moveOf(claim, to));
+}
+
+/** A customer's charges, each with its refunds. */
+function chargesIn({ claims }: Holding): Claim[][] {
+  const all = claims.filter(isCharge);
+  const payments = all.filter(({ fact }) => fact === 'payment');
+  const paymentOf = (claim: Claim) =>
+    payments.find(
+      (one) =>
+        one.source === claim.source &&
+        (shares(one.references, claim.references) || claim.sameAs.includes(one.id)),
+    );
+  return [...groupBy([...new Set([...payments, ...all])], (claim) => paymentOf(claim) ?? claim).values()];
+}
+
+function isSameCharge(one: Claim, other: Claim): boolean {
+  if (!isCharge(one) || one.source !== other.source) return false;
+  // Earlier releases stored charges without references. An id alone may be unique only within its customer.
+  const isSameLine =
+    one.id === other.id &&
+    one.atMs === other.atMs &&
+    (one.atMs !== undefined || shares(one.numbers, other.numbers));
+  return isSameLine || shares(one.references.filter(isUnique), other.references);
+}
+
+/**
+ * A charge belongs to the customer whose order it has paid, or else to the one who had it first. An order number alone
+ * proves nothing about a stranger, because one account with a provider may serve several shops.
+ */
+function buyerOf(given: readonly Claim[], payer: Holding, holdings: readonly Holding[]): Holding {
+  const isOfCharge = (claim: Claim) => given.some((one) => isSameCharge(claim, one));
+  const charge = [...given, ...holdings.flatMap(({ claims }) => claims.filter(isOfCharge))];
+  const references = charge.flatMap((claim) => claim.references).filter(isUnique);
+  const payments = charge.filter(({ fact }) => fact === 'payment');
+  const rankOf = (holding: Holding) => {
+    const ofOrders = holding.claims.filter((claim) => !isCharge(claim) && isAffirming(claim));
+    const named = ofOrders.filter((claim) => charge.some((one) => names(one, claim)));
+    const holds = holding.claims.some((claim) => isOfCharge(claim) && claim.move !== 'out');
+    const isPaid = (claim: Claim) =>
+      claim.scope === 'order' &&
+      (claim.fact === 'order' || claim.fact === 'payment') &&
+      payments.some((payment) => shareAmount(payment, claim) && areCompatible(payment, claim));
+    const isOfShop = ({ shop }: Claim) =>
+      shop !== undefined && charge.some((one) => one.key !== undefined && one.shop === shop);
+    const isPerson = holding === payer || holds || (holding.isLinked && payer.isLinked);
+    return [
+      ofOrders.some((claim) => claim.scope === 'order' && shares(claim.references, references)),
+      named.some(isOfShop),
+      isPerson && named.some(isHead),
+      named.some(isPaid),
+      holds,
+      // Writers who mend a race must agree on the customer.
+      holds
+        ? -holdings.filter(({ customerId }) => customerId < holding.customerId).length
+        : Number(holding === payer),
+    ];
+  };
+  return best(holdings, rankOf)!;
+}
+
+function names(charge: Claim, ofOrder: Claim): boolean {
+  return (
+    shares(charge.numbers, ofOrder.numbers) && (charge.key === undefined || !areOtherShops(charge, ofOrder))
+  );
+}
+
+/** Whether only a stranger has the order that a charge names. */
+function isUnproven(charge: readonly Claim[], buyer: Holding, holdings: readonly Holding[]): boolean {
+  const hasOrder = ({ claims }: Holding) =>
+    claims.some((claim) => isHead(claim) && isAffirming(claim) && charge.some((one) => names(one, claim)));
+  return charge.some(isAffirming) && !hasOrder(buyer) && holdings.some(hasOrder);
+}
+
+function moveOf(claim: Claim, to: Holding): Placement['moves'][number] {
+  const { id, entrance, source, shop, asOfMs, scope, atMs } = claim;
+  const metadata = { ...claim.line.metadata };
+  for (const field of [CORRECTED_TO_FIELD, REPORTED_FIELD, SAME_AS, SEPARATE_FROM]) delete metadata[field];
+  const line: Line = { ...claim.line, id, scope, metadata, occurredAtMs: atMs };
+  const report = { entrance, source, shop, asOfMs };
+  return {
+    gift: { customerId: to.customerId, report: { ...report, move: 'in', lines: [line] } },
+    withdrawal: { customerId: claim.customerId, report: { ...report, move: 'out', lines: [line] } },
+  };
+}

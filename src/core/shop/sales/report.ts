@@ -1,0 +1,122 @@
+/** What writers give to the ledger, and what they get back. docs/reference/sales.md states the rules. */
+import type { Money, OrderItem } from '../customer-events.js';
+
+export type Fact = 'order' | 'cancellation' | 'payment' | 'refund';
+
+/** The event that first states each fact. */
+export const STATING_EVENTS = {
+  order: 'order-placed',
+  cancellation: 'order-cancelled',
+  payment: 'payment-received',
+  refund: 'payment-refunded',
+} as const satisfies Record<Fact, string>;
+
+/** The event that changes the sums of each fact by a difference. */
+export const CORRECTING_EVENTS = {
+  order: 'order-corrected',
+  cancellation: 'cancellation-corrected',
+  payment: 'payment-corrected',
+  refund: 'refund-corrected',
+} as const satisfies Record<Fact, string>;
+
+/** The event that keeps a statement which changes no sum. */
+export const NOTE_EVENT = 'order-reported';
+
+const FACTS = new Map([
+  ...[...Object.entries(STATING_EVENTS), ...Object.entries(CORRECTING_EVENTS)].map(
+    ([fact, type]): [string, Fact] => [type, fact as Fact],
+  ),
+  ...['order-itemized', 'order-voided', NOTE_EVENT].map((type): [string, Fact] => [type, 'order']),
+]);
+
+/** The event types that the ledger reads. */
+export const SALE_EVENTS: readonly string[] = [...FACTS.keys()];
+
+/** Returns undefined for an event type that the ledger ignores. */
+export function factOf(type: string): Fact | undefined {
+  return FACTS.get(type);
+}
+
+export function isStating(type: string): boolean {
+  const fact = factOf(type);
+  return fact !== undefined && STATING_EVENTS[fact] === type;
+}
+
+export function isMoney(fact: Fact): boolean {
+  return fact === 'payment' || fact === 'refund';
+}
+
+export type Metadata = Readonly<Record<string, unknown>>;
+
+/** The data of the events about sales. A user's own model may lack any field, or give it another type. */
+export interface SaleData {
+  readonly orderId?: string;
+  readonly itemCount?: number;
+  readonly total?: Money;
+  readonly amount?: Money;
+  readonly items?: readonly OrderItem[];
+  readonly method?: string;
+}
+
+/** An event that a writer should append. */
+export interface NewSaleEvent {
+  readonly type: string;
+  readonly data: unknown;
+  readonly metadata?: Metadata | undefined;
+  readonly occurredAtMs?: number | undefined;
+}
+
+/** A stored event of the aggregate `customer`. */
+export interface SaleEvent extends NewSaleEvent {
+  readonly customerId: string;
+  readonly revision: number;
+  /** As the text of a UUID. */
+  readonly appendId: string;
+  readonly metadata: Metadata;
+  readonly occurredAtMs: number;
+  readonly isTimeGiven?: boolean | undefined;
+  readonly recordedAtMs: number;
+}
+
+export type Entrance = 'append' | 'file' | 'tracking' | 'report';
+
+/** What an amount covers: everything of one order so far, all refunds of one payment so far, or one payment or refund. */
+export type Scope = 'order' | 'payment' | 'single';
+
+/** An amount that depends on the order. Without any field, it is the order's whole total. */
+export interface OpenAmount {
+  /** In the major unit of the order's currency. */
+  readonly major?: number;
+  /** Products to add at the order's prices. Each has the ids by which the order may know it. */
+  readonly products?: readonly { readonly skus: readonly string[]; readonly quantity: number }[];
+}
+
+/** One statement, in the form of the event that an empty stream would get for it. */
+export interface Line extends NewSaleEvent {
+  /** The same for every statement of one source about one fact. For a file or a message, it is the append id. */
+  readonly id: string;
+  /** Default: what the source's files state. */
+  readonly scope?: Scope | undefined;
+  /** It replaces the amount in `data`, which applies only while the order cannot resolve it. */
+  readonly open?: OpenAmount | undefined;
+  /**
+   * - `update`: it changes an order, and never places one.
+   * - `none`: the order is not paid, not refunded or not cancelled. Only a dated report can say that.
+   * - `repeat`: the stored statement stays. The line can only add evidence and missing items.
+   */
+  readonly role?: 'update' | 'none' | 'repeat' | undefined;
+}
+
+/** What one source knows about one order, payment or refund at one moment. */
+export interface Report {
+  readonly entrance: Entrance;
+  /** Empty if it has no name. */
+  readonly source: string;
+  readonly shop?: string | undefined;
+  /** Undefined for an undated file. */
+  readonly asOfMs?: number | undefined;
+  /** An order comes before its money, and a payment before its refunds. */
+  readonly lines: readonly Line[];
+  /** `placementOf` sets it: the report was sent for another customer, or leaves for another. */
+  readonly move?: 'in' | 'out' | undefined;
+}

@@ -1,0 +1,137 @@
+/** The request of the call `report`, and its lines. They have the ids that an import of the same source gives them. */
+import type { OrderItem } from '../customer-events.js';
+import { derivedId, keyName, type Sha256 } from './derived-ids.js';
+import { type Fact, type Line, type Report, STATING_EVENTS } from './report.js';
+import { companionOf } from './stored-report.js';
+
+export interface ReportedOrder {
+  readonly id: string;
+  readonly placedAtMs?: number | undefined;
+  readonly currency: string;
+  readonly totalMinor: number;
+  /** Default: the sum of the items' quantities. */
+  readonly itemCount?: number | undefined;
+  readonly items?: readonly OrderItem[] | undefined;
+  /** The sums so far. An absent sum says nothing. */
+  readonly paidMinor?: number | undefined;
+  readonly refundedMinor?: number | undefined;
+  /** Absent if the order is open. */
+  readonly cancelledAtMs?: number | undefined;
+  /** The provider's id of the order's payment. */
+  readonly paymentId?: string | undefined;
+}
+
+interface ReportedMoney {
+  /** Without spaces, commas and plus signs, which separate references. */
+  readonly id: string;
+  readonly currency: string;
+  readonly amountMinor: number;
+  readonly orderId?: string | undefined;
+}
+
+export interface ReportedPayment extends ReportedMoney {
+  readonly paidAtMs?: number | undefined;
+  /** The sum of its refunds so far. */
+  readonly refundedMinor?: number | undefined;
+  readonly method?: string | undefined;
+}
+
+export interface ReportedRefund extends ReportedMoney {
+  readonly refundedAtMs?: number | undefined;
+  readonly paymentId?: string | undefined;
+}
+
+export type SaleReport = {
+  /** Not empty, and not `tracking`. */
+  readonly source: string;
+  readonly shop?: string | undefined;
+  readonly asOfMs: number;
+} & (
+  | { readonly order: ReportedOrder }
+  | { readonly payment: ReportedPayment }
+  | { readonly refund: ReportedRefund }
+);
+
+type IdOf = (fact: Fact, id: string) => string;
+
+/** Returns the id of a source's claim about the order or charge with this id. */
+export function claimId(sha256: Sha256, shop: string | undefined, fact: Fact, id: string): string {
+  return derivedId(sha256, keyName(shop ?? '', 'customer', `${fact}-${id}`));
+}
+
+export function reportOf(given: SaleReport, sha256: Sha256): Report {
+  const { source, shop, asOfMs } = given;
+  const idOf: IdOf = (fact, id) => claimId(sha256, shop, fact, id);
+  const lines =
+    'order' in given
+      ? orderLines(given.order, idOf)
+      : 'payment' in given
+        ? paymentLines(given.payment, idOf)
+        : [moneyLine('refund', given.refund, given.refund.refundedAtMs, idOf)];
+  return { entrance: 'report', source, shop, asOfMs, lines };
+}
+
+/** An order counts at least one item, even if all were returned or the quantity is half a kilo. */
+export function itemCountOf(items: readonly OrderItem[]): number {
+  return Math.max(1, Math.ceil(items.reduce((sum, { quantity }) => sum + quantity, 0)));
+}
+
+function orderLines(order: ReportedOrder, idOf: IdOf): Line[] {
+  const { id, placedAtMs, currency, totalMinor, paidMinor, refundedMinor, cancelledAtMs, paymentId } = order;
+  const items = order.items?.length ? order.items : undefined;
+  const itemCount = order.itemCount ?? (items && itemCountOf(items));
+  const head: Line = {
+    id: idOf('order', id),
+    type: STATING_EVENTS.order,
+    data: {
+      orderId: id,
+      ...(itemCount && { itemCount }),
+      total: { amountMinor: totalMinor, currency },
+      ...(items && { items }),
+    },
+    metadata: paymentId === undefined ? undefined : { paymentReference: paymentId },
+    occurredAtMs: placedAtMs,
+  };
+  const part = (fact: Fact, amountMinor: number | undefined, atMs: number | undefined): Line => ({
+    ...companionOf(head, idOf(fact, id), STATING_EVENTS[fact], amountMinor),
+    occurredAtMs: amountMinor === undefined ? undefined : atMs,
+  });
+  return [
+    head,
+    ...(paidMinor === undefined ? [] : [part('payment', paidMinor || undefined, placedAtMs)]),
+    ...(refundedMinor === undefined
+      ? []
+      : [part('refund', refundedMinor || undefined, cancelledAtMs ?? placedAtMs)]),
+    part('cancellation', cancelledAtMs === undefined ? undefined : totalMinor, cancelledAtMs),
+  ];
+}
+
+function paymentLines(payment: ReportedPayment, idOf: IdOf): Line[] {
+  const { id, paidAtMs, refundedMinor } = payment;
+  const head = moneyLine('payment', payment, paidAtMs, idOf);
+  if (refundedMinor === undefined) return [head];
+  const refunds = companionOf(head, idOf('refund', id), STATING_EVENTS.refund, refundedMinor || undefined);
+  return [head, { ...refunds, scope: 'payment', occurredAtMs: paidAtMs }];
+}
+
+function moneyLine(
+  fact: Fact,
+  money: ReportedPayment & ReportedRefund,
+  atMs: number | undefined,
+  idOf: IdOf,
+): Line {
+  const { id, amountMinor, currency, orderId, method, paymentId } = money;
+  // A provider may number its payments and its refunds alike, so a refund's id must not pass for a payment's.
+  const name = fact === 'refund' ? `refund:${id}` : id;
+  return {
+    id: idOf(fact, name),
+    type: STATING_EVENTS[fact],
+    data: { amount: { amountMinor, currency }, ...(orderId && { orderId }), ...(method && { method }) },
+    metadata: {
+      paymentReference: paymentId ? `${name} ${paymentId}` : name,
+      ...(orderId && { orderReference: orderId }),
+    },
+    occurredAtMs: atMs,
+    scope: 'single',
+  };
+}

@@ -1,0 +1,200 @@
+/** What readers take from a ledger: the orders with their sums, and the events that count for a person. */
+import { groupBy } from '../../../lib/group-by.js';
+import { type Balance, balancesOf, moneyBalanceOf, ofFact } from './balances.js';
+import { type Claim, countedBy, isAffirming } from './claim.js';
+import { differenceEvents, placementsOf } from './differences.js';
+import type { Ledger } from './ledger.js';
+import { itemsEventOf, type OrderValue } from './order-value.js';
+import { best } from './rank.js';
+import { type Fact, NOTE_EVENT, type SaleEvent } from './report.js';
+import { type Sale, salesOf } from './same-money.js';
+import { areEqual, effectOf, isNothing, minorIn, minus, NOTHING, type Sums, sumsOf, total } from './sums.js';
+
+/** An order in one currency. Amounts are in the minor unit. */
+export interface OrderSums {
+  readonly id: string | undefined;
+  readonly shop: string | undefined;
+  readonly customerId: string;
+  /** Undefined if only a cancellation or correction of the order is stored. */
+  readonly placedAtMs: number | undefined;
+  readonly cancelledAtMs: number | undefined;
+  /** Undefined if a user's own model keeps amounts in another form. */
+  readonly currency: string | undefined;
+  readonly totalMinor: number;
+  readonly cancelledMinor: number;
+  readonly paidMinor: number;
+  readonly refundedMinor: number;
+  /** The total, less the greater of cancelled and refunded. */
+  readonly netSalesMinor: number;
+  readonly itemCount: number;
+  /** The named sources, and `append` or `file` for the others. */
+  readonly sources: readonly string[];
+  /** The customers who each have a copy of it. */
+  readonly holderIds: readonly string[];
+  /** Its claims may belong to another order with the same number. */
+  readonly isDoubtful: boolean;
+  /** The event that has its current items. Only the first currency of an order has it. */
+  readonly itemsEvent: SaleEvent | undefined;
+}
+
+/** The sales of claims that have an order number or a reference in common. */
+export interface SalesView {
+  readonly orders: readonly OrderSums[];
+  /** Stored events that a person's fold must skip, because another customer has the same. */
+  readonly surplus: readonly SaleEvent[];
+  /**
+   * Events that no stream has, and that a person's fold must add. Each has the customer, revision and times of the stored
+   * event that causes it.
+   */
+  readonly adjustments: readonly SaleEvent[];
+  /** The `order-placed` events that a later event of their stream has voided. */
+  readonly voided: readonly SaleEvent[];
+}
+
+/** Yields small parts, so that a node can let other calls run in between. A single stream always counts as it is stored. */
+export function* viewsOf(ledger: Ledger): Generator<SalesView> {
+  for (const group of ledger.index.groups()) {
+    const isShared = group.some(({ customerId }) => customerId !== group[0]!.customerId);
+    for (const sale of salesOf(group)) {
+      const balances = balancesOf(sale).map((one) =>
+        isShared ? one : { ...one, target: countedBy(one.claims) },
+      );
+      const selections = isShared ? balances.map(selectionOf) : [];
+      const placements = new Set(placementsOf(ofFact(sale.claims, 'order')));
+      yield {
+        orders: ordersOf(sale, balances),
+        surplus: selections.flatMap(({ surplus }) => surplus),
+        adjustments: selections.flatMap(({ adjustments }) => adjustments),
+        voided: eventsOf(sale.claims).filter(
+          (event) => event.type === 'order-placed' && !placements.has(event),
+        ),
+      };
+    }
+  }
+}
+
+export function netSalesMinor(totalMinor: number, cancelledMinor: number, refundedMinor: number): number {
+  return totalMinor - Math.max(cancelledMinor, refundedMinor);
+}
+
+function eventsOf(claims: readonly Claim[]): SaleEvent[] {
+  return claims.flatMap(({ events }) => events);
+}
+
+/** Chooses stored events that add up to the target where it can, because a user's own model may lack corrections. */
+function selectionOf(balance: Balance): Pick<SalesView, 'surplus' | 'adjustments'> {
+  const { claims, target, value, fact } = balance;
+  const all = eventsOf(claims);
+  const lackOf = (events: readonly SaleEvent[]) => minus(target, total(events.map(effectOf)));
+  const byStream = (events: readonly SaleEvent[]) => [
+    ...groupBy(events, ({ customerId }) => customerId).values(),
+  ];
+  const holderIds = new Set(value?.order.heads.map(({ customerId }) => customerId));
+  const streams = byStream(all);
+  const ofOthers = all.filter(({ customerId }) => !holderIds.has(customerId));
+  const withoutRepeats = (events: readonly SaleEvent[]) =>
+    [...groupBy(events, (event) => event.type + JSON.stringify(effectOf(event).amounts)).values()].flatMap(
+      (equal) => best(byStream(equal), ({ length }) => [length])!,
+    );
+  const completed = streams.map((own) => withoutRepeats([...new Set([...own, ...ofOthers])]));
+  const kept = best([...completed, ...streams, withoutRepeats(all), all, []], (events) => {
+    const { count, amounts } = lackOf(events);
+    const isOfWinner = fact === 'order' && events.some((one) => one.customerId === value?.winner?.customerId);
+    const lackingMinor = amounts.reduce((sum, { amountMinor }) => sum + Math.abs(amountMinor), 0);
+    return [
+      isNothing(lackOf(events)),
+      count === 0,
+      count > 0,
+      isOfWinner,
+      amounts.every(({ amountMinor }) => amountMinor > 0),
+      -lackingMinor,
+    ];
+  })!;
+  const counting = new Set(kept);
+  const surplus = all.filter((event) => !counting.has(event) && event.type !== NOTE_EVENT);
+  const owner =
+    claims.findLast((claim) => isAffirming(claim) && claim.events.length > 0) ??
+    claims.find(({ events }) => events.length > 0);
+  if (owner === undefined) return { surplus, adjustments: [] };
+  const adjustments = differenceEvents(balance, lackOf(kept), owner).map(({ type, data }) => ({
+    ...owner.events[0]!,
+    type,
+    data,
+  }));
+  return { surplus, adjustments };
+}
+
+function ordersOf(sale: Sale, balances: readonly Balance[]): OrderSums[] {
+  const targetOf = (fact: Fact, value?: OrderValue) =>
+    balances.find((one) => one.fact === fact && (value === undefined || one.value === value))?.target ??
+    NOTHING;
+  const values = balances
+    .flatMap(({ fact, value }) => (fact === 'order' ? [value!] : []))
+    .map((value) => ({
+      ...value,
+      placed: targetOf('order', value),
+      cancelled: targetOf('cancellation', value),
+    }))
+    .filter(({ placed, cancelled }) => !areEqual(placed, NOTHING) || !areEqual(cancelled, NOTHING));
+  const paid = sharesOf('payment', targetOf('payment'), values);
+  const refunded = sharesOf('refund', targetOf('refund'), values);
+  const sources = [
+    ...new Set(sale.claims.filter(({ move }) => move !== 'out').map((one) => one.source || one.entrance)),
+  ].sort();
+  return values.flatMap((value, at) => rowsOf(value, paid[at]!, refunded[at]!, sources));
+}
+
+/** Divides the money of several orders: each gets what its own claims state, and the first gets the rest. */
+function sharesOf(fact: Fact, whole: Sums, values: readonly OrderValue[]): Sums[] {
+  let rest = whole;
+  const others = values.slice(1).map((value) => {
+    const { amounts } = moneyBalanceOf(fact, ofFact(value.order.claims, fact), [value]).target;
+    const share = total(
+      amounts.map(({ amountMinor, currency }) =>
+        sumsOf({ amountMinor: Math.min(amountMinor, minorIn(rest, currency)), currency }),
+      ),
+    );
+    rest = minus(rest, share);
+    return share;
+  });
+  return [rest, ...others];
+}
+
+function rowsOf(value: OrderValue, paid: Sums, refunded: Sums, sources: readonly string[]): OrderSums[] {
+  const { order, winner, placed, cancelled } = value;
+  const placements = placementsOf(order.heads);
+  const placement = placements.find(({ customerId }) => customerId === winner?.customerId) ?? placements[0];
+  const head = order.heads.find(({ events }) => events.includes(placement!)) ?? winner ?? order.claims[0]!;
+  const cancellation =
+    cancelled.count > 0 ? ofFact(order.claims, 'cancellation').find(isAffirming) : undefined;
+  const amounts = [placed, cancelled, paid, refunded].flatMap((sums) => sums.amounts);
+  const currencies = new Set([
+    value.currency ?? head.amount?.currency ?? amounts[0]?.currency,
+    ...amounts.map(({ currency }) => currency),
+  ]);
+  return Array.from(currencies, (currency, at) => {
+    const [totalMinor, cancelledMinor, refundedMinor] = [
+      minorIn(placed, currency),
+      minorIn(cancelled, currency),
+      minorIn(refunded, currency),
+    ];
+    return {
+      id: head.orderId,
+      shop: order.heads.find(({ shop }) => shop !== undefined)?.shop,
+      customerId: head.customerId,
+      placedAtMs: winner && (order.heads.find(({ atMs }) => atMs !== undefined) ?? head).seenAtMs,
+      cancelledAtMs: cancellation?.seenAtMs,
+      currency,
+      totalMinor,
+      cancelledMinor,
+      paidMinor: minorIn(paid, currency),
+      refundedMinor,
+      netSalesMinor: netSalesMinor(totalMinor, cancelledMinor, refundedMinor),
+      itemCount: at === 0 ? placed.itemCount : 0,
+      sources,
+      holderIds: [...new Set(placements.map(({ customerId }) => customerId))],
+      isDoubtful: order.isDoubtful,
+      itemsEvent: at === 0 ? itemsEventOf(value) : undefined,
+    };
+  });
+}

@@ -1,0 +1,170 @@
+/** How an event keeps the statement that it was appended for. docs/reference/sales.md describes the fields. */
+import { z } from 'zod';
+import { CORRECTED_TO_FIELD } from '../../names.js';
+import { TRACKING_SOURCE } from '../../write-keys.js';
+import { type Claim, defaultScope } from './claim.js';
+import { isDerivedId } from './derived-ids.js';
+import {
+  factOf,
+  isMoney,
+  isStating,
+  type Line,
+  type Metadata,
+  type Report,
+  type SaleEvent,
+  STATING_EVENTS,
+} from './report.js';
+import { moneyIn } from './sums.js';
+import { sourceOf } from './vendors.js';
+
+export const REPORTED_FIELD = 'reported';
+
+const scope = z.enum(['order', 'payment', 'single']);
+const product = z.object({ skus: z.array(z.string()), quantity: z.number() });
+/** Programs can write any metadata, so the field counts only in this form. */
+const REPORTED = z.object({
+  id: z.string(),
+  /** With `ledger`, the event mends the sums of the claim with that id, and states nothing. */
+  by: z.enum(['append', 'file', 'tracking', 'report', 'ledger']),
+  shop: z.string().optional(),
+  asOfMs: z.number().optional(),
+  scope: scope.optional(),
+  role: z.enum(['update', 'none']).optional(),
+  move: z.enum(['in', 'out']).optional(),
+  open: z.object({ major: z.number().optional(), products: z.array(product).optional() }).optional(),
+  /** The report's other statements that need no event of their own. Without an amount, the statement is `none`. */
+  also: z
+    .array(
+      z.object({
+        id: z.string(),
+        type: z.enum(STATING_EVENTS),
+        scope: scope.optional(),
+        minor: z.int().optional(),
+      }),
+    )
+    .optional(),
+});
+
+export interface StoredReport extends Report {
+  /** Whether the event names its claim. Otherwise the id of the first line is the append id. */
+  readonly isNamed: boolean;
+  /** Whether the statement stands in the metadata, and may differ from the event. */
+  readonly isQuoted: boolean;
+  readonly isMend: boolean;
+}
+
+export function storedReportOf(event: SaleEvent): StoredReport {
+  const { metadata, appendId } = event;
+  const field = metadata[REPORTED_FIELD];
+  const reported = field === undefined ? undefined : REPORTED.safeParse(field).data;
+  const quote = quoteIn(metadata);
+  const source = sourceOf(event);
+  const unnamed = source === TRACKING_SOURCE ? 'tracking' : isDerivedId(appendId) ? 'file' : 'append';
+  const entrance = reported === undefined || reported.by === 'ledger' ? unnamed : reported.by;
+  const line: Line = {
+    id: reported?.id ?? appendId,
+    type: (quote ?? event).type,
+    data: (quote ?? event).data,
+    metadata,
+    occurredAtMs: event.isTimeGiven ? event.occurredAtMs : undefined,
+    scope: reported?.scope,
+    open: reported?.open,
+    role: reported?.role,
+  };
+  const others = reported?.also?.map(({ id, type, scope, minor }) => ({
+    ...companionOf(line, id, type, minor),
+    scope,
+  }));
+  return {
+    entrance,
+    source,
+    shop: reported?.shop,
+    asOfMs: reported?.asOfMs ?? (entrance === 'tracking' ? event.occurredAtMs : undefined),
+    move: reported?.move,
+    lines: others === undefined ? [line] : [line, ...others],
+    isNamed: reported !== undefined,
+    isQuoted: quote !== undefined,
+    isMend: reported?.by === 'ledger',
+  };
+}
+
+/** The statement in an event's metadata, if it has one. */
+export function quoteIn(metadata: Metadata): Pick<Line, 'type' | 'data'> | undefined {
+  const quotes = metadata[CORRECTED_TO_FIELD];
+  return Array.isArray(quotes) && quotes.length === 1 && isStating(quotes[0]?.type) ? quotes[0] : undefined;
+}
+
+/** Returns a further statement about the order or payment of `head`. Without an amount, it says that there is none. */
+export function companionOf(head: Line, id: string, type: string, amountMinor?: number): Line {
+  const { orderId, itemCount } = Object(head.data);
+  const amount = { amountMinor: amountMinor ?? 0, currency: moneyIn(head.data)?.currency };
+  const sums = isMoney(factOf(type)!)
+    ? { amount }
+    : { ...(itemCount !== undefined && { itemCount }), total: amount };
+  return {
+    id,
+    type,
+    data: { ...(orderId !== undefined && { orderId }), ...sums },
+    metadata: evidenceIn(head.metadata),
+    role: amountMinor === undefined ? 'none' : undefined,
+  };
+}
+
+/** Returns the metadata without free text, so that a repeated statement does not bring a redacted value back. */
+export function evidenceIn({ source, paymentReference, orderReference }: Metadata = {}): Metadata {
+  return withoutAbsent({ source, paymentReference, orderReference });
+}
+
+/**
+ * Returns the metadata from which `storedReportOf` reads the claim's statement. It is empty if the event and its append
+ * id say everything.
+ */
+export function statementOf(claim: Claim, isQuoted: boolean, companions: readonly Claim[]): Metadata {
+  const { id, entrance, shop, asOfMs, move, line } = claim;
+  const isTracked = entrance === 'tracking';
+  const also = companions.map((one) =>
+    withoutAbsent({
+      id: one.id,
+      type: one.line.type,
+      scope: unusualScope(one, claim),
+      minor: one.line.role === 'none' ? undefined : one.amount?.amountMinor,
+    }),
+  );
+  const details = withoutAbsent({
+    shop,
+    asOfMs: isTracked && !isQuoted ? undefined : asOfMs,
+    scope: unusualScope(claim, claim),
+    role: line.role,
+    move: isTracked || move === 'out' ? move : undefined,
+    open: line.open,
+    also: also.length === 0 ? undefined : also,
+  });
+  // Whoever moves a claim appends under another id than the claim's own.
+  const isNamed = Object.keys(details).length > 0 || move !== undefined;
+  return {
+    ...(isQuoted && { [CORRECTED_TO_FIELD]: [quoteOf(claim)] }),
+    ...(isNamed && { [REPORTED_FIELD]: { id, by: entrance, ...details } }),
+  };
+}
+
+/** Returns the metadata of an event that mends a claim's sums. */
+export function mendOf({ id, source }: Claim): Metadata {
+  return { ...(source !== '' && { source }), [REPORTED_FIELD]: { id, by: 'ledger' } };
+}
+
+/** The items have their own event. Earlier releases recognise a charge that has moved by its amount of zero. */
+function quoteOf({ line, move, fact, amount }: Claim): Pick<Line, 'type' | 'data'> {
+  const { items: _, ...data } = Object(line.data);
+  if (move === 'out' && isMoney(fact)) data.amount = { ...amount, amountMinor: 0 };
+  return { type: line.type, data };
+}
+
+function unusualScope({ scope, fact }: Claim, head: Claim) {
+  return scope === defaultScope(head, fact) ? undefined : scope;
+}
+
+function withoutAbsent(fields: Metadata): Metadata {
+  const given: Record<string, unknown> = {};
+  for (const name in fields) if (fields[name] !== undefined) given[name] = fields[name];
+  return given;
+}

@@ -1,0 +1,86 @@
+/** Adds up the claims of one voice. */
+import { groupBy } from '../../../lib/group-by.js';
+import { type Claim, rankByDate, statedBy } from './claim.js';
+import { shares } from './evidence.js';
+import { best } from './rank.js';
+import { NOTHING, plus, type Sums, total } from './sums.js';
+
+/** Keeps one of the claims that a source has made about the same thing, in several streams or through two entrances. */
+export function latestOfEach(claims: readonly Claim[]): Claim[] {
+  const present = claims.filter(({ move }) => move !== 'out');
+  if (present.length < 2) return present;
+  const nameOf = ({ source, scope, key, references, id }: Claim) =>
+    `${source} ${scope} ${scope === 'order' ? key : (references[0] ?? id)}`;
+  // Lines of files in one stream are told apart by their ids alone.
+  const areLines = (same: readonly Claim[]) =>
+    same.every(({ entrance, customerId }) => entrance === 'file' && customerId === same[0]!.customerId);
+  const byId = Array.from(groupBy(present, ({ source, id }) => source + id).values(), latestOf);
+  return [...groupBy(byId, nameOf).values()].flatMap((same) => (areLines(same) ? same : latestOf(same)));
+}
+
+/** An undated export has running sums, so the highest is the latest. */
+function latestOf(same: readonly Claim[]): Claim {
+  const dated = best(same, rankByDate)!;
+  const rivals = same.filter((claim) => claim === dated || mayBeNewer(claim, dated));
+  return best(rivals, (claim) => rankByDate(claim).slice(1))!;
+}
+
+/** An undated statement is known to be older only if it was stored before the other's date. */
+export function mayBeNewer(undated: Claim, { asOfMs = Number.NEGATIVE_INFINITY }: Claim): boolean {
+  return undated.asOfMs === undefined && undated.changed.recordedAtMs > asOfMs;
+}
+
+/** A provider may state the sum of a payment's refunds, and each refund too. */
+export function providerSums(claims: readonly Claim[]): Sums {
+  const sumOf = (some: readonly Claim[]) => total(some.map(statedBy));
+  const running = claims.filter(({ scope }) => scope === 'payment');
+  if (running.length === 0) return sumOf(claims);
+  const singles = claims.filter(({ scope }) => scope !== 'payment');
+  const parts = groupBy(singles, (single) =>
+    running.find(({ references }) => shares(references, single.references)),
+  );
+  const ofPayments = running.map((sum) => highest([statedBy(sum), sumOf(parts.get(sum) ?? [])]));
+  // The first reference is the refund's own id. Without a second, it may be part of any of the sums.
+  const ofOthers = (parts.get(undefined) ?? []).filter(({ references }) => references.length > 1);
+  return highest([plus(total(ofPayments), sumOf(ofOthers)), sumOf(singles)]);
+}
+
+/**
+ * Equal claims count as often as the writer with the most of them has them. Of the customers that each have their own
+ * copy of the order, the one with the highest sum counts.
+ */
+export function looseSums(all: readonly Claim[], heads: readonly Claim[]): Sums {
+  if (all.length < 2) return total(all.map(statedBy));
+  const dated = all.filter(({ asOfMs }) => asOfMs !== undefined);
+  const claims = [...all.filter(({ asOfMs }) => asOfMs === undefined), ...latestOfEach(dated)];
+  const writerOf = ({ customerId, entrance, source, asOfMs }: Claim) =>
+    `${entrance} ${dated.length > 0 && entrance === 'file' ? source : ''} ${asOfMs === undefined ? customerId : dated[0]!.customerId}`;
+  const holders = new Set(heads.map(({ customerId }) => customerId));
+  const sumFor = (holder?: string) => {
+    const own = claims.filter(
+      ({ customerId, asOfMs }) => customerId === holder || !holders.has(customerId) || asOfMs !== undefined,
+    );
+    const equals = groupBy(
+      own,
+      ({ line, amount }) => `${line.type} ${amount?.amountMinor} ${amount?.currency}`,
+    );
+    const counted = [...equals.values()].flatMap(
+      (equal) => best([...groupBy(equal, writerOf).values()], ({ length }) => [length])!,
+    );
+    return total(counted.map(statedBy));
+  };
+  return holders.size === 0 ? sumFor() : highestByCurrency(Array.from(holders, sumFor));
+}
+
+function highest(all: readonly Sums[]): Sums {
+  return best(all, ({ amounts, count }) => [amounts.length, amounts[0]?.amountMinor ?? 0, count]) ?? NOTHING;
+}
+
+function highestByCurrency(all: readonly Sums[]): Sums {
+  const byCurrency = groupBy(
+    all.flatMap(({ amounts }) => amounts),
+    ({ currency }) => currency,
+  );
+  const amounts = Array.from(byCurrency.values(), (same) => best(same, ({ amountMinor }) => [amountMinor])!);
+  return { ...highest(all), amounts };
+}

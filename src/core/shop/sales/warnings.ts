@@ -1,0 +1,33 @@
+/** What a writer must pass on, because the sums may differ from what the sender expects. */
+export const WARNINGS = {
+  older: 'This source has already reported a later state, which stays.',
+  'total-stays':
+    'Another source has reported another total, which stays. To change it, send a report with a later date.',
+  'undated-stays':
+    'An undated file has reported more money or a cancellation, and may be newer. That stays until a report is dated after its import.',
+  'undated-replaced':
+    'The report has replaced a total that had no date. If that total was newer, report it again with its date.',
+  mended:
+    'The stored sums were wrong, for example because two sources had each been counted. This is now corrected.',
+  'doubtful-order':
+    'The order number fits several orders, or an order with another total and time. Check the orders of this customer, and name the shop in each report and import.',
+  'two-currencies':
+    'The sources name different currencies. Only one of them counts, because Ringfold converts nothing.',
+  'several-providers':
+    "Several sources list single payments or refunds of this order, and only the highest sum counts. If they are parts of one total, report the order's own sums.",
+  'may-count-twice':
+    'Another source has reported the same amount at about the same time, and both count. If it is the same money, report it with its order id.',
+  'order-unknown':
+    'The customer has no such order or payment yet. The report is kept, and joins it when it arrives.',
+  'price-unknown':
+    "A refund lists a product whose price the order lacks, so it does not count. Report the refund's amount.",
+  'other-customer': 'The order or payment belongs to another customer, and counts there.',
+  moved:
+    'A part of this sale was stored for another customer. It has moved to the customer who has the order.',
+  'maybe-other-customer':
+    'A payment names the order number of another customer, but nothing else proves the match, so each keeps their own. If they are one person, link them.',
+  'not-stored':
+    "The cluster cannot store a correction or the report's date, so the sums may be wrong or depend on the order of arrival. Run `ringfold upgrade`, or give your model the events of docs/reference/sales.md. Then repeat the report.",
+} as const;
+
+export type WarningCode = keyof typeof WARNINGS;
