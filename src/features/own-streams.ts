@@ -181,8 +181,9 @@ const ATTEMPTS_MAX = 32;
 export async function untilDecided<Result>(
   what: string,
   attempt: () => Promise<Result | undefined>,
+  attemptsMax = ATTEMPTS_MAX,
 ): Promise<Result> {
-  for (let count = 0; count < ATTEMPTS_MAX; count++) {
+  for (let count = 0; count < attemptsMax; count++) {
     const result = await attempt();
     if (result !== undefined) return result;
   }

@@ -11,6 +11,7 @@ import { Directory } from '../features/directory/directory.js';
 import { DIRECTORY_LIMITS } from '../features/directory/limits.js';
 import { NodePeople } from '../features/identity/node-people.js';
 import { featureCalls } from '../features/own-streams.js';
+import { SaleWriter } from '../features/reports/sale-writer.js';
 import { withReservedAggregates } from '../features/reserved-aggregates.js';
 import { WriteKeys } from '../features/tracking/write-keys.js';
 import { Semaphore } from '../lib/semaphore.js';
@@ -101,6 +102,7 @@ export class RingfoldNode {
   readonly queries: CustomerQueries;
   readonly consumers: Consumers;
   readonly people: NodePeople;
+  readonly sales: SaleWriter;
   readonly restores: NodeRestores;
   readonly admin: NodeAdmin;
   readonly accounts: AccessAdmin;
@@ -218,6 +220,8 @@ export class RingfoldNode {
     const calls = featureCalls(() => this.ownCalls);
     const readCopies = survivingCopies(this.localStore, peers, clock);
     this.people = new NodePeople({ calls, readCopies, model: parts.model, clock, random }, catalog);
+    const salesParts = { calls, people: this.people, model: parts.model, catalog, clock, digest };
+    this.sales = new SaleWriter(salesParts);
     const segments = new SegmentService(engine, local, this.people);
     this.directory = new Directory({
       uncheckedCalls: () => this.store,

@@ -1,0 +1,54 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
+import { searchKeysOf } from '../../core/shop/sales/placement.js';
+import type { Report } from '../../core/shop/sales/report.js';
+import type { SalesParts } from './parts.js';
+
+/** @limit write Other customers with a report's order number or payment id that are compared with it. The answer has the warning `common-id`. */
+const HOLDERS_PER_KEY_MAX = 32;
+
+export interface HolderSearch {
+  readonly customerIds: readonly string[];
+  readonly lacksIndex: boolean;
+  readonly hasMore: boolean;
+}
+
+export const NO_SEARCH: HolderSearch = { customerIds: [], lacksIndex: false, hasMore: false };
+
+/** Finds the customers who may have a part of the report's sale. @throws UNAVAILABLE while an index is being built */
+export async function searchHolders(
+  parts: SalesParts,
+  report: Report,
+  context: CallContext,
+): Promise<HolderSearch> {
+  const { orders, payments } = searchKeysOf(report);
+  const wanted = [
+    ...orders.map((equals) => ({ index: 'order', equals })),
+    ...payments.map((equals) => ({ index: 'payment', equals })),
+  ];
+  const pages = await Promise.all(
+    wanted
+      .filter(({ index }) => hasBuiltInIndex(parts, index))
+      .map(({ index, equals }) =>
+        parts.calls.find(
+          { index, keys: { equals }, limit: HOLDERS_PER_KEY_MAX, pageToken: '', isDescending: false },
+          context,
+        ),
+      ),
+  );
+  return {
+    customerIds: pages.flatMap(({ customers }) => customers.map(({ customerId }) => customerId)),
+    lacksIndex: pages.length < wanted.length,
+    hasMore: pages.some(({ nextPageToken }) => nextPageToken !== ''),
+  };
+}
+
+/** A model's own index of that name may have any keys. */
+function hasBuiltInIndex({ model, catalog }: SalesParts, name: string): boolean {
+  return model.indexes.some(
+    (index) =>
+      index.name === name &&
+      index.version >= BUILT_IN_STATE_VERSIONS_FROM &&
+      isInUse(index, catalog.featureLevel),
+  );
+}

@@ -1,0 +1,245 @@
+import type { AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { canStore } from '../../core/shop/event-levels.js';
+import { decide } from '../../core/shop/sales/decide.js';
+import { asOneAppend, type Decision, type Refusal } from '../../core/shop/sales/decision.js';
+import { type Placement, placementOf, type Step } from '../../core/shop/sales/placement.js';
+import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
+import type { RemovalGuarded } from '../../core/stream/removal-guard.js';
+import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
+import type { KeyedQueue } from '../../lib/keyed-queue.js';
+import type { RemovalGuards } from '../identity/removal-guards.js';
+import { unchanged, untilDecided } from '../own-streams.js';
+import { saleEventOf } from '../sale-event.js';
+import { NO_SEARCH, searchHolders } from './holder-search.js';
+import type { SalesParts } from './parts.js';
+import { CUSTOMER, SaleStream } from './sale-stream.js';
+import type { StreamLedger, StreamLedgers } from './stream-ledgers.js';
+import type { SaleWarning } from './warnings.js';
+
+/** @limit write Attempts of a report while other nodes or imports append to its customer. `UNAVAILABLE`, which clients retry. */
+const ATTEMPTS_MAX = 200;
+
+export interface SaleRequest extends RemovalGuarded {
+  /** The customer that `identify` has named. */
+  readonly customerId: string;
+  readonly report: Report;
+  /** Default: a new one. */
+  readonly appendId?: Uint8Array | undefined;
+}
+
+export interface SaleOutcome {
+  /** The customer whose stream has the sale. */
+  readonly customerId: string;
+  /** If it is set, nothing was stored. */
+  readonly refusal: Refusal | undefined;
+  /** What this call has appended to that customer. */
+  readonly events: readonly NewSaleEvent[];
+  readonly warnings: readonly SaleWarning[];
+  /** The report's own append. Undefined if the stream lacked nothing. */
+  readonly appended: AppendResult | undefined;
+}
+
+interface WriteParts extends SalesParts {
+  readonly ledgers: StreamLedgers;
+  /** By customer. It only saves conflicts: the expected revision keeps the sums right. */
+  readonly writes: KeyedQueue;
+}
+
+type Stored = Omit<SaleOutcome, 'customerId'> & { readonly decision: Decision };
+
+/** The way of one report into the store. Every step can be repeated, so a retry finishes what a failure has left. */
+export class SaleWrite {
+  readonly #parts: WriteParts;
+  readonly #request: SaleRequest;
+  readonly #context: CallContext;
+  /** For customers other than the request's. */
+  readonly #guards: RemovalGuards;
+  readonly #isTracked: boolean;
+  /** The customer in whose queue the next attempt runs. */
+  #holderId: string;
+
+  constructor(parts: WriteParts, request: SaleRequest, context: CallContext) {
+    this.#parts = parts;
+    this.#request = request;
+    this.#context = context;
+    this.#guards = parts.people.newGuards();
+    this.#isTracked = request.report.entrance === 'tracking';
+    this.#holderId = request.customerId;
+  }
+
+  async run(): Promise<SaleOutcome> {
+    const { report } = this.#request;
+    // Tracking must go on while a partition is down, and an index needs all of them.
+    const search = this.#isTracked ? NO_SEARCH : await searchHolders(this.#parts, report, this.#context);
+    const { placement, stored } = await this.#untilStored(() => this.#attempt(search.customerIds));
+    const { refusal, appended } = stored;
+    const events = [...stored.events];
+    const warnings = new Set([...placement.warnings.filter((code) => code !== 'moved'), ...stored.warnings]);
+    if (search.hasMore) warnings.add('common-id');
+    if (search.lacksIndex && mayBeElsewhere(report, stored.decision)) warnings.add('not-searched');
+    for (const move of refusal === undefined ? placement.moves : []) {
+      const given = await this.#move(move);
+      events.push(...given.events);
+      warnings.add(given.isMoved ? 'moved' : 'not-moved');
+      // The later moves include the claim that leads the next report to this one.
+      if (!given.isMoved) break;
+    }
+    return { customerId: placement.customerId, refusal, events, warnings: [...warnings], appended };
+  }
+
+  #untilStored<Result>(attempt: () => Promise<Result | undefined>): Promise<Result> {
+    return untilDecided(
+      'the orders of the customer',
+      () => this.#parts.writes.run(this.#holderId, attempt),
+      ATTEMPTS_MAX,
+    );
+  }
+
+  async #attempt(foundIds: readonly string[]): Promise<{ placement: Placement; stored: Stored } | undefined> {
+    const { report, appendId } = this.#request;
+    const linkedIds = await this.#linkedIds();
+    const streams = await Promise.all([...new Set([...linkedIds, ...foundIds])].map((id) => this.#read(id)));
+    const [own, ...others] = streams.map(({ customerId, ledger }) => ({
+      customerId,
+      ledger,
+      isLinked: linkedIds.has(customerId),
+    }));
+    const placement = placementOf(report, own!, others, this.#parts.clock.nowMs());
+    const holder = streams.find(({ customerId }) => customerId === placement.customerId)!;
+    const truncated = streams.find(
+      (one) => one.isTruncated && (one === holder || linkedIds.has(one.customerId)),
+    );
+    if (truncated !== undefined && !this.#isTracked) throw notRetained(truncated);
+    this.#holderId = holder.customerId;
+    const stored = await this.#store(holder, placement.report, appendId);
+    return stored && { placement, stored };
+  }
+
+  /** The request's customer comes first. */
+  async #linkedIds(): Promise<Set<string>> {
+    const { members } = this.#parts.people.parts;
+    const own = await members.read(this.#request.customerId, this.#context);
+    const person = own.links.length === 0 ? [own] : await members.walk(own, this.#context);
+    return new Set(person.map(({ customerId }) => customerId));
+  }
+
+  async #move({ gift, withdrawal }: Placement['moves'][number]) {
+    for (const { customerId, report } of [gift, withdrawal]) {
+      const stream = await this.#read(customerId);
+      const { refusal, warnings } = asOneAppend(this.#decide(stream, report));
+      const isLacking = stream.isTruncated || stream.revision === undefined;
+      if (isLacking || refusal !== undefined || warnings.includes('not-stored'))
+        return { events: [], isMoved: false };
+    }
+    const given = await this.#step(gift);
+    const isMoved = isWhole(given) && isWhole(await this.#step(withdrawal));
+    return { events: given === 'removed' ? [] : given.events, isMoved };
+  }
+
+  #step({ customerId, report }: Step): Promise<Stored | 'removed'> {
+    this.#holderId = customerId;
+    return this.#untilStored(async () => {
+      const stream = await this.#read(customerId);
+      return stream.revision === undefined ? 'removed' : await this.#store(stream, report, undefined);
+    });
+  }
+
+  #read(customerId: string): Promise<StreamLedger> {
+    return this.#parts.ledgers.read(customerId, this.#context);
+  }
+
+  #decide({ customerId, ledger, isTruncated }: StreamLedger, report: Report): Decision {
+    const { model, catalog, clock } = this.#parts;
+    return decide(ledger, report, {
+      customerId,
+      nowMs: clock.nowMs(),
+      supports: (type) => canStore(model.aggregate(CUSTOMER), catalog.featureLevel, type),
+      isPartial: isTruncated,
+    });
+  }
+
+  /** Returns undefined if the stream has changed since it was read. */
+  async #store(
+    stream: StreamLedger,
+    report: Report,
+    appendId: Uint8Array | undefined,
+  ): Promise<Stored | undefined> {
+    const decision = this.#decide(stream, report);
+    const { refusal, events, warnings } = asOneAppend(decision);
+    if (refusal !== undefined || events.length === 0)
+      return { decision, refusal, warnings, events: [], appended: undefined };
+    const appended = await this.#append(stream, events, appendId);
+    if (appended === undefined) return undefined;
+    if (appended.repeated || !appended.filteredEvents)
+      return { decision, refusal, warnings, events: appended.repeated ? [] : events, appended };
+    const kept = await this.#eventsOf(stream.customerId, appended);
+    return { decision, refusal, warnings: [...warnings, 'filtered'], events: kept, appended };
+  }
+
+  async #append(
+    stream: StreamLedger,
+    events: readonly NewSaleEvent[],
+    appendId: Uint8Array = NO_BYTES,
+  ): Promise<AppendResult | undefined> {
+    const { customerId } = stream;
+    const isOwn = customerId === this.#request.customerId;
+    const request = {
+      customerId,
+      aggregateType: CUSTOMER,
+      expected: unchanged(stream),
+      events: events.map(proposed),
+      appendId,
+      notRemovedAfter: isOwn ? this.#request.notRemovedAfter : this.#guards.of(customerId),
+    };
+    try {
+      return await this.#parts.calls.append(request, this.#context);
+    } catch (thrown) {
+      // The next attempt chooses another customer only if it still has the sale after its removal.
+      if (!isOwn && this.#guards.record(customerId, thrown)) return undefined;
+      if (RingfoldError.from(thrown).code === 'REVISION_CONFLICT') return undefined;
+      throw thrown;
+    }
+  }
+
+  async #eventsOf(
+    customerId: string,
+    { firstRevision, lastRevision }: AppendResult,
+  ): Promise<NewSaleEvent[]> {
+    if (lastRevision < firstRevision) return [];
+    const stream = new SaleStream(this.#parts.calls, customerId, this.#context);
+    const kept: NewSaleEvent[] = [];
+    for await (const { events } of stream.read({ fromRevision: firstRevision, toRevision: lastRevision }))
+      kept.push(...events.flatMap((event) => saleEventOf(event) ?? []));
+    return kept;
+  }
+}
+
+function isWhole(stored: Stored | 'removed'): boolean {
+  return stored !== 'removed' && stored.refusal === undefined && !stored.warnings.includes('filtered');
+}
+
+/** Whether the report adds money with a provider's id, which no other source in the stream confirms. */
+function mayBeElsewhere({ lines: [head] }: Report, { lines }: Decision): boolean {
+  return (
+    head!.metadata?.paymentReference !== undefined &&
+    lines.some(({ events }) => events.length > 0) &&
+    lines.every(({ partners }) => partners.length === 0)
+  );
+}
+
+function proposed({ type, data, metadata, occurredAtMs }: NewSaleEvent): ProposedEvent {
+  return {
+    type,
+    data: utf8Bytes(JSON.stringify(data)),
+    metadata: metadata === undefined ? NO_BYTES : utf8Bytes(JSON.stringify(metadata)),
+    occurredAtMs,
+  };
+}
+
+function notRetained({ customerId }: StreamLedger): RingfoldError {
+  const message =
+    `retention has dropped the oldest events of customer ${JSON.stringify(customerId)}, so a report cannot tell ` +
+    "what is already counted: use append for this customer, and keep all events of the aggregate 'customer'";
+  return new RingfoldError('INVALID_ARGUMENT', message, { details: { reason: 'retention' } });
+}
