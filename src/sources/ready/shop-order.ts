@@ -23,6 +23,13 @@ export interface ShopItem {
   readonly total?: Big;
 }
 
+interface ShopTransfer {
+  readonly amount: Money;
+  readonly at: Date | undefined;
+  /** What earlier versions read from the same record. */
+  readonly formerAmount?: Money;
+}
+
 /** What a shop reports about an order, in a table or through its API. */
 export interface ShopOrder {
   readonly placedAt: Date | undefined;
@@ -30,9 +37,9 @@ export interface ShopOrder {
   readonly items: readonly ShopItem[];
   /** Default: the sum of the items' quantities. */
   readonly itemCount?: Big;
-  readonly payment?: { readonly amount: Money; readonly at: Date | undefined };
+  readonly payment?: ShopTransfer;
   /** The sum of all refunds. */
-  readonly refund?: { readonly amount: Money; readonly at: Date | undefined };
+  readonly refund?: ShopTransfer;
   readonly cancellation?: { readonly at: Date | undefined };
 }
 
@@ -69,16 +76,31 @@ export function orderEvents(
     // A free order needs no payment, unless the shop has recorded one.
     payment &&
       (payment.amount.amountMinor !== 0 || payment.at !== undefined) &&
-      event('payment-received', 'payment', paidAt, {
-        amount: payment.amount,
-        ...(method !== '' && { method }),
-      }),
+      withFormerAmount(
+        event('payment-received', 'payment', paidAt, {
+          amount: payment.amount,
+          ...(method !== '' && { method }),
+        }),
+        payment.formerAmount,
+      ),
     refund &&
-      event('payment-refunded', 'refund', refund.at ?? cancellation?.at ?? paidAt, { amount: refund.amount }),
+      withFormerAmount(
+        event('payment-refunded', 'refund', refund.at ?? cancellation?.at ?? paidAt, {
+          amount: refund.amount,
+        }),
+        refund.formerAmount,
+      ),
     cancellation &&
       event('order-cancelled', 'cancellation', cancellation.at ?? placedAt, { itemCount, total }),
   ];
   return events.filter((found) => typeof found === 'object');
+}
+
+/** Gives a payment or refund its `formerData`, if earlier versions read another amount. */
+export function withFormerAmount(event: KeyedEvent, amount: Money | undefined): KeyedEvent {
+  const data = event.data as { amount: Money };
+  if (amount === undefined || amount.amountMinor === data.amount.amountMinor) return event;
+  return { ...event, formerData: () => ({ ...data, amount }) };
 }
 
 /** The amount in the column `total`, with its currency. @throws BadLine */

@@ -20,6 +20,8 @@ import {
 /** https://shopify.dev/docs/api/admin-graphql/latest/enums/OrderDisplayFinancialStatus */
 const PAID = ['paid', 'partiallyrefunded', 'refunded'];
 const UNPAID = ['pending', 'authorized', 'voided', 'expired', 'unpaid', 'due'];
+const DRAFT_STATUSES = ['open', 'invoicesent', 'completed'];
+const GLOBAL_ID = ['admin_graphql_api_id', 'Id'];
 
 /** A field of an item in the REST API, and in both forms of a GraphQL connection. */
 const ofItem = (field: string) => [
@@ -97,10 +99,15 @@ const NO_ITEMS: Remark = {
   code: 'no-items',
   text: (orders) => `${counted(orders, 'order')} came without line items, and counted as one item each.`,
 };
+const BALANCE_UNPAID: Remark = {
+  code: 'balance-unpaid',
+  text: (orders) =>
+    `${counted(orders, 'order')} had an outstanding balance for a part of the total, as after an edit. The rest counts as paid. The order's total still includes the balance, even if its items were removed.`,
+};
 const PAID_WITH_BALANCE: Remark = {
   code: 'paid-with-balance',
   text: (orders) =>
-    `${counted(orders, 'order')} had the status of a paid order and an outstanding balance, as after an edit. The status decides: the whole total counts as paid.`,
+    `${counted(orders, 'order')} had the status of a paid order and an outstanding balance of the whole total, as when an app creates it. The status decides: the whole total counts as paid.`,
 };
 const PART_UNKNOWN: Remark = {
   code: 'part-unknown',
@@ -123,26 +130,49 @@ function withCustomerNumber(order: {
 
 function reasonToLeaveOut(record: MappedRecord): string | undefined {
   if (record.text('bulkParent') !== '') return 'with a part of an order from a bulk operation';
-  return record.text('isTest') === 'true' ? 'with a test order' : undefined;
+  if (record.text('isTest') === 'true') return 'with a test order';
+  // Drafts and checkouts have the columns of an order, but no financial status.
+  if (record.text('status') !== '') return undefined;
+  if (isDraft(record)) return 'with a draft order';
+  return isCheckout(record) ? 'with an abandoned checkout' : undefined;
+}
+
+/** A completed draft is in the export of orders, under another name. */
+function isDraft(record: MappedRecord): boolean {
+  return (
+    record.text(GLOBAL_ID).startsWith('gid://shopify/DraftOrder/') ||
+    (/^#D\d+$/.test(record.text('number')) && DRAFT_STATUSES.includes(plainWord(record.text('Status'))))
+  );
+}
+
+/** A checkout has no order number, so Shopify names it by its long id. */
+function isCheckout(record: MappedRecord): boolean {
+  const id = record.text('Id');
+  return (
+    record.text('abandoned_checkout_url') !== '' ||
+    record.text(GLOBAL_ID).startsWith('gid://shopify/AbandonedCheckout/') ||
+    (/^\d{10,}$/.test(id) && record.text('number') === `#${id}`)
+  );
 }
 
 function orderOf(record: MappedRecord): ShopOrder {
   if (record.text('quantity') === '') record.remark(NO_ITEMS);
   const total = totalOf(record);
   const status = record.agreed('status', plainWord) ?? '';
+  const stated =
+    refundOf([moneyIn(record, 'refunded', total.currency)]) ?? refundedByTransactions(record, total);
+  if (status === 'partiallyrefunded' && stated === undefined) record.remark(PART_UNKNOWN);
+  const paid = paidOf(record, status, total, stated);
   const refunded =
-    refundOf([moneyIn(record, 'refunded', total.currency)]) ??
-    refundedByTransactions(record, total) ??
-    (status === 'refunded' && record.text('refunded') === '' ? refundOf([total]) : undefined);
-  if (status === 'partiallyrefunded' && refunded === undefined) record.remark(PART_UNKNOWN);
-  const paid = paidOf(record, status, total, refunded);
+    stated ?? (status === 'refunded' && record.text('refunded') === '' ? refundOf([paid]) : undefined);
+  const formerAmount = status === 'partiallypaid' || UNPAID.includes(status) ? undefined : total;
   const cancelledAt = record.date('cancelledAt');
   return {
     placedAt: record.date('createdAt'),
     total,
     items: itemsOfRows(record, 'quantity', total.currency),
-    payment: paid && { amount: paid, at: record.date('paidAt') },
-    refund: refunded && { amount: refunded, at: record.date('refundedAt') },
+    payment: paid && { amount: paid, at: record.date('paidAt'), formerAmount },
+    refund: refunded && { amount: refunded, at: record.date('refundedAt'), formerAmount: stated ?? total },
     cancellation: cancelledAt && { at: cancelledAt },
   };
 }
@@ -159,6 +189,12 @@ function paidOf(
       return { ...total, amountMinor: Math.max(0, total.amountMinor - outstanding) };
     record.remark(PART_UNKNOWN);
     return undefined;
+  }
+  // Only a partial balance outranks the status: a voided order has none, and an app's paid order has all of it.
+  if (outstanding !== undefined && outstanding > 0 && outstanding < total.amountMinor) {
+    record.remark(BALANCE_UNPAID);
+    const provenMinor = Math.min(refunded?.amountMinor ?? 0, total.amountMinor);
+    return { ...total, amountMinor: Math.max(total.amountMinor - outstanding, provenMinor) };
   }
   if (PAID.includes(status) && (outstanding ?? 0) > 0) record.remark(PAID_WITH_BALANCE);
   if (UNPAID.includes(status)) return undefined;

@@ -9,9 +9,11 @@ import { moneyOf } from '../minor-units.js';
 import type { Remark } from '../remark.js';
 import { labelOf, plainWord, yesOrNo } from '../words.js';
 import type { ReadyMapping } from './ready-mapping.js';
-import { moneyIn } from './shop-order.js';
+import { moneyIn, withFormerAmount } from './shop-order.js';
 
 const RECEIVED = ['paid', 'succeeded', 'refunded', 'partiallyrefunded', 'partialrefund', 'disputed'];
+/** The ends of a dispute that take no money: https://docs.stripe.com/api/disputes/object. */
+const DISPUTE_CLOSED = ['won', 'warningclosed', 'chargerefunded', 'prevented'];
 
 /**
  * The API's amounts have two decimals except in these currencies: https://docs.stripe.com/currencies. That differs
@@ -36,6 +38,11 @@ export const STRIPE_PAYMENTS: ReadyMapping = {
     refunded: 'Amount Refunded',
     currency: 'Currency',
     status: 'Status',
+    mode: ['Mode', 'livemode'],
+    isDisputed: 'disputed',
+    disputeStatus: 'Dispute Status',
+    disputedAmount: ['Disputed Amount', 'dispute.amount'],
+    disputedAt: ['Dispute Date (UTC)', 'dispute.created'],
     captured: 'Captured',
     method: ['Payment Method Type', 'Card Brand', 'Payment Source Type', 'payment_method_details.type'],
     customerNumber: ['Customer ID', 'customer'],
@@ -54,8 +61,8 @@ export const STRIPE_PAYMENTS: ReadyMapping = {
     eventsOf,
     reasonToLeaveOut,
     unwrap: chargeOf,
-    amounts: ['amount', 'refunded'],
-    dates: ['createdAt', 'refundedAt'],
+    amounts: ['amount', 'refunded', 'disputedAmount'],
+    dates: ['createdAt', 'refundedAt', 'disputedAt'],
   },
 };
 
@@ -63,6 +70,22 @@ const INTENT_WITHOUT_REFUNDS: Remark = {
   code: 'intent-without-refunds',
   text: (intents) =>
     `${counted(intents, 'payment intent')} came without the charge, which is where refunds show. Fetch them with expand[]=data.latest_charge, or import the charges.`,
+};
+
+const TEST_CHARGE: Remark = {
+  code: 'test-charge',
+  text: (charges) =>
+    `${counted(charges, 'charge')} came from Stripe's test mode and moved no money, but counted like any other payment. For real sums, import only exports of live mode.`,
+};
+const DISPUTE_LOST: Remark = {
+  code: 'dispute-lost',
+  text: (charges) =>
+    `${counted(charges, 'charge')} had a lost dispute. The disputed amount counts as refunded.`,
+};
+const DISPUTE_UNDECIDED: Remark = {
+  code: 'dispute-undecided',
+  text: (charges) =>
+    `${counted(charges, 'charge')} had a dispute whose outcome is not in the file, and counted as paid. Once it is decided, import an export with the column "Dispute Status".`,
 };
 
 interface StripeObject {
@@ -106,6 +129,7 @@ function reasonToLeaveOut(record: MappedRecord): string | undefined {
 function eventsOf(record: MappedRecord): KeyedEvent[] {
   const isIntent = record.text('object') === 'payment_intent';
   if (isIntent) record.remark(INTENT_WITHOUT_REFUNDS);
+  if (['test', 'false'].includes(plainWord(record.text('mode')))) record.remark(TEST_CHARGE);
   const id = (isIntent && record.text('charge')) || keyPart(record, 'id');
   const { paid, refundedMinor } = amountsOf(record);
   const paidAt = record.date(['createdAt', 'createdSeconds']);
@@ -128,28 +152,48 @@ function eventsOf(record: MappedRecord): KeyedEvent[] {
     amount: paid,
     ...(method !== '' && { method }),
   });
-  if (refundedMinor <= 0) return [payment];
-  const amount = { ...paid, amountMinor: refundedMinor };
-  return [payment, event('payment-refunded', 'refund', record.date('refundedAt') ?? paidAt, { amount })];
+  const refunded = refundedMinor > 0 ? { ...paid, amountMinor: refundedMinor } : undefined;
+  const lostMinor = lostMinorOf(record, { ...paid, amountMinor: paid.amountMinor - refundedMinor });
+  const amount = { ...paid, amountMinor: refundedMinor + lostMinor };
+  if (amount.amountMinor <= 0) return [payment];
+  const returnedAt = record.date(refunded ? 'refundedAt' : 'disputedAt') ?? paidAt;
+  return [payment, withFormerAmount(event('payment-refunded', 'refund', returnedAt, { amount }), refunded)];
+}
+
+/** What a lost dispute has returned to the buyer. @param kept the part of the charge that was not refunded */
+function lostMinorOf(record: MappedRecord, kept: Money): number {
+  const outcome = plainWord(record.text('disputeStatus'));
+  if (outcome !== 'lost') {
+    const isDisputed =
+      outcome !== '' ||
+      record.text('isDisputed') === 'true' ||
+      plainWord(record.text('status')) === 'disputed';
+    if (isDisputed && !DISPUTE_CLOSED.includes(outcome)) record.remark(DISPUTE_UNDECIDED);
+    return 0;
+  }
+  record.remark(DISPUTE_LOST);
+  const disputed = stripeMoneyIn(record, 'disputedAmount', kept.currency) ?? kept;
+  return Math.max(0, Math.min(Math.abs(disputed.amountMinor), kept.amountMinor));
 }
 
 function amountsOf(record: MappedRecord): { paid: Money; refundedMinor: number } {
   const currency = record.currency('amount', 'currency');
   if (currency === undefined) throw new BadLine('it has no amount');
-  const read = record.hasColumn('createdAt') ? moneyIn : apiMoneyIn;
-  const amount = read(record, 'amount', currency)!;
-  const received = read(record, 'received', currency);
+  const amount = stripeMoneyIn(record, 'amount', currency)!;
+  const received = stripeMoneyIn(record, 'received', currency);
   const paid = received?.amountMinor ? received : amount;
   const isRefunded = plainWord(record.text('status')) === 'refunded';
   const refundedMinor =
-    read(record, 'refunded', currency)?.amountMinor ?? (isRefunded ? amount.amountMinor : 0);
+    stripeMoneyIn(record, 'refunded', currency)?.amountMinor ?? (isRefunded ? amount.amountMinor : 0);
   // Older versions of the API count the part that was not captured as refunded.
   const releasedMinor = amount.amountMinor - paid.amountMinor;
   const includesReleased = refundedMinor === releasedMinor || refundedMinor > paid.amountMinor;
   return { paid, refundedMinor: refundedMinor - (includesReleased ? releasedMinor : 0) };
 }
 
-function apiMoneyIn(record: MappedRecord, name: string, currency: string): Money | undefined {
+/** The dashboard writes major units, and the API its own minor units. */
+function stripeMoneyIn(record: MappedRecord, name: string, currency: string): Money | undefined {
+  if (record.hasColumn('createdAt')) return moneyIn(record, name, currency);
   const decimals = NO_DECIMALS.includes(currency) ? 0 : THREE_DECIMALS.includes(currency) ? 3 : 2;
   return record.first(name, (text) =>
     moneyOf(record.parseNumber(text, 0).div(new Big(10).pow(decimals)), currency),

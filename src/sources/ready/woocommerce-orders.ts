@@ -1,6 +1,8 @@
 import type { Money } from '../../core/shop/customer-events.js';
+import { counted } from '../../lib/printable.js';
 import { shorten } from '../../lib/shorten.js';
 import type { MappedRecord } from '../mapped-record.js';
+import type { Remark } from '../remark.js';
 import { plainWord } from '../words.js';
 import type { ReadyMapping } from './ready-mapping.js';
 import { moneyIn, orderEvents, refundOf, type ShopOrder, totalOf, unknownStatus } from './shop-order.js';
@@ -19,6 +21,7 @@ const STATUS_WORDS = {
   refunded: 'refunded erstattet rückerstattet remboursée remboursé reembolsado rimborsato terugbetaald',
   unpaid:
     'pending pendingPayment onHold zahlungAusstehend inWartestellung wartend enAttente attentePaiement pendienteDePago enEspera inAttesaDiPagamento inSospeso wachtendOpBetaling inDeWacht',
+  partlyPaid: 'partially-paid partial-payment',
   cancelled: 'cancelled canceled storniert annulée annulé cancelado annullato geannuleerd',
   /** Orders that were never placed. */
   notPlaced: 'failed fehlgeschlagen échouée fallido fallito mislukt checkout-draft auto-draft draft trash',
@@ -207,6 +210,12 @@ export const WOOCOMMERCE_ORDERS: ReadyMapping = {
   },
 };
 
+const PAID_PART_UNKNOWN: Remark = {
+  code: 'paid-part-unknown',
+  text: (orders) =>
+    `${counted(orders, 'order')} had the status partially paid, but the paid part is unknown. With a time of payment or a refund the whole total counts as paid, and otherwise nothing. If the file has the paid amount, write a mapping.`,
+};
+
 function statusOf(record: MappedRecord): Status | undefined {
   return record.agreed('status', (text) => STATUSES.get(plainWord(text.replace(/^wc-/i, ''))));
 }
@@ -217,6 +226,7 @@ function orderOf(record: MappedRecord): ShopOrder {
   const paidAt = record.date('paidAt');
   const refund = refundsOf(record, status, total);
   const isPaid = paidAt !== undefined || refund !== undefined || isPaidByStatus(record, status);
+  if (status === 'partlyPaid') record.remark(PAID_PART_UNKNOWN);
   if (!isPaid && status === undefined) record.remark(unknownStatus(record.text('status')));
   return {
     placedAt: record.date('date'),

@@ -54,6 +54,14 @@ describe('orders of Shopify', () => {
     ['paid,0,0', 'placed 5000, received 5000'],
     ['partially_paid,0,35.00', 'placed 5000, received 1500'],
     ['partially_refunded,4.00,0', 'placed 5000, received 5000, refunded 400'],
+    ['paid,0,20.00', 'placed 5000, received 3000'],
+    ['paid,0,50.00', 'placed 5000, received 5000'],
+    ['paid,0,-5.00', 'placed 5000, received 5000'],
+    ['refunded,30.00,20.00', 'placed 5000, received 3000, refunded 3000'],
+    ['refunded,,20.00', 'placed 5000, received 3000, refunded 3000'],
+    ['refunded,50.00,20.00', 'placed 5000, received 5000, refunded 5000'],
+    ['authorized,42.00,8.00', 'placed 5000, received 4200, refunded 4200'],
+    ['voided,0,0', 'placed 5000'],
     ['refunded,,', 'placed 5000, received 5000, refunded 5000'],
     ...['pending', 'authorized', 'voided', 'expired'].map((status) => [`${status},0,50.00`, 'placed 5000']),
   ])('take the payment from the status: %s', async (facts, money) => {
@@ -62,10 +70,28 @@ describe('orders of Shopify', () => {
 
   it.each([
     ['partially_paid,0,', 'no amount for that part'],
-    ['paid,0,5.00', 'and an outstanding balance'],
+    ['paid,0,5.00', "The order's total still includes the balance"],
+    ['paid,0,50.00', 'and an outstanding balance'],
     ['settled,0,0', 'an unknown status, such as "settled"'],
   ])('warn of what the file leaves open: %s', async (facts, warning) => {
     expect((await importing(`${header}\n${row(facts)}`)).printed).toContain(warning);
+  });
+
+  const unpaid = { ...order, financial_status: undefined };
+
+  it.each([
+    ['an abandoned checkout', `${header},Id\n${row(',,', '#27100000000042')},27100000000042`],
+    ['an abandoned checkout', { ...unpaid, abandoned_checkout_url: 'https://shop.example/recover' }],
+    ['a draft order', { ...unpaid, id: 4, admin_graphql_api_id: 'gid://shopify/DraftOrder/4' }],
+    ['a draft order', `${header},Status\n${row(',,', '#D4')},invoice_sent`],
+  ])('do not include %s', async (kind, content) => {
+    const { printed, client } = await importing(content);
+    expect(client.log).toEqual([]);
+    expect(printed).toContain(`1 row with ${kind}`);
+  });
+
+  it.each([{ id: 9 }, { name: '#D4' }])('may resemble a checkout or a draft: %j', async (more) => {
+    expect((await importing({ ...unpaid, ...more })).money).toBe('placed 5000');
   });
 
   it('are the same events from the table and from both APIs', async () => {
@@ -196,6 +222,16 @@ describe('orders of WooCommerce', () => {
   });
 
   it.each([
+    ['2024-04-01 10:05', 'placed 3000, received 3000'],
+    ['', 'placed 3000'],
+  ])('warn of a deposit, paid at "%s"', async (paidAt, money) => {
+    expect(await importing(table('wc-partially-paid', 'card', ',paid_date', `,${paidAt}`))).toMatchObject({
+      money,
+      printed: expect.stringContaining('the paid part is unknown'),
+    });
+  });
+
+  it.each([
     [
       ',line_item_1,line_item_2',
       ',name:Tea: green|sku:T|quantity:3|total:10.00,name:Pot|quantity:1|total:20',
@@ -293,6 +329,34 @@ describe('orders of WooCommerce', () => {
   });
 });
 
+describe('payments from the dashboard of Stripe', () => {
+  const table = (facts: string, mode = 'Live') =>
+    'id,Created (UTC),Amount,Currency,Status,Customer Email,Mode,Dispute Date (UTC),Amount Refunded,Disputed Amount,Dispute Status\n' +
+    `ch_1,2024-04-01 10:00,12.00,eur,Paid,max@example.org,${mode},2024-05-06 07:00,${facts}`;
+
+  it.each([
+    ['0,12.00,lost', 'received 1200, refunded 1200'],
+    ['0,,lost', 'received 1200, refunded 1200'],
+    ['2.00,5.00,lost', 'received 1200, refunded 700'],
+    ['2.00,12.00,lost', 'received 1200, refunded 1200'],
+    ['0,12.00,won', 'received 1200'],
+    ['0,12.00,under_review', 'received 1200'],
+  ])('count only a lost dispute as refunded: %s', async (facts, money) => {
+    const imported = await importing(table(facts));
+    expect(imported).toMatchObject({ exitCode: 0, money });
+    expect(imported.printed.includes('outcome is not in the file')).toBe(facts.endsWith('review'));
+  });
+
+  it('date that refund by the dispute', async () => {
+    const { sales } = await importing(table('0,12.00,lost'));
+    expect(sales[1]?.occurredAt).toEqual(new Date('2024-05-06T07:00Z'));
+  });
+
+  it.each(['Test', 'Live'])('warn only of test mode: %s', async (mode) => {
+    expect((await importing(table('0,,', mode))).printed.includes('test mode')).toBe(mode === 'Test');
+  });
+});
+
 describe('payments from the API of Stripe', () => {
   const charge = (more = {}) => ({
     id: 'ch_1',
@@ -312,6 +376,16 @@ describe('payments from the API of Stripe', () => {
   });
   const list = (...data: object[]) => ({ object: 'list', data });
 
+  it.each([
+    [{ livemode: false }, "1 charge came from Stripe's test mode"],
+    [{ disputed: true }, 'outcome is not in the file'],
+  ])('count with a warning: %j', async (more, warning) => {
+    expect(await importing(list(charge(more)))).toMatchObject({
+      money: 'received 1200',
+      printed: expect.stringContaining(warning),
+    });
+  });
+
   it.each<[object, string]>([
     [{}, 'received 1200'],
     [{ currency: 'jpy' }, 'received 1200'],
@@ -322,6 +396,7 @@ describe('payments from the API of Stripe', () => {
     [{ amount_refunded: 200 }, 'received 1200, refunded 200'],
     [{ amount_captured: 900 }, 'received 900'],
     [{ amount_captured: 900, amount_refunded: 300 }, 'received 900'],
+    [{ dispute: { status: 'lost', amount: 500, created: 1_714_000_000 } }, 'received 1200, refunded 500'],
     [{ captured: false }, ''],
     [{ status: 'failed' }, ''],
     [{ id: '' }, ''],

@@ -8,9 +8,8 @@ import { type KeyedEvent, keyPart } from '../../../../sources/keyed-event.js';
 import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import type { MappedEvent } from '../../../../sources/mapping.js';
 import { type NamedMapping, READY_MAPPING_NAMES } from '../../../../sources/ready/index.js';
-import { evaluateAll, holds, type Item, type Scope } from '../../../../sources/values.js';
+import { evaluate, evaluateAll, holds, type Item, type Scope } from '../../../../sources/values.js';
 import type { AppendIds } from '../../append-ids.js';
-import { HUBSPOT, WOOCOMMERCE } from '../../compare/sales/sources.js';
 import type { ImportedAppend } from '../../imported-append.js';
 import type { Person } from '../../resolve/person.js';
 import { PHONE_DIGITS_MIN } from '../../resolve/phone-numbers.js';
@@ -21,11 +20,8 @@ import { isList, listAppend } from './read-list-row.js';
 const EVENT_BYTES = 300;
 const SHOWN_MAX = 30;
 const ORDER_ID_LENGTH_MAX = 256;
-/** By mapping name. Shopify is absent because its orders never return to an unplaced status. */
-const SOURCES_WITH_UNPLACED_ORDERS = new Map([
-  ['woocommerce-orders', WOOCOMMERCE],
-  ['hubspot-deals', HUBSPOT],
-]);
+/** A record that these mappings leave out may be stored as an order, from an earlier export or by an earlier version. */
+const ORDER_MAPPINGS = ['shopify-orders', 'woocommerce-orders', 'hubspot-deals'];
 
 export type MappedAppends =
   | { readonly appends: readonly ImportedAppend[] }
@@ -77,12 +73,12 @@ export function mapRecord(scope: Scope, chosen: NamedMapping, appendIds: AppendI
 
 function unplacedOrder(
   record: MappedRecord,
-  { name }: NamedMapping,
+  { name, mapping }: NamedMapping,
   ids: AppendIds,
 ): UnplacedOrder | undefined {
-  const source = SOURCES_WITH_UNPLACED_ORDERS.get(name);
-  const orderId = source === undefined ? '' : record.text('number');
-  if (source === undefined || orderId === '' || orderId.length > ORDER_ID_LENGTH_MAX) return undefined;
+  const orderId = ORDER_MAPPINGS.includes(name) ? record.text('number') : '';
+  if (orderId === '' || orderId.length > ORDER_ID_LENGTH_MAX) return undefined;
+  const source = String(evaluate(mapping.metadata.source!, { record }));
   return { orderId, source, appendId: ids.ofKey('customer', `order-${orderId}`) };
 }
 
