@@ -59,6 +59,8 @@ export async function run(
     environment: options.environment ?? {},
     interrupted: options.interrupted ?? never,
     outputFailed: options.outputFailed ?? never,
+    // The clock stands still, so that a busy machine adds no line of progress to the output.
+    monotonicMs: () => 0,
   };
   let address: string | undefined;
   const connections: ConnectOptions[] = [];

@@ -19,7 +19,7 @@ export function startProgress(
   // Scripts need only the summary.
   if (settings.json) return { update: () => {}, stop: () => {} };
   if (terminal.stderr.isTTY) return barProgress(terminal.stderr, name, total);
-  return lineProgress((line) => void notes.line(line), name, total);
+  return lineProgress((line) => void notes.line(line), terminal.monotonicMs, name, total);
 }
 
 /** Leaves room for the text beside the bar. */
@@ -48,12 +48,17 @@ function barProgress(stream: NodeJS.WritableStream, name: string, total: number 
   };
 }
 
-function lineProgress(write: (line: string) => void, name: string, total: number | undefined): Progress {
-  let writtenAtMs = performance.now();
+function lineProgress(
+  write: (line: string) => void,
+  nowMs: () => number,
+  name: string,
+  total: number | undefined,
+): Progress {
+  let writtenAtMs = nowMs();
   return {
     update(done, note) {
-      if (performance.now() - writtenAtMs < LINE_INTERVAL_MS) return;
-      writtenAtMs = performance.now();
+      if (nowMs() - writtenAtMs < LINE_INTERVAL_MS) return;
+      writtenAtMs = nowMs();
       const percentage = total ? ` ${Math.floor((done / total) * 100)}%` : '';
       write(`${name}${percentage}  ${note}`);
     },

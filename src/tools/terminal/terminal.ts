@@ -8,6 +8,8 @@ export interface Terminal {
   readonly interrupted: AbortSignal;
   /** Aborted when the output cannot be written any more; the reason is the error of the stream. */
   readonly outputFailed: AbortSignal;
+  /** The clock that decides when a line of progress is due. */
+  readonly monotonicMs: () => number;
 }
 
 export type InputStream = NodeJS.ReadableStream & { isTTY?: boolean };
@@ -36,6 +38,7 @@ export function processTerminal(): Terminal {
     environment: process.env,
     interrupted: watchSignals(),
     outputFailed: watchOutput(),
+    monotonicMs: () => performance.now(),
   };
 }
 
