@@ -30,6 +30,7 @@ import { filterDeliveries, filterOutcomes, filterViews, needToTake } from './con
 import { DIRECTORY_CALLS } from './directory-calls.js';
 import { hideFoldFailures, maskBatches, maskExplanation, maskState, maskSteps } from './masks.js';
 import { PEOPLE_CALLS } from './people-calls.js';
+import { REPORT_CALLS } from './report-calls.js';
 import { SEGMENT_CALLS } from './segment-calls.js';
 
 export const CUSTOMER_STORE_SERVICE_NAME = 'ringfold.v1.CustomerStore';
@@ -276,6 +277,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
   }),
 
   ...PEOPLE_CALLS,
+  ...REPORT_CALLS,
   ...SEGMENT_CALLS,
   ...DIRECTORY_CALLS,
 

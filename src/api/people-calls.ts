@@ -21,7 +21,7 @@ const PART_BYTES = 200;
 const needToAppend = (caller: Caller) => caller.need('append', CUSTOMER);
 
 /** A search by an identifier tells whether somebody has it, as a search in an index does. */
-function needToSearch(caller: Caller, kind: string): void {
+export function needToSearch(caller: Caller, kind: string): void {
   if (!caller.seesAllOf(CUSTOMER)) caller.need('indexes', kind);
 }
 

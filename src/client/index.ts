@@ -22,6 +22,7 @@ export { customerDigest } from './customer-digest.js';
 export { newAppendId } from './new-append-id.js';
 export type * from './people-types.js';
 export type * from './query-types.js';
+export type * from './report-types.js';
 export type * from './segment-types.js';
 export type * from './types.js';
 export type * from './value-types.js';

@@ -23,6 +23,7 @@ import { CALL_OPTIONS, checkRequest, prepareCall } from './calls/prepared-call.j
 import { StreamReading } from './calls/read-events.js';
 import { redact } from './calls/redact.js';
 import { callRemoval, removeRequest } from './calls/removal.js';
+import { ReportClient } from './calls/reports.js';
 import { appendResult, lookup } from './calls/results.js';
 import { SegmentClient } from './calls/segments.js';
 import { ClientSession } from './calls/session.js';
@@ -54,6 +55,7 @@ import type {
   Pages,
   ProjectionClient,
 } from './query-types.js';
+import type { Order, Report, ReportResult } from './report-types.js';
 import { type CallBounds, callBounds } from './transport/call-bounds.js';
 import type { ClusterConnections } from './transport/cluster-connections.js';
 import { hedged } from './transport/hedge.js';
@@ -126,6 +128,7 @@ export class RingfoldClient implements Client {
   readonly identifiers: IdentifierControl;
   readonly segments: SegmentClient;
   private readonly people: PeopleClient;
+  private readonly reports: ReportClient;
   private readonly queries: QueryClient;
   private readonly locks: KeyedLock;
 
@@ -138,6 +141,7 @@ export class RingfoldClient implements Client {
     this.people = new PeopleClient(nodes, deadlineMs, (customerId) => this.forget(customerId));
     this.persons = this.people;
     this.identifiers = this.people;
+    this.reports = new ReportClient(nodes, deadlineMs, (customerId) => this.forget(customerId));
     this.segments = new SegmentClient(nodes, deadlineMs);
     this.locks = new KeyedLock(nodes);
   }
@@ -269,6 +273,14 @@ export class RingfoldClient implements Client {
     options?: PersonOptions,
   ): Promise<Person<State> | undefined> {
     return this.people.person(who, options);
+  }
+
+  report(report: Report, options?: CallOptions): Promise<ReportResult> {
+    return this.reports.report(report, options);
+  }
+
+  orders(who: string | Identifiers, options?: CallOptions): Promise<Order[]> {
+    return this.reports.orders(who, options);
   }
 
   segmentsOf(customerId: string, options?: CallOptions): Promise<readonly string[]> {

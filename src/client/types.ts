@@ -46,6 +46,7 @@ import type {
 import type { ConsumeOptions, Consumer, Consumers, EventHandler } from './consume-types.js';
 import type { PeopleCalls } from './people-types.js';
 import type { CustomerQueries, NamedProjection, ProjectionClient } from './query-types.js';
+import type { ReportCalls } from './report-types.js';
 import type { SegmentCalls } from './segment-types.js';
 import type { CustomerChanges, Values, WriteOptions, WriteResult } from './value-types.js';
 
@@ -71,7 +72,7 @@ export interface Session extends Pick<Client, 'append' | 'update'> {
 type IsUnion<Whole, Part = Whole> = Part extends Whole ? ([Whole] extends [Part] ? false : true) : never;
 
 /** A connection to Ringfold. Methods fail only with RingfoldError. */
-export interface Client extends CustomerQueries, PeopleCalls, SegmentCalls {
+export interface Client extends CustomerQueries, PeopleCalls, ReportCalls, SegmentCalls {
   append(
     customerId: string,
     events: NewEvent | readonly NewEvent[],

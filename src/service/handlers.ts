@@ -19,6 +19,8 @@ import type { WriteKeyAdmin } from '../core/write-keys.js';
 import type { Directory } from '../features/directory/directory.js';
 import { forgettingRemoval } from '../features/identity/forgetting-removal.js';
 import type { NodePeople } from '../features/identity/node-people.js';
+import type { PersonOrders } from '../features/reports/person-orders.js';
+import type { Reporter } from '../features/reports/reporter.js';
 import type { Handlers } from './dispatch.js';
 import type { ErasureReports } from './erasure/erasure-reports.js';
 import type { NodeCustomerStore } from './node-customer-store.js';
@@ -33,6 +35,8 @@ export interface Services {
   readonly queries: CustomerQueries;
   readonly consumers: EventConsumers;
   readonly people: NodePeople;
+  readonly reporter: Reporter;
+  readonly orders: PersonOrders;
   readonly segments: Segments;
   readonly directory: Directory;
   readonly restores: BackupRestores;
@@ -50,6 +54,8 @@ export function handlersOf({
   queries,
   consumers,
   people,
+  reporter,
+  orders,
   segments,
   directory,
   restores,
@@ -78,6 +84,8 @@ export function handlersOf({
     changeIdentifier: (change, context) => people.changeIdentifier(change, context),
     listRefusals: (request, context) => people.listRefusals(request, context),
     removePerson: (request, context) => people.removePerson(request, context),
+    report: (request, context) => reporter.report(request, context),
+    listOrders: (request, context) => orders.list(request, context),
     defineSegment: (request, context) => segments.defineSegment(request, context),
     deleteSegment: (request, context) => segments.deleteSegment(request, context),
     listSegments: (request, context) => segments.listSegments(request, context),

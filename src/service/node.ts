@@ -11,6 +11,8 @@ import { Directory } from '../features/directory/directory.js';
 import { DIRECTORY_LIMITS } from '../features/directory/limits.js';
 import { NodePeople } from '../features/identity/node-people.js';
 import { featureCalls } from '../features/own-streams.js';
+import { PersonOrders } from '../features/reports/person-orders.js';
+import { Reporter } from '../features/reports/reporter.js';
 import { SaleWriter } from '../features/reports/sale-writer.js';
 import { withReservedAggregates } from '../features/reserved-aggregates.js';
 import { WriteKeys } from '../features/tracking/write-keys.js';
@@ -277,6 +279,8 @@ export class RingfoldNode {
       queries: this.queries,
       consumers: this.consumers,
       people: this.people,
+      reporter: new Reporter(salesParts, this.sales),
+      orders: new PersonOrders(salesParts),
       segments: segments.calls,
       directory: this.directory,
       restores: this.restores,

@@ -286,7 +286,7 @@ function oneIdentifier(ids: Identifiers): domain.Identifier {
   throw invalid(`expected one identifier like { email: 'ana@example.com' }, but got ${identifiers.length}`);
 }
 
-function whoOf(who: string | Identifiers): domain.PersonRequest['who'] {
+export function whoOf(who: string | Identifiers): domain.PersonRequest['who'] {
   if (typeof who === 'string') return checkedId(who);
   const identifier = oneIdentifier(who);
   return identifier.kind === 'customerId' ? identifier.value : identifier;

@@ -99,16 +99,17 @@ function personRequestToWire({ who, aggregateType }: PersonRequest): ringfold.v1
     : { identifier: who, aggregateType: type };
 }
 
-function personRequestFromWire({
+export function whoFromWire({
   customerId,
   identifier,
-  aggregateType,
-}: ringfold.v1.GetPersonRequest): PersonRequest {
-  if (identifier == null) checkCustomerId(customerId ?? '');
-  return {
-    who: identifier == null ? customerId! : identifierFromWire(identifier),
-    aggregateType: aggregateTypeOrDefault(aggregateType),
-  };
+}: Pick<ringfold.v1.GetPersonRequest, 'customerId' | 'identifier'>): PersonRequest['who'] {
+  if (identifier != null) return identifierFromWire(identifier);
+  checkCustomerId(customerId ?? '');
+  return customerId!;
+}
+
+function personRequestFromWire(message: ringfold.v1.GetPersonRequest): PersonRequest {
+  return { who: whoFromWire(message), aggregateType: aggregateTypeOrDefault(message.aggregateType) };
 }
 
 function personToWire(person: Person): ringfold.v1.IGetPersonResponse {

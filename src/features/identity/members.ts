@@ -139,7 +139,7 @@ export class Members {
 }
 
 /** Imports without `--identify` name guests by their email addresses. */
-function presumedKind(customerId: string): CustomerKind {
+export function presumedKind(customerId: string): CustomerKind {
   return customerId.includes('@') ? 'guest' : 'account';
 }
 

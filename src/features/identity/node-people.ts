@@ -198,6 +198,16 @@ export class NodePeople implements People {
     return await removePerson(this.parts, request, isRecorded, await this.writing(caller));
   }
 
+  /** Returns the ids of a person's customers, the person's own id first. It is empty if there is nobody. */
+  async customersOf(who: PersonRequest['who'], context: CallContext): Promise<string[]> {
+    const { members } = this.parts;
+    const start = await this.find(who, context);
+    if (start === undefined) return [];
+    const person = inOrder(await members.walk(start, context));
+    if (person.length === 1 && (await members.presence(start, context)) !== 'found') return [];
+    return person.map(({ customerId }) => customerId);
+  }
+
   /** Returns the guards for the writes of one call. */
   newGuards(): RemovalGuards {
     return new RemovalGuards(this.catalog.featureLevel >= FEATURE_LEVELS.removalGuards);

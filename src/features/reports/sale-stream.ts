@@ -5,11 +5,20 @@ import type { FeatureCalls } from '../own-streams.js';
 
 export const CUSTOMER = 'customer';
 
+/** Longer reads run one at a time, which bounds their memory. */
+export const SHORT_READ_EVENTS_MAX = 2000;
 /** Roughly the memory that a ledger takes for each event, and for each stored byte. */
 const LEDGER_BYTES = { event: 1200, byte: 2 };
 
 /** A state of a stream. The token shows later whether an event was redacted since. */
 export type Version = NonNullable<GetRequest['notModifiedSince']>;
+
+/** Identifies the events that a reader has cached. */
+export interface ReadMark {
+  /** It was taken before the events were read. */
+  version: Version | undefined;
+  firstRevision: number | undefined;
+}
 
 /** One call's linearizable reads of the stream that has a customer's sales. */
 export class SaleStream {
@@ -30,18 +39,15 @@ export class SaleStream {
     return { revision: found.revision, stateVersion: found.stateVersion, sessionToken: found.sessionToken };
   }
 
-  /** Whether a redaction or a restore may have changed the events that were read at the earlier version. */
-  async isRewritten(earlier: Version, now: Version): Promise<boolean> {
-    // With the present revision and the earlier token, only these two count as a modification.
-    const since = { ...now, sessionToken: earlier.sessionToken };
+  /** Whether the events that were read are still the start of the stream. */
+  async hasOnlyGrown({ version, firstRevision }: ReadMark, now: Version): Promise<boolean> {
+    // With the present revision and the earlier token, only a redaction or a restore counts as a modification.
+    const since = { ...now, sessionToken: version?.sessionToken };
     const { status } = await this.#get({ kind: 'revision', revision: now.revision }, since);
-    return status !== 'not_modified';
-  }
-
-  /** It rises with a removal or a truncation. */
-  async firstRevision(): Promise<number | undefined> {
-    for await (const { events } of this.read({ limit: 1 })) return events[0]?.revision;
-    return undefined;
+    if (status !== 'not_modified') return false;
+    // The first revision rises with a removal or a truncation.
+    for await (const { events } of this.read({ limit: 1 })) return events[0]?.revision === firstRevision;
+    return false;
   }
 
   /** Whether retention, and not a removal, has dropped the events before the first one. */

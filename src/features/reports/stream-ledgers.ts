@@ -9,14 +9,18 @@ import { TimeSlice } from '../../ports/time-slice.js';
 import { untilDecided } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
 import type { SalesParts } from './parts.js';
-import { memoryWith, SaleStream, unlessOvertaken, type Version } from './sale-stream.js';
+import {
+  memoryWith,
+  type ReadMark,
+  SaleStream,
+  SHORT_READ_EVENTS_MAX,
+  unlessOvertaken,
+} from './sale-stream.js';
 
 /** A shorter stream is read again for each report. */
 const CACHED_EVENTS_MIN = 64;
 /** @limit people Customers with long histories whose orders a node caches for reports. The least recently used are read again. */
 const CACHED_LEDGERS_MAX = 256;
-/** Longer reads run one at a time, which bounds their memory. */
-const SHORT_READ_EVENTS_MAX = 2000;
 
 /** The ledger of one stream. Another call may extend it, so use `ledger` and `revision` without an `await` in between. */
 export interface StreamLedger {
@@ -28,12 +32,9 @@ export interface StreamLedger {
   readonly isTruncated: boolean;
 }
 
-interface Entry extends StreamLedger {
+interface Entry extends StreamLedger, ReadMark {
   revision: number | undefined;
   isTruncated: boolean;
-  firstRevision: number | undefined;
-  /** It was taken before the events were read. */
-  version: Version | undefined;
   memoryBytes: number;
 }
 
@@ -61,7 +62,7 @@ export class StreamLedgers {
     const version = await stream.version();
     const cached = this.#cache.get(customerId);
     const entry =
-      cached && version && (await isStartOf(cached, stream, version)) ? cached : this.#empty(customerId);
+      cached && version && (await stream.hasOnlyGrown(cached, version)) ? cached : this.#empty(customerId);
     this.#cache.delete(customerId);
     if (version === undefined) return entry;
     entry.version = version;
@@ -113,13 +114,6 @@ export class StreamLedgers {
     }
     addAppend(entry, append);
   }
-}
-
-/** Whether the stream has only grown since the entry was read. */
-async function isStartOf(entry: Entry, stream: SaleStream, now: Version): Promise<boolean> {
-  return (
-    !(await stream.isRewritten(entry.version!, now)) && (await stream.firstRevision()) === entry.firstRevision
-  );
 }
 
 /** Other calls decide on the same ledger, and must never see half an append. */

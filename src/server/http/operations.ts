@@ -9,6 +9,7 @@ import type { Operation } from './operation.js';
 import { listPersons } from './person-list-operation.js';
 import { personOperations } from './person-operations.js';
 import { queryOperations } from './query-operations.js';
+import { reportOperations } from './report-operations.js';
 import { segmentOperations } from './segment-operations.js';
 import { valueOperations } from './value-operations.js';
 import { writeKeyOperations } from './write-key-operations.js';
@@ -19,6 +20,7 @@ export function operationsOf(environment: HttpEnvironment): Record<string, Opera
   return {
     customers: customerOperations(environment),
     people: [listPersons(environment), ...personOperations(environment), ...identityOperations(environment)],
+    orders: reportOperations(environment),
     segments: segmentOperations(environment.calls),
     values: valueOperations(environment),
     queries: queryOperations(environment),

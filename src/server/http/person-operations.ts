@@ -5,7 +5,7 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { parsePath } from '../../core/model/path-text.js';
 import { checkCustomerId } from '../../core/names.js';
-import type { Person } from '../../core/people.js';
+import type { Person, PersonRequest } from '../../core/people.js';
 import { momentText } from '../../lib/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { eventJson, StoredJson } from './json-text.js';
@@ -17,6 +17,9 @@ import { invalid } from './request-input.js';
 import { CUSTOMER, PAGE, STREAM } from './request-parts.js';
 
 const READ_RIGHTS = '`--read` for the aggregate';
+export const BY = {
+  by: z.string().optional().describe('`id` is an identifier of this kind, such as `email`.'),
+};
 
 /** The linked customers of a person, together. */
 export function personOperations(environment: HttpEnvironment): Operation[] {
@@ -30,14 +33,10 @@ function getPerson({ calls }: HttpEnvironment): Operation {
     path: '/v1/persons/{id}',
     summary: 'Get linked customers, and one state for all of them',
     rights: READ_RIGHTS,
-    parameters: {
-      ...STREAM,
-      by: z.string().optional().describe('`id` is an identifier of this kind, such as `email`.'),
-    },
+    parameters: { ...STREAM, ...BY },
     answer: schemas.Person,
     async run({ id, aggregate, by }, { context }) {
-      if (by === undefined) checkCustomerId(id);
-      const who = by === undefined ? id : { kind: by, value: id };
+      const who = whoOf(id, by);
       const person = found(await calls.getPerson({ who, aggregateType: aggregate }, context));
       return {
         id: person.personId,
@@ -161,7 +160,13 @@ function removePerson({ calls }: HttpEnvironment): Operation {
   });
 }
 
-function found(person: Person): Person {
+export function whoOf(id: string, by: string | undefined): PersonRequest['who'] {
+  if (by !== undefined) return { kind: by, value: id };
+  checkCustomerId(id);
+  return id;
+}
+
+export function found<Found extends Pick<Person, 'personId'>>(person: Found): Found {
   if (person.personId === '') throw new HttpRefusal(404, 'there is no such person');
   return person;
 }

@@ -73,9 +73,10 @@ class ExchangeCall(_Message):
     read_projection: ReadProjectionRequest
     identify: IdentifyRequest
     get_person: GetPersonRequest
+    report: ReportRequest
     pass_on: bool
     watch: int
-    def __init__(self, *, id: int | None = ..., deadline_ms: int | None = ..., get: GetRequest | None = ..., append: AppendRequest | None = ..., remove: RemoveRequest | None = ..., confirm: ConfirmRequest | None = ..., write: WriteRequest | None = ..., get_values: GetValuesRequest | None = ..., find: FindRequest | None = ..., read_projection: ReadProjectionRequest | None = ..., identify: IdentifyRequest | None = ..., get_person: GetPersonRequest | None = ..., pass_on: bool | None = ..., watch: int | None = ...) -> None: ...
+    def __init__(self, *, id: int | None = ..., deadline_ms: int | None = ..., get: GetRequest | None = ..., append: AppendRequest | None = ..., remove: RemoveRequest | None = ..., confirm: ConfirmRequest | None = ..., write: WriteRequest | None = ..., get_values: GetValuesRequest | None = ..., find: FindRequest | None = ..., read_projection: ReadProjectionRequest | None = ..., identify: IdentifyRequest | None = ..., get_person: GetPersonRequest | None = ..., report: ReportRequest | None = ..., pass_on: bool | None = ..., watch: int | None = ...) -> None: ...
 
 class ConfirmRequest(_Message):
     epochs: Sequence[int]
@@ -109,8 +110,9 @@ class ExchangeAnswer(_Message):
     read_projection: ReadProjectionResponse
     identify: IdentifyResponse
     get_person: GetPersonResponse
+    report: ReportResponse
     epoch: int
-    def __init__(self, *, id: int | None = ..., get: GetResponse | None = ..., append: AppendResponse | None = ..., remove: RemoveResponse | None = ..., error: ErrorDetail | None = ..., confirm: ConfirmResponse | None = ..., ended: WatchesEnded | None = ..., write: WriteResponse | None = ..., get_values: GetValuesResponse | None = ..., find: FindResponse | None = ..., read_projection: ReadProjectionResponse | None = ..., identify: IdentifyResponse | None = ..., get_person: GetPersonResponse | None = ..., epoch: int | None = ...) -> None: ...
+    def __init__(self, *, id: int | None = ..., get: GetResponse | None = ..., append: AppendResponse | None = ..., remove: RemoveResponse | None = ..., error: ErrorDetail | None = ..., confirm: ConfirmResponse | None = ..., ended: WatchesEnded | None = ..., write: WriteResponse | None = ..., get_values: GetValuesResponse | None = ..., find: FindResponse | None = ..., read_projection: ReadProjectionResponse | None = ..., identify: IdentifyResponse | None = ..., get_person: GetPersonResponse | None = ..., report: ReportResponse | None = ..., epoch: int | None = ...) -> None: ...
 
 class ProposedEvent(_Message):
     type: str
@@ -978,3 +980,72 @@ class SearchResponse(_Message):
     failures: Sequence[str]
     building: Sequence[str]
     def __init__(self, *, customers: Sequence[SearchResponse.Match] | None = ..., has_more: bool | None = ..., failures: Sequence[str] | None = ..., building: Sequence[str] | None = ...) -> None: ...
+
+class ReportRequest(_Message):
+    report: bytes
+    def __init__(self, *, report: bytes | None = ...) -> None: ...
+
+class ReportResponse(_Message):
+    STATUS_UNSPECIFIED: int
+    STATUS_STORED: int
+    STATUS_UNCHANGED: int
+    STATUS_SUPPRESSED: int
+    status: int
+    customer_id: str
+    events: Sequence[ReportedEvent]
+    warnings: Sequence[ReportWarning]
+    def __init__(self, *, status: int | None = ..., customer_id: str | None = ..., events: Sequence[ReportedEvent] | None = ..., warnings: Sequence[ReportWarning] | None = ...) -> None: ...
+
+class ReportedEvent(_Message):
+    type: str
+    data: bytes
+    def __init__(self, *, type: str | None = ..., data: bytes | None = ...) -> None: ...
+
+class ReportWarning(_Message):
+    code: str
+    message: str
+    def __init__(self, *, code: str | None = ..., message: str | None = ...) -> None: ...
+
+class ListOrdersRequest(_Message):
+    customer_id: str
+    identifier: Identifier
+    limit: int
+    page_token: str
+    def __init__(self, *, customer_id: str | None = ..., identifier: Identifier | None = ..., limit: int | None = ..., page_token: str | None = ...) -> None: ...
+
+class ListOrdersResponse(_Message):
+    person_id: str
+    orders: Sequence[Order]
+    order_count: int
+    net_sales: Sequence[NetSales]
+    copies: Sequence[CopiedEvent]
+    is_partial: bool
+    next_page_token: str
+    def __init__(self, *, person_id: str | None = ..., orders: Sequence[Order] | None = ..., order_count: int | None = ..., net_sales: Sequence[NetSales] | None = ..., copies: Sequence[CopiedEvent] | None = ..., is_partial: bool | None = ..., next_page_token: str | None = ...) -> None: ...
+
+class Order(_Message):
+    id: str
+    shop: str
+    customer_id: str
+    placed_at_ms: int
+    cancelled_at_ms: int
+    currency: str
+    total_minor: int
+    cancelled_minor: int
+    paid_minor: int
+    refunded_minor: int
+    net_sales_minor: int
+    item_count: int
+    sources: Sequence[str]
+    is_doubtful: bool
+    def __init__(self, *, id: str | None = ..., shop: str | None = ..., customer_id: str | None = ..., placed_at_ms: int | None = ..., cancelled_at_ms: int | None = ..., currency: str | None = ..., total_minor: int | None = ..., cancelled_minor: int | None = ..., paid_minor: int | None = ..., refunded_minor: int | None = ..., net_sales_minor: int | None = ..., item_count: int | None = ..., sources: Sequence[str] | None = ..., is_doubtful: bool | None = ...) -> None: ...
+
+class NetSales(_Message):
+    currency: str
+    amount_minor: int
+    def __init__(self, *, currency: str | None = ..., amount_minor: int | None = ...) -> None: ...
+
+class CopiedEvent(_Message):
+    customer_id: str
+    revision: int
+    def __init__(self, *, customer_id: str | None = ..., revision: int | None = ...) -> None: ...

@@ -1,0 +1,75 @@
+/** The rows of the table for reports and orders. */
+import { listOrdersCodec, reportCodec } from '../codec/wire/reports.js';
+import { CUSTOMER } from '../core/access/caller.js';
+import type { Model } from '../core/model/model.js';
+import type { NodeReportResult, OrdersPage, OrdersRequest, ReportRequest } from '../core/reports.js';
+import { SALE_EVENTS } from '../core/shop/sales/report.js';
+import { call, type Filter } from './call.js';
+import { withoutFoldDetails } from './masks.js';
+import { needToSearch } from './people-calls.js';
+
+/** An event is the difference from stored sums, and another customer's id comes from an index. */
+const filterReport: Filter<ReportRequest, Promise<NodeReportResult>> =
+  (report, access) => async (request, context) => {
+    if (access.callerOf(context.principal)?.seesAllOf(CUSTOMER) !== false)
+      return await report(request, context);
+    const {
+      status,
+      namedId = '',
+      events,
+      warnings,
+    } = await withoutFoldDetails(() => report(request, context));
+    return { status, customerId: namedId, events: events.map(({ type }) => ({ type, data: {} })), warnings };
+  };
+
+const logOrders: Filter<OrdersRequest, Promise<OrdersPage>> =
+  (listOrders, access) => async (request, context) => {
+    const page = await listOrders(request, context);
+    access.logRead(context.principal, ['orders', { customerIds: page.customerIds }]);
+    return page;
+  };
+
+/** Shops and sources come from metadata, which masks hide. */
+const maskOrders: Filter<OrdersRequest, Promise<OrdersPage>> = (listOrders) => async (request, context) => {
+  const page = await withoutFoldDetails(() => listOrders(request, context));
+  return { ...page, orders: page.orders.map((order) => ({ ...order, shop: undefined, sources: [] })) };
+};
+
+/** The fields of events that a list of orders reveals. */
+const LISTED_FIELDS: readonly unknown[] = ['*', 'orderId', 'itemCount', 'total', 'amount'];
+
+function masksSales(model: Model): boolean {
+  const { masks, eventVersions } = model.aggregate(CUSTOMER);
+  const isMasked = (type: string) =>
+    masks!.events.get(type)?.some(([field = '*']) => LISTED_FIELDS.includes(field)) ?? true;
+  return masks !== undefined && SALE_EVENTS.some((type) => eventVersions.has(type) && isMasked(type));
+}
+
+export const REPORT_CALLS = {
+  report: call({
+    kind: 'command',
+    codec: reportCodec,
+    route: 'any_node',
+    right(caller, { report }) {
+      caller.need('append', CUSTOMER);
+      // As for `identify`: the answer says who has the address.
+      if (caller.rights.masked && Object(report).email) needToSearch(caller, 'email');
+    },
+    rightToSend: (caller) => caller.need('append', CUSTOMER),
+    filter: filterReport,
+    exchangeField: 15,
+  }),
+
+  listOrders: call({
+    kind: 'report',
+    codec: listOrdersCodec,
+    route: 'any_node',
+    right(caller, { who }, model) {
+      caller.need('read', CUSTOMER);
+      if (typeof who !== 'string') needToSearch(caller, who.kind);
+      if (caller.rights.masked && masksSales(model)) throw caller.lacks('--unmasked');
+    },
+    filter: logOrders,
+    mask: maskOrders,
+  }),
+};

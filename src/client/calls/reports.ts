@@ -1,0 +1,93 @@
+import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
+import type { ListedOrder } from '../../core/reports.js';
+import { checkedArguments, invalid, shown } from '../check-arguments.js';
+import type { Identifiers } from '../people-types.js';
+import type { Order, Report, ReportCalls, ReportResult } from '../report-types.js';
+import type { ClusterConnections } from '../transport/cluster-connections.js';
+import { callAt, callOwner } from '../transport/owner-calls.js';
+import { withRetries } from '../transport/retry.js';
+import type { CallOptions } from '../types.js';
+import { whoOf } from './people.js';
+import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
+
+const CALLS = CUSTOMER_STORE_SERVICE;
+/** The depth of `order.items[0].price.amountMinor`. */
+const FIELD_DEPTH_MAX = 5;
+
+/** Any node answers these calls. Each goes to the owner of the customer that it names. */
+export class ReportClient implements ReportCalls {
+  readonly #nodes: ClusterConnections;
+  readonly #deadlineMs: number;
+  readonly #onChange: (customerId: string) => void;
+
+  /** @param onChange is called for each customer that a report is known to concern */
+  constructor(nodes: ClusterConnections, deadlineMs: number, onChange: (customerId: string) => void) {
+    this.#nodes = nodes;
+    this.#deadlineMs = deadlineMs;
+    this.#onChange = onChange;
+  }
+
+  async report(report: Report, options: CallOptions = {}): Promise<ReportResult> {
+    let name = '';
+    const checked = checkRequest(options, CALL_OPTIONS, this.#deadlineMs, () => {
+      if (typeof report !== 'object' || report === null)
+        throw invalid(`the report must be an object, not ${shown(report)}`);
+      checkValues(report, []);
+      name = String(report.customerId || report.email);
+      return CALLS.report.requestSerialize({ report });
+    });
+    try {
+      const result = await callOwner(this.#nodes, name, 'report', checked, (answer) => answer);
+      this.#onChange(result.customerId);
+      return result;
+    } finally {
+      this.#onChange(name);
+    }
+  }
+
+  async orders(given: string | Identifiers, options: CallOptions = {}): Promise<Order[]> {
+    const nodes = this.#nodes;
+    const who = checkedArguments(() => whoOf(given));
+    const name = typeof who === 'string' ? who : who.value;
+    const orders: Order[] = [];
+    let pageToken = '';
+    do {
+      const { request, bounds } = checkRequest(options, CALL_OPTIONS, this.#deadlineMs, () =>
+        CALLS.listOrders.requestSerialize({ who, limit: LIMITS.pageItemsMax, pageToken }),
+      );
+      const page = await withRetries(nodes, bounds, () =>
+        callAt(nodes, nodes.routeTo(name).connection, CALLS.listOrders, request, bounds),
+      );
+      if (page.isPartial) throw notRetained(page.personId);
+      orders.push(...page.orders.map(publicOrder));
+      pageToken = page.nextPageToken;
+    } while (pageToken !== '');
+    return orders;
+  }
+}
+
+/** JSON would turn NaN and an invalid Date into null, which the node takes for an absent field. It checks the rest. */
+function checkValues(value: unknown, path: readonly string[]): void {
+  const isNumeric = typeof value === 'number' || value instanceof Date;
+  if (isNumeric ? !Number.isFinite(Number(value)) : ['bigint', 'function', 'symbol'].includes(typeof value))
+    throw invalid(
+      `the report's ${path.join('.')} must not be ${isNumeric ? shown(value) : `a ${typeof value}`}`,
+    );
+  if (typeof value !== 'object' || value === null || path.length === FIELD_DEPTH_MAX) return;
+  for (const [name, inner] of Object.entries(value)) checkValues(inner, [...path, name]);
+}
+
+function publicOrder({ placedAtMs, cancelledAtMs, ...order }: ListedOrder): Order {
+  return {
+    ...order,
+    ...(placedAtMs !== undefined && { placedAt: new Date(placedAtMs) }),
+    ...(cancelledAtMs !== undefined && { cancelledAt: new Date(cancelledAtMs) }),
+  };
+}
+
+function notRetained(personId: string): RingfoldError {
+  const message = `retention has dropped the oldest events of ${shown(personId)}, so its orders cannot be listed: take the sums from its state`;
+  return new RingfoldError('INVALID_ARGUMENT', message, { details: { reason: 'retention' } });
+}

@@ -1,0 +1,75 @@
+/** The calls `report` and `listOrders` in domain types. docs/reference/reports.md describes them. */
+import type { PersonRequest } from './people.js';
+
+export interface ReportRequest {
+  /** JSON as the caller has sent it. The handler checks it. */
+  readonly report: unknown;
+}
+
+export interface ReportWarning {
+  readonly code: string;
+  /** What has happened, and what to do. */
+  readonly message: string;
+}
+
+export interface ReportResult {
+  /** With `suppressed`, the sale belongs to a removed person. */
+  readonly status: 'stored' | 'unchanged' | 'suppressed';
+  /** The customer who has the sale. Empty if suppressed. */
+  readonly customerId: string;
+  /** What this call has appended to that customer. */
+  readonly events: readonly { readonly type: string; readonly data: unknown }[];
+  readonly warnings: readonly ReportWarning[];
+}
+
+export interface NodeReportResult extends ReportResult {
+  /** The customer that the report names. It stays on the node, for callers who may not learn of another one. */
+  readonly namedId?: string;
+}
+
+export interface OrdersRequest extends Pick<PersonRequest, 'who'> {
+  /** From 1 to `LIMITS.pageItemsMax`. */
+  readonly limit: number;
+  /** Empty for the first page. */
+  readonly pageToken: string;
+}
+
+/** An order in one currency. Amounts are in its minor unit. */
+export interface ListedOrder {
+  /** Empty, like `currency`, if a user's own model keeps it in another field. */
+  readonly id: string;
+  readonly shop?: string | undefined;
+  readonly customerId: string;
+  readonly placedAtMs?: number | undefined;
+  readonly cancelledAtMs?: number | undefined;
+  readonly currency: string;
+  readonly totalMinor: number;
+  readonly cancelledMinor: number;
+  readonly paidMinor: number;
+  readonly refundedMinor: number;
+  /** The total, less the greater of cancelled and refunded. */
+  readonly netSalesMinor: number;
+  readonly itemCount: number;
+  /** The named sources, and `append` or `file` for the others. Empty for a masked account. */
+  readonly sources: readonly string[];
+  /** A part of it may belong to another order with the same number. */
+  readonly isDoubtful: boolean;
+}
+
+export interface OrdersPage {
+  /** Empty if there is no such person. */
+  readonly personId: string;
+  /** Newest first. */
+  readonly orders: readonly ListedOrder[];
+  /** It covers all pages, as `netSales` does. */
+  readonly orderCount: number;
+  readonly netSales: readonly { readonly currency: string; readonly amountMinor: number }[];
+  /** On the first page: events that do not count, because they are voided or another customer has the same. */
+  readonly copies: readonly { readonly customerId: string; readonly revision: number }[];
+  /** Retention has dropped events, so orders or parts of their sums may be missing. */
+  readonly isPartial: boolean;
+  /** Empty on the last page. */
+  readonly nextPageToken: string;
+  /** The customers that were read. It stays on the node, for the read log. */
+  readonly customerIds?: readonly string[];
+}

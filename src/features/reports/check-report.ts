@@ -1,0 +1,131 @@
+import type { z } from 'zod';
+import { RingfoldError } from '../../core/errors.js';
+import type { IdentifyRequest } from '../../core/people.js';
+import { ORDER_ITEMS_MAX } from '../../core/shop/customer-events.js';
+import { itemCountOf, type SaleReport } from '../../core/shop/sales/sale-report.js';
+import { jsonPath } from '../../lib/json-path.js';
+import { MomentError, momentText, parseMoment } from '../../lib/moment.js';
+import { shorten } from '../../lib/shorten.js';
+import { similarName } from '../../lib/similar-name.js';
+import { UNDATED_AT_MS } from '../../lib/undated.js';
+import { presumedKind } from '../identity/members.js';
+import { orderSchema, paymentSchema, refundSchema, reportSchema } from './report-schema.js';
+
+/**
+ * A report from the future would outrank every report until then.
+ * @limit write Time by which a report's times may be ahead of the node's clock. `INVALID_ARGUMENT`.
+ */
+const CLOCK_SKEW_MS_MAX = 300_000;
+const SHOWN_LENGTH_MAX = 100;
+const SCHEMAS: Record<string, z.ZodObject> = {
+  '': reportSchema,
+  order: orderSchema,
+  payment: paymentSchema,
+  refund: refundSchema,
+};
+
+export interface CheckedReport {
+  readonly sale: SaleReport;
+  readonly customer: IdentifyRequest;
+}
+
+/** @throws INVALID_ARGUMENT that names the field (details: `path`) */
+export function checkReport(json: unknown, nowMs: number): CheckedReport {
+  // The schema would make an error object for each wrong item.
+  if (Object(json).order?.items?.length > ORDER_ITEMS_MAX)
+    throw invalid('order.items', `must have at most ${ORDER_ITEMS_MAX} items`);
+  const { data, error } = reportSchema.safeParse(json);
+  if (data === undefined) throw schemaError(error.issues);
+  const { customerId, email, order, payment, refund } = data;
+  if (!customerId && !email) throw invalid('', 'needs a customerId or an email');
+  if ([order, payment, refund].filter(Boolean).length !== 1)
+    throw invalid('', 'needs exactly one of order, payment and refund');
+  if (
+    order?.items &&
+    !orderSchema.shape.itemCount.safeParse(order.itemCount ?? itemCountOf(order.items)).success
+  )
+    throw invalid('order.items', 'add up to more than an order can count: give order.itemCount');
+  const { sale, atMs } = saleOf(data, nowMs);
+  const customer = {
+    customerId: customerId || undefined,
+    identifiers: email ? [{ kind: 'email', value: email }] : [],
+    isGuest: presumedKind(customerId ?? '') === 'guest',
+    // Never `asOf`: a shop that touches an old order must not bring a removed person back.
+    occurredAtMs: atMs ?? UNDATED_AT_MS,
+    isPassive: !order || atMs === undefined,
+  };
+  return { sale, customer };
+}
+
+function saleOf(
+  { source, shop, asOf, order, payment, refund }: z.output<typeof reportSchema>,
+  nowMs: number,
+): { sale: SaleReport; atMs: number | undefined } {
+  const timeOf = (text: string | null | undefined, path: string) =>
+    text == null ? undefined : checkedTime(text, path, nowMs);
+  const origin = { source, shop: shop ?? undefined, asOfMs: checkedTime(asOf, 'asOf', nowMs) };
+  if (order) {
+    const placedAtMs = timeOf(order.placedAt, 'order.placedAt');
+    const cancelledAtMs = timeOf(order.cancelledAt, 'order.cancelledAt');
+    return {
+      sale: { order: { placedAtMs, cancelledAtMs, ...withoutNulls(order) }, ...origin },
+      atMs: placedAtMs,
+    };
+  }
+  if (payment) {
+    const paidAtMs = timeOf(payment.paidAt, 'payment.paidAt');
+    return { sale: { payment: { paidAtMs, ...withoutNulls(payment) }, ...origin }, atMs: paidAtMs };
+  }
+  const refundedAtMs = timeOf(refund!.refundedAt, 'refund.refundedAt');
+  return { sale: { refund: { refundedAtMs, ...withoutNulls(refund!) }, ...origin }, atMs: refundedAtMs };
+}
+
+function withoutNulls<Fields extends object>(fields: Fields) {
+  const given = Object.entries(fields).filter(([, value]) => value !== null);
+  return Object.fromEntries(given) as { [Name in keyof Fields]: Exclude<Fields[Name], null> };
+}
+
+function checkedTime(text: string, path: string, nowMs: number): number {
+  let atMs: number;
+  try {
+    atMs = parseMoment(text).getTime();
+  } catch (thrown) {
+    throw thrown instanceof MomentError ? invalid(path, thrown.message) : thrown;
+  }
+  if (atMs <= nowMs + CLOCK_SKEW_MS_MAX) return atMs;
+  throw invalid(
+    path,
+    `is in the future: the node's time is ${momentText(nowMs)}; check the time zone and the clock`,
+  );
+}
+
+/** An unknown field comes first, because it is often the missing one, misspelt. */
+function schemaError(issues: readonly z.core.$ZodIssue[]): RingfoldError {
+  const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0]!;
+  const path = jsonPath(issue.path);
+  if (issue.code === 'unrecognized_keys') {
+    const name = shorten(issue.keys[0]!, SHOWN_LENGTH_MAX);
+    const known = Object.keys(
+      SCHEMAS[path]?.shape ?? orderSchema.shape.items.unwrap().unwrap().element.shape,
+    );
+    const meant = similarName(name, known);
+    const advice = path.endsWith('price')
+      ? 'it has amountMinor, currency'
+      : meant === undefined
+        ? `it has ${known.join(', ')}`
+        : `did you mean ${meant}?`;
+    return invalid(path, `has no field ${JSON.stringify(name)}; ${advice}`);
+  }
+  if (issue.message.endsWith('received undefined')) return invalid(path, 'is missing');
+  if (issue.code === 'invalid_type' && path.endsWith('Minor'))
+    return invalid(path, 'must be a whole number in the minor unit, such as 3400 for 34.00 EUR');
+  return invalid(
+    path,
+    /^[a-z]/.test(issue.message) ? issue.message : `is wrong: ${issue.message.replace(/^[^:]*: /, '')}`,
+  );
+}
+
+function invalid(path: string, reason: string): RingfoldError {
+  const place = path === '' ? 'the report' : `the report's ${path}`;
+  return new RingfoldError('INVALID_ARGUMENT', `${place} ${reason}`, { details: { path } });
+}

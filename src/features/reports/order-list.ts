@@ -1,0 +1,112 @@
+/** A person's orders in the order of their pages. */
+import { z } from 'zod';
+import { RingfoldError } from '../../core/errors.js';
+import type { Steps } from '../../core/model/partial-fold.js';
+import type { ListedOrder, OrdersPage, OrdersRequest } from '../../core/reports.js';
+import type { Ledger } from '../../core/shop/sales/ledger.js';
+import type { SaleEvent } from '../../core/shop/sales/report.js';
+import { type OrderSums, viewsOf } from '../../core/shop/sales/sales-view.js';
+import { UNDATED_AT_MS } from '../../lib/undated.js';
+
+/** @limit people Copies among a person's events that the list of orders names. It names the newest. */
+const COPIES_MAX = 5000;
+
+export type OrderList = Pick<OrdersPage, 'orders' | 'netSales' | 'copies'>;
+
+/** A token names the next order, because a count would shift with every new one. `skip` counts equal orders before it. */
+const TOKEN = z.object({ placedAtMs: z.number().optional(), id: z.string(), skip: z.int().min(0) });
+type Place = Pick<ListedOrder, 'placedAtMs' | 'id'>;
+
+export function* orderListOf(ledger: Ledger): Steps<OrderList> {
+  const orders: ListedOrder[] = [];
+  const netSales = new Map<string, number>();
+  const copies = new Set<SaleEvent>();
+  for (const view of viewsOf(ledger)) {
+    for (const order of view.orders) {
+      const { currency, netSalesMinor } = order;
+      orders.push(listed(order));
+      if (currency !== undefined) netSales.set(currency, (netSales.get(currency) ?? 0) + netSalesMinor);
+    }
+    for (const event of [...view.surplus, ...view.voided]) copies.add(event);
+    yield;
+  }
+  return {
+    orders: orders.sort(newestFirst),
+    netSales: [...netSales.keys()]
+      .sort()
+      .map((currency) => ({ currency, amountMinor: netSales.get(currency)! })),
+    copies: [...copies]
+      .sort((one, other) => other.occurredAtMs - one.occurredAtMs)
+      .slice(0, COPIES_MAX)
+      .map(({ customerId, revision }) => ({ customerId, revision })),
+  };
+}
+
+/** @throws INVALID_ARGUMENT for a token that no page has given */
+export function pageOf({ orders, netSales, copies }: OrderList, { limit, pageToken }: OrdersRequest) {
+  const start = pageToken === '' ? 0 : startOf(orders, pageToken);
+  const end = start + limit;
+  return {
+    orders: orders.slice(start, end),
+    orderCount: orders.length,
+    netSales,
+    copies: pageToken === '' ? copies : [],
+    nextPageToken: end < orders.length ? tokenOf(orders, end) : '',
+  };
+}
+
+function listed(order: OrderSums): ListedOrder {
+  const dated = (atMs: number | undefined) => (atMs === UNDATED_AT_MS ? undefined : atMs);
+  return {
+    id: order.id ?? '',
+    shop: order.shop,
+    customerId: order.customerId,
+    placedAtMs: dated(order.placedAtMs),
+    cancelledAtMs: dated(order.cancelledAtMs),
+    currency: order.currency ?? '',
+    totalMinor: order.totalMinor,
+    cancelledMinor: order.cancelledMinor,
+    paidMinor: order.paidMinor,
+    refundedMinor: order.refundedMinor,
+    netSalesMinor: order.netSalesMinor,
+    itemCount: order.itemCount,
+    sources: order.sources,
+    isDoubtful: order.isDoubtful,
+  };
+}
+
+function newestFirst(one: Place, other: Place): number {
+  return (
+    (other.placedAtMs ?? 0) - (one.placedAtMs ?? 0) || Number(other.id > one.id) - Number(other.id < one.id)
+  );
+}
+
+/** Returns the number of orders before a place. */
+function countBefore(orders: readonly ListedOrder[], place: Place): number {
+  let [low, high] = [0, orders.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (newestFirst(orders[middle]!, place) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+function tokenOf(orders: readonly ListedOrder[], at: number): string {
+  const { placedAtMs, id } = orders[at]!;
+  const skip = at - countBefore(orders, orders[at]!);
+  return Buffer.from(JSON.stringify({ placedAtMs, id, skip })).toString('base64url');
+}
+
+function startOf(orders: readonly ListedOrder[], pageToken: string): number {
+  try {
+    const place = TOKEN.parse(JSON.parse(Buffer.from(pageToken, 'base64url').toString()));
+    return countBefore(orders, place) + place.skip;
+  } catch (cause) {
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      'the page token is not from a list of orders: begin with the first page',
+      { cause },
+    );
+  }
+}

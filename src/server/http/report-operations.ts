@@ -1,0 +1,101 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { checkReport } from '../../features/reports/check-report.js';
+import { momentText } from '../../lib/moment.js';
+import type { HttpEnvironment } from './environment.js';
+import { type Operation, operation } from './operation.js';
+import { BY, found, whoOf } from './person-operations.js';
+import { problemOf } from './problem.js';
+import * as schemas from './report-schemas.js';
+import { CUSTOMER, PAGE } from './request-parts.js';
+
+/** @limit http Reports in one request. Status 413. */
+const REPORTS_MAX = 100;
+
+/** Reports of sales, and the orders that follow from them. */
+export function reportOperations(environment: HttpEnvironment): Operation[] {
+  return [report(environment), listOrders(environment)];
+}
+
+function report({ calls, clock, logger }: HttpEnvironment): Operation {
+  const store = async (report: unknown, context: CallContext): Promise<schemas.Reported> => {
+    const { status, customerId, events, warnings } = await calls.report({ report }, context);
+    return { status, customerId: customerId || undefined, events, warnings };
+  };
+  // A lasting refusal must not keep the rest of a list out. After any other failure, the caller repeats the list.
+  const refused = (thrown: unknown): schemas.Reported => {
+    if (!(thrown instanceof RingfoldError) || !REFUSALS.includes(thrown.code)) throw thrown;
+    return { status: 'refused', events: [], warnings: [], problem: problemOf(thrown, logger) };
+  };
+  return operation({
+    id: 'report',
+    method: 'POST',
+    path: '/v1/reports',
+    summary: 'Report orders, payments or refunds, and store what is new',
+    description: 'It is safe to repeat. A list gets a list of results, in the same order.',
+    rights: '`--append customer`',
+    parameters: {},
+    body: schemas.Reports,
+    answer: schemas.ReportResults,
+    checkRights: (caller) => caller.need('append', 'customer'),
+    checkCounts: (body) =>
+      Array.isArray(body) ? checkList(body, clock.nowMs()) : checkReport(body, clock.nowMs()),
+    async run(_, { body, context }) {
+      if (!Array.isArray(body)) return await store(body, context);
+      const results: schemas.Reported[] = [];
+      for (const one of body) results.push(await store(one, context).catch(refused));
+      return results;
+    },
+  });
+}
+
+const REFUSALS = [
+  'INVALID_ARGUMENT',
+  'REQUEST_TOO_LARGE',
+  'UNKNOWN_EVENT',
+  'INVALID_EVENT',
+  'STAGE_FAILED',
+  'FOLD_FAILED',
+];
+
+function checkList(reports: readonly unknown[], nowMs: number): void {
+  if (reports.length > REPORTS_MAX)
+    throw new RingfoldError(
+      'REQUEST_TOO_LARGE',
+      `a list has at most ${REPORTS_MAX} reports, this one has ${reports.length}; send several`,
+    );
+  for (const [index, one] of reports.entries()) {
+    try {
+      checkReport(one, nowMs);
+    } catch (thrown) {
+      const { code, message, details } = RingfoldError.from(thrown);
+      throw new RingfoldError(code, `nothing was stored, because at index ${index} ${message}`, {
+        details: { ...details, index },
+      });
+    }
+  }
+}
+
+function listOrders({ calls }: HttpEnvironment): Operation {
+  const timeOf = (atMs: number | undefined) => (atMs === undefined ? undefined : momentText(atMs));
+  return operation({
+    id: 'listOrders',
+    method: 'GET',
+    path: '/v1/persons/{id}/orders',
+    summary: "List a person's orders with their sums, newest first",
+    rights: '`--read customer`',
+    parameters: { ...CUSTOMER, ...BY, ...PAGE },
+    answer: schemas.OrderPage,
+    async run({ id, by, limit, pageToken = '' }, { context }) {
+      const { customerIds: _, ...page } = found(
+        await calls.listOrders({ who: whoOf(id, by), limit, pageToken }, context),
+      );
+      const orders = page.orders.map(({ placedAtMs, cancelledAtMs, ...order }) => ({
+        ...order,
+        placedAt: timeOf(placedAtMs),
+        cancelledAt: timeOf(cancelledAtMs),
+      }));
+      return { ...page, orders, nextPageToken: page.nextPageToken || undefined };
+    },
+  });
+}
