@@ -5,6 +5,7 @@ export type {
   Comparison,
   Condition,
   EventCondition,
+  NetSalesCondition,
   SegmentPreview,
   SegmentStatus,
   StateCondition,

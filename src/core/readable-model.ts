@@ -7,6 +7,8 @@ import type { Model } from './model/model.js';
 export interface ReadableModel {
   /** The caller's account. Empty if access control is off. */
   readonly account: string;
+  /** Set if masks hide personal data and all metadata from the caller. */
+  readonly masked?: true;
   /** The aggregates that the caller may read. */
   readonly aggregates: readonly ReadableAggregate[];
 }
@@ -24,6 +26,7 @@ export function readableModel(model: Model, caller: Caller | undefined): Readabl
   const aggregates = model.aggregates.filter(({ type }) => caller?.has('read', type) ?? true);
   return {
     account: caller?.name ?? '',
+    ...(caller?.rights.masked && { masked: true }),
     aggregates: aggregates.map((aggregate) => readable(aggregate, caller?.rights.masked ?? false)),
   };
 }

@@ -40,13 +40,22 @@ export interface EventCondition extends Comparison {
   readonly sum?: string;
 }
 
+/** Compares the person's net sales in minor units: each order's total, less the greater of cancelled and refunded. */
+export interface NetSalesCondition extends Comparison {
+  /** The currency, such as `EUR`. */
+  readonly netSales: string;
+  /** Only orders that were placed within this duration count, such as `90d`. Default: all time. */
+  readonly within?: string;
+}
+
 export type Condition =
   | { readonly all: readonly Condition[] }
   | { readonly any: readonly Condition[] }
   | { readonly not: Condition }
   | { readonly consent: string }
   | StateCondition
-  | EventCondition;
+  | EventCondition
+  | NetSalesCondition;
 
 export const SEGMENT_STATUSES = ['building', 'live', 'failed'] as const;
 export type SegmentStatus = (typeof SEGMENT_STATUSES)[number];
@@ -75,7 +84,7 @@ export interface SegmentMember {
   readonly email: string;
 }
 
-export const REASON_KINDS = ['all', 'any', 'not', 'state', 'consent', 'did'] as const;
+export const REASON_KINDS = ['all', 'any', 'not', 'state', 'consent', 'did', 'netSales'] as const;
 
 /** One condition, and what it has found. */
 export interface Reason {

@@ -17,7 +17,15 @@ export const getReadableModelCodec = {
   request: EMPTY,
   response: coding(
     ringfold.v1.GetReadableModelResponse,
-    ({ account, aggregates }: ReadableModel) => ({ account, aggregates: aggregates.map(aggregateToWire) }),
-    ({ account, aggregates }): ReadableModel => ({ account, aggregates: aggregates.map(aggregateFromWire) }),
+    ({ account, masked, aggregates }: ReadableModel) => ({
+      account,
+      masked,
+      aggregates: aggregates.map(aggregateToWire),
+    }),
+    ({ account, masked, aggregates }): ReadableModel => ({
+      account,
+      ...(masked && { masked }),
+      aggregates: aggregates.map(aggregateFromWire),
+    }),
   ),
 };

@@ -2,8 +2,10 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
-import { findCopies, isSale, saleOutline } from '../../core/order-copies.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
+
+/** Raise it when the same events give a person another state or other orders. Segments are then built again. */
+export const MERGE_RULES_VERSION = 2;
 
 /** A stream that retains only its latest events has no history to merge. */
 export function isMerged({ type, merge, retain }: Aggregate): boolean {
@@ -58,10 +60,9 @@ export interface CustomerRules {
   readonly isClosed: boolean;
 }
 
-/** Returns what `countingTest` needs of an event, or undefined for a type that always counts and affects no other. */
+/** Returns what `uncountedEvents` needs of an event, or undefined for a type that always counts and affects no other. */
 export function outlineOf(recorded: RecordedEvent): MergedEvent | undefined {
   const { type, isImported } = recorded;
-  if (isSale(type)) return saleOutline(foldedEvent(recorded));
   if (!['closed', 'merged-into', 'consent-given', 'consent-withdrawn'].includes(type)) return undefined;
   const event = foldedEvent(recorded);
   const { purpose, customerId } = Object(event.data);
@@ -69,19 +70,8 @@ export function outlineOf(recorded: RecordedEvent): MergedEvent | undefined {
   return Object.assign(event, { isImported, data: { purpose, customerId }, metadata });
 }
 
-/** Returns a test of whether an event of the aggregate `customer` counts for the person. @param events from `outlineOf` */
-export function countingTest(
-  events: readonly MergedEvent[],
-  rules: CustomerRules,
-): (event: RecordedEvent) => boolean {
-  const skipped = new Map<string, Set<number>>();
-  for (const { customerId, revision } of uncountedEvents(events, rules))
-    skipped.set(customerId, (skipped.get(customerId) ?? new Set<number>()).add(revision));
-  return ({ customerId, revision }) => !skipped.get(customerId)?.has(revision);
-}
-
-function uncountedEvents(events: readonly MergedEvent[], rules: CustomerRules): MergedEvent[] {
-  const { surplus } = findCopies(events);
+/** Returns the closings, merges and consents that do not count for the person. @param events from `outlineOf` */
+export function uncountedEvents(events: readonly MergedEvent[], rules: CustomerRules): MergedEvent[] {
   const withdrawers = new Map<unknown, Set<string>>();
   for (const { type, data, customerId } of events) {
     if (type !== 'consent-withdrawn') continue;
@@ -92,7 +82,7 @@ function uncountedEvents(events: readonly MergedEvent[], rules: CustomerRules): 
     const { type, data, customerId } = event;
     if (type === 'closed') return rules.isClosed;
     if (type === 'merged-into') return !rules.customerIds.has(Object(data).customerId);
-    if (type !== 'consent-given' || !isUndatedImport(event)) return !surplus.has(event);
+    if (type !== 'consent-given' || !isUndatedImport(event)) return true;
     return [...(withdrawers.get(Object(data).purpose) ?? [])].every((id) => id === customerId);
   };
   return events.filter((event) => !counts(event));

@@ -37,12 +37,12 @@ interface Stream {
  */
 export class MergedHistory {
   readonly streams: readonly Stream[];
+  readonly slices: TimeSlice;
   eventCount = 0;
   sizeBytes = 0;
   readonly #parts: IdentityParts;
   readonly #request: HistoryRequest;
   readonly #context: CallContext;
-  readonly #slices: TimeSlice;
   /** For each event of each page: the index of its stream. */
   readonly #pages: Uint16Array[] = [];
 
@@ -50,7 +50,7 @@ export class MergedHistory {
     this.#parts = parts;
     this.#request = request;
     this.#context = context;
-    this.#slices = new TimeSlice(parts.clock, context);
+    this.slices = new TimeSlice(parts.clock, context);
     this.streams = request.customers
       .map(({ customerId, toRevision }) => ({ customerId, toRevision, firstRevision: 0, eventCount: 0 }))
       .sort((one, other) => (one.customerId < other.customerId ? -1 : 1));
@@ -68,7 +68,7 @@ export class MergedHistory {
     const { mergedEventsMax, mergedBytesMax } = IDENTITY_LIMITS;
     const history = new MergedHistory(parts, request, context);
     // The caller may have gone while this call waited for its turn.
-    await history.#slices.next();
+    await history.slices.next();
     if (await history.#findOrder(mergedEventsMax, mergedBytesMax)) return history;
     const message =
       `the person has more '${request.aggregateType}' events than can be merged (${mergedEventsMax}, or ${mergedBytesMax} bytes): ` +
@@ -99,7 +99,7 @@ export class MergedHistory {
     for await (const events of this.pages('forwards'))
       for (const event of events) {
         onEvent(event);
-        if (this.#slices.isOver) await this.#slices.next();
+        if (this.slices.isOver) await this.slices.next();
       }
   }
 
@@ -169,7 +169,7 @@ export class MergedHistory {
     const readers = new Semaphore(STREAMS_AT_ONCE_MAX);
     const readInTurn = async (stream: Stream, at: number) => {
       // A short stream is read without waiting, and a person may have many.
-      if (this.#slices.isOver) await this.#slices.next();
+      if (this.slices.isOver) await this.slices.next();
       return await read(stream, at);
     };
     return Promise.all(this.streams.map((stream, at) => readers.run(() => readInTurn(stream, at))));

@@ -13,16 +13,18 @@ import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { eventsBehind } from '../../core/model/events-behind.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { PartialFold } from '../../core/model/partial-fold.js';
-import { findCopies, saleOutline } from '../../core/order-copies.js';
+import type { SalesView } from '../../core/shop/sales/sales-view.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import { HEAP_SHARE_BYTES } from '../../lib/heap-share.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
+import { CountedHistory } from './counted-history.js';
 import type { Member } from './members.js';
-import { comparableTimes, countingTest, isMerged, outlineOf } from './merge-events.js';
+import { comparableTimes, isMerged } from './merge-events.js';
 import { type HistoryRequest, MergedHistory, sizeOf } from './merged-history.js';
 import type { IdentityParts } from './parts.js';
 import { isKnown } from './person-graph.js';
+import { sharedOrderIds, visitSales } from './person-sales.js';
 
 /** @limit people Cached states of persons with several customers, per node. The least recently used are folded again. */
 const CACHE_BYTES_MAX = 32 * 1024 * 1024;
@@ -47,12 +49,6 @@ export interface PersonState {
 interface CachedState extends PersonState {
   /** For each customer: the state that it had, or undefined if it had no events. */
   readonly versions: ReadonlyMap<string, Version | undefined>;
-}
-
-export interface CountedHistory {
-  readonly history: MergedHistory;
-  /** Whether the person's state includes the event. */
-  counts(event: RecordedEvent): boolean;
 }
 
 /** Reads and folds the events of a person's customers together. The customers are given as `inOrder` sorts them. */
@@ -148,10 +144,11 @@ export class PersonHistories {
       const behind = new Set(places);
       const events: RecordedEvent[] = [];
       let [place, sizeBytes] = [0, 0];
-      await history.visit((event) => {
-        if (!counted.counts(event) || !behind.has(place++)) return;
-        sizeBytes += sizeOf(event);
-        if (sizeBytes <= LIMITS.explainedBytesMax) events.push(event);
+      // An adjustment is in no stream, so the answer has the stored event that causes it.
+      await counted.visit((_, stored) => {
+        if (!behind.has(place++) || stored === events.at(-1)) return;
+        sizeBytes += sizeOf(stored);
+        if (sizeBytes <= LIMITS.explainedBytesMax) events.push(stored);
       });
       if (sizeBytes > LIMITS.explainedBytesMax) {
         const message = `the ${places.length} events behind the value do not fit one answer: ask for a smaller part of the state`;
@@ -165,20 +162,29 @@ export class PersonHistories {
     });
   }
 
+  /** Visits the sales of one or more customers. Returns the number of events that it has read. */
+  async visitSales(
+    members: readonly Member[],
+    onView: (view: SalesView) => void,
+    context: CallContext,
+    asOf?: GetRequest['asOf'],
+  ): Promise<number> {
+    let request: HistoryRequest = { customers: members, aggregateType: 'customer' };
+    if (asOf !== undefined) {
+      const aggregate = this.parts.model.aggregate('customer');
+      request = upTo(await this.lookUp(members, aggregate, context, asOf), aggregate);
+    }
+    return await this.withHistory(request, context, async (history) => {
+      await visitSales(history, onView);
+      return history.eventCount;
+    });
+  }
+
   /** The ids of the orders that both groups of customers have. */
   sharedOrders(one: readonly Member[], other: readonly Member[], context: CallContext): Promise<string[]> {
-    const isOfOne = ({ customerId }: FoldedEvent) => one.some((member) => member.customerId === customerId);
+    const idsOfOne = new Set(one.map(({ customerId }) => customerId));
     const request = { customers: [...one, ...other], aggregateType: 'customer' };
-    return this.withHistory(request, context, async (history) => {
-      const placed = new Map(request.customers.map(({ customerId }) => [customerId, [] as FoldedEvent[]]));
-      await history.visit((event) => {
-        if (event.type === 'order-placed')
-          placed.get(event.customerId)!.push(saleOutline(foldedEvent(event)));
-      });
-      return findCopies([...placed.values()].flat())
-        .orders.filter((copies) => copies.some(isOfOne) && !copies.every(isOfOne))
-        .map(([first]) => String(Object(first!.data).orderId));
-    });
+    return this.withHistory(request, context, (history) => sharedOrderIds(history, idsOfOne));
   }
 
   private async isCurrent(
@@ -234,11 +240,11 @@ export class PersonHistories {
     );
   }
 
-  private async fold({ history, counts }: CountedHistory, aggregate: Aggregate) {
+  private async fold(counted: CountedHistory, aggregate: Aggregate) {
     const comparable = comparableTimes();
     let state = aggregate.initial;
-    await history.visit((event) => {
-      if (counts(event)) state = aggregate.fold(state, comparable(foldedEvent(event)));
+    await counted.visit((event) => {
+      state = aggregate.fold(state, comparable(foldedEvent(event)));
     });
     const bytes = utf8Bytes(JSON.stringify(state));
     if (bytes.length <= LIMITS.stateBytesMax) return bytes;
@@ -251,20 +257,16 @@ export class PersonHistories {
     history: MergedHistory,
     members: readonly Member[],
     found: ReadonlyMap<string, Found>,
-    { type }: Aggregate,
+    aggregate: Aggregate,
     context: CallContext,
   ): Promise<CountedHistory | undefined> {
+    const { type } = aggregate;
     for (const { customerId, firstRevision } of history.streams)
       if (await this.isTruncatedAt(customerId, type, firstRevision, context)) return undefined;
-    if (type !== 'customer') return { history, counts: () => true };
-    const outlines: FoldedEvent[] = [];
-    await history.visit((event) => {
-      const outline = outlineOf(event);
-      if (outline !== undefined) outlines.push(outline);
-    });
+    if (type !== 'customer') return new CountedHistory(history);
     const customerIds = new Set(members.map(({ customerId }) => customerId));
     const isClosed = members.filter(isKnown).every(({ customerId }) => isClosedState(found.get(customerId)));
-    return { history, counts: countingTest(outlines, { customerIds, isClosed }) };
+    return await CountedHistory.ofCustomers(history, aggregate, { customerIds, isClosed });
   }
 
   private async isTruncatedAt(
@@ -319,18 +321,18 @@ function unmerged(found: ReadonlyMap<string, Found>): PersonState {
 }
 
 /** An explanation folds many subsets, so it needs all events in memory. @throws REQUEST_TOO_LARGE */
-async function parseAll({ history, counts }: CountedHistory, { type }: Aggregate): Promise<FoldedEvent[]> {
+async function parseAll(counted: CountedHistory, { type }: Aggregate): Promise<FoldedEvent[]> {
+  const { history } = counted;
   const comparable = comparableTimes();
   const events: FoldedEvent[] = [];
   let memoryBytes = history.eventCount * EXPLAINED_BYTES.event + history.sizeBytes * EXPLAINED_BYTES.byte;
-  await history.visit((recorded) => {
+  await counted.visit((recorded) => {
     if (memoryBytes > HEAP_SHARE_BYTES) {
       const message =
         `the person's ${history.eventCount} '${type}' events need more memory than this node has for an explanation ` +
         `(${HEAP_SHARE_BYTES} bytes): ask about one customer, or give the node more memory`;
       throw new RingfoldError('REQUEST_TOO_LARGE', message);
     }
-    if (!counts(recorded)) return;
     const event = comparable(foldedEvent(recorded));
     memoryBytes += (containersIn(event.data) + containersIn(event.metadata)) * EXPLAINED_BYTES.container;
     events.push(event);

@@ -138,7 +138,12 @@ function ruleOrError({ name, condition }: StoredDefinition, model: Model): Rule 
   }
 }
 
-const NO_FACTS: Facts = { nowMs: 0, states: async ({ initial }) => [initial], async *events() {} };
+const NO_FACTS: Facts = {
+  nowMs: 0,
+  states: async ({ initial }) => [initial],
+  async *events() {},
+  orders: async () => [],
+};
 
 async function relevanceOf(segments: readonly Definition[]): Promise<Definitions['isRelevant']> {
   const rules = segments.flatMap(({ rule }) => (rule instanceof RingfoldError ? [] : rule));

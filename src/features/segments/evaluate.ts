@@ -1,9 +1,10 @@
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { isJsonObject, type ValuePath } from '../../core/model/json-value.js';
 import type { EventReference, Reason } from '../../core/segments.js';
+import { UNDATED_AT_MS } from '../../lib/undated.js';
 import { compare, matchingPart, NO_MATCH, valuesAt } from './comparison.js';
 import { SEGMENT_LIMITS } from './limits.js';
-import type { EventRule, GroupRule, Rule, StateRule } from './rule.js';
+import type { EventRule, GroupRule, Rule, SalesRule, StateRule } from './rule.js';
 import { isZeroIfAbsent } from './shapes.js';
 
 /** What is known of a person at one moment. */
@@ -13,6 +14,8 @@ export interface Facts {
   states(aggregate: Aggregate): Promise<readonly unknown[]>;
   /** Batches that have at least the events that were recorded after `afterMs`. The newest tend to come first. */
   events(aggregate: Aggregate, afterMs: number): AsyncIterable<readonly FactEvent[]>;
+  /** The orders of the person's ledger. */
+  orders(): Promise<readonly FactOrder[]>;
   /** Present if the verdict must be explained. No condition is then skipped. */
   eventsBehind?(aggregate: Aggregate, path: ValuePath): Promise<readonly EventReference[]>;
 }
@@ -21,6 +24,13 @@ export interface FactEvent extends EventReference {
   readonly recordedAtMs: number;
   /** Parsed on demand, because most events are of other types. */
   parsedData(): unknown;
+}
+
+export interface FactOrder {
+  readonly currency: string | undefined;
+  readonly netSalesMinor: number;
+  /** When it was placed. A credit note has only the time of its cancellation, and a lone correction has none. */
+  readonly atMs: number | undefined;
 }
 
 export interface Verdict extends Reason {
@@ -34,6 +44,7 @@ const NONE: readonly never[] = [];
 /** @throws what the facts throw */
 export function evaluate(rule: Rule, facts: Facts): Promise<Verdict> {
   if ('parts' in rule) return evaluateGroup(rule, facts);
+  if (rule.kind === 'netSales') return evaluateSales(rule, facts);
   return rule.kind === 'did' ? evaluateEvents(rule, facts) : evaluateState(rule, facts);
 }
 
@@ -66,7 +77,7 @@ function statesFirst(rules: readonly Rule[]): Rule[] {
 }
 
 function readsEvents(rule: Rule): boolean {
-  return 'parts' in rule ? rule.parts.some(readsEvents) : rule.kind === 'did';
+  return 'parts' in rule ? rule.parts.some(readsEvents) : rule.kind === 'did' || rule.kind === 'netSales';
 }
 
 async function evaluateState(rule: StateRule, facts: Facts): Promise<Verdict> {
@@ -89,8 +100,24 @@ interface Match {
 }
 
 async function evaluateEvents(rule: EventRule, facts: Facts): Promise<Verdict> {
-  const { kind, text, withinMs, comparison } = rule;
   const { matches, events } = await findMatches(rule, facts);
+  return verdictOn(rule, matches, events);
+}
+
+async function evaluateSales(rule: SalesRule, facts: Facts): Promise<Verdict> {
+  const matches = (await facts.orders())
+    .filter(({ currency }) => currency === rule.currency)
+    .map(({ atMs = UNDATED_AT_MS, netSalesMinor }) => ({ atMs, amount: netSalesMinor }))
+    .filter(({ atMs }) => atMs > facts.nowMs - rule.withinMs);
+  return verdictOn(rule, matches, NONE);
+}
+
+function verdictOn(
+  rule: EventRule | SalesRule,
+  matches: Match[],
+  events: readonly EventReference[],
+): Verdict {
+  const { kind, text, withinMs, comparison } = rule;
   matches.sort((one, other) => other.atMs - one.atMs);
   // At each index: the total once only that many of the newest matches are left in the window.
   const totals = [0];

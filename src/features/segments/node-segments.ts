@@ -31,7 +31,7 @@ import type { ReconcileParts } from './reconcile.js';
 import { refusalOf } from './rights.js';
 import { leavesOf, nearest, parseRule, type Rule } from './rule.js';
 import { inTurns, preview, sampledStates } from './sample.js';
-import { checkEventRule, checkStateRule } from './shapes.js';
+import { checkEventRule, checkSalesRule, checkStateRule } from './shapes.js';
 
 export interface SegmentsParts extends ReconcileParts {
   readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
@@ -155,10 +155,13 @@ export class NodeSegments implements Segments {
   }
 
   private async contextOf(caller: CallContext): Promise<CallContext> {
-    const { catalog } = this.parts;
-    if (catalog.featureLevel < FEATURE_LEVELS.segments)
-      await catalog.requireLevel(FEATURE_LEVELS.segments, 'keep segments');
+    await this.requireLevel(FEATURE_LEVELS.segments, 'keep segments');
     return new InnerContext(caller);
+  }
+
+  private async requireLevel(level: number, purpose: string): Promise<void> {
+    const { catalog } = this.parts;
+    if (catalog.featureLevel < level) await catalog.requireLevel(level, purpose);
   }
 
   private async checkedRule(request: ConditionRequest, context: CallContext): Promise<Rule> {
@@ -166,7 +169,10 @@ export class NodeSegments implements Segments {
     allow(request, rule);
     for (const leaf of leavesOf(rule)) {
       if (leaf.kind === 'did') checkEventRule(leaf);
-      else if (leaf.kind === 'state')
+      else if (leaf.kind === 'netSales') {
+        checkSalesRule(leaf);
+        await this.requireLevel(FEATURE_LEVELS.ledger, 'compare net sales');
+      } else if (leaf.kind === 'state')
         await checkStateRule(leaf, (aggregate) => sampledStates(this.parts, aggregate, context));
     }
     return rule;

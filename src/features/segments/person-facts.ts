@@ -2,15 +2,17 @@ import type { CallContext, GetRequest, RecordedEvent } from '../../core/customer
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { ValuePath } from '../../core/model/json-value.js';
+import type { SalesView } from '../../core/shop/sales/sales-view.js';
 import { batchesOf } from '../../lib/batches.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
+import { ByEvent, type CountedHistory } from '../identity/counted-history.js';
 import type { Member } from '../identity/members.js';
 import type { IdentityParts } from '../identity/parts.js';
 import { inOrder } from '../identity/person-graph.js';
-import type { CountedHistory, PersonHistories } from '../identity/person-histories.js';
-import type { FactEvent, Facts } from './evaluate.js';
+import type { PersonHistories } from '../identity/person-histories.js';
+import type { FactEvent, FactOrder, Facts } from './evaluate.js';
 import { SEGMENT_LIMITS } from './limits.js';
 
 export interface FactSources {
@@ -97,6 +99,7 @@ export class PersonFacts implements Facts {
       nowMs: this.nowMs,
       states: (aggregate) => this.states(aggregate),
       events: (aggregate, afterMs) => this.events(aggregate, afterMs),
+      orders: () => this.orders(),
       eventsBehind: (aggregate, path) => this.explain(aggregate, path),
     };
   }
@@ -122,7 +125,8 @@ export class PersonFacts implements Facts {
     if (merged) {
       let isFirst = true;
       for await (const page of merged.history.pages('backwards')) {
-        for (const batch of batchesOf(page.filter(merged.counts), KEPT_EVENTS_MAX)) {
+        const standing = page.flatMap((stored) => merged.standingEventsFor(stored));
+        for (const batch of batchesOf(standing, KEPT_EVENTS_MAX)) {
           if (!isFirst) await this.budget.spend(batch.length);
           isFirst = false;
           yield batch.reverse().map(factEvent);
@@ -130,9 +134,18 @@ export class PersonFacts implements Facts {
       }
       return;
     }
+    let voided: ByEvent<true> | undefined;
     for (const { customerId } of this.members)
-      for await (const events of this.recordedAfter(customerId, aggregate.type, afterMs))
-        yield events.map(factEvent);
+      for await (const events of this.recordedAfter(customerId, aggregate.type, afterMs)) {
+        // The newest events come first, so only a stream with a voided order pays for the ledger.
+        if (aggregate.type === 'customer' && events.some(({ type }) => type === 'order-voided'))
+          ({ voided } = await this.sales());
+        yield events.filter((event) => !voided?.get(event)).map(factEvent);
+      }
+  }
+
+  async orders(): Promise<readonly FactOrder[]> {
+    return (await this.sales()).orders;
   }
 
   /** A stream's events, newest first. The last batch may have some from before `afterMs`. */
@@ -180,6 +193,21 @@ export class PersonFacts implements Facts {
       const counted = await this.sources.histories.counted(this.members, aggregate, this.context, this.asOf);
       await this.budget.spend(counted?.history.eventCount ?? 0);
       return counted;
+    });
+  }
+
+  private sales() {
+    return this.once('sales', async () => {
+      const { sources, members, context, asOf } = this;
+      const orders: FactOrder[] = [];
+      const voided = new ByEvent<true>();
+      const add = (view: SalesView) => {
+        for (const { currency, netSalesMinor, placedAtMs, cancelledAtMs } of view.orders)
+          orders.push({ currency, netSalesMinor, atMs: placedAtMs ?? cancelledAtMs });
+        for (const event of view.voided) voided.set(event, true);
+      };
+      await this.budget.spend(await sources.histories.visitSales(members, add, context, asOf));
+      return { orders, voided };
     });
   }
 

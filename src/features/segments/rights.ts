@@ -5,7 +5,10 @@ import { RingfoldError } from '../../core/errors.js';
 import type { ValuePath } from '../../core/model/json-value.js';
 import { type MaskPath, pathsWithin } from '../../core/model/mask.js';
 import { pathText } from '../../core/model/path-text.js';
-import { type EventRule, leavesOf, type Rule, type StateRule } from './rule.js';
+import { SALE_EVENTS } from '../../core/shop/sales/report.js';
+import { type LeafRule, leavesOf, type Rule } from './rule.js';
+
+const AMOUNT_PATHS = [['total'], ['amount']];
 
 /**
  * Returns the error for a caller who may not use the rule.
@@ -27,14 +30,18 @@ export function refusalOf(viewer: Caller | undefined, rule: Rule | RingfoldError
   return undefined;
 }
 
-function maskedPathOf(leaf: StateRule | EventRule): ValuePath | undefined {
+function maskedPathOf(leaf: LeafRule): ValuePath | undefined {
   const { masks } = leaf.aggregate;
   if (masks === undefined) return undefined;
-  if (leaf.kind !== 'did') return touches(leaf.path, masks.state) ? leaf.path : undefined;
   // The data of an event without a mask is hidden entirely.
-  const hidden = masks.events.get(leaf.type) ?? [[]];
+  const hiddenIn = (type: string) => masks.events.get(type) ?? [[]];
+  if (leaf.kind === 'netSales') {
+    const hidden = SALE_EVENTS.filter((type) => leaf.aggregate.eventVersions.has(type)).flatMap(hiddenIn);
+    return AMOUNT_PATHS.find((path) => touches(path, hidden));
+  }
+  if (leaf.kind !== 'did') return touches(leaf.path, masks.state) ? leaf.path : undefined;
   const paths = [...leaf.where.map(({ path }) => path), ...(leaf.sum ? [leaf.sum] : [])];
-  return paths.find((path) => touches(path, hidden));
+  return paths.find((path) => touches(path, hiddenIn(leaf.type)));
 }
 
 /** Whether the value at the path is masked, or has a masked part. */

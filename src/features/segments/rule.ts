@@ -43,7 +43,17 @@ export interface EventRule extends RuleBase {
   readonly comparison: Comparison;
 }
 
-export type Rule = GroupRule | StateRule | EventRule;
+export interface SalesRule extends RuleBase {
+  readonly kind: 'netSales';
+  readonly aggregate: Aggregate;
+  readonly currency: string;
+  /** Infinite without a window. */
+  readonly withinMs: number;
+  readonly comparison: Comparison;
+}
+
+export type LeafRule = StateRule | EventRule | SalesRule;
+export type Rule = GroupRule | LeafRule;
 
 const OPERATOR_NAMES = Object.keys(OPERATORS);
 const FIELDS: Record<Rule['kind'], readonly string[]> = {
@@ -53,6 +63,7 @@ const FIELDS: Record<Rule['kind'], readonly string[]> = {
   consent: [],
   state: ['aggregate', ...OPERATOR_NAMES],
   did: ['aggregate', 'within', 'where', 'sum', ...OPERATOR_NAMES],
+  netSales: ['within', ...OPERATOR_NAMES],
 };
 const GROUP_TEXTS = { all: 'all of', any: 'any of', not: 'not' };
 
@@ -76,7 +87,7 @@ export function parseRule(json: string, model: Model): Rule {
 }
 
 /** The rules that read a state or events. */
-export function leavesOf(rule: Rule): (StateRule | EventRule)[] {
+export function leavesOf(rule: Rule): LeafRule[] {
   return 'parts' in rule ? rule.parts.flatMap(leavesOf) : [rule];
 }
 
@@ -118,6 +129,7 @@ function ruleOf(condition: unknown, position: Position): Rule {
   checkFields(condition, [kind, ...FIELDS[kind]], place);
   if (kind === 'consent') return consentRule(textOf(condition, kind, place), place, model);
   if (kind === 'state') return stateRule(condition, place, model);
+  if (kind === 'netSales') return salesRule(condition, place, model);
   if (kind === 'did') return eventRule(condition, place, model);
   return { kind, place, text: GROUP_TEXTS[kind], parts: partsOf(kind, condition[kind], position) };
 }
@@ -163,17 +175,14 @@ function eventRule(condition: JsonObject, place: string, model: Model): EventRul
   const aggregate = aggregateOf(condition, place, model);
   const type = textOf(condition, 'did', place);
   checkType(aggregate, type, place, model);
-  const within = condition.within === undefined ? undefined : textOf(condition, 'within', place);
-  const withinMs = within === undefined ? Number.POSITIVE_INFINITY : windowMs(within, place);
-  checkRetained(aggregate, withinMs, place);
+  const { within, withinMs } = windowOf(condition, aggregate, place);
   const where = filtersOf(condition.where ?? {}, `${place}.where`);
   const sum = condition.sum === undefined ? undefined : pathOf(textOf(condition, 'sum', place), place);
   const given = comparisonOf(condition, place);
   if (sum !== undefined && given === undefined)
     throw invalid(place, '\'sum\' needs a comparison, such as "gte": 100');
   const comparison = given ?? { gte: 1 };
-  const operands = Object.values(comparison).flat();
-  if (comparison.contains !== undefined || operands.some((operand) => typeof operand !== 'number'))
+  if (!isNumeric(comparison))
     throw invalid(
       place,
       "a count or sum is compared with numbers: put comparisons of the event's data into 'where'",
@@ -184,6 +193,37 @@ function eventRule(condition: JsonObject, place: string, model: Model): EventRul
   const measure = sum === undefined ? 'the count' : `the sum of ${pathText(sum)}`;
   const text = given === undefined ? `did ${recent}` : `${recent}: ${measure} ${comparisonText(given)}`;
   return { kind: 'did', place, text, aggregate, type, withinMs, where, sum, comparison };
+}
+
+function salesRule(condition: JsonObject, place: string, model: Model): SalesRule {
+  const aggregate = at(place, () => model.aggregate('customer'));
+  if (!aggregate.eventVersions.has('order-placed'))
+    throw invalid(place, "'netSales' needs the event 'order-placed', which this model lacks: use 'state'");
+  const currency = condition.netSales;
+  if (typeof currency !== 'string' || !/^[A-Z]{3}$/.test(currency))
+    throw invalid(place, "'netSales' must be a currency code of three capital letters, such as EUR");
+  const { within, withinMs } = windowOf(condition, aggregate, place);
+  const comparison = comparisonOf(condition, place);
+  if (comparison === undefined || !isNumeric(comparison))
+    throw invalid(
+      place,
+      '\'netSales\' needs a comparison with a number of minor units, such as "gte": 10000',
+    );
+  const sales = `net sales in ${currency}${within === undefined ? '' : ` within ${within}`}`;
+  const text = `${sales}: the sum in minor units ${comparisonText(comparison)}`;
+  return { kind: 'netSales', place, text, aggregate, currency, withinMs, comparison };
+}
+
+function isNumeric(comparison: Comparison): boolean {
+  const operands = Object.values(comparison).flat();
+  return comparison.contains === undefined && operands.every((operand) => typeof operand === 'number');
+}
+
+function windowOf(condition: JsonObject, aggregate: Aggregate, place: string) {
+  const within = condition.within === undefined ? undefined : textOf(condition, 'within', place);
+  const withinMs = within === undefined ? Number.POSITIVE_INFINITY : windowMs(within, place);
+  checkRetained(aggregate, withinMs, place);
+  return { within, withinMs };
 }
 
 function checkType(aggregate: Aggregate, type: string, place: string, model: Model): void {

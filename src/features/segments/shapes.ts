@@ -9,7 +9,7 @@ import { customerEvents } from '../../core/shop/customer-events.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { shorten } from '../../lib/shorten.js';
 import { valuesAt } from './comparison.js';
-import { type EventRule, invalid, nearest, type StateRule } from './rule.js';
+import { type EventRule, invalid, nearest, type SalesRule, type StateRule } from './rule.js';
 
 type Shape = z.core.JSONSchema.JSONSchema & { isListItem?: boolean };
 
@@ -83,6 +83,13 @@ export function checkEventRule({ aggregate, type, where, sum, place }: EventRule
   );
   if (sum.at(-1) === 'amountMinor' && hasCurrencies && !where.some(({ path }) => pathText(path) === currency))
     throw invalid(place, `the sum would mix currencies: add "where": { "${currency}": "EUR" }`);
+}
+
+/** The ledger reads amounts only in the form of the built-in model. @throws INVALID_ARGUMENT */
+export function checkSalesRule({ aggregate, place }: SalesRule): void {
+  const shape = shapeOf(aggregate.schemaOf?.('order-placed'));
+  const what = "'netSales' needs totals like those of the built-in model, but the event 'order-placed'";
+  for (const field of ['amountMinor', 'currency']) shapesAt(shape, ['total', field], what, place);
 }
 
 /** An empty shape allows anything. */

@@ -5,6 +5,7 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../core/hash.js';
 import { fingerprintOf } from '../../core/model/fingerprint.js';
 import type { PartProgress, SegmentProgress } from '../../core/segments.js';
+import { MERGE_RULES_VERSION } from '../../features/identity/merge-events.js';
 import {
   DEFINITIONS_ID,
   failureKey,
@@ -72,7 +73,7 @@ export class SegmentService {
         ...shared,
         pace: new EvaluationPace(clock),
         pages: new Semaphore(PAGES_AT_ONCE_MAX),
-        modelFingerprint: fingerprintOf(versions.sort()),
+        modelFingerprint: fingerprintOf(MERGE_RULES_VERSION, versions.sort()),
       },
       partitions,
     );

@@ -93,6 +93,8 @@ function appendEvent({ duckdb }: Workspace, events: DuckDBAppender, event: Recor
   events.appendTimestamp(duckdb.timestampValue(BigInt(event.recordedAt.getTime()) * 1000n));
   appendText(events, event.actor);
   events.appendBoolean(event.imported === true);
+  events.appendVarchar(event.appendId);
+  events.appendBoolean(event.isTimeGiven);
   events.endRow();
 }
 

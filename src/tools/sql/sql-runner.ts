@@ -16,9 +16,19 @@ import { LocalCopy } from './local-copy.js';
 import { MIRROR, MirrorFile } from './mirror-file.js';
 import { type ResultColumn, resultColumn } from './result-values.js';
 import { quoted, splitStatements, tablesNamedIn, tablesToLoadFor } from './statements.js';
-import { CUSTOMER_TABLES, createTablesSql, FOLLOWING_TABLES, type TableName } from './tables.js';
+import {
+  CUSTOMER_TABLES,
+  createTablesSql,
+  FOLLOWING_TABLES,
+  SALES_TABLES,
+  type TableName,
+} from './tables.js';
 import { readsCustomers } from './update-tables.js';
 import { Workspace } from './workspace.js';
+
+const MASKED_SALES =
+  'Masks hide the metadata that matches payments and copies to their orders, so the sums in orders, order_items and ' +
+  'payments may be wrong. For exact sums, use an account with --unmasked.';
 
 export interface SqlOptions {
   readonly mirror?: string | undefined;
@@ -136,6 +146,8 @@ export class SqlRunner {
     } finally {
       progress.stop();
     }
+    if (model.masked && readsCustomers(model) && tables.some((name) => SALES_TABLES.includes(name)))
+      warn(MASKED_SALES);
     for (const warning of warnings) await session.notes.prose(warning);
     if (file === undefined) return;
     // A statement that changed the mirror would make later answers wrong, or keep data that is erased later.

@@ -2,8 +2,9 @@
 import type { ReadableModel, SubscribeOptions } from '../../client/types.js';
 import { CUSTOMER } from '../../core/access/caller.js';
 import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved.js';
+import { SALE_EVENTS } from '../../core/shop/sales/report.js';
 import { deriveCustomers } from './derive-customers.js';
-import { deriveSales, saleEventsFor } from './derive-sales.js';
+import { deriveSales } from './derive-sales.js';
 import { applyRedactions, applyRemovals, applyRetention, followEvents } from './load-events.js';
 import { loadPersons } from './load-persons.js';
 import { loadSegments } from './load-segments.js';
@@ -92,7 +93,8 @@ function filterOf({ model, tables, checkpoint }: Update): SubscribeOptions {
   const links = readsCustomers(model) ? [IDENTITY_AGGREGATE] : [];
   if (tables.includes('events') || tables.includes('states'))
     return { from, aggregates: [...model.aggregates.map(({ type }) => type), ...links] };
-  return { from, aggregates: [CUSTOMER, ...links], eventTypes: [...saleEventsFor(tables), ...LINK_EVENTS] };
+  const sales = tables.some((name) => SALES_TABLES.includes(name)) ? SALE_EVENTS : [];
+  return { from, aggregates: [CUSTOMER, ...links], eventTypes: [...sales, ...LINK_EVENTS] };
 }
 
 /** Listing customers is faster than reading all events for their ids. */

@@ -132,6 +132,7 @@ function factsOf(state: object, ...orders: [daysAgo: number, data?: object][]): 
   return {
     nowMs: NOW_MS,
     states: async () => [state],
+    orders: async () => [],
     async *events() {
       yield recorded;
     },

@@ -1,0 +1,91 @@
+import type { RecordedEvent } from '../../core/customer-store.js';
+import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
+import type { SaleEvent } from '../../core/shop/sales/report.js';
+import type { SalesView } from '../../core/shop/sales/sales-view.js';
+import { utf8Bytes } from '../../lib/bytes.js';
+import { type CustomerRules, outlineOf, uncountedEvents } from './merge-events.js';
+import type { MergedHistory } from './merged-history.js';
+import { visitSales } from './person-sales.js';
+
+type Place = Pick<RecordedEvent, 'customerId' | 'revision'>;
+type Adjustment = Pick<RecordedEvent, 'type' | 'version' | 'data'>;
+
+/** A value for some events of a history. It does not keep the events in memory. */
+export class ByEvent<Value> {
+  readonly #streams = new Map<string, Map<number, Value>>();
+
+  get({ customerId, revision }: Place): Value | undefined {
+    return this.#streams.get(customerId)?.get(revision);
+  }
+
+  set({ customerId, revision }: Place, value: Value): void {
+    this.#streams.set(customerId, (this.#streams.get(customerId) ?? new Map()).set(revision, value));
+  }
+}
+
+/** The events that a person's state is folded from. */
+export class CountedHistory {
+  readonly history: MergedHistory;
+  readonly #skipped = new ByEvent<true>();
+  readonly #voided = new ByEvent<true>();
+  readonly #adjustments = new ByEvent<Adjustment[]>();
+
+  /** Every event counts. */
+  constructor(history: MergedHistory) {
+    this.history = history;
+  }
+
+  /** Applies the rules of the aggregate `customer`. */
+  static async ofCustomers(history: MergedHistory, aggregate: Aggregate, rules: CustomerRules) {
+    const counted = new CountedHistory(history);
+    const outlines: FoldedEvent[] = [];
+    const addOutline = (event: RecordedEvent) => {
+      const outline = outlineOf(event);
+      if (outline !== undefined) outlines.push(outline);
+    };
+    await visitSales(history, (view) => counted.#addSale(view, aggregate), addOutline);
+    for (const event of uncountedEvents(outlines, rules)) counted.#skipped.set(event, true);
+    return counted;
+  }
+
+  /** Returns what counts for a stored event: itself unless it is a copy, and the adjustments that it causes. */
+  eventsFor(stored: RecordedEvent): RecordedEvent[] {
+    const events = this.#skipped.get(stored) ? [] : [stored];
+    for (const adjustment of this.#adjustments.get(stored) ?? []) events.push({ ...stored, ...adjustment });
+    return events;
+  }
+
+  /** Like `eventsFor`, without a voided `order-placed`. Only a fold needs that, because `order-voided` subtracts it. */
+  standingEventsFor(stored: RecordedEvent): RecordedEvent[] {
+    const events = this.eventsFor(stored);
+    return this.#voided.get(stored) ? events.filter((event) => event !== stored) : events;
+  }
+
+  /** Visits the counted events in order, and lets other calls run in between. */
+  visit(onEvent: (event: RecordedEvent, stored: RecordedEvent) => void): Promise<void> {
+    return this.history.visit((stored) => {
+      for (const event of this.eventsFor(stored)) onEvent(event, stored);
+    });
+  }
+
+  #addSale({ surplus, voided, adjustments }: SalesView, aggregate: Aggregate): void {
+    for (const event of surplus) this.#skipped.set(event, true);
+    for (const event of voided) this.#voided.set(event, true);
+    for (const event of adjustments) {
+      const adjustment = ifAccepted(event, aggregate);
+      if (adjustment !== undefined)
+        this.#adjustments.set(event, [...(this.#adjustments.get(event) ?? []), adjustment]);
+    }
+  }
+}
+
+/** A user's own model may lack the event, or give it another schema. */
+function ifAccepted({ type, data }: SaleEvent, aggregate: Aggregate): Adjustment | undefined {
+  if (!aggregate.eventVersions.has(type)) return undefined;
+  try {
+    const checked = aggregate.check(type, undefined, data);
+    return { type, version: checked.version, data: utf8Bytes(JSON.stringify(checked.data)) };
+  } catch {
+    return undefined;
+  }
+}
