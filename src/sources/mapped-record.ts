@@ -57,6 +57,8 @@ export class MappedRecord {
   /** The whole record, if this is one of its rows. */
   readonly #whole: MappedRecord | undefined;
   #rows: MappedRecord[] | undefined;
+  /** Most events of a record take their time from the same column. */
+  #lastDate: { readonly names: Names; readonly date: Date | undefined } | undefined;
 
   constructor(table: RecordTable, spelling: Spelling, whole?: MappedRecord) {
     this.#table = table;
@@ -126,9 +128,14 @@ export class MappedRecord {
 
   /** Returns the earliest time of the rows. They can differ, because an invoice may take a minute to type. */
   date(names: Names): Date | undefined {
+    if (this.#lastDate?.names !== names) this.#lastDate = { names, date: this.#earliestDate(names) };
+    return this.#lastDate.date;
+  }
+
+  #earliestDate(names: Names): Date | undefined {
     const cells = this.cells(names);
     if (cells === undefined) return undefined;
-    const rules = { ...this.spelling, ...(UTC_COLUMN.test(cells.column) && { zone: timeZone('UTC') }) };
+    const rules = UTC_COLUMN.test(cells.column) ? { ...this.spelling, zone: timeZone('UTC') } : this.spelling;
     const dates = [...new Set(cells.texts)].map((text) => parsed(cells, text, () => parseDate(text, rules)));
     return dates.reduce((earliest, date) => (date < earliest ? date : earliest));
   }

@@ -166,9 +166,10 @@ function orderOf(record: MappedRecord): ShopOrder {
   const refunded =
     stated ?? (status === 'refunded' && record.text('refunded') === '' ? refundOf([paid]) : undefined);
   const formerAmount = status === 'partiallypaid' || UNPAID.includes(status) ? undefined : total;
+  const placedAt = record.date('createdAt');
   const cancelledAt = record.date('cancelledAt');
   return {
-    placedAt: record.date('createdAt'),
+    placedAt,
     total,
     items: itemsOfRows(record, 'quantity', total.currency),
     payment: paid && { amount: paid, at: record.date('paidAt'), formerAmount },

@@ -40,6 +40,8 @@ export class JoiningTarget extends RecordWindows {
 
   protected async pass(window: readonly NumberedAppend[][]): Promise<void> {
     const records = window.map((appends) => ({ person: appends[0]!.person!, appends }));
+    // A stream that is written during its lookup would have to be read back.
+    await this.target.settle();
     const evidence = (await this.#finder?.find(records)) ?? records.map(() => NO_EVIDENCE);
     if (this.#finder?.isIncomplete === true) this.result.remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
     for (const [at, customerId] of this.#resolver.resolve(records, evidence).entries()) {

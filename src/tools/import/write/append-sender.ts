@@ -4,6 +4,7 @@ import { isReserved } from '../../../core/reserved.js';
 import { removalPositionOf } from '../../../core/stream/removal-guard.js';
 import { groupBy } from '../../../lib/group-by.js';
 import type { BadLines } from '../bad-lines.js';
+import { isRestatedContact, storedUnchanged } from '../compare/restated-contacts.js';
 import type { Fates } from '../fate.js';
 import type { ImportTarget } from '../import-target.js';
 import { type NumberedAppend, recordOf } from '../imported-append.js';
@@ -62,7 +63,12 @@ export class AppendSender implements ImportTarget {
   }
 
   async #send(batch: readonly NumberedAppend[]): Promise<void> {
-    this.#count(await this.#writer.write(batch));
+    // A restated contact goes last, because its first statement may be in this batch.
+    this.#count(await this.#writer.write(batch.filter((append) => !isRestatedContact(append))));
+    const restated = batch.filter(isRestatedContact);
+    const unchanged = await storedUnchanged(restated, this.#writer.streams);
+    for (const append of unchanged) this.#result.add('repeated', append, 0);
+    this.#count(await this.#writer.write(restated.filter((append) => !unchanged.has(append))));
   }
 
   #count(fates: Fates): void {

@@ -1,0 +1,39 @@
+import { groupBy } from '../../../lib/group-by.js';
+import { followingId } from '../append-ids.js';
+import type { NumberedAppend } from '../imported-append.js';
+import { changeOf } from './event-difference.js';
+import type { StoredStreams } from './stored-streams.js';
+
+const CONTACT_TYPES = ['name-changed', 'email-changed'];
+
+/**
+ * Whether an order repeats the name or email address of an earlier order in the file. It has the same append id and
+ * another time, so the node would refuse it, and finding out that nothing has changed would take two more calls.
+ */
+export function isRestatedContact({ isRepeatInFile, person, row, events }: NumberedAppend): boolean {
+  return (
+    isRepeatInFile &&
+    person?.vendor !== undefined &&
+    row === undefined &&
+    CONTACT_TYPES.includes(events[0]!.type)
+  );
+}
+
+/** Returns the appends that are stored with the same data and were never corrected. */
+export async function storedUnchanged(
+  appends: readonly NumberedAppend[],
+  streams: StoredStreams,
+): Promise<Set<NumberedAppend>> {
+  const stored = await streams.readIfAllowed(appends);
+  const unchanged = new Set<NumberedAppend>();
+  if (stored === undefined) return unchanged;
+  for (const [stream, own] of groupBy(appends, (append) => stored.get(append)!)) {
+    const byId = groupBy(stream.events, ({ appendId }) => appendId);
+    for (const append of own) {
+      const isCorrected = byId.has(followingId(append.appendId, 'correction', 1));
+      if (!isCorrected && changeOf(byId.get(append.appendId) ?? [], append.events) === undefined)
+        unchanged.add(append);
+    }
+  }
+  return unchanged;
+}
