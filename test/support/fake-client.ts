@@ -75,6 +75,10 @@ export class FakeClient extends ClientWithoutCalls {
     return { list: async () => [] } as never;
   }
 
+  override async readableModel() {
+    return { account: '', aggregates: [] };
+  }
+
   /** Nobody is linked. */
   override async person(): Promise<undefined> {}
 
@@ -114,6 +118,7 @@ export class FakeClient extends ClientWithoutCalls {
       throw new RingfoldError('REVISION_CONFLICT', `the stream is at revision ${firstRevision - 1}`);
     }
     this.#appends.set(`${customerId} ${appendId}`, { item, firstRevision, events });
+    this.removed.delete(customerId);
     events.forEach((event, at) => {
       const stored = recorded({ customerId, aggregate, appendId, revision: firstRevision + at, ...event });
       this.log.push(stored);

@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { followingName, keyName, type Sha256 } from '../../core/shop/sales/derived-ids.js';
 import { digestOf, OccurrenceCounter } from './occurrence-counter.js';
 
 const DIGEST_BYTES = 32;
@@ -42,23 +43,20 @@ export class AppendIds {
 
   /** @param key names an event of a customer, such as `order-1001` */
   ofKey(aggregate: string, key: string): string {
-    return uuidOf(`ringfold key\0${this.source}\0${aggregate}\0${key}`);
+    return uuidOf(keyName(this.source, aggregate, key));
   }
 }
 
-/** The id of the nth append that follows from another one: a correction, a repeat after a removal, or a change in a list. */
+/** The id of the nth append that follows from another one: a correction, a repeat after a removal, a change in a list, or a mend. */
 export function followingId(
   appendId: string,
-  purpose: 'correction' | 'restored' | 'list',
+  purpose: 'correction' | 'restored' | 'list' | 'mend',
   number: number,
 ): string {
-  return uuidOf(`ringfold ${purpose}\0${appendId}\0${number}`);
+  return uuidOf(followingName(appendId, purpose, number));
 }
 
-/** Whether an import derived the id. Clients use other UUID versions. */
-export function isDerivedId(appendId: string): boolean {
-  return appendId[14] === '8';
-}
+export const sha256: Sha256 = (bytes) => hash('sha256', bytes, 'buffer').subarray(0, 16);
 
 /** RFC 9562 version 8: the application defines all bits except the version and variant. Ours come from SHA-256. */
 function uuidOf(name: string | Uint8Array): string {

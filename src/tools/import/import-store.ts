@@ -4,7 +4,7 @@ import type { Session } from '../terminal/session.js';
 /** The calls that an import makes. A dry run answers them without writing. */
 export type ImportStore = Pick<
   Client,
-  'appendMany' | 'getMany' | 'read' | 'find' | 'subscribe' | 'restore' | 'person'
+  'appendMany' | 'getMany' | 'read' | 'find' | 'subscribe' | 'restore' | 'person' | 'readableModel'
 >;
 
 /** The part of a session that an import uses. It cannot print. */

@@ -242,10 +242,15 @@ describe('--on-change correct', () => {
 
 it("does not look for earlier imports of a new customer's orders, even in later batches", async () => {
   const client = new FakeClient();
+  const sizes: number[] = [];
+  client.delay = async (items) => {
+    const { length } = items.filter(({ events }) => JSON.stringify(events).includes('"B-'));
+    if (length > 0) sizes.push(length);
+  };
   await importing(
     client,
     Array.from({ length: 600 }, (_, at) => order(1, { data: { orderId: `B-${at}` } })),
   );
-  expect(client.batchSizes.length).toBeGreaterThan(1);
-  expect(client.batchSizes.reduce((sum, size) => sum + size)).toBe(600);
+  expect(sizes.length).toBeGreaterThan(1);
+  expect(sizes.reduce((sum, size) => sum + size)).toBe(600);
 });

@@ -211,9 +211,7 @@ describe('a charge', () => {
     const client = connect({ address: shop.node.address });
     const appendMany = client.appendMany.bind(client);
     client.appendMany = async (items, options) => {
-      const ofPayer = items.filter(
-        ({ customerId, expected }) => customerId === payer && expected === undefined,
-      );
+      const ofPayer = items.filter(({ customerId }) => customerId === payer);
       if (ofPayer.length === 0) return await appendMany(items, options);
       await appendMany(ofPayer, options);
       throw new RingfoldError('CANCELLED', 'the import was killed');
@@ -277,7 +275,7 @@ describe('a charge', () => {
 });
 
 describe('a payment of a shop', () => {
-  it('does not wait for ever for a node that stops sending the stored payments', async () => {
+  it('does not wait for ever for a node without indexes that stops sending the stored payments', async () => {
     const client = connect({ address: shop.node.address });
     const closed = new AbortController();
     const silent = {
@@ -287,7 +285,10 @@ describe('a payment of a shop', () => {
         next: () => once(closed.signal, 'abort').then(() => ({ done: true })),
       }),
     };
-    Object.assign(client, { subscribe: () => silent });
+    const find = () => {
+      throw new RingfoldError('INVALID_ARGUMENT', 'the model has no such index');
+    };
+    Object.assign(client, { subscribe: () => silent, find });
     const stdin = table([shopifyOrder(email, no, 55)]);
     const { exitCode } = await run(['import', '-', '--deadline', '1s'], {
       stdin,

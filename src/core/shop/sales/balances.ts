@@ -123,9 +123,12 @@ export function amountOf(
   // An edit may have removed the refunded product, so earlier lists count too.
   const lists = products.length === 0 ? [] : ofFact(value.order.claims, 'order');
   const items = lists.flatMap(({ line, events }) => [...events, line].flatMap((one) => itemsIn(one) ?? []));
+  // A tracked order pairs the ids of its products with their SKUs, because a refund may name either.
+  const pairs = lists.flatMap(({ line }) => line.metadata?.productIds).filter(Array.isArray);
   let { amountMinor } = moneyOfMajor(major ?? 0, currency);
   for (const { skus, quantity } of products) {
-    const item = items.find((one) => skus.includes(Object(one).sku) && one.price?.currency === currency);
+    const names = [...skus, ...pairs.filter(([id]) => skus.includes(id)).map(([, sku]) => sku)];
+    const item = items.find((one) => names.includes(Object(one).sku) && one.price?.currency === currency);
     if (item === undefined) return amount;
     amountMinor += item.price!.amountMinor * quantity;
   }

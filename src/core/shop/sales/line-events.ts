@@ -1,10 +1,11 @@
 /** Gives the events of a line their metadata and times, so that the ledger reads the line's statement from them. */
 import { amountOf, type Balance } from './balances.js';
-import { type Claim, isAffirming, SAME_AS, SEPARATE_FROM, statedBy } from './claim.js';
+import { type Claim, isAffirming, rankByDate, SAME_AS, SEPARATE_FROM, statedBy } from './claim.js';
 import type { Target } from './decision.js';
 import { moneyEvent, orderIdOf } from './differences.js';
 import type { Entry } from './draft.js';
 import { itemsIn } from './order-value.js';
+import { best } from './rank.js';
 import { isMoney, isStating, type Metadata, type NewSaleEvent, NOTE_EVENT } from './report.js';
 import { evidenceIn, statementOf } from './stored-report.js';
 import { areEqual, effectOf, isNothing } from './sums.js';
@@ -119,7 +120,8 @@ function noteOf(entry: Entry, claim: Claim, balance: Balance, target: Target): N
   const isCountedMoney =
     isMoney(fact) && amount !== undefined && (hasOtherSums(entry) || asOfMs === undefined);
   const orderId = orderIdOf(balance, claim);
-  const items = waits ? itemsIn(line) : undefined;
+  const itemized = balance.claims.filter((one) => one === entry.claim || one.events.some(itemsIn));
+  const items = waits && best(itemized, rankByDate) === entry.claim ? itemsIn(line) : undefined;
   const event = isCountedMoney
     ? moneyEvent(
         balance,

@@ -41,6 +41,7 @@ export class ImportAudience {
       find: store.find.bind(store),
       subscribe: store.subscribe.bind(store),
       person: store.person.bind(store),
+      readableModel: store.readableModel.bind(store),
       appendMany: async (items, options) => {
         await announce(eventsOf(items));
         return await store.appendMany(

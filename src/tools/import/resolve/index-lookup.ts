@@ -36,6 +36,11 @@ export class IndexLookup {
     this.#normalize = normalize;
   }
 
+  /** Whether the index is known to have had no entries. */
+  get isEmpty(): boolean {
+    return this.#isComplete && this.#entryCount === 0;
+  }
+
   /**
    * @param readsAll whether to read the whole index, so that keys are compared only in the form that `normalize` gives
    * @returns customer ids by key. Customers of the running import may be missing.

@@ -9,7 +9,7 @@ import { EarlierImports } from '../compare/earlier-imports.js';
 import { question } from '../compare/impossible-revision.js';
 import { ListComparison } from '../compare/lists/list-comparison.js';
 import { UndatedConsents } from '../compare/lists/undated-consents.js';
-import { RemovedStreams } from '../compare/removed-streams.js';
+import { RemovedStreams, streamOf } from '../compare/removed-streams.js';
 import { SalesComparison } from '../compare/sales/sales-comparison.js';
 import { StoredStreams } from '../compare/stored-streams.js';
 import type { Fates } from '../fate.js';
@@ -20,7 +20,7 @@ import { StoredAppends } from './stored-appends.js';
 import { explained } from './values/explain-refusal.js';
 import { ValueMender } from './values/value-mender.js';
 
-/** How often an append is compared, at most, if other writers keep changing its stream. */
+/** Rounds in a row that may finish no append, because other writers keep changing the streams. */
 const COMPARISONS_MAX = 20;
 
 /** Writes appends, and decides what to do with the ones that the store already knows. */
@@ -35,6 +35,7 @@ export class AppendWriter {
   readonly #removedStreams: RemovedStreams;
   readonly #changedLines: ChangedLines;
   readonly #storedAppends: StoredAppends;
+  readonly #sales: SalesComparison;
   /** Each comparison gets the appends that the previous one left to send. */
   readonly #comparisons: readonly Comparison[];
   readonly #filteredEvents = new WeakMap<NumberedAppend, number>();
@@ -62,10 +63,11 @@ export class AppendWriter {
       compared.remarks,
     );
     this.streams = new StoredStreams(client, callOptions);
+    this.#sales = new SalesComparison(client, callOptions, policy, compared.remarks);
     this.#comparisons = [
       new UndatedConsents(compared),
       new ListComparison(client, callOptions, policy, compared),
-      new SalesComparison(client, callOptions, policy, compared.remarks),
+      this.#sales,
     ];
   }
 
@@ -78,15 +80,23 @@ export class AppendWriter {
     if (restoredNot.length > 0) await this.#followRemoved(restoredNot, fates);
     await this.#mender.mend(others);
     let left: readonly NumberedAppend[] = others;
-    for (let round = 1; left.length > 0; round++)
-      left = await this.#compareAndAppend(left, fates, round < COMPARISONS_MAX);
+    const written = new Set<NumberedAppend>();
+    for (let round = 1; left.length > 0; ) {
+      const { length } = left;
+      left = await this.#compareAndAppend(left, fates, written, round < COMPARISONS_MAX);
+      round = left.length < length ? 1 : round + 1;
+    }
     return fates;
   }
 
-  /** @returns the appends to compare again, because their streams have changed since they were read */
+  /**
+   * @param written the appends that an earlier round has stored something for
+   * @returns the appends to compare again, because their streams have changed since they were read
+   */
   async #compareAndAppend(
     batch: readonly NumberedAppend[],
     fates: Fates,
+    written: Set<NumberedAppend>,
     mayRepeat: boolean,
   ): Promise<NumberedAppend[]> {
     const originals = new Map<NumberedAppend, NumberedAppend>();
@@ -97,7 +107,7 @@ export class AppendWriter {
       toSend = toSend.flatMap((append) => {
         const decision = decisions.get(append) ?? [append];
         if (typeof decision === 'string' || decision instanceof RingfoldError) {
-          fates.set(append, decision);
+          if (decision !== 'repeated' || !written.has(append)) fates.set(append, decision);
           return [];
         }
         for (const other of decision)
@@ -107,16 +117,27 @@ export class AppendWriter {
     }
     if (toSend.length === 0) return [];
     const overtaken = new Set<NumberedAppend>();
-    for (const [append, fate] of await this.#append(toSend)) {
+    const changedStreams = new Set<string>();
+    const outcomes = await this.#append(toSend);
+    for (const append of toSend) {
+      const fate = outcomes.get(append)!;
       const original = originals.get(append);
       const code = fate instanceof RingfoldError ? fate.code : undefined;
       // Another list may have taken a key that was free.
-      const isConflict =
-        code === 'REVISION_CONFLICT' || (code === 'APPEND_ID_REUSED' && original?.row !== undefined);
-      if (isConflict && mayRepeat && original !== undefined && original.expected === undefined)
+      const isIdTaken = code === 'APPEND_ID_REUSED' && original?.row !== undefined;
+      const isRepeatable = mayRepeat && original !== undefined && original.expected === undefined;
+      if (isRepeatable && (code === 'REVISION_CONFLICT' || isIdTaken)) {
         overtaken.add(original);
-      else fates.set(append, fate === 'written' ? (append.writtenAs ?? fate) : fate);
+        changedStreams.add(streamOf(append));
+        outcomes.delete(append);
+      } else if (isRepeatable && original.row === undefined && (fate === 'written' || fate === 'revived')) {
+        written.add(original);
+        // After a conflict, the other writer's events can bring the stream to the revision that a later append expects.
+        if (changedStreams.size > 0 && changedStreams.has(streamOf(append))) overtaken.add(original);
+      }
     }
+    for (const [append, fate] of outcomes)
+      fates.set(append, fate === 'written' ? (append.writtenAs ?? fate) : fate);
     return batch.filter((append) => overtaken.has(append));
   }
 
@@ -142,8 +163,14 @@ export class AppendWriter {
     }
     if (reused.size > 0) await this.#compareExported(reused, fates);
     for (const [append, error] of reused) {
-      if (error.details.firstRevision !== undefined)
-        known.set(append, BigInt(String(error.details.firstRevision)));
+      if (error.details.firstRevision === undefined) continue;
+      const revision = BigInt(String(error.details.firstRevision));
+      if (!this.#sales.isNewerThanDecision(append, revision)) known.set(append, revision);
+      else
+        fates.set(
+          append,
+          new RingfoldError('REVISION_CONFLICT', 'another import is storing this line; try again'),
+        );
     }
     if (known.size > 0) await this.#judgeKnown(known, reused, fates);
     return fates;

@@ -61,6 +61,7 @@ export class DryRunStore implements ImportStore {
   hasForgotten = false;
   readonly find: ImportStore['find'];
   readonly person: ImportStore['person'];
+  readonly readableModel: ImportStore['readableModel'];
   readonly subscribe: ImportStore['subscribe'];
   readonly #node: ImportStore;
   readonly #stored: StoredStreams;
@@ -71,6 +72,7 @@ export class DryRunStore implements ImportStore {
     this.#node = node;
     this.find = node.find.bind(node);
     this.person = node.person.bind(node);
+    this.readableModel = node.readableModel.bind(node);
     this.subscribe = node.subscribe.bind(node);
     this.#stored = new StoredStreams(node, callOptions);
   }

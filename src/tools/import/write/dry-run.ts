@@ -16,6 +16,7 @@ const EMPTY_STORE: ImportStore = {
   subscribe: () => Object.assign(nothing(), { checkpoint: '', close: () => {} }),
   restore: async () => [],
   person: async () => undefined,
+  readableModel: async () => ({ account: '', aggregates: [] }),
 };
 
 /** How long a dry run waits for a node, unless `--deadline` is given. */

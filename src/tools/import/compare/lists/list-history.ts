@@ -1,7 +1,7 @@
 import type { RecordedEvent } from '../../../../client/types.js';
 import type { FoldedEvent } from '../../../../core/model/aggregate.js';
 import { CORRECTED_TO_FIELD } from '../../../../core/names.js';
-import { isDerivedId } from '../../append-ids.js';
+import { isDerivedId } from '../../../../core/shop/sales/derived-ids.js';
 import { LIST_FIELD, type ListName, type ListRow } from './list-row.js';
 
 const PROFILE_TYPES = ['registered', 'name-changed', 'email-changed', 'phone-changed', 'address-changed'];

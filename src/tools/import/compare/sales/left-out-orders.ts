@@ -1,12 +1,16 @@
-import type { CallOptions, RecordedEvent } from '../../../../client/types.js';
+import type { CallOptions } from '../../../../client/types.js';
 import { normalOrderId } from '../../../../core/model/normal-forms.js';
+import { isAffirming } from '../../../../core/shop/sales/claim.js';
+import type { Ledger } from '../../../../core/shop/sales/ledger.js';
+import type { Line } from '../../../../core/shop/sales/report.js';
+import { standingOf } from '../../../../core/shop/sales/standing.js';
 import type { ImportStore } from '../../import-store.js';
 import type { LeftOut, UnplacedOrder } from '../../read/read-lines.js';
 import type { Remarks } from '../../report/remarks.js';
 import { IndexLookup } from '../../resolve/index-lookup.js';
 import type { StoredStreams } from '../stored-streams.js';
+import { PlannedStream } from './planned-stream.js';
 import { ORDER_STAYS } from './sales-remarks.js';
-import { sourceOf } from './sources.js';
 
 const BATCH_ORDERS_MAX = 500;
 
@@ -42,18 +46,17 @@ export class LeftOutOrders {
         aggregate: 'customer',
       })),
     );
-    for (const [order, { events }] of (await this.#streams.readIfAllowed(candidates)) ?? []) {
-      const placed = openOrderIn(events, order);
+    const ledgers = new Map<string, Ledger>();
+    for (const [order, stream] of (await this.#streams.readIfAllowed(candidates)) ?? []) {
+      const ledger = ledgers.get(order.customerId) ?? new PlannedStream(stream).ledger;
+      ledgers.set(order.customerId, ledger);
+      const placed = openOrderIn(ledger, order);
       if (placed !== undefined) this.#remarks.add(ORDER_STAYS, order, [placed]);
     }
   }
 }
 
-function openOrderIn(events: readonly RecordedEvent[], order: UnplacedOrder): RecordedEvent | undefined {
-  const isCancelled = events.some(
-    ({ type, data }) => type === 'order-cancelled' && Object(data).orderId === order.orderId,
-  );
-  return isCancelled
-    ? undefined
-    : events.find((event) => event.appendId === order.appendId && sourceOf(event) === order.source);
+function openOrderIn(ledger: Ledger, { appendId, source }: UnplacedOrder): Line | undefined {
+  const claim = ledger.index.withId(appendId).find((one) => one.source === source && isAffirming(one));
+  return claim !== undefined && standingOf(claim, ledger).cancelled.count === 0 ? claim.line : undefined;
 }

@@ -1,4 +1,4 @@
-import type { CallOptions, NewEvent } from '../../../../client/types.js';
+import type { CallOptions } from '../../../../client/types.js';
 import type { RingfoldError } from '../../../../core/errors.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
@@ -13,17 +13,19 @@ const SAMPLES = {
   'order-placed': { orderId: 'a', itemCount: 1, total: amount, items },
   'order-itemized': { orderId: 'a', items },
   'order-corrected': { orderId: 'a', itemCount: 1, total: amount },
+  'order-voided': { orderId: 'a', itemCount: 1, total: amount },
+  'order-reported': { orderId: 'a' },
+  'cancellation-corrected': { orderId: 'a', itemCount: 1, total: amount },
   'payment-corrected': { amount, reason: 'a' },
   'refund-corrected': { amount, reason: 'a' },
 } as const;
-
-export type SampleType = keyof typeof SAMPLES;
 
 /** Finds out which events the cluster accepts, using appends that write nothing. */
 export class ModelProbe {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
-  readonly #answers = new Map<SampleType, Support>();
+  readonly #answers = new Map<string, Support>();
+  #asking: Promise<Support[]> | undefined;
 
   constructor(store: ImportStore, callOptions: CallOptions) {
     this.#store = store;
@@ -31,13 +33,19 @@ export class ModelProbe {
   }
 
   /** Asks once per import, with the customer and id of `append`. The sample of `order-placed` has items. */
-  async supports(type: SampleType, append: NumberedAppend): Promise<Support> {
-    const known = this.#answers.get(type);
-    if (known !== undefined) return known;
-    const events: NewEvent[] = [{ type, data: SAMPLES[type] }];
-    const [answer] = await this.ask([{ ...append, events }]);
-    this.#answers.set(type, answer!);
-    return answer!;
+  async learn(append: NumberedAppend): Promise<void> {
+    const samples = Object.entries(SAMPLES).map(([type, data]) => ({ type, data }));
+    this.#asking ??= this.ask(samples.map((event) => ({ ...append, events: [event] })));
+    for (const [at, answer] of (await this.#asking).entries()) this.#answers.set(samples[at]!.type, answer);
+  }
+
+  /** Call `learn` first. */
+  supportOf(type: string): Support {
+    return this.#answers.get(type)!;
+  }
+
+  has(type: string): boolean {
+    return this.supportOf(type) === 'yes';
   }
 
   /** @throws a retryable error, which says nothing about the events */

@@ -30,7 +30,8 @@ export async function unstorableItems(
   // Only table rows are checked: the author of an event can split it, but the user of a shop's export cannot.
   for (const order of orders)
     if (order.record !== undefined && areTooMany(itemsOf(order))) unstorable.set(order, TOO_MANY_ITEMS);
-  const support = await probe.supports('order-placed', orders[0]!);
+  await probe.learn(orders[0]!);
+  const support = probe.supportOf('order-placed');
   if (support === 'yes') return unstorable;
   // Items in another form are mistakes, or are meant for a user's own model. The node decides.
   const valid = orders.filter((order) => !unstorable.has(order) && areBuiltInItems(itemsOf(order)));
@@ -48,19 +49,4 @@ function areTooMany(items: unknown): boolean {
 
 function areBuiltInItems(items: unknown): boolean {
   return customerEvents.orderItemized.shape.items.safeParse(items).success;
-}
-
-/**
- * Whether two exports of a shop list the same goods. Their names, prices and order may differ: products are renamed, and a
- * table and the API differ in what a price includes.
- */
-export function areSameGoods(stored: unknown, now: unknown): boolean {
-  if (!Array.isArray(stored) || !Array.isArray(now)) return false;
-  const haveSkus = [...stored, ...now].every((item) => Object(item).sku !== undefined);
-  const goods = (items: unknown[]) =>
-    items
-      .map((item) => `${Object(item).quantity} ${haveSkus ? Object(item).sku : ''}`)
-      .sort()
-      .join('\n');
-  return goods(stored) === goods(now);
 }

@@ -1,115 +1,170 @@
-import type { CallOptions, RecordedEvent } from '../../../../client/types.js';
+import { LRUCache } from 'lru-cache';
+import type { CallOptions } from '../../../../client/types.js';
 import { RingfoldError } from '../../../../core/errors.js';
+import { NOTE_EVENT } from '../../../../core/shop/sales/report.js';
+import { sourceOf, WOOCOMMERCE } from '../../../../core/shop/sales/vendors.js';
 import { groupBy } from '../../../../lib/group-by.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import type { Remarks } from '../../report/remarks.js';
 import type { Comparison, Decision, WritePolicy } from '../comparison.js';
 import type { StoredStream, StoredStreams } from '../stored-streams.js';
-import { CustomerOrders } from './customer-orders.js';
-import { CustomerPayments } from './customer-payments.js';
-import { areMasked, EventVersions } from './event-versions.js';
+import { ChangedSales } from './changed-sales.js';
 import { ModelProbe } from './model-probe.js';
-import { itemsLeftOut, itemsOf, unstorableItems } from './order-items.js';
-import { OrderOwners } from './order-owners.js';
+import { itemsLeftOut, unstorableItems } from './order-items.js';
+import { OtherHolders, unlessOlderNode } from './other-holders.js';
+import { PlannedStream } from './planned-stream.js';
 import { RemovedOrders } from './removed-orders.js';
-import { ChangingOrders, type SalesContext } from './sales-context.js';
-import { GUESTS_AS_CUSTOMER, NOT_COMPARED, PAID_BY_OTHER_ID } from './sales-remarks.js';
-import { isKnownSource, sourceOf, WOOCOMMERCE } from './sources.js';
-import { TrackedSales } from './tracked-sales.js';
+import { isSale, SaleRecord } from './sale-record.js';
+import { type RecordPart, type SalesContext, SalesPlan } from './sales-plan.js';
+import {
+  DATE_NOT_KEPT,
+  GUESTS_AS_CUSTOMER,
+  NOT_COMPARED,
+  PAYMENTS_NOT_SEARCHED,
+  TRUNCATED,
+} from './sales-remarks.js';
 
 const GUESTS = { customerId: '0', aggregate: 'customer' };
+/** The ledger of a stream with this many events is kept for the next batch. */
+const LONG_STREAM_EVENTS = 200;
+const KEPT_EVENTS_MAX = 300_000;
 
-/** Compares orders, payments and refunds with what is stored, so that each counts once (docs/reference/import-orders.md). */
+/** Reads what the ledger needs to decide on a batch's orders, payments and refunds (docs/reference/import-orders.md). */
 export class SalesComparison implements Comparison {
-  readonly #context: SalesContext;
-  readonly #owners: OrderOwners;
+  readonly #store: ImportStore;
+  readonly #callOptions: CallOptions;
+  readonly #policy: WritePolicy;
+  readonly #remarks: Remarks;
+  readonly #probe: ModelProbe;
+  readonly #holders: OtherHolders;
   readonly #removed: RemovedOrders;
-  readonly #tracked: TrackedSales;
+  readonly #records = new WeakMap<object, SaleRecord>();
+  readonly #readRevisions = new WeakMap<NumberedAppend, bigint>();
+  readonly #longStreams = new LRUCache<string, PlannedStream>({ maxSize: KEPT_EVENTS_MAX });
+  #context: Promise<SalesContext> | undefined;
   #mayRead = true;
   #hasCheckedGuests = false;
 
-  constructor(
-    store: ImportStore,
-    callOptions: CallOptions,
-    { onChange, onRemoved, onOverlap = 'fail' }: WritePolicy,
-    remarks: Remarks,
-  ) {
-    this.#owners = new OrderOwners(store, callOptions, remarks);
-    this.#removed = new RemovedOrders(store, callOptions, onRemoved);
-    this.#tracked = new TrackedSales(store, callOptions, remarks);
-    const probe = new ModelProbe(store, callOptions);
-    this.#context = {
-      onChange,
-      onOverlap,
-      remarks,
-      probe,
-      changing: new ChangingOrders(),
-      undecided: new WeakMap(),
-    };
+  constructor(store: ImportStore, callOptions: CallOptions, policy: WritePolicy, remarks: Remarks) {
+    this.#store = store;
+    this.#callOptions = callOptions;
+    this.#policy = policy;
+    this.#remarks = remarks;
+    this.#probe = new ModelProbe(store, callOptions);
+    this.#holders = new OtherHolders(store, callOptions);
+    this.#removed = new RemovedOrders(store, callOptions, policy.onRemoved);
   }
 
   async decide(
     batch: readonly NumberedAppend[],
     streams: StoredStreams,
   ): Promise<Map<NumberedAppend, Decision>> {
-    const tracked = await this.#tracked.compare(batch, streams);
-    const sales = batch.filter((append) => isSale(append) && !tracked.decisions.has(append));
-    const unstorable = await unstorableItems(sales, this.#context.probe);
-    for (const [order, remark] of unstorable) this.#context.remarks.add(remark, order);
-    const storable = sales.map((sale) => (unstorable.has(sale) ? itemsLeftOut(sale) : sale));
-    const stored = await this.#read(storable, streams);
+    const unstorable = await unstorableItems(batch.filter(isSale), this.#probe);
+    for (const [order, remark] of unstorable) this.#remarks.add(remark, order);
+    const lines = batch.map((line) => (unstorable.has(line) ? itemsLeftOut(line) : line));
+    const stored = await this.#read(lines.filter(isSale), streams);
+    const removed = new Set(await this.#removed.among(stored));
+    for (const line of removed) stored.delete(line);
+    const planned =
+      stored.size === 0
+        ? undefined
+        : await this.#plan(
+            lines.filter((line) => !removed.has(line)),
+            stored,
+            streams,
+          );
     const decisions = new Map<NumberedAppend, Decision>();
-    for (const sale of await this.#removed.among(stored)) {
-      decisions.set(sale, 'removed');
-      stored.delete(sale);
+    for (const [at, line] of lines.entries()) {
+      const decision = removed.has(line) ? 'removed' : planned?.get(line);
+      if (decision !== undefined || line !== batch[at]) decisions.set(batch[at]!, decision ?? [line]);
     }
-    const strays = await this.#owners.find(stored, streams);
-    const moves = strays.map((stray) => ({
-      ...stray,
-      moved: { ...stray.append, customerId: stray.ownerId },
-    }));
-    for (const { append, stream } of strays) stored.set(append, stream);
-    for (const [sale, stream] of await streams.read(moves.map(({ moved }) => moved)))
-      stored.set(sale, stream);
-    const withdrawn = new Set(strays.map(({ append }) => append));
-    for (const own of groupBy([...stored.keys()], ({ customerId }) => customerId).values()) {
-      const events = stored.get(own[0]!)!.events.concat(tracked.linkedEvents.get(own[0]!.customerId) ?? []);
-      await this.#decideForCustomer(own, events, withdrawn, decisions);
-    }
-    for (const { append, moved, line } of moves) {
-      this.#context.remarks.add(PAID_BY_OTHER_ID, moved, moved.events);
-      const move = combined(decisions.get(append)!, decisions.get(moved)!);
-      decisions.set(line, line === append ? move : combined(move, decisions.get(line)!));
-    }
-    for (const [at, sale] of sales.entries())
-      tracked.decisions.set(sale, decisions.get(storable[at]!) ?? [storable[at]!]);
-    return tracked.decisions;
+    return decisions;
   }
 
-  async #decideForCustomer(
-    sales: readonly NumberedAppend[],
-    events: readonly RecordedEvent[],
-    withdrawn: ReadonlySet<NumberedAppend>,
-    decisions: Map<NumberedAppend, Decision>,
-  ): Promise<void> {
-    const versions = new EventVersions(events);
-    const orders = new CustomerOrders(this.#context, versions, events);
-    const money: NumberedAppend[] = [];
-    for (const sale of sales) {
-      const { type } = sale.events[0]!;
-      const stored = versions.find(sale);
-      if (stored !== undefined && areMasked(stored)) {
-        this.#context.remarks.add(NOT_COMPARED, sale);
-        decisions.set(sale, 'repeated');
-      } else if (type === 'order-placed') decisions.set(sale, await orders.placed(sale));
-      else if (type === 'order-cancelled') decisions.set(sale, orders.cancelled(sale));
-      else money.push(sale);
+  /** Whether a revision was stored only after the decision for this append. */
+  isNewerThanDecision(append: NumberedAppend, revision: bigint): boolean {
+    return revision > (this.#readRevisions.get(append) ?? revision);
+  }
+
+  async #plan(
+    lines: readonly NumberedAppend[],
+    sales: ReadonlyMap<NumberedAppend, StoredStream>,
+    streams: StoredStreams,
+  ) {
+    const [first] = sales.keys();
+    this.#context ??= this.#askCluster(first!);
+    const context = await this.#context;
+    const parts = await this.#partsOf([...sales.keys()], context);
+    const others = await streams.read([...parts.values()].flatMap(({ candidates }) => candidates));
+    const planned = new Map<string, PlannedStream>();
+    for (const [{ customerId }, stream] of [...sales, ...others])
+      if (!planned.has(customerId)) planned.set(customerId, this.#plannedStream(customerId, stream));
+    const streamOf = ({ aggregate, customerId }: NumberedAppend) =>
+      aggregate === 'customer' ? planned.get(customerId) : undefined;
+    const plan = new SalesPlan(context, planned);
+    for (const line of lines) {
+      const part = parts.get(line);
+      if (!sales.has(line)) streamOf(line)?.plan(line);
+      else if (part !== undefined) plan.add(part);
+      if (context.hasRetention && streamOf(line)?.lacksStart) part?.record.remark(TRUNCATED, line);
     }
-    if (money.length === 0) return;
-    const payments = new CustomerPayments(this.#context, versions, events, money);
-    for (const sale of payments.inOrderOfDecision(money))
-      decisions.set(sale, await (withdrawn.has(sale) ? payments.withdraw(sale) : payments.decide(sale)));
+    plan.end();
+    // Each append expects the revision that it was decided on, so another writer causes a new decision.
+    for (const line of lines) {
+      const decision = plan.decisions.get(line);
+      if (decision === undefined) streamOf(line)?.expecting(line);
+      for (const append of Array.isArray(decision) ? decision : []) {
+        const expected = streamOf(append)!.expecting(append);
+        if (append.expected !== undefined) continue;
+        append.expected = expected;
+        this.#readRevisions.set(append, streamOf(append)!.readRevision);
+      }
+    }
+    return plan.decisions;
+  }
+
+  /** Returns the parts by their first lines. */
+  async #partsOf(
+    sales: readonly NumberedAppend[],
+    { policy }: SalesContext,
+  ): Promise<Map<NumberedAppend, RecordPart>> {
+    const parts = Array.from(groupBy(sales, SaleRecord.keyOf), ([key, appends]) => {
+      const record = this.#records.get(key) ?? new SaleRecord(appends[0]!, policy, this.#remarks);
+      this.#records.set(key, record);
+      for (const append of appends) record.add(append);
+      if (policy.asOfMs !== this.#policy.asOfMs) record.remark(DATE_NOT_KEPT, appends[0]!);
+      return { record, appends, report: record.report, customerId: appends[0]!.customerId };
+    });
+    const candidates = await this.#holders.of(parts);
+    if (this.#holders.isIncomplete) this.#remarks.add(PAYMENTS_NOT_SEARCHED, sales[0]!);
+    return new Map(
+      parts.map(({ record, appends }, at) => [appends[0]!, { record, appends, candidates: candidates[at]! }]),
+    );
+  }
+
+  #plannedStream(customerId: string, stored: StoredStream): PlannedStream {
+    const kept = this.#longStreams.get(customerId);
+    const stream = kept?.continueWith(stored) ? kept : new PlannedStream(stored);
+    this.#longStreams.delete(customerId);
+    if (stored.events.length >= LONG_STREAM_EVENTS)
+      this.#longStreams.set(customerId, stream, { size: stored.events.length });
+    return stream;
+  }
+
+  async #askCluster(line: NumberedAppend): Promise<SalesContext> {
+    const model = await this.#store.readableModel(this.#callOptions).catch(unlessOlderNode);
+    await this.#probe.learn(line);
+    const isMasked = model?.masked === true;
+    if (isMasked) this.#cannotCompare(line);
+    return {
+      policy: this.#probe.has(NOTE_EVENT) ? this.#policy : { ...this.#policy, asOfMs: undefined },
+      changes: new ChangedSales(this.#policy.onChange),
+      probe: this.#probe,
+      buyers: new Map(),
+      isMasked,
+      hasRetention: model?.aggregates.find(({ type }) => type === 'customer')?.retain !== undefined,
+    };
   }
 
   /** Returns nothing for an account that may only append. */
@@ -120,10 +175,19 @@ export class SalesComparison implements Comparison {
     if (sales.length === 0 || !this.#mayRead) return new Map();
     const stored = await streams.readIfAllowed(sales);
     if (stored === undefined) {
+      this.#cannotCompare(sales[0]!);
       this.#mayRead = false;
-      this.#context.remarks.add(NOT_COMPARED, sales[0]!);
     } else await this.#checkGuests(sales[0]!, streams);
     return stored ?? new Map();
+  }
+
+  #cannotCompare(line: NumberedAppend): void {
+    if (this.#policy.asOfMs !== undefined) {
+      const message =
+        '--as-of compares the file with the stored dates, so it needs an account with --read customer and --unmasked';
+      throw new RingfoldError('PERMISSION_DENIED', message);
+    }
+    this.#remarks.add(NOT_COMPARED, line);
   }
 
   async #checkGuests(sale: NumberedAppend, streams: StoredStreams): Promise<void> {
@@ -131,26 +195,6 @@ export class SalesComparison implements Comparison {
     this.#hasCheckedGuests = true;
     const { events } = (await streams.read([GUESTS])).get(GUESTS)!;
     const orders = events.filter((event) => event.type === 'order-placed' && sourceOf(event) === WOOCOMMERCE);
-    if (orders.length > 0) this.#context.remarks.add(GUESTS_AS_CUSTOMER, { ...sale, ...GUESTS }, orders);
+    if (orders.length > 0) this.#remarks.add(GUESTS_AS_CUSTOMER, { ...sale, ...GUESTS }, orders);
   }
-}
-
-/** A payment is taken from one customer and given to another, or neither happens. */
-function combined(withdrawal: Decision, addition: Decision): Decision {
-  if (withdrawal instanceof RingfoldError) return withdrawal;
-  if (typeof withdrawal === 'string' || addition instanceof RingfoldError) return addition;
-  return typeof addition === 'string' ? withdrawal : [...withdrawal, ...addition];
-}
-
-/** Events that a program wrote are taken as they are. They are compared with the store only if they have items. */
-function isSale(append: NumberedAppend): boolean {
-  const { aggregate, events, exportedRevision, expected } = append;
-  if (aggregate !== 'customer' || events.length !== 1 || exportedRevision !== undefined) return false;
-  const event = events[0]!;
-  if (itemsOf(append) !== undefined) return true;
-  if (!append.isNamed || expected !== undefined) return false;
-  const isKnown = isKnownSource(sourceOf(event));
-  if (event.type === 'order-placed' || event.type === 'order-cancelled') return isKnown;
-  const isMoney = event.type === 'payment-received' || event.type === 'payment-refunded';
-  return isMoney && (isKnown || append.record !== undefined);
 }

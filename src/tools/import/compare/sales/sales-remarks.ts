@@ -1,6 +1,10 @@
 import { ORDER_ITEMS_MAX } from '../../../../core/shop/customer-events.js';
+import type { LineDecision } from '../../../../core/shop/sales/decision.js';
+import { WARNINGS, type WarningCode } from '../../../../core/shop/sales/warnings.js';
 import { counted } from '../../../../lib/printable.js';
 import type { Remark } from '../../../../sources/remark.js';
+import type { NumberedAppend } from '../../imported-append.js';
+import type { MoneyEvent } from '../../report/money-sums.js';
 
 export const ITEMS_LEFT_OUT: Readonly<Record<'level' | 'model', Remark>> = {
   level: {
@@ -25,7 +29,7 @@ export const TOO_MANY_ITEMS: Remark = {
     `${ORDER_ITEMS_MAX} items and 1 MiB. Item counts and totals are stored.`,
 };
 
-export const ITEMS_ADDED: Remark = {
+const ITEMS_ADDED: Remark = {
   code: 'items-added',
   text: (count) => `Items were added to ${counted(count, 'stored order')}. No sum of money has changed.`,
 };
@@ -36,20 +40,20 @@ export const ITEM_COUNT_STAYS: Remark = {
   code: 'item-count-stays',
   text: (count) =>
     `The file has another item count for ${counted(count, 'cancelled order')}. The stored count stays, ` +
-    `because no event corrects a cancellation. To change it, ${IMPORT_ANEW}.`,
+    'unless you import the file with --on-change correct.',
 };
 
 export const CANCELLATION_STAYS: Remark = {
   code: 'cancellation-stays',
   text: (count) =>
     `The file has ${counted(count, 'order')} as open that the store has as cancelled. The cancellation stays, ` +
-    `because the file may be an older export. If the order was reopened, ${IMPORT_ANEW}.`,
+    'because the file may be an older export. If the order was reopened, import a new export with --as-of.',
 };
 
 export const ORDER_STAYS: Remark = {
   code: 'order-stays',
   text: (count) =>
-    `The file has ${counted(count, 'order')} as failed, deleted or not won that the store has as placed. The order stays, ` +
+    `The file has ${counted(count, 'order')} as a draft, abandoned, failed, deleted or not won that the store has as placed. The order stays, ` +
     'because the file may be an older export. If it has not come about, append an order-cancelled event.',
 };
 
@@ -89,7 +93,7 @@ export const REFUND_STAYS: Remark = {
     'an older export. If the stored amount is wrong, append a refund-corrected event.',
 };
 
-export const COUNTED_ONCE: Remark = {
+const COUNTED_ONCE: Remark = {
   code: 'counted-once',
   text: (count) =>
     `Another source has also reported ${paymentsOrRefunds(count)} of this file. The money counts once.`,
@@ -98,7 +102,7 @@ export const COUNTED_ONCE: Remark = {
 export const PAID_BY_OTHER_ID: Remark = {
   code: 'paid-by-other-id',
   text: (count) =>
-    `Two files name different customers for ${paymentsOrRefunds(count)}. The money counts once: for the ` +
+    `Two sources name different customers for ${counted(count, 'line')} of orders or payments. The money counts once: for the ` +
     'customer who has the order, or else for the one who had it first.',
 };
 
@@ -109,14 +113,14 @@ export const PAYMENTS_NOT_SEARCHED: Remark = {
     "count twice. Importing the provider's file after the shop's corrects those that name an order.",
 };
 
-export const COUNTED_TWICE_BEFORE: Remark = {
+const COUNTED_TWICE_BEFORE: Remark = {
   code: 'counted-twice-before',
   text: (count) =>
     `Earlier imports had counted ${paymentsOrRefunds(count)} twice, once ` +
     'for each source. This is now corrected.',
 };
 
-export const MAY_COUNT_TWICE: Remark = {
+const MAY_COUNT_TWICE: Remark = {
   code: 'may-count-twice',
   text: (count) =>
     `${paymentsOrRefunds(count)} may count twice already: another ` +
@@ -136,14 +140,64 @@ function paymentsOrRefunds(count: number): string {
   return `${counted(count, 'payment')} or ${count === 1 ? 'refund' : 'refunds'}`;
 }
 
-export const TRACKED_BEFORE: Remark = {
+const TRACKED_BEFORE: Remark = {
   code: 'tracked-before',
   text: (count) => `Tracking had already stored ${counted(count, 'order')} of the file. Each counts once.`,
 };
 
-export const TRACKED_TOTAL_STAYS: Remark = {
+const TRACKED_TOTAL_STAYS: Remark = {
   code: 'tracked-total-stays',
   text: (count) =>
     `Tracking had already stored ${counted(count, 'order')} of the file, with another total. The tracked total ` +
-    'stays. To change it, append an order-corrected event.',
+    'stays. To change it, import the file with --as-of.',
 };
+
+const STORED_BEFORE: Remark = {
+  code: 'stored-before',
+  text: (count) => `A program had already stored ${counted(count, 'order')} of the file. Each counts once.`,
+};
+
+export const DATE_NOT_KEPT: Remark = {
+  code: 'date-not-kept',
+  text: (count) =>
+    `The cluster cannot keep the date of --as-of, so it has stored ${counted(count, 'record')} as undated. Run ` +
+    '`ringfold upgrade`, or give your own model the event order-reported. Then import the file again.',
+};
+
+export const TRUNCATED: Remark = {
+  code: 'history-truncated',
+  text: (count) =>
+    `Retention has dropped earlier events of the customers of ${counted(count, 'record')}. An order or payment ` +
+    'that another source had reported there counts twice.',
+};
+
+export const WARNING_REMARKS = {
+  ...(Object.fromEntries(
+    Object.entries(WARNINGS).map(([code, text]): [string, Remark] => [
+      code,
+      { code, text: (count) => `For ${counted(count, 'line')}: ${text}` },
+    ]),
+  ) as Record<WarningCode, Remark>),
+  'may-count-twice': MAY_COUNT_TWICE,
+};
+
+/** Returns the remarks on a line, each with the events whose money it is about. */
+export function remarksOn(
+  { events, warnings, partners }: LineDecision,
+  append: NumberedAppend,
+): [Remark, MoneyEvent[]?][] {
+  const { type } = append.events[0]!;
+  const isSharedMoney = type.startsWith('payment-') && partners.length > 0;
+  const isTracked = partners.some(({ entrance }) => entrance === 'tracking');
+  const remarks = Array.from(warnings, (code): [Remark, MoneyEvent[]?] => {
+    if (code === 'mended' && isSharedMoney) return [COUNTED_TWICE_BEFORE];
+    if (code === 'total-stays' && isTracked) return [TRACKED_TOTAL_STAYS];
+    return [WARNING_REMARKS[code], code === 'may-count-twice' ? append.events : []];
+  });
+  if (isSharedMoney && !warnings.has('mended')) remarks.push([COUNTED_ONCE, append.events]);
+  if (type === 'order-placed' && partners.length > 0 && !warnings.has('total-stays'))
+    remarks.push([isTracked ? TRACKED_BEFORE : STORED_BEFORE]);
+  const changesMoney = events.some(({ data }) => Object(data).total?.amountMinor);
+  if (!changesMoney && events.some((event) => event.type === 'order-itemized')) remarks.push([ITEMS_ADDED]);
+  return remarks;
+}

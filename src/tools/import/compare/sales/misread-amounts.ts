@@ -1,0 +1,28 @@
+import { TIME_TOLERANCE_MS } from '../../../../core/shop/sales/line-events.js';
+import { isSameMoney, moneyIn } from '../../../../core/shop/sales/sums.js';
+import { SHOPIFY, STRIPE } from '../../../../core/shop/sales/vendors.js';
+import { decimalsOf } from '../../../../lib/money.js';
+import type { KnownLine } from './sale-record.js';
+
+/**
+ * Whether an earlier version has stored too much for this line. Some read the cents of Stripe's API as whole units, and
+ * some ignored the outstanding balance of a Shopify order.
+ */
+export function wasMisread({ append, record, line, claim, standing, versions }: KnownLine): boolean {
+  const [amount, stored] = [moneyIn(line.data)!, claim.amount!];
+  if (versions === undefined || claim.asOfMs !== undefined || amount.amountMinor >= stored.amountMinor)
+    return false;
+  if (isSameMoney(moneyIn(append.formerData?.()), stored)) return true;
+  const first = versions.events[0]!;
+  if (first.isImported || !isSameMoney(moneyIn(first.data), stored)) return false;
+  const { source } = record.report;
+  if (source === STRIPE)
+    return (
+      !first.isTimeGiven &&
+      stored.amountMinor === amount.amountMinor * 10 ** (decimalsOf(amount.currency) ?? 0)
+    );
+  const hasOtherTime =
+    Math.abs(first.occurredAtMs - (line.occurredAtMs ?? first.occurredAtMs)) > TIME_TOLERANCE_MS;
+  const isOnlyPayment = source === SHOPIFY && claim.fact === 'payment' && versions.events.length === 1;
+  return isOnlyPayment && !hasOtherTime && isSameMoney(standing.order?.amounts[0], stored);
+}

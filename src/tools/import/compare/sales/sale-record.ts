@@ -1,0 +1,127 @@
+import type { Claim } from '../../../../core/shop/sales/claim.js';
+import { isDerivedId } from '../../../../core/shop/sales/derived-ids.js';
+import {
+  type Fact,
+  factOf,
+  isMoney,
+  isStating,
+  type Line,
+  type Report,
+  STATING_EVENTS,
+} from '../../../../core/shop/sales/report.js';
+import { claimId } from '../../../../core/shop/sales/sale-report.js';
+import type { Standing } from '../../../../core/shop/sales/standing.js';
+import { companionOf } from '../../../../core/shop/sales/stored-report.js';
+import { moneyIn } from '../../../../core/shop/sales/sums.js';
+import { isKnownSource, isShop, sourceOf } from '../../../../core/shop/sales/vendors.js';
+import type { Remark } from '../../../../sources/remark.js';
+import { sha256 } from '../../append-ids.js';
+import type { Fate } from '../../fate.js';
+import type { NumberedAppend } from '../../imported-append.js';
+import type { MoneyEvent } from '../../report/money-sums.js';
+import type { Remarks } from '../../report/remarks.js';
+import type { WritePolicy } from '../comparison.js';
+import { itemsOf } from './order-items.js';
+import type { Versions } from './planned-stream.js';
+
+/** A line of the file whose source has stated the same fact before. */
+export interface KnownLine {
+  readonly append: NumberedAppend;
+  readonly record: SaleRecord;
+  readonly line: Line;
+  readonly claim: Claim;
+  readonly standing: Standing;
+  /** Undefined if no file has stored the claim under the line's append id. */
+  readonly versions: Versions | undefined;
+}
+
+/** Export lines, and appends with several events or an expected revision, are taken as they are. */
+export function isSale(append: NumberedAppend): boolean {
+  const { aggregate, events, exportedRevision, expected, row } = append;
+  if (aggregate !== 'customer' || events.length !== 1 || exportedRevision !== undefined || row !== undefined)
+    return false;
+  return itemsOf(append) !== undefined || (expected === undefined && isStating(events[0]!.type));
+}
+
+/** Whether a line has the form of the built-in model, so that the ledger can append something else for it. */
+export function isReadable({ type, data }: Line): boolean {
+  const money = moneyIn(data);
+  return (
+    money !== undefined &&
+    money.amountMinor >= 0 &&
+    money === Object(data)[isMoney(factOf(type)!) ? 'amount' : 'total']
+  );
+}
+
+export function lineOf({ appendId, events }: NumberedAppend): Line {
+  const { type, data, metadata, occurredAt } = events[0]!;
+  return {
+    id: appendId,
+    type,
+    data,
+    metadata,
+    occurredAtMs: occurredAt === undefined ? undefined : new Date(occurredAt).getTime(),
+  };
+}
+
+/** The lines of one order or charge. They may come in two batches, and some come again after a conflict. */
+export class SaleRecord {
+  /** Lines that needed no append, because the event of the first line keeps their date. */
+  companions: readonly Line[] = [];
+  /** The fate of all further money of the record, because its order or payment waits for the user's decision. */
+  blockedBy: Fate | undefined;
+  readonly report: Report;
+  readonly #lines: Line[] = [];
+  readonly #remarks: Remarks;
+  #remarked: Set<string> | undefined;
+
+  constructor(
+    first: NumberedAppend,
+    { shop, asOfMs }: Pick<WritePolicy, 'shop' | 'asOfMs'>,
+    remarks: Remarks,
+  ) {
+    const source = sourceOf(first.events[0]!);
+    // For a file of events, `--source` only keeps equal lines apart.
+    const isOfShop = shop !== '' && (first.recordTypes !== undefined || asOfMs !== undefined);
+    const entrance = isDerivedId(first.appendId) || asOfMs !== undefined ? 'file' : 'append';
+    this.report = { entrance, source, shop: isOfShop ? shop : undefined, asOfMs, lines: this.#lines };
+    this.#remarks = remarks;
+  }
+
+  /** Only a ready mapping promises that a record is one sale. Any other line is a report of its own. */
+  static keyOf(append: NumberedAppend): object {
+    return append.person?.vendor !== undefined && isKnownSource(sourceOf(append.events[0]!))
+      ? append.record
+      : append;
+  }
+
+  add(append: NumberedAppend): void {
+    if (!this.#lines.some(({ id }) => id === append.appendId)) this.#lines.push(lineOf(append));
+  }
+
+  /** A shop's dated export also says what an order lacks: a payment, a refund, a cancellation. */
+  denials(head: Line, { recordTypes, person }: NumberedAppend): Line[] {
+    const { source, shop, asOfMs } = this.report;
+    if (
+      asOfMs === undefined ||
+      person?.vendor === undefined ||
+      !isShop(source) ||
+      head.type !== STATING_EVENTS.order
+    )
+      return [];
+    const facts: Fact[] = ['payment', 'refund', 'cancellation'];
+    return facts
+      .filter((fact) => !recordTypes?.includes(STATING_EVENTS[fact]))
+      .map((fact) =>
+        companionOf(head, claimId(sha256, shop, fact, Object(head.data).orderId), STATING_EVENTS[fact]),
+      );
+  }
+
+  /** Counts a remark once for a line, however often the line is compared. */
+  remark(remark: Remark, append: NumberedAppend, events?: readonly MoneyEvent[]): void {
+    const name = `${remark.code} ${append.appendId}`;
+    this.#remarked ??= new Set();
+    if (!this.#remarked.has(name)) this.#remarks.add(remark, append, events);
+    this.#remarked.add(name);
+  }
+}

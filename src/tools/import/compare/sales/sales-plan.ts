@@ -1,0 +1,300 @@
+import { RingfoldError } from '../../../../core/errors.js';
+import { decide } from '../../../../core/shop/sales/decide.js';
+import {
+  asOneAppend,
+  type LineDecision,
+  type Refusal,
+  refusalText,
+  type Target,
+} from '../../../../core/shop/sales/decision.js';
+import { type Placement, placementOf, type Step } from '../../../../core/shop/sales/placement.js';
+import { factOf, isMoney, type Line, type NewSaleEvent } from '../../../../core/shop/sales/report.js';
+import { standingOf } from '../../../../core/shop/sales/standing.js';
+import { storedReportOf } from '../../../../core/shop/sales/stored-report.js';
+import { isKnownSource } from '../../../../core/shop/sales/vendors.js';
+import type { OnOverlap } from '../../choices.js';
+import type { NumberedAppend } from '../../imported-append.js';
+import type { Decision, WritePolicy } from '../comparison.js';
+import { isSame } from '../event-difference.js';
+import type { ChangedSales } from './changed-sales.js';
+import { appendFor, asGiven, extraAppend } from './ledger-appends.js';
+import type { ModelProbe } from './model-probe.js';
+import { itemsLeftOut, itemsOf } from './order-items.js';
+import type { Candidate } from './other-holders.js';
+import { areMasked, type PlannedStream, type Versions } from './planned-stream.js';
+import { isReadable, type KnownLine, lineOf, type SaleRecord } from './sale-record.js';
+import {
+  ITEMS_LEFT_OUT,
+  NOT_COMPARED,
+  PAID_BY_OTHER_ID,
+  remarksOn,
+  WARNING_REMARKS,
+} from './sales-remarks.js';
+
+/** What the plans of one import share. */
+export interface SalesContext {
+  readonly policy: WritePolicy;
+  readonly changes: ChangedSales;
+  readonly probe: ModelProbe;
+  /** By claim and payer: the buyer who gets it. Batches run side by side, and two buyers may name one charge. */
+  readonly buyers: Map<string, string>;
+  readonly isMasked: boolean;
+  readonly hasRetention: boolean;
+}
+
+/** The lines that a batch has of one record. */
+export interface RecordPart {
+  readonly record: SaleRecord;
+  readonly appends: readonly NumberedAppend[];
+  readonly candidates: readonly Candidate[];
+}
+
+/** A line that goes to the ledger. */
+interface Offer {
+  readonly append: NumberedAppend;
+  readonly line: Line;
+  readonly versions: Versions | undefined;
+}
+
+/** Asks the ledger about the records of one batch, and turns its decisions into appends. */
+export class SalesPlan {
+  readonly decisions = new Map<NumberedAppend, Decision>();
+  readonly #context: SalesContext;
+  readonly #streams: ReadonlyMap<string, PlannedStream>;
+  readonly #nowMs = Date.now();
+  /** Guesses wait for the end of the batch, so that none takes the partner of a proven match. */
+  readonly #guesses: (() => void)[] = [];
+
+  /** @param streams by customer */
+  constructor(context: SalesContext, streams: ReadonlyMap<string, PlannedStream>) {
+    this.#context = context;
+    this.#streams = streams;
+  }
+
+  add({ record, appends, candidates }: RecordPart): void {
+    const first = appends[0]!;
+    const holderOf = ({ customerId, isLinked }: Omit<Candidate, 'aggregate'>) => ({
+      customerId,
+      isLinked,
+      ledger: this.#streamOf(customerId).ledger,
+    });
+    const own = holderOf({ customerId: first.customerId, isLinked: true });
+    const placement = placementOf(record.report, own, candidates.map(holderOf), this.#nowMs);
+    const moves = this.#context.isMasked ? [] : placement.moves.filter((move) => this.#claims(move));
+    const refusal = moves
+      .map(({ withdrawal }) => asOneAppend(this.#decide(withdrawal)).refusal)
+      .find(Boolean);
+    if (refusal !== undefined) record.blockedBy = this.#errorOf(refusal);
+    // A line stays where an earlier import has stored it, unless it moves.
+    const stays = (append: NumberedAppend) =>
+      !placement.warnings.includes('other-customer') &&
+      moves.length === 0 &&
+      isHeld(this.#streamOf(own.customerId), append);
+    const elsewhere =
+      placement.customerId === own.customerId ? [] : appends.filter((append) => !stays(append));
+    this.#offer(
+      record,
+      appends.filter((append) => !elsewhere.includes(append)),
+      own.customerId,
+    );
+    this.#offer(record, elsewhere, placement.customerId);
+    const isRefused = appends.some((append) => this.decisions.get(append) instanceof RingfoldError);
+    if (!isRefused) for (const move of moves) this.#move(record, appends.at(-1)!, move);
+    if (placement.warnings.includes('maybe-other-customer'))
+      record.remark(WARNING_REMARKS['maybe-other-customer'], first);
+    if (placement.warnings.includes('other-customer'))
+      for (const append of appends)
+        record.remark(PAID_BY_OTHER_ID, { ...append, customerId: placement.customerId }, append.events);
+  }
+
+  /** Decides on the lines whose money only looks like stored money. */
+  end(): void {
+    for (const guess of this.#guesses) guess();
+  }
+
+  #offer(
+    record: SaleRecord,
+    appends: readonly NumberedAppend[],
+    customerId: string,
+    onOverlap?: OnOverlap,
+  ): void {
+    const offers = appends.flatMap((append) => this.#offerOf(record, append, customerId) ?? []);
+    const [head] = offers;
+    if (head === undefined) return;
+    const { policy } = this.#context;
+    const isOffered = ({ type }: Line) => appends.some(({ events }) => events[0]!.type === type);
+    const denials =
+      policy.onChange === 'skip' && head.versions !== undefined ? [] : record.denials(head.line, head.append);
+    const others = [...record.companions.filter((line) => !isOffered(line)), ...denials];
+    const report = { ...record.report, lines: [...offers.map(({ line }) => line), ...others] };
+    const { lines, mends } = this.#decide(
+      { customerId, report },
+      head.append.isNamed ? (onOverlap ?? 'fail') : 'ignore',
+    );
+    const isGuess = ({ refusal, warnings }: LineDecision) =>
+      refusal?.reason === 'overlap' || warnings.has('may-count-twice');
+    const waiting: NumberedAppend[] = [];
+    for (const [at, offer] of offers.entries()) {
+      const waits = onOverlap === undefined && isGuess(lines[at]!);
+      if (waits) waiting.push(offer.append);
+      if (waits) lines[at]!.warnings.delete('may-count-twice');
+      if (!waits || lines[at]!.refusal === undefined) this.#take(record, offer, lines[at]!, customerId);
+    }
+    if (waiting.length > 0)
+      this.#guesses.push(() => this.#offer(record, waiting, customerId, policy.onOverlap ?? 'fail'));
+    if (report.asOfMs !== undefined)
+      record.companions = offers
+        .filter((_, at) => at > 0 && lines[at]!.events.length === 0 && !lines[at]!.refusal)
+        .map(({ line }) => line);
+    const rest = asOneAppend({ lines: lines.slice(offers.length), mends });
+    for (const code of rest.warnings) record.remark(WARNING_REMARKS[code], head.append);
+    if (rest.refusal?.reason === 'unsupported') record.remark(WARNING_REMARKS['not-stored'], head.append);
+    const carrier = offers.findLast((_, at) => lines[at]!.refusal === undefined)?.append;
+    if (carrier !== undefined) this.#addExtra(carrier, customerId, rest.events);
+  }
+
+  /** Returns undefined if the line's decision does not need the ledger. */
+  #offerOf(record: SaleRecord, append: NumberedAppend, customerId: string): Offer | undefined {
+    const stream = this.#streamOf(customerId);
+    const settle = (decision: Decision) => void this.decisions.set(append, decision);
+    const given = lineOf(append);
+    if (record.blockedBy !== undefined && isMoney(factOf(given.type)!)) return settle(record.blockedBy);
+    const versions = stream.versionsOf(append);
+    if (versions !== undefined && areMasked(versions)) {
+      record.remark(NOT_COMPARED, append);
+      return settle('repeated');
+    }
+    const line =
+      versions === undefined ? given : { ...given, id: storedReportOf(versions.events[0]!).lines[0]!.id };
+    const claim = stream.ledger.find(customerId, record.report, line);
+    if (claim === undefined && versions !== undefined)
+      return settle([underStoredId({ ...append, customerId }, versions)]);
+    if (claim === undefined)
+      return isReadable(line) ? { append, line, versions } : settle([stream.plan({ ...append, customerId })]);
+    const known = { append, record, line, claim, versions, standing: standingOf(claim, stream.ledger) };
+    const verdict = this.#context.changes.verdictOn(known, () => this.#context.probe.has('order-corrected'));
+    if (verdict === 'defer' || (verdict === 'accept' && !isReadable(line)))
+      return settle([this.#deferred(known)]);
+    if (verdict !== 'accept' && verdict !== 'repeat') return settle(verdict);
+    if (known.standing.items === undefined && itemsOf(append) !== undefined) {
+      const support = this.#context.probe.supportOf('order-itemized');
+      if (support !== 'yes') record.remark(ITEMS_LEFT_OUT[support], append);
+    }
+    return { append, versions, line: verdict === 'repeat' ? { ...line, role: 'repeat' } : line };
+  }
+
+  #deferred({ append, record, claim, standing, versions }: KnownLine): NumberedAppend {
+    const [last, now] = [Object(claim.line.data), Object(append.events[0]!.data)];
+    const hasSameSums = last.itemCount === now.itemCount && isSame(last.total, now.total);
+    // A model may have transformed the stored data. The node still recognises a line that is sent unchanged.
+    const mayBeUnchanged =
+      !isKnownSource(record.report.source) && versions?.events.length === 1 && hasSameSums;
+    const hasOtherItems = now.items !== undefined && !isSame(standing.items, now.items);
+    const keepsItems =
+      mayBeUnchanged || (hasOtherItems && (hasSameSums || this.#context.probe.has('order-itemized')));
+    const sent = { ...(keepsItems ? append : itemsLeftOut(append)), customerId: claim.customerId };
+    return versions === undefined ? sent : underStoredId(sent, versions);
+  }
+
+  #take(record: SaleRecord, { append, versions }: Offer, decision: LineDecision, customerId: string): void {
+    const { events, refusal } = decision;
+    const stream = this.#streamOf(customerId);
+    const { source, asOfMs } = record.report;
+    // A user's own lines add up, so any number of them can be stored as they are.
+    if (refusal?.reason === 'too-many' && !isKnownSource(source) && asOfMs === undefined) {
+      this.#add(append, versions === undefined ? [stream.plan({ ...append, customerId })] : []);
+      return;
+    }
+    if (refusal !== undefined) {
+      const error = this.#errorOf(refusal);
+      if (refusal.reason === 'overlap') record.blockedBy = error;
+      this.decisions.set(append, error);
+      return;
+    }
+    for (const [remark, money] of remarksOn(decision, append)) record.remark(remark, append, money);
+    const { onChange } = this.#context.policy;
+    const planned = events.length === 0 ? [] : [appendFor(append, customerId, versions, events, onChange)];
+    this.#add(
+      append,
+      planned.map((one) => stream.plan(asGiven(one, append))),
+    );
+  }
+
+  #move(record: SaleRecord, carrier: NumberedAppend, { gift, withdrawal }: Placement['moves'][number]): void {
+    for (const step of [gift, withdrawal]) {
+      const { events, refusal } = asOneAppend(this.#decide(step));
+      if (refusal !== undefined) {
+        record.remark(WARNING_REMARKS['not-stored'], carrier);
+        return;
+      }
+      const stream = this.#streamOf(step.customerId);
+      const line = { ...carrier, appendId: step.report.lines[0]!.id, contentAppendId: undefined };
+      if (step.report.entrance !== 'file') this.#addExtra(carrier, step.customerId, events);
+      else if (events.length > 0)
+        this.#add(carrier, [
+          stream.plan(appendFor(line, step.customerId, stream.versionsOf(line), events, 'fail')),
+        ]);
+      if (step === gift)
+        record.remark(PAID_BY_OTHER_ID, { ...line, customerId: gift.customerId }, gift.report.lines);
+    }
+  }
+
+  #claims({ gift, withdrawal }: Placement['moves'][number]): boolean {
+    const { buyers } = this.#context;
+    const name = withdrawal.report.lines[0]!.id + withdrawal.customerId;
+    if (!buyers.has(name)) buyers.set(name, gift.customerId);
+    return buyers.get(name) === gift.customerId;
+  }
+
+  #addExtra(carrier: NumberedAppend, customerId: string, events: readonly NewSaleEvent[]): void {
+    const stream = this.#streamOf(customerId);
+    if (events.length > 0)
+      this.#add(carrier, [stream.plan(extraAppend(carrier, customerId, stream.nextRevision, events))]);
+  }
+
+  #add(append: NumberedAppend, planned: readonly NumberedAppend[]): void {
+    const earlier = this.decisions.get(append);
+    const all = Array.isArray(earlier) ? [...earlier, ...planned] : planned;
+    this.decisions.set(append, all.length === 0 ? 'repeated' : all);
+  }
+
+  #decide({ customerId, report }: Step, onOverlap: Target['onOverlap'] = 'ignore') {
+    const { probe, isMasked, hasRetention } = this.#context;
+    const { ledger, lacksStart } = this.#streamOf(customerId);
+    const isPartial = isMasked || (hasRetention && lacksStart);
+    return decide(ledger, report, {
+      customerId,
+      nowMs: this.#nowMs,
+      supports: (type) => probe.has(type),
+      onOverlap,
+      isPartial,
+    });
+  }
+
+  #errorOf(refusal: Refusal): RingfoldError {
+    if (refusal.reason !== 'unsupported')
+      return new RingfoldError(
+        refusal.reason === 'too-many' ? 'REQUEST_TOO_LARGE' : 'APPEND_ID_REUSED',
+        refusalText(refusal),
+      );
+    const { type } = refusal.event;
+    const remedy =
+      this.#context.probe.supportOf(type) === 'level'
+        ? 'run `ringfold upgrade`, then import the file again to correct that'
+        : `the node's model has no event ${type} to correct that`;
+    return new RingfoldError('APPEND_ID_REUSED', `the store has counted another amount for it; ${remedy}`);
+  }
+
+  #streamOf(customerId: string): PlannedStream {
+    return this.#streams.get(customerId)!;
+  }
+}
+
+function isHeld(stream: PlannedStream, append: NumberedAppend): boolean {
+  return stream.ledger.index.withId(append.appendId).some(({ move }) => move !== 'out');
+}
+
+/** The node refuses the line as changed, and `--on-change` applies. */
+function underStoredId(append: NumberedAppend, { appendId }: Versions): NumberedAppend {
+  return appendId === append.contentAppendId ? append : { ...append, appendId };
+}
