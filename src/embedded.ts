@@ -287,7 +287,15 @@ async function startServers(
     let tracking: HttpServer | undefined;
     if (config.trackingListen !== '' && config.trackingListen !== 'off') {
       const { startTrackingServer } = await import('./server/tracking/tracking-server.js');
-      const parts = { store: trusted.calls, people: node.people, keys: node.writeKeys, digest: sha256Digest };
+      const { people, sales, writeKeys: keys } = node;
+      const parts = {
+        store: trusted.calls,
+        people,
+        sales,
+        keys,
+        catalog: engine.catalog,
+        digest: sha256Digest,
+      };
       tracking = await startTrackingServer({ ...common, ...parts, metrics, listen: config.trackingListen });
       started.push(tracking);
     }

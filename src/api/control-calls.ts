@@ -18,6 +18,7 @@ import { recordBackupCodec } from '../codec/wire/recorded-backup.js';
 import { snapshotCodec } from '../codec/wire/snapshot.js';
 import {
   createWriteKeyCodec,
+  listMessageWarningsCodec,
   listRejectedMessagesCodec,
   listWriteKeysCodec,
   revokeWriteKeyCodec,
@@ -64,6 +65,12 @@ export const CONTROL_CALLS = table(CLUSTER_ADMIN_SERVICE_NAME, {
     codec: listRejectedMessagesCodec,
     ...FOR_OPERATORS,
     logAs: ({ name }) => ['rejected', { writeKey: name }],
+  }),
+  listMessageWarnings: call({
+    kind: 'command',
+    codec: listMessageWarningsCodec,
+    ...FOR_OPERATORS,
+    logAs: ({ name }) => ['warnings', { writeKey: name }],
   }),
 });
 

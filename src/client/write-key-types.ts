@@ -1,7 +1,7 @@
-import type { RejectedMessage, WriteKey } from '../core/write-keys.js';
+import type { MessageWarning, RejectedMessage, WriteKey } from '../core/write-keys.js';
 import type { CallOptions } from './types.js';
 
-export type { RejectedMessage, RejectionReason, WriteKey } from '../core/write-keys.js';
+export type { MessageWarning, RejectedMessage, RejectionReason, WriteKey } from '../core/write-keys.js';
 
 export interface CreateWriteKeyOptions extends CallOptions {
   /** Creates a public key for web pages and apps, which can only add activity. Default: false. */
@@ -20,4 +20,6 @@ export interface WriteKeyControl {
   revoke(name: string, options?: CallOptions): Promise<boolean>;
   /** Returns the key's latest messages that the connected node has rejected, newest first. */
   rejected(name: string, options?: CallOptions): Promise<readonly RejectedMessage[]>;
+  /** Returns the latest warnings about the key's messages that the connected node has accepted, newest first. */
+  warnings(name: string, options?: CallOptions): Promise<readonly MessageWarning[]>;
 }

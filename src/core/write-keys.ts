@@ -43,15 +43,21 @@ export const REJECTION_REASONS = [
 
 export type RejectionReason = (typeof REJECTION_REASONS)[number];
 
-/** A tracked message that was not stored. */
-export interface RejectedMessage {
+/** What a node keeps about a tracked message for its operator. */
+export interface MessageNotice<Reason extends string> {
   readonly atMs: number;
-  readonly reason: RejectionReason;
+  readonly reason: Reason;
   /** What was wrong, as a sentence. */
   readonly detail: string;
   /** The beginning of the message's JSON. */
   readonly excerpt: string;
 }
+
+/** A tracked message that was not stored. */
+export type RejectedMessage = MessageNotice<RejectionReason>;
+
+/** A tracked message that was accepted, but may not count as its sender expects. */
+export type MessageWarning = MessageNotice<string>;
 
 /** All methods fail with RingfoldError. None checks rights, and each can be repeated. */
 export interface WriteKeyAdmin {
@@ -61,4 +67,6 @@ export interface WriteKeyAdmin {
   revokeWriteKey(request: { name: string }, context: CallContext): Promise<{ isChanged: boolean }>;
   /** The key's latest rejections on this node, newest first. */
   listRejectedMessages(request: { name: string }, context: CallContext): Promise<readonly RejectedMessage[]>;
+  /** The key's latest warnings on this node, newest first. */
+  listMessageWarnings(request: { name: string }, context: CallContext): Promise<readonly MessageWarning[]>;
 }

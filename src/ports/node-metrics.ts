@@ -60,6 +60,11 @@ export const NODE_METRICS = {
       result: '`stored`, `repeated`, `suppressed` (removed person), or the reason for a rejection',
     },
   ),
+  trackingWarnings: counter(
+    'ringfold_tracking_warnings_total',
+    'Warnings about tracked messages that were accepted. `ringfold write-key warnings` shows the latest.',
+    { reason: 'such as `order-unknown` or `not-stored`' },
+  ),
   stageEvents: counter('ringfold_stage_events_total', 'Events that reached a stage of `intake`, by result.', {
     stage: 'name in the model',
     result: '`passed`, `filtered`, `STAGE_FAILED` or `STAGE_UNAVAILABLE`',

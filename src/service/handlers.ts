@@ -102,6 +102,7 @@ export function handlersOf({
     createWriteKey: (request, context) => writeKeys.createWriteKey(request, context),
     listWriteKeys: (request, context) => writeKeys.listWriteKeys(request, context),
     revokeWriteKey: (request, context) => writeKeys.revokeWriteKey(request, context),
+    listMessageWarnings: (request, context) => writeKeys.listMessageWarnings(request, context),
     listRejectedMessages: (request, context) => writeKeys.listRejectedMessages(request, context),
     ...adminHandlers(admin),
   } satisfies Handlers;

@@ -212,7 +212,7 @@ describe('messages', () => {
       [order('Completed', { total: '12,50' }), 'invalid-message'],
       [order('Completed', { total: 1, currency: 'euro' }), 'invalid-message'],
       [order('Completed', { total: -1 }), 'refused-by-model'],
-      [order('Refunded', {}), 'unknown-order'],
+      [order('Refunded', { products: [{ name: 'Tea' }] }), 'invalid-message'],
       [ana({}), undefined],
     ];
     const reasons = await send(cases.map(([message]) => message));
@@ -221,7 +221,7 @@ describe('messages', () => {
     const rejected = await node.store.listRejectedMessages({ name: 'shop' }, anyCall);
     expect(rejected).toHaveLength(cases.length - 2);
     expect(rejected[0]).toMatchObject({
-      reason: 'unknown-order',
+      reason: 'invalid-message',
       excerpt: expect.stringContaining('Order Refunded'),
     });
     expect(await node.store.listRejectedMessages({ name: 'site' }, anyCall)).toEqual([]);
@@ -515,11 +515,12 @@ describe('a removed person', () => {
 
 describe('a batch that cannot be stored whole', () => {
   function failWritesOf(customerId: string): void {
-    const write: TrackerParts['store']['write'] = async (request, context) => {
-      if (request.customerId === customerId) throw new RingfoldError('UNAVAILABLE', 'no leader');
-      return await node.store.write(request, context);
+    const append: TrackerParts['store']['append'] = async (request, context) => {
+      if (request.customerId === customerId && request.aggregateType === 'customer')
+        throw new RingfoldError('UNAVAILABLE', 'no leader');
+      return await node.store.append(request, context);
     };
-    tracker = trackerWith({ store: { ...node.store, write } });
+    tracker = trackerWith({ store: { ...node.store, append } });
   }
 
   it("stores other senders' messages once, and holds back what depends on the failed one", async () => {

@@ -176,9 +176,18 @@ export class RingfoldSimNode implements SimNode {
   }
 
   async track({ key, body }: SimTracking): Promise<SimTracked> {
-    const { store, people, writeKeys: keys } = this.opened();
+    const { store, people, sales, engine, writeKeys: keys } = this.opened();
     const { clock } = this.ports;
-    this.tracker ??= new Tracker({ store, people, keys, clock, digest: sha256Digest, metrics: NO_METRICS });
+    this.tracker ??= new Tracker({
+      store,
+      people,
+      sales,
+      catalog: engine.catalog,
+      keys,
+      clock,
+      digest: sha256Digest,
+      metrics: NO_METRICS,
+    });
     const found = await keys.find(key);
     if (found === undefined) throw new RingfoldError('UNAUTHENTICATED', 'the write key is unknown');
     const rejections = await this.tracker.track(found, undefined, body);

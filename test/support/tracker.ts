@@ -1,15 +1,27 @@
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
+import { featureCalls } from '../../src/features/own-streams.js';
+import { SaleWriter } from '../../src/features/reports/sale-writer.js';
 import { Tracker, type TrackerParts } from '../../src/features/tracking/tracker.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 
-/** A tracker on a node, without its HTTP port. */
-export function trackerOn(
-  { store, people, writeKeys: keys }: RingfoldNode,
-  parts: Partial<TrackerParts> = {},
-): Tracker {
+/** A tracker on a node, without its HTTP port. If `parts` has a store, orders go through it too. */
+export function trackerOn(node: RingfoldNode, parts: Partial<TrackerParts> = {}): Tracker {
+  const { store, people, engine, writeKeys: keys } = node;
   const metrics = new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: false });
-  return new Tracker({ store, people, keys, metrics, clock: systemClock, digest: sha256Digest, ...parts });
+  const all = {
+    store,
+    people,
+    keys,
+    metrics,
+    catalog: engine.catalog,
+    clock: systemClock,
+    digest: sha256Digest,
+    ...parts,
+  };
+  const calls = featureCalls(() => ({ ...store, ...parts.store }));
+  const sales = parts.store ? new SaleWriter({ ...all, calls, model: people.parts.model }) : node.sales;
+  return new Tracker({ sales, ...all });
 }

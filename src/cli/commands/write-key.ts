@@ -1,6 +1,7 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import type { WriteKey, WriteKeyControl } from '../../client/write-key-types.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { MessageNotice } from '../../core/write-keys.js';
 import { printable } from '../../lib/printable.js';
 import { EXIT } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -28,6 +29,10 @@ const EXAMPLES = {
   $ ringfold write-key rejected shop
 
 Each node keeps its own rejections, in memory. --control chooses the node.`,
+  warnings: `
+  $ ringfold write-key warnings shop
+
+Each node keeps its own warnings, in memory. --control chooses the node.`,
 };
 
 /** Adds `write-key` and its subcommands. */
@@ -55,6 +60,7 @@ export function addWriteKeyCommand(program: Command, parts: ProgramParts): void 
   add('list', 'List the write keys.', list);
   add('revoke', 'Revoke a write key.', revoke);
   add('rejected', "Show a key's latest rejected messages, newest first.", rejected);
+  add('warnings', "Show the latest warnings about a key's accepted messages.", warnings);
 }
 
 function parseRate(text: string): number {
@@ -105,16 +111,28 @@ const revoke: Work = async ({ notes, callOptions }, keys, _, name) => {
   await notes.prose(`The write key '${name}' is revoked. All nodes refuse it within a second.`);
 };
 
-const rejected: Work = async ({ settings, out, notes, callOptions }, keys, _, name) => {
-  const messages = await keys.rejected(name, callOptions);
-  for (const { atMs, reason, detail, excerpt } of messages) {
+const rejected: Work = async (session, keys, _, name) => {
+  const none = `This node has rejected no message of '${name}' in the last hour. If sums are wrong, see \`ringfold write-key warnings ${name}\`.`;
+  await printNotices(session, await keys.rejected(name, session.callOptions), none);
+};
+
+const warnings: Work = async (session, keys, _, name) => {
+  const none = `This node has no warning for '${name}' from the last hour.`;
+  await printNotices(session, await keys.warnings(name, session.callOptions), none);
+};
+
+async function printNotices(
+  { settings, out, notes }: Session,
+  notices: readonly MessageNotice<string>[],
+  none: string,
+): Promise<void> {
+  for (const { atMs, reason, detail, excerpt } of notices) {
     const at = new Date(atMs).toISOString();
     if (settings.json) await out.line(JSON.stringify({ at, reason, detail, excerpt }));
     else await out.line(`${at} ${printable(reason)}: ${printable(detail)}\n  ${printable(excerpt)}`);
   }
-  if (messages.length === 0 && !settings.json)
-    await notes.prose(`This node has rejected no message of '${name}' in the last hour.`);
-};
+  if (notices.length === 0 && !settings.json) await notes.prose(none);
+}
 
 function keyJson({ name, isBrowser, key, rate, createdAtMs }: WriteKey): string {
   return JSON.stringify({ name, isBrowser, key: key || null, rate, createdAt: new Date(createdAtMs) });

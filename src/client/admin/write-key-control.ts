@@ -40,5 +40,6 @@ export function writeKeyControl(call: Call): WriteKeyControl {
     revoke: async (name, options = {}) =>
       (await call(CONTROL_CALLS.revokeWriteKey, options, named(name))).isChanged,
     rejected: async (name, options = {}) => call(CONTROL_CALLS.listRejectedMessages, options, named(name)),
+    warnings: async (name, options = {}) => call(CONTROL_CALLS.listMessageWarnings, options, named(name)),
   };
 }

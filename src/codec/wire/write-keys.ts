@@ -1,4 +1,11 @@
-import type { NewWriteKey, RejectedMessage, RejectionReason, WriteKey } from '../../core/write-keys.js';
+import type {
+  MessageNotice,
+  MessageWarning,
+  NewWriteKey,
+  RejectedMessage,
+  RejectionReason,
+  WriteKey,
+} from '../../core/write-keys.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { EMPTY } from './admin-requests.js';
@@ -51,12 +58,22 @@ export const listRejectedMessagesCodec = {
   response: coding(
     ringfold.v1.ListRejectedMessagesResponse,
     (messages: readonly RejectedMessage[]) => ({ messages: [...messages] }),
-    ({ messages }) =>
-      messages.map(({ atMs, reason, detail, excerpt }) => ({
-        atMs: atMs ?? 0,
-        reason: reason as RejectionReason,
-        detail: detail ?? '',
-        excerpt: excerpt ?? '',
-      })),
+    ({ messages }) => messages.map(noticeFromWire<RejectionReason>),
   ),
 };
+
+export const listMessageWarningsCodec = {
+  request: NAME,
+  response: coding(
+    ringfold.v1.ListMessageWarningsResponse,
+    (warnings: readonly MessageWarning[]) => ({ warnings: [...warnings] }),
+    ({ warnings }) => warnings.map(noticeFromWire<string>),
+  ),
+};
+
+function noticeFromWire<Reason extends string>(
+  notice: ringfold.v1.ListRejectedMessagesResponse.IMessage,
+): MessageNotice<Reason> {
+  const { atMs, reason, detail, excerpt } = notice;
+  return { atMs: atMs ?? 0, reason: reason as Reason, detail: detail ?? '', excerpt: excerpt ?? '' };
+}

@@ -21,10 +21,6 @@ export const TRACKING_LIMITS = {
    */
   aheadMsMax: 24 * 60 * 60_000,
   /**
-   * @limit tracking Recent events of a customer that tracking searches for an order. An older order is not recognised.
-   */
-  orderHistoryEventsMax: 5000,
-  /**
    * @limit tracking Time for which a node caches the customer of a `userId` and `anonymousId`. The node looks the
    * customer up again.
    */
@@ -43,10 +39,10 @@ export const TRACKING_LIMITS = {
   keysMax: 100,
   /** @limit tracking Time for which a node still accepts a revoked write key. Status 401. */
   keyAgeMsMax: 1000,
-  /** @limit tracking Rejected messages that a node keeps for each key. The oldest is dropped. */
-  rejectedMessagesMax: 50,
-  /** @limit tracking Time for which a node shows a rejected message. The message is dropped. */
-  rejectedMsMax: 60 * 60_000,
-  /** @limit tracking Length of the excerpt that a node keeps of a rejected message. The rest is dropped. */
+  /** @limit tracking Rejected messages that a node keeps for each key, and likewise warnings. The oldest is dropped. */
+  noticesMax: 50,
+  /** @limit tracking Time for which a node shows a rejected message or a warning. It is dropped. */
+  noticeMsMax: 60 * 60_000,
+  /** @limit tracking Length of the excerpt that a node keeps of a message with a rejection or warning. The rest is dropped. */
   excerptLengthMax: 2000,
 } as const;

@@ -8,14 +8,23 @@ import { untilDecided } from '../own-streams.js';
 import { anonymousAppendIds } from './device-history.js';
 import { type Envelope, readMessage } from './message.js';
 import { asRejection, MessageWriter, type Recipient, type WriterParts } from './message-writer.js';
+import { canKeepMessages } from './order-writer.js';
 import { PostponedMessages } from './postponed-messages.js';
 import type { RecentSenders } from './recent-senders.js';
 import { Rejection } from './rejections.js';
 import { LINEARIZABLE } from './streams.js';
 import { fromBrowser, fromServer, isActivity, senderOf, type TrackedMessage } from './tracked-message.js';
+import type { Warning } from './warnings.js';
 
 /** `suppressed`: the message belongs to a removed person. */
 export type Outcome = 'stored' | 'repeated' | 'suppressed' | Rejection;
+
+export interface GroupResult {
+  /** One for each message. */
+  readonly outcomes: readonly Outcome[];
+  /** Each with the index of its message. */
+  readonly warnings: readonly (readonly [number, Warning])[];
+}
 
 export interface GroupParts extends WriterParts {
   readonly senders: RecentSenders;
@@ -45,6 +54,7 @@ export class MessageGroup {
   readonly #writer: MessageWriter;
   readonly #guards: RemovalGuards;
   readonly #outcomes: Outcome[] = [];
+  readonly #warnings: [number, Warning][] = [];
   /** They wait for the sender's retry. */
   readonly #failed = new PostponedMessages();
   /** Their customer was removed, so they wait for the next round. */
@@ -61,10 +71,10 @@ export class MessageGroup {
     this.#guards = parts.people.newGuards();
   }
 
-  /** Returns an outcome for each message. @throws the first failure, after which the request must be sent again */
-  outcomes(): Outcome[] {
+  /** @throws the first failure, after which the request must be sent again */
+  result(): GroupResult {
     if (this.#failure !== undefined) throw this.#failure;
-    return this.#outcomes;
+    return { outcomes: this.#outcomes, warnings: this.#warnings };
   }
 
   /** @param firstIndex the place of the first message in the request */
@@ -99,12 +109,13 @@ export class MessageGroup {
   }
 
   #read(messages: readonly unknown[], firstIndex: number): Item[] {
-    const interpret = this.#isBrowser ? fromBrowser : fromServer;
+    const canKeep = canKeepMessages(this.#parts);
     const items: Item[] = [];
     for (const [at, sent] of messages.entries()) {
       const index = firstIndex + at;
       try {
-        const tracked = interpret(readMessage(sent, this.#envelope));
+        const message = readMessage(sent, this.#envelope);
+        const tracked = this.#isBrowser ? fromBrowser(message) : fromServer(message, canKeep);
         const sender = senderOf(tracked);
         const recipient = isActivity(tracked)
           ? this.#parts.senders.recipientOf(sender, tracked.earliestAtMs, this.#envelope.receivedAtMs)
@@ -131,9 +142,7 @@ export class MessageGroup {
     const identified = items.filter(({ recipient }) => recipient !== undefined);
     // A refund or a cancellation needs its order, which may go to another customer of the person.
     for (const isFollowUp of [false, true]) {
-      const some = identified.filter(
-        ({ tracked: { order } }) => (order !== undefined && order.action !== 'completed') === isFollowUp,
-      );
+      const some = identified.filter(({ tracked }) => followsOrders(tracked) === isFollowUp);
       await this.#forEach(
         groupBy(some, ({ recipient }) => recipient!.customerId),
         (own) => this.#write(own),
@@ -204,11 +213,12 @@ export class MessageGroup {
   async #writeOne(item: Item, recipient: Recipient): Promise<void> {
     const { tracked, index, isPresumed } = item;
     try {
-      const written = await this.#writer.write(recipient, tracked, isPresumed);
+      const { written, warnings } = await this.#writer.write(recipient, tracked, isPresumed);
       if (written === 'no-stream') return;
       if (typeof written === 'string') this.#outcomes[index] = written;
       else if (recipient.notRemovedAfter !== undefined) this.#outcomes[index] = 'stored';
       else this.#outcomes[index] = await this.#confirm(item, recipient, written.began);
+      for (const warning of warnings) this.#warnings.push([index, warning]);
     } catch (thrown) {
       if (this.#guards.record(recipient.customerId, thrown)) this.#overtaken.add(tracked);
       else this.#fail(item, thrown);
@@ -245,6 +255,11 @@ export class MessageGroup {
       this.#failed.add(tracked);
     }
   }
+}
+
+/** A message that is also activity keeps its place among the sender's activity. It can wait for its order in the ledger. */
+function followsOrders({ order }: TrackedMessage): boolean {
+  return order !== undefined && order.action !== 'completed' && !order.isAlsoActivity;
 }
 
 /** @param items have the same sender, and are all passive or all not */

@@ -1,4 +1,10 @@
-import type { CallContext, CustomerStore, ProposedEvent, StreamEvents } from '../../core/customer-store.js';
+import type {
+  AppendResult,
+  CallContext,
+  CustomerStore,
+  ProposedEvent,
+  StreamEvents,
+} from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
@@ -6,18 +12,17 @@ import { type RemovalGuarded, removalPositionOf } from '../../core/stream/remova
 import { type RejectionReason, TRACKING_SOURCE } from '../../core/write-keys.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import type { Digest } from '../../ports/digest.js';
-import type { NodePeople } from '../identity/node-people.js';
 import { ANY, STREAM_EXISTS } from '../own-streams.js';
-import { TRACKING_LIMITS } from './limits.js';
+import { CUSTOMER } from '../reports/sale-stream.js';
 import type { Message } from './message.js';
-import { OrderHistory } from './order-history.js';
 import type { OrderMessage } from './order-message.js';
+import { type OrderParts, writeOrder } from './order-writer.js';
 import { Rejection } from './rejections.js';
-import { currentState, LINEARIZABLE, untilUnchanged } from './streams.js';
+import { currentState, untilUnchanged } from './streams.js';
 import type { TrackedMessage } from './tracked-message.js';
 import { profileEvents, type ShopEvent, type Traits } from './traits.js';
-
-const CUSTOMER = 'customer';
+import { badProducts, ledgerWarning, onlyActivity, type Warning } from './warnings.js';
+import { wellFormedJson } from './well-formed-json.js';
 
 /** A retry of the message would fail in the same way. */
 const LASTING_FAILURES: ReadonlySet<ErrorCode> = new Set([
@@ -34,19 +39,23 @@ const LASTING_FAILURES: ReadonlySet<ErrorCode> = new Set([
 /** With `began`, the message was stored as the first event of these aggregates' streams. */
 export type Written = 'stored' | 'repeated' | 'no-stream' | { readonly began: readonly string[] };
 
+export interface Receipt {
+  readonly written: Written;
+  readonly warnings: readonly Warning[];
+}
+
 /** The customer that a message is stored under. */
 export interface Recipient extends RemovalGuarded {
   readonly customerId: string;
 }
 
-export interface WriterParts {
+export interface WriterParts extends OrderParts {
   /** Calls without checks of rights, which cannot change reserved aggregates. */
   readonly store: Pick<CustomerStore, 'append' | 'write' | 'get' | 'read' | 'remove'>;
-  readonly people: Pick<NodePeople, 'identify' | 'link' | 'person' | 'newGuards'>;
   readonly digest: Digest;
 }
 
-/** Stores the messages of one request. Each message is one atomic write, whose append id comes from its `messageId`. */
+/** Stores the messages of one request. The append id of each write comes from its `messageId`. */
 export class MessageWriter {
   readonly #parts: WriterParts;
   readonly #isBrowser: boolean;
@@ -62,32 +71,35 @@ export class MessageWriter {
    * @param needsStream only for plain activity
    * @throws Rejection, or a RingfoldError after which the message should be sent again
    */
-  async write(recipient: Recipient, tracked: TrackedMessage, needsStream: boolean): Promise<Written> {
-    const { customerId, notRemovedAfter } = recipient;
-    const { message, traits, order, previousId } = tracked;
+  async write(recipient: Recipient, tracked: TrackedMessage, needsStream: boolean): Promise<Receipt> {
+    const { message, traits, order, previousId, warning } = tracked;
+    if (order?.isAlsoActivity) return await this.#writeActivityAndOrder(recipient, message, order);
+    if (order !== undefined) return await this.#writeOrder(recipient, message, order);
+    if (previousId !== undefined) await this.#alias(recipient.customerId, message, previousId);
+    const written =
+      traits === undefined
+        ? await this.#writeActivity(recipient, message, needsStream)
+        : await untilUnchanged(() => this.#writeTraits(recipient, message, traits)).catch(asRepeat);
+    return { written, warnings: warning === undefined ? [] : [warning] };
+  }
+
+  async #writeActivity(
+    { customerId, notRemovedAfter }: Recipient,
+    message: Message,
+    needsStream: boolean,
+  ): Promise<Written> {
+    const request = {
+      customerId,
+      appendId: this.appendIdOf(message),
+      aggregateType: ACTIVITY,
+      expected: needsStream ? STREAM_EXISTS : ANY,
+      events: [this.#eventOf(message, { type: message.name, data: message.data })],
+      notRemovedAfter,
+    };
     try {
-      if (traits !== undefined)
-        return await untilUnchanged(() => this.#writeTraits(recipient, message, traits));
-      if (order !== undefined) return await untilUnchanged(() => this.#writeOrder(recipient, message, order));
-      if (previousId !== undefined) await this.#alias(customerId, message, previousId);
-      const events = [this.#eventOf(message, { type: message.name, data: message.data })];
-      const expected = needsStream ? STREAM_EXISTS : ANY;
-      const request = {
-        customerId,
-        appendId: this.appendIdOf(message),
-        aggregateType: ACTIVITY,
-        expected,
-        events,
-        notRemovedAfter,
-      };
-      const { repeated, beganStream } = await this.#parts.store.append(request, this.#context);
-      return repeated ? 'repeated' : beganStream ? { began: [ACTIVITY] } : 'stored';
+      return writtenBy(await this.#parts.store.append(request, this.#context), ACTIVITY);
     } catch (thrown) {
-      const { code } = Object(thrown);
-      // A retry has another `sentAt`, and so another time.
-      if (code === 'APPEND_ID_REUSED') return 'repeated';
-      if (code === 'REVISION_CONFLICT' && needsStream) return 'no-stream';
-      throw asRejection(thrown, 'refused-by-model');
+      return needsStream && Object(thrown).code === 'REVISION_CONFLICT' ? 'no-stream' : asRepeat(thrown);
     }
   }
 
@@ -103,33 +115,38 @@ export class MessageWriter {
     ]);
   }
 
-  async #writeOrder(recipient: Recipient, message: Message, order: OrderMessage): Promise<Written> {
-    const { customerId } = recipient;
-    const { expected } = await this.#customer(customerId);
-    const { customers } = await this.#parts.people.person(
-      { who: customerId, aggregateType: CUSTOMER },
-      this.#context,
-    );
-    const history = new OrderHistory(order, customerId);
-    const members = new Set([customerId, ...customers.map((customer) => customer.customerId)]);
-    await Promise.all([...members].map((member) => this.#readOrders(member, history)));
-    const event = history.eventOf(message.occurredAtMs);
-    if (event === undefined) return 'repeated';
-    // The event holds the products of an order, and the metadata keeps what it has no field for.
-    const properties =
-      order.action === 'completed' ? { ...order.properties, products: undefined } : order.properties;
-    const events = [this.#eventOf(message, { ...event, metadata: { ...event.metadata, properties } })];
-    return await this.#writeStreams(recipient, message, [{ aggregateType: CUSTOMER, expected, events }]);
+  async #writeOrder(recipient: Recipient, message: Message, order: OrderMessage): Promise<Receipt> {
+    const { messageId } = message;
+    const scope = order.isAlsoActivity ? 'order' : 'server';
+    const appendId = messageId === undefined ? undefined : this.#hashedId(scope, messageId);
+    try {
+      const outcome = await writeOrder(
+        this.#parts,
+        { ...recipient, appendId, message, order },
+        this.#context,
+      );
+      const warnings = outcome.warnings.map(ledgerWarning);
+      if (order.productsFault !== undefined) warnings.push(badProducts(order.productsFault));
+      return { written: writtenBy(outcome.appended, CUSTOMER), warnings };
+    } catch (thrown) {
+      return { written: asRepeat(thrown), warnings: [] };
+    }
   }
 
-  async #readOrders(customerId: string, history: OrderHistory): Promise<void> {
-    const range = { direction: 'backwards', limit: TRACKING_LIMITS.orderHistoryEventsMax } as const;
-    const request = { customerId, aggregateType: CUSTOMER, ...range, ...LINEARIZABLE };
+  /** A linked customer may have the order, so these are two appends. A retry completes them. */
+  async #writeActivityAndOrder(
+    recipient: Recipient,
+    message: Message,
+    order: OrderMessage,
+  ): Promise<Receipt> {
+    const data = JSON.parse(wellFormedJson(message.data));
+    const written = await this.#writeActivity(recipient, { ...message, data }, false);
     try {
-      for await (const { events } of this.#parts.store.read(request, this.#context))
-        for (const event of events) history.add(event);
+      const receipt = await this.#writeOrder(recipient, message, order);
+      return written === 'repeated' ? receipt : { ...receipt, written };
     } catch (thrown) {
-      if (RingfoldError.from(thrown).code !== 'CUSTOMER_REMOVED') throw thrown;
+      if (!(thrown instanceof Rejection)) throw thrown;
+      return { written, warnings: [onlyActivity(thrown.detail)] };
     }
   }
 
@@ -183,15 +200,12 @@ export class MessageWriter {
     return result.repeated ? 'repeated' : began.length > 0 ? { began } : 'stored';
   }
 
-  #eventOf(
-    { messageId, context, occurredAtMs }: Message,
-    { type, data, metadata }: ShopEvent,
-  ): ProposedEvent {
+  #eventOf({ messageId, context, occurredAtMs }: Message, { type, data }: ShopEvent): ProposedEvent {
     const browser = this.#isBrowser || undefined;
     return {
       type,
       data: utf8Bytes(JSON.stringify(data)),
-      metadata: metadataBytes({ source: TRACKING_SOURCE, browser, messageId, context, ...metadata }),
+      metadata: utf8Bytes(wellFormedJson({ source: TRACKING_SOURCE, browser, messageId, context })),
       occurredAtMs,
     };
   }
@@ -199,8 +213,12 @@ export class MessageWriter {
   /** Browsers have ids of their own, so that a public key cannot use up the id of a server's message. */
   appendIdOf({ messageId }: Message): Uint8Array {
     if (messageId === undefined) return NO_BYTES;
-    const sender = this.#isBrowser ? 'browser' : 'server';
-    const uuid = this.#parts.digest(utf8Bytes(`ringfold tracking\0${sender}\0${messageId}`));
+    return this.#hashedId(this.#isBrowser ? 'browser' : 'server', messageId);
+  }
+
+  /** @param scope `order` is for the second append of a message that is also activity */
+  #hashedId(scope: 'browser' | 'server' | 'order', messageId: string): Uint8Array {
+    const uuid = this.#parts.digest(utf8Bytes(`ringfold tracking\0${scope}\0${messageId}`));
     // Version 5 stands for a name's hash. Version 7 would be read as a time, and version 8 as the id of an import.
     uuid[6] = (uuid[6]! & 0x0f) | 0x50;
     uuid[8] = (uuid[8]! & 0x3f) | 0x80;
@@ -208,15 +226,16 @@ export class MessageWriter {
   }
 }
 
-/** `JSON.stringify` escapes a surrogate only if it is half a pair. */
-const ESCAPE = /\\(?:\\|ud[89a-f][0-9a-f]{2})/g;
+function writtenBy(appended: AppendResult | undefined, aggregateType: string): Written {
+  if (appended === undefined || appended.repeated) return 'repeated';
+  return appended.beganStream ? { began: [aggregateType] } : 'stored';
+}
 
-/** Libraries truncate a page's title, also in the middle of an emoji. The store would refuse the whole event for that. */
-function metadataBytes(value: unknown): Uint8Array {
-  const text = JSON.stringify(value);
-  return utf8Bytes(
-    text.includes('\\ud') ? text.replace(ESCAPE, (found) => (found.length > 2 ? '\ufffd' : found)) : text,
-  );
+/** Returns the result of a write that has failed only because its append id is stored. @throws any other failure */
+function asRepeat(thrown: unknown): 'repeated' {
+  // A retry has another `sentAt`, and so another time.
+  if (Object(thrown).code === 'APPEND_ID_REUSED') return 'repeated';
+  throw asRejection(thrown, 'refused-by-model');
 }
 
 /** Returns any other failure unchanged. */

@@ -1,89 +1,103 @@
 /** Reads the order events of Segment's e-commerce specification. */
-import { ITEM_NAME_LENGTH_MAX, type Money, type OrderItem } from '../../core/shop/customer-events.js';
+import { customerEvents } from '../../core/shop/customer-events.js';
+import { moneyOfMajor } from '../../core/shop/sales/order-value.js';
 import { decimalsOf } from '../../lib/money.js';
-import { shorten } from '../../lib/shorten.js';
-import { type Fields, idIn, invalidMessage, isFields } from './message.js';
+import { decimalOf } from './decimals.js';
+import { type Fields, idIn, invalidMessage } from './message.js';
+import { itemCountOf, majorOf, type Products, readProducts } from './products.js';
+import { Rejection } from './rejections.js';
 import { textOf } from './traits.js';
 
-export type OrderAction = 'completed' | 'refunded' | 'cancelled';
+export type OrderAction = 'completed' | 'updated' | 'refunded' | 'cancelled';
 
-export interface OrderMessage {
+export interface OrderName {
   readonly action: OrderAction;
+  /** Earlier releases store an event of this name as activity, and programs may read it there. */
+  readonly isAlsoActivity: boolean;
+}
+
+export interface OrderMessage extends OrderName, Products {
   readonly orderId: string;
-  readonly properties: Fields;
+  /** The amount in the major unit. Only a refund or a cancellation may lack it. */
+  readonly major: number | undefined;
+  readonly currency: string;
+  /** False if `currency` is only the default. */
+  readonly isCurrencyGiven: boolean;
 }
 
-/** The amounts of an order message. */
-export interface OrderAmounts {
-  /** Undefined if the message has neither an amount nor the prices of all its products. */
-  readonly total: Money | undefined;
-  readonly itemCount: number;
-  readonly items: readonly OrderItem[];
-}
-
-const ORDER_EVENT = /^order[ _-]?(completed|refunded|cancell?ed)$/i;
-const DECIMAL = /^-?\d{1,15}(\.\d{1,20})?$/;
+const ORDER_EVENT = /^order[ _-]?(completed|updated|refunded|cancell?ed)$/i;
+/** The first version of the specification has the verb first. */
+const VERB_FIRST = /^(completed|updated|refunded|cancell?ed)[ _-]?order$/i;
 /** The specification's default. */
 const CURRENCY_DEFAULT = 'USD';
-const SKU_LENGTH_MAX = 256;
-/** The price of a unit may be a fraction of the minor unit. */
-const PRICE_FRACTIONS = 10_000;
 
-/** Returns undefined for any other event. @throws Rejection */
-export function readOrder(event: string, properties: Fields): OrderMessage | undefined {
-  const word = ORDER_EVENT.exec(event)?.[1]?.toLowerCase();
-  if (word === undefined) return undefined;
+/** Returns undefined for any other event. */
+export function orderNameOf(event: string): OrderName | undefined {
+  const verbFirst = VERB_FIRST.exec(event);
+  const verb = (verbFirst ?? ORDER_EVENT.exec(event))?.[1]?.toLowerCase();
+  if (verb === undefined) return undefined;
+  const action = verb === 'canceled' ? 'cancelled' : (verb as OrderAction);
+  return { action, isAlsoActivity: verbFirst !== null || action === 'updated' };
+}
+
+/** It runs before `identify`, so that a bad order creates no customer. @throws Rejection */
+export function readOrder(name: OrderName, properties: Fields): OrderMessage {
+  const { action } = name;
   const orderId = (idIn(properties, 'order_id') ?? idIn(properties, 'orderId'))?.trim();
   if (!orderId) throw invalidMessage('properties.order_id is missing');
-  const order = { action: word === 'canceled' ? 'cancelled' : (word as OrderAction), orderId, properties };
-  // This check comes before `identify`, so that a bad order creates no customer.
-  if (amountsOf(order).total === undefined && order.action === 'completed')
-    throw invalidMessage('properties.total is missing');
-  return order;
-}
-
-/** @param orderCurrency applies if the message names none. @throws Rejection */
-export function amountsOf({ properties }: OrderMessage, orderCurrency = CURRENCY_DEFAULT): OrderAmounts {
-  const currency = textOf(properties.currency)?.toUpperCase() ?? orderCurrency;
-  const decimals = decimalsOf(currency);
-  if (decimals === undefined)
+  const given = textOf(properties.currency)?.toUpperCase();
+  const currency = given ?? CURRENCY_DEFAULT;
+  if (decimalsOf(currency) === undefined)
     throw invalidMessage('properties.currency must be an ISO 4217 code, such as EUR');
-  const products = properties.products ?? [];
-  if (!Array.isArray(products) || !products.every(isFields))
-    throw invalidMessage('properties.products must be a list of objects');
-  const items = products.map((product) => itemOf(product, currency, decimals));
+  const listed = readProducts(properties.products, currency);
+  // An update may list only the products that have changed.
+  const major =
+    totalIn(properties) ??
+    sumOfParts(properties) ??
+    (action === 'updated' ? undefined : sumOfProducts(listed));
+  if (major === undefined) checkWithoutAmount(action, listed);
+  else if (action === 'completed' || action === 'updated') checkSums(major, currency, listed);
+  return { ...name, ...listed, orderId, major, currency, isCurrencyGiven: given !== undefined };
+}
+
+/** The model may see only a difference, or see the sums only when the order arrives, and would then refuse that order. */
+function checkSums(major: number, currency: string, { products }: Products): void {
+  const { total, itemCount } = customerEvents.orderPlaced.shape;
+  if (!total.safeParse(moneyOfMajor(major, currency)).success)
+    throw new Rejection('refused-by-model', 'properties.total is negative or too large');
+  if (!itemCount.safeParse(itemCountOf(products)).success)
+    throw new Rejection('refused-by-model', 'the sum of properties.products[].quantity is too large');
+}
+
+function checkWithoutAmount(action: OrderAction, { products, productsFault }: Products): void {
+  if (action === 'cancelled') return;
+  if (productsFault !== undefined) throw invalidMessage(`properties.total is missing, and ${productsFault}`);
+  if (action !== 'refunded') throw invalidMessage('properties.total is missing');
+  if (products.some(({ ids, priceMajor }) => ids.length === 0 && priceMajor === undefined))
+    throw priceUnknown();
+}
+
+export function priceUnknown(): Rejection {
+  return invalidMessage(
+    'a refund of some products needs properties.total, or the price of each product in the message or in its order',
+  );
+}
+
+function totalIn(properties: Fields): number | undefined {
   const field = ['total', 'revenue', 'value', 'amount'].find((name) => properties[name] != null);
-  const minor = field === undefined ? sumOf(items) : shifted(properties[field], decimals, field);
-  return {
-    total: minor === undefined ? undefined : { amountMinor: Math.round(minor), currency },
-    itemCount: Math.max(1, Math.ceil(items.reduce((sum, { quantity }) => sum + quantity, 0))),
-    items,
-  };
+  if (field === undefined) return undefined;
+  const major = decimalOf(properties[field]);
+  if (major === undefined) throw invalidMessage(`properties.${field} must be a number, such as 19.99`);
+  return major;
 }
 
-function itemOf(product: Fields, currency: string, decimals: number): OrderItem {
-  const sku = textOf(product.sku) ?? textOf(product.product_id);
-  const name = textOf(product.name);
-  const price = textOf(product.price) && shifted(product.price, decimals, 'products[].price');
-  return {
-    ...(sku && { sku: shorten(sku, SKU_LENGTH_MAX) }),
-    ...(name && { name: shorten(name, ITEM_NAME_LENGTH_MAX) }),
-    quantity: shifted(product.quantity ?? 1, 0, 'products[].quantity'),
-    ...(typeof price === 'number' && {
-      price: { amountMinor: Math.round(price * PRICE_FRACTIONS) / PRICE_FRACTIONS, currency },
-    }),
-  };
+/** In the specification, the subtotal is after discounts. Some shops send a carrier or an address as `shipping`. */
+function sumOfParts({ subtotal, shipping, tax }: Fields): number | undefined {
+  const major = decimalOf(subtotal);
+  return major === undefined ? undefined : major + (decimalOf(shipping) ?? 0) + (decimalOf(tax) ?? 0);
 }
 
-function sumOf(items: readonly OrderItem[]): number | undefined {
-  if (items.length === 0 || items.some(({ price }) => price === undefined)) return undefined;
-  return items.reduce((sum, { price, quantity }) => sum + price!.amountMinor * quantity, 0);
-}
-
-/** Moves the decimal point in the text, because 1.005 × 100 is below 100.5 in floating point. */
-function shifted(value: unknown, decimals: number, field: string): number {
-  const text = typeof value === 'number' ? value.toFixed(8) : textOf(value);
-  if (text === undefined || !DECIMAL.test(text))
-    throw invalidMessage(`properties.${field} must be a number, such as 19.99`);
-  return Number(`${text}e${decimals}`);
+function sumOfProducts({ products, productsFault }: Products): number | undefined {
+  const isPriced = products.length > 0 && products.every(({ priceMajor }) => priceMajor !== undefined);
+  return isPriced && productsFault === undefined ? majorOf(products) : undefined;
 }

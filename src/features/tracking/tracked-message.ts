@@ -1,8 +1,10 @@
 import type { Identifier } from '../../core/people.js';
 import { CUSTOMER_ID, isJunk } from '../identity/identifiers.js';
 import type { Message } from './message.js';
-import { type OrderMessage, readOrder } from './order-message.js';
+import { type OrderMessage, orderNameOf, readOrder } from './order-message.js';
+import { Rejection } from './rejections.js';
 import { readTraits, type Traits } from './traits.js';
+import { onlyActivity, type Warning } from './warnings.js';
 
 /** A message, and what its key allows it to mean. */
 export interface TrackedMessage {
@@ -14,6 +16,8 @@ export interface TrackedMessage {
   readonly earliestAtMs: number;
   readonly traits?: Traits;
   readonly order?: OrderMessage;
+  /** Why a message about an order is only activity. */
+  readonly warning?: Warning;
   /** A customer id or an anonymous id, which belongs to the same person. */
   readonly previousId?: string;
 }
@@ -24,9 +28,9 @@ export function fromBrowser(message: Message): TrackedMessage {
   return { message, identifiers, isPassive: true, earliestAtMs: message.occurredAtMs };
 }
 
-/** @throws Rejection */
-export function fromServer(message: Message): TrackedMessage {
-  const { type, name, data } = message;
+/** @param canKeepMessages whether a message can wait for its order. @throws Rejection */
+export function fromServer(message: Message, canKeepMessages: boolean): TrackedMessage {
+  const { type, data } = message;
   const identifiers = deviceOf(message.anonymousId);
   // A request that is sent again unchanged looks like one from a slow clock, and its corrected time is too late.
   const earliestAtMs = Math.min(message.occurredAtMs, message.statedAtMs ?? message.occurredAtMs);
@@ -39,7 +43,7 @@ export function fromServer(message: Message): TrackedMessage {
     if (phone !== undefined) identifiers.push({ kind: 'phone', value: phone });
     return { message, identifiers, isPassive: isUndated, earliestAtMs, traits };
   }
-  const order = type === 'track' ? readOrder(name, data) : undefined;
+  const { order, warning } = orderIn(message, canKeepMessages);
   // `link` has no guard against placeholders, so a customer named `guest` would join everybody.
   const isNobody = isJunk({ kind: CUSTOMER_ID, value: message.previousId ?? '' });
   const previousId = isNobody ? undefined : message.previousId;
@@ -49,8 +53,24 @@ export function fromServer(message: Message): TrackedMessage {
     isPassive: isUndated || order?.action !== 'completed',
     earliestAtMs,
     order,
+    warning,
     previousId,
   };
+}
+
+function orderIn(message: Message, canKeepMessages: boolean): Pick<TrackedMessage, 'order' | 'warning'> {
+  const name = message.type === 'track' ? orderNameOf(message.name) : undefined;
+  if (name === undefined) return {};
+  if (name.isAlsoActivity && !canKeepMessages)
+    return {
+      warning: onlyActivity('run `ringfold upgrade`, or add the event order-reported to your own model'),
+    };
+  try {
+    return { order: readOrder(name, message.data) };
+  } catch (thrown) {
+    if (name.isAlsoActivity && thrown instanceof Rejection) return { warning: onlyActivity(thrown.detail) };
+    throw thrown;
+  }
 }
 
 /** Whether the message only adds an event to `activity`. */

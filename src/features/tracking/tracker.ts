@@ -6,7 +6,7 @@ import type { Metrics } from '../../ports/metrics.js';
 import { KeyRates } from './key-rates.js';
 import { TRACKING_LIMITS } from './limits.js';
 import { type Envelope, type Fields, isFields, type MessageType } from './message.js';
-import { type GroupParts, MessageGroup, type Outcome } from './message-group.js';
+import { type GroupParts, type GroupResult, MessageGroup } from './message-group.js';
 import { skewOf } from './message-time.js';
 import type { WriterParts } from './message-writer.js';
 import { RecentSenders } from './recent-senders.js';
@@ -57,19 +57,22 @@ export class Tracker {
     const context = type === undefined ? sharedContextOf(body, messages.length) : undefined;
     const storing = this.#storeAll(key, messages, { type, context, receivedAtMs, skewMs });
     // The store checks a deadline only between its steps, and a step can wait for an election.
-    const outcomes = await within(clock, TRACKING_LIMITS.storingMsMax, storing);
-    if (outcomes === undefined) throw tooSlow();
+    const result = await within(clock, TRACKING_LIMITS.storingMsMax, storing);
+    if (result === undefined) throw tooSlow();
     const rejections = new Map<number, Rejection>();
-    for (const [index, outcome] of outcomes.entries()) {
+    for (const [index, outcome] of result.outcomes.entries()) {
       this.meters.countMessage(outcome);
       if (outcome instanceof Rejection) rejections.set(index, outcome);
     }
-    for (const [index, rejection] of [...rejections].slice(-TRACKING_LIMITS.rejectedMessagesMax))
+    for (const [index, rejection] of [...rejections].slice(-TRACKING_LIMITS.noticesMax))
       keys.rejected.add(key.digest, rejection, messages[index]);
+    for (const [, warning] of result.warnings) this.meters.countWarning(warning);
+    for (const [index, warning] of result.warnings.slice(-TRACKING_LIMITS.noticesMax))
+      keys.warnings.add(key.digest, warning, messages[index]);
     return rejections;
   }
 
-  async #storeAll(key: StoredKey, messages: readonly unknown[], envelope: Envelope): Promise<Outcome[]> {
+  async #storeAll(key: StoredKey, messages: readonly unknown[], envelope: Envelope): Promise<GroupResult> {
     const deadlineMs = this.#parts.clock.monotonicMs() + TRACKING_LIMITS.storingMsMax;
     const context = { principal: `write-key:${key.name}`, deadlineMs };
     const group = new MessageGroup(this.#parts, key.isBrowser, envelope, context);
@@ -79,7 +82,7 @@ export class Tracker {
       await group.store(batch, storedCount);
       storedCount += batch.length;
     }
-    return group.outcomes();
+    return group.result();
   }
 }
 

@@ -3,6 +3,7 @@ import type { Counter, Metrics } from '../../ports/metrics.js';
 import { NODE_METRICS } from '../../ports/node-metrics.js';
 import type { Outcome } from './message-group.js';
 import { Rejection } from './rejections.js';
+import { USUAL_WARNINGS, type Warning } from './warnings.js';
 
 const RESULTS = ['stored', 'repeated', 'suppressed', ...REJECTION_REASONS];
 /** These series begin at 0, so that an alert sees their first increase. */
@@ -19,10 +20,15 @@ export class TrackingMeters {
     for (const result of RESULTS)
       this.#byResult.set(result, metrics.counter(NODE_METRICS.trackedMessages, { result }));
     for (const status of USUAL_STATUSES) this.#counterOf(status);
+    for (const reason of USUAL_WARNINGS) metrics.counter(NODE_METRICS.trackingWarnings, { reason });
   }
 
   countMessage(outcome: Outcome): void {
     this.#byResult.get(outcome instanceof Rejection ? outcome.reason : outcome)!.add(1);
+  }
+
+  countWarning({ reason }: Warning): void {
+    this.#metrics.counter(NODE_METRICS.trackingWarnings, { reason }).add(1);
   }
 
   countRequest(status: number): void {

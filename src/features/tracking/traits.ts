@@ -13,7 +13,6 @@ export interface Traits {
 export interface ShopEvent {
   readonly type: string;
   readonly data: object;
-  readonly metadata?: Fields;
 }
 
 const { shape } = customerEvents.registered;

@@ -2,8 +2,11 @@ import type { CallContext, CustomerStore, ExpectedRevision } from '../../core/cu
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import {
+  type MessageNotice,
+  type MessageWarning,
   type NewWriteKey,
   type RejectedMessage,
+  type RejectionReason,
   WRITE_KEYS_STREAM,
   type WriteKey,
   type WriteKeyAdmin,
@@ -16,7 +19,7 @@ import type { Digest } from '../../ports/digest.js';
 import type { NodePeople } from '../identity/node-people.js';
 import { InnerContext, type ReadCopies, type Revised } from '../own-streams.js';
 import { TRACKING_LIMITS } from './limits.js';
-import { RejectedMessages } from './rejections.js';
+import { RecentNotices } from './recent-notices.js';
 import { currentState, untilUnchanged } from './streams.js';
 import { type StoredKey, type WriteKeysState, writeKeysAggregate } from './write-keys-aggregate.js';
 
@@ -35,7 +38,8 @@ export interface WriteKeysOptions {
 
 /** The write keys of the cluster, and this node's copy of them. */
 export class WriteKeys implements WriteKeyAdmin {
-  readonly rejected: RejectedMessages;
+  readonly rejected: RecentNotices<RejectionReason>;
+  readonly warnings: RecentNotices<string>;
   readonly #options: WriteKeysOptions;
   #byDigest = new Map<string, StoredKey>();
   /** The revision of `#byDigest`. */
@@ -49,7 +53,8 @@ export class WriteKeys implements WriteKeyAdmin {
 
   constructor(options: WriteKeysOptions) {
     this.#options = options;
-    this.rejected = new RejectedMessages(options.clock);
+    this.rejected = new RecentNotices(options.clock);
+    this.warnings = new RecentNotices(options.clock);
   }
 
   /** Returns undefined for a key that is wrong or revoked. @throws if the keys cannot be read */
@@ -101,15 +106,27 @@ export class WriteKeys implements WriteKeyAdmin {
     });
   }
 
-  async listRejectedMessages(
+  listRejectedMessages(
     { name }: { name: string },
     context: CallContext,
   ): Promise<readonly RejectedMessage[]> {
+    return this.#noticesOf(name, this.rejected, context);
+  }
+
+  listMessageWarnings({ name }: { name: string }, context: CallContext): Promise<readonly MessageWarning[]> {
+    return this.#noticesOf(name, this.warnings, context);
+  }
+
+  async #noticesOf<Reason extends string>(
+    name: string,
+    notices: RecentNotices<Reason>,
+    context: CallContext,
+  ): Promise<MessageNotice<Reason>[]> {
     await this.#refresh();
     const key = [...this.#byDigest.values()].find((one) => one.name === name);
     if (key === undefined)
       throw this.#isConfirmed ? invalid(`there is no write key '${shorten(name, 64)}'`) : unreadable();
-    return await this.rejected.of(key.digest, (one) => this.#options.people.wasRemoved(one, context));
+    return await notices.of(key.digest, (one) => this.#options.people.wasRemoved(one, context));
   }
 
   /** Waits for a read that begins after this call. Callers share reads, so a flood of wrong keys causes one at a time. */
@@ -129,6 +146,7 @@ export class WriteKeys implements WriteKeyAdmin {
       }
       this.#readAtMs = this.#isConfirmed ? atMs : clock.monotonicMs();
       this.rejected.prune(this.#byDigest);
+      this.warnings.prune(this.#byDigest);
     });
     this.#nextRead = next;
     this.#lastRead = next.catch(() => undefined);

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Calls } from '../../api/calls.js';
-import { REJECTION_REASONS, type WriteKey } from '../../core/write-keys.js';
+import { type MessageNotice, REJECTION_REASONS, type WriteKey } from '../../core/write-keys.js';
 import { newWriteKey } from '../../lib/write-key-text.js';
 import { type Operation, operation } from './operation.js';
 import { HttpRefusal } from './problem.js';
@@ -38,6 +38,11 @@ const Rejected = named(
   }),
 );
 const RejectedList = named('RejectedMessageList', z.object({ messages: z.array(Rejected) }));
+const Warning = named(
+  'MessageWarning',
+  z.object({ ...Rejected.shape, reason: z.string().describe('Such as `order-unknown`.') }),
+);
+const WarningList = named('MessageWarningList', z.object({ warnings: z.array(Warning) }));
 
 /** Served on the control plane's port only. */
 export function writeKeyOperations(calls: Calls): Operation[] {
@@ -89,12 +94,27 @@ export function writeKeyOperations(calls: Calls): Operation[] {
       answer: RejectedList,
       async run({ name }, { context }) {
         const messages = await calls.listRejectedMessages({ name }, context);
-        return {
-          messages: messages.map(({ atMs, ...rest }) => ({ at: new Date(atMs).toISOString(), ...rest })),
-        };
+        return { messages: messages.map(noticeJson) };
+      },
+    }),
+    operation({
+      id: 'listMessageWarnings',
+      method: 'GET',
+      path: `${PATH}/{name}/warnings`,
+      summary: "List this node's latest warnings about a write key's accepted messages",
+      rights: RIGHTS,
+      parameters: { name },
+      answer: WarningList,
+      async run({ name }, { context }) {
+        const warnings = await calls.listMessageWarnings({ name }, context);
+        return { warnings: warnings.map(noticeJson) };
       },
     }),
   ];
+}
+
+function noticeJson<Reason extends string>({ atMs, ...rest }: MessageNotice<Reason>) {
+  return { at: new Date(atMs).toISOString(), ...rest };
 }
 
 function keyJson({ name, isBrowser, key, rate, createdAtMs }: WriteKey): z.output<typeof Key> {

@@ -168,6 +168,17 @@ describe('write keys', () => {
     expect((await fetch(`${keys}/web`, { method: 'DELETE' })).status).toBe(404);
   });
 
+  it('have warnings, apart from their rejections', async () => {
+    const { key } = await shop.admin.writeKeys.create('till');
+    const refund = { userId: 'early', event: 'Order Refunded', properties: { order_id: 'late' } };
+    expect((await shop.post('track', refund, key)).body).toEqual({ success: true });
+    expect((await command('warnings', 'till')).stdout).toMatch(/order-unknown: .*\n.*"order_id":"late"/);
+    expect((await command('rejected', 'till')).stdout).toBe('');
+    const answer = await fetch(`${shop.node.controlHttpUrl}/v1/cluster/write-keys/till/warnings`);
+    expect(await answer.json()).toMatchObject({ warnings: [{ reason: 'order-unknown' }] });
+    await shop.admin.writeKeys.revoke('till');
+  });
+
   it('are part of a backup', async () => {
     const directory = join(await temporaryDirectory(), 'backup');
     const at = ({ address, controlAddress }: RunningNode) => ({

@@ -46,9 +46,12 @@ async function openTracker(isBrowser = false) {
 it.each([
   [order('Completed', { total: 1 }), 'order_id is missing'],
   [order('Completed', { order_id: 'B' }), 'total is missing'],
-  [order('Completed', { order_id: 'B', total: 1, products: 'hat' }), 'must be a list of objects'],
-  [order('Completed', { order_id: 'B', total: 1, products: [null] }), 'must be a list of objects'],
-  [order('Cancelled', { order_id: 'B' }), 'has no order with that order_id'],
+  [order('Completed', { order_id: 'B', products: 'hat' }), 'must be a list of objects'],
+  [order('Refunded', { order_id: 'A', products: [null] }), 'must be a list of objects'],
+  [
+    order('Completed', { order_id: 'B', products: [{ price: 1 }, { price: '1,5' }] }),
+    'price must be a number',
+  ],
   [order('Refunded', { order_id: 'A', products: [{ sku: 'hat' }] }), 'a refund of some products needs'],
   [{ ...PAGE, timestamp: 1_700_000_000 }, 'timestamp must be'],
 ])('rejects message %#, and stores nothing of it', async (message, reason) => {

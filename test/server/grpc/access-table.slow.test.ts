@@ -223,6 +223,11 @@ const CONTROL: Record<keyof typeof CONTROL_CALLS, Row<AdminClient>> = {
     (admin) => admin.writeKeys.rejected('x'),
     'GET /v1/cluster/write-keys/{name}/rejected',
   ],
+  listMessageWarnings: [
+    ['ops'],
+    (admin) => admin.writeKeys.warnings('x'),
+    'GET /v1/cluster/write-keys/{name}/warnings',
+  ],
 };
 
 const PARAMETERS: Record<string, string> = {

@@ -278,11 +278,12 @@ async function callRealNode(): Promise<string[]> {
   await service.unary('CreateWriteKey', { name, key: `rf_server_${'A'.repeat(43)}` });
   expect((await service.unary('ListWriteKeys', {})).keys).toMatchObject([{ name }]);
   await service.unary('ListRejectedMessages', { name });
+  await service.unary('ListMessageWarnings', { name });
   expect(await service.unary('RevokeWriteKey', { name })).toMatchObject({ is_changed: true });
   service.close();
   return [
     ...['beginBackup', 'keepBackup', 'readBackup', 'endBackup'],
-    ...['createWriteKey', 'listWriteKeys', 'listRejectedMessages', 'revokeWriteKey'],
+    ...['createWriteKey', 'listWriteKeys', 'listRejectedMessages', 'listMessageWarnings', 'revokeWriteKey'],
   ];
 }
 

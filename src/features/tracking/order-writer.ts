@@ -1,0 +1,69 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { canStore } from '../../core/shop/event-levels.js';
+import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
+import { NOTE_EVENT, type Report } from '../../core/shop/sales/report.js';
+import { TRACKING_SOURCE } from '../../core/write-keys.js';
+import { uuidText } from '../../lib/uuid.js';
+import type { SalesParts } from '../reports/parts.js';
+import { CUSTOMER } from '../reports/sale-stream.js';
+import type { SaleOutcome, SaleRequest } from '../reports/sale-write.js';
+import type { SaleWriter } from '../reports/sale-writer.js';
+import { invalidMessage, type Message } from './message.js';
+import { type OrderMessage, priceUnknown } from './order-message.js';
+import { statementOf } from './order-statement.js';
+import { Rejection } from './rejections.js';
+import { wellFormedJson } from './well-formed-json.js';
+
+export interface OrderParts extends Pick<SalesParts, 'people' | 'catalog'> {
+  readonly sales: SaleWriter;
+}
+
+/** Whether a message can be kept until its order arrives. */
+export function canKeepMessages({ people, catalog: { featureLevel } }: OrderParts): boolean {
+  const customer = people.parts.model.aggregates.find(({ type }) => type === CUSTOMER);
+  return (
+    featureLevel >= FEATURE_LEVELS.ledger &&
+    customer !== undefined &&
+    canStore(customer, featureLevel, NOTE_EVENT)
+  );
+}
+
+export interface OrderRequest extends Omit<SaleRequest, 'report'> {
+  readonly message: Message;
+  readonly order: OrderMessage;
+}
+
+/** Gives an order message to the ledger. @throws Rejection, and as `SaleWriter.write` */
+export async function writeOrder(
+  parts: OrderParts,
+  { message, order, appendId = parts.people.parts.random.uuid(), ...recipient }: OrderRequest,
+  context: CallContext,
+): Promise<Pick<SaleOutcome, 'appended' | 'warnings'>> {
+  const { messageId, occurredAtMs } = message;
+  const statement = statementOf(order, message.data, canKeepMessages(parts));
+  if (statement === undefined) return { appended: undefined, warnings: [] };
+  const metadata = JSON.parse(
+    wellFormedJson({ source: TRACKING_SOURCE, messageId, context: message.context, ...statement.metadata }),
+  );
+  const line = { ...statement, id: uuidText(appendId), metadata, occurredAtMs };
+  const report: Report = {
+    entrance: 'tracking',
+    source: TRACKING_SOURCE,
+    asOfMs: occurredAtMs,
+    lines: [line],
+  };
+  const outcome = await parts.sales.write({ ...recipient, appendId, report }, context);
+  if (outcome.refusal !== undefined) throw rejectionOf(outcome.refusal);
+  return outcome;
+}
+
+function rejectionOf(refusal: Refusal): Rejection {
+  if (refusal.reason === 'price-unknown') return priceUnknown();
+  if (refusal.reason !== 'unsupported') return invalidMessage(refusalText(refusal));
+  if (refusal.event.type !== NOTE_EVENT) return new Rejection('refused-by-model', refusalText(refusal));
+  return new Rejection(
+    'unknown-order',
+    'this person has no order with that order_id; send the order first, or add properties.total',
+  );
+}
