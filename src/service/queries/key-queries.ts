@@ -180,6 +180,7 @@ export class KeyQueries implements CustomerQueries {
       try {
         const selected = definition.kind === 'index' ? definition.select(keys) : selectKeys(keys);
         const hasLists =
+          mayHaveLists(definition) &&
           areListItems(keys) &&
           (this.listKeyed.get(definition) ?? (await this.hasListKeys(definition, patienceMs, context)));
         const range = hasLists ? withFirstItem(selected) : selected;
@@ -345,6 +346,11 @@ function unknownElsewhere({ kind, name, version }: Derived, error: RingfoldError
 /** One of the two nodes has not heard of a split yet. */
 function dividedOtherwise(partition: number): RingfoldError {
   return new RingfoldError('UNAVAILABLE', `partition ${partition} is being split; try again`);
+}
+
+/** The built-in customer's indexes have texts. While one is empty, asking for its first key would scan at every search. */
+function mayHaveLists({ kind, name, version }: Derived): boolean {
+  return kind !== 'index' || version < BUILT_IN_STATE_VERSIONS_FROM || isReserved(name);
 }
 
 /** Whether the keys are plain texts and numbers, which may stand for the first item of a list. */
