@@ -24,6 +24,7 @@ import { addRedactCommand } from './commands/redact.js';
 import { addRehearseCommand } from './commands/rehearse.js';
 import { addRemovalsCommand } from './commands/removals.js';
 import { addRemoveCommand } from './commands/remove.js';
+import { addReportCommand } from './commands/report.js';
 import { addRestoreCommand } from './commands/restore.js';
 import { addSegmentsCommand } from './commands/segments.js';
 import { addSqlCommand } from './commands/sql.js';
@@ -81,6 +82,7 @@ export function createProgram(parts: ProgramParts): Command {
   addStartCommand(program, parts);
   addClusterCommand(program, parts);
   addAppendCommand(program, parts);
+  addReportCommand(program, parts);
   addGetCommand(program, parts);
   addEventsCommand(program, parts);
   addFindCommand(program, parts);

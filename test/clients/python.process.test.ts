@@ -114,6 +114,8 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
     await passes('people', { NODE_ADDRESS: address, REMOVED_EMAIL: email });
   });
 
+  it('reports and lists orders', async () => passes('reports', { NODE_ADDRESS: (await node()).address }));
+
   it('defines and reads segments', async () => passes('segments', { NODE_ADDRESS: (await node()).address }));
 
   it('redacts, and waits for the erasure', async () => {

@@ -77,6 +77,7 @@ const EXEMPTIONS: Record<Entrance, readonly Exemption[]> = {
   ],
   commands: [
     DIRECTORY,
+    { calls: ['listOrders'], reason: '`ringfold sql` has the table `orders`.' },
     {
       calls: ['watchTopology', 'watchMembers'],
       reason: 'Commands poll the lists of members and partitions instead.',

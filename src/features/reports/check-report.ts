@@ -1,8 +1,10 @@
 import type { z } from 'zod';
 import { RingfoldError } from '../../core/errors.js';
+import { compiledSchema } from '../../core/model/compiled-schema.js';
 import type { IdentifyRequest } from '../../core/people.js';
 import { ORDER_ITEMS_MAX } from '../../core/shop/customer-events.js';
 import { itemCountOf, type SaleReport } from '../../core/shop/sales/sale-report.js';
+import { checkWholeCharacters, InexactJsonError } from '../../lib/exact-json.js';
 import { jsonPath } from '../../lib/json-path.js';
 import { MomentError, momentText, parseMoment } from '../../lib/moment.js';
 import { shorten } from '../../lib/shorten.js';
@@ -34,8 +36,9 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
   // The schema would make an error object for each wrong item.
   if (Object(json).order?.items?.length > ORDER_ITEMS_MAX)
     throw invalid('order.items', `must have at most ${ORDER_ITEMS_MAX} items`);
-  const { data, error } = reportSchema.safeParse(json);
+  const { data, error } = (compiledSchema(reportSchema) as typeof reportSchema).safeParse(json);
   if (data === undefined) throw schemaError(error.issues);
+  checkCharacters(data);
   const { customerId, email, order, payment, refund } = data;
   if (!customerId && !email) throw invalid('', 'needs a customerId or an email');
   if ([order, payment, refund].filter(Boolean).length !== 1)
@@ -83,6 +86,14 @@ function saleOf(
 function withoutNulls<Fields extends object>(fields: Fields) {
   const given = Object.entries(fields).filter(([, value]) => value !== null);
   return Object.fromEntries(given) as { [Name in keyof Fields]: Exclude<Fields[Name], null> };
+}
+
+function checkCharacters(report: object): void {
+  try {
+    checkWholeCharacters(JSON.stringify(report));
+  } catch (thrown) {
+    throw thrown instanceof InexactJsonError ? invalid(thrown.path, thrown.reason) : thrown;
+  }
 }
 
 function checkedTime(text: string, path: string, nowMs: number): number {

@@ -38,6 +38,7 @@ function report({ calls, clock, logger }: HttpEnvironment): Operation {
     body: schemas.Reports,
     answer: schemas.ReportResults,
     checkRights: (caller) => caller.need('append', 'customer'),
+    // The whole check runs before the schema, so that HTTP has the same messages as the other entrances.
     checkCounts: (body) =>
       Array.isArray(body) ? checkList(body, clock.nowMs()) : checkReport(body, clock.nowMs()),
     async run(_, { body, context }) {

@@ -5,6 +5,7 @@ from ._erasure import ErasureReceipt, NodeErasure, RedactResult
 from ._errors import ConflictError, RingfoldError
 from ._identifiers import customer_digest
 from ._people import Identified, Identifier, Link, Person, PersonCustomer, Refusal
+from ._reports import Order, ReportedOrder, ReportedPayment, ReportedRefund, ReportResult, ReportWarning
 from ._segments import (
     Condition,
     Segment,
@@ -61,6 +62,7 @@ __all__ = [
     "Link",
     "Lookup",
     "NodeErasure",
+    "Order",
     "Person",
     "PersonCustomer",
     "PutValue",
@@ -69,6 +71,11 @@ __all__ = [
     "Refusal",
     "Removal",
     "RemoveResult",
+    "ReportResult",
+    "ReportWarning",
+    "ReportedOrder",
+    "ReportedPayment",
+    "ReportedRefund",
     "RingfoldError",
     "Segment",
     "SegmentEvent",

@@ -13,6 +13,7 @@ from weakref import WeakValueDictionary
 from . import _erasure as erasure
 from . import _messages as pb
 from . import _people as people
+from . import _reports as reports
 from . import _requests as requests
 from . import _results as results
 from ._calls import Calls, timed_out
@@ -21,6 +22,7 @@ from ._erasure import ErasureReceipt, RedactResult
 from ._errors import ConflictError, RingfoldError, invalid
 from ._paths import path_steps
 from ._people import Identified, Person
+from ._reports import Order, ReportResult, Sale
 from ._segments import Segments
 from ._target import Target, Tls, parse_target
 from ._types import (
@@ -190,6 +192,41 @@ class Client:
         """Looks a person up by any of its customer ids, or by one identifier. Returns None for nobody."""
         call = pb.ExchangeCall(get_person=people.person_request(customer_id, identifier, aggregate))
         return people.person((await self._calls.exchange(customer_id or None, call, timeout)).get_person)
+
+    async def report(
+        self,
+        sale: Sale,
+        *,
+        source: str,
+        as_of: datetime,
+        customer_id: str | None = None,
+        email: str | None = None,
+        shop: str | None = None,
+        timeout: float | None = None,
+    ) -> ReportResult:
+        """Appends what the store lacks of an order, a payment or a refund. It is safe to repeat.
+
+        `as_of` is when `source` last changed the record. `customer_id` and `email` are as for `identify`.
+        """
+        request = reports.report_request(
+            sale, source=source, shop=shop, as_of=as_of, customer_id=customer_id, email=email
+        )
+        answer = await self._calls.exchange(customer_id or None, pb.ExchangeCall(report=request), timeout)
+        return reports.report_result(answer.report)
+
+    async def orders(
+        self, customer_id: str | None = None, *, timeout: float | None = None, **identifier: str | None
+    ) -> list[Order]:
+        """Lists the orders of a person, newest first. `timeout` applies to each 1,000 orders."""
+        request = reports.orders_request(customer_id, identifier)
+        orders: list[Order] = []
+        while True:
+            answer = await self._calls.unary("ListOrders", request, customer_id or None, timeout)
+            page = pb.ListOrdersResponse.FromString(answer)
+            orders += reports.orders(page)
+            if not page.next_page_token:
+                return orders
+            request.page_token = page.next_page_token
 
     async def update(
         self,

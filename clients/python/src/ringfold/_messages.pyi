@@ -32,7 +32,8 @@ class GetReadableModelRequest(_Message):
 class GetReadableModelResponse(_Message):
     account: str
     aggregates: Sequence[ReadableAggregate]
-    def __init__(self, *, account: str | None = ..., aggregates: Sequence[ReadableAggregate] | None = ...) -> None: ...
+    masked: bool
+    def __init__(self, *, account: str | None = ..., aggregates: Sequence[ReadableAggregate] | None = ..., masked: bool | None = ...) -> None: ...
 
 class ReadableAggregate(_Message):
     type: str

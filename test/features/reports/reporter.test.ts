@@ -1,0 +1,122 @@
+/** Reports on a second node, whose calls a test can count and delay. */
+import { createHash } from 'node:crypto';
+import { expect, it } from 'vitest';
+import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
+import { builtInModel } from '../../../src/core/shop/built-in-model.js';
+import { NodePeople } from '../../../src/features/identity/node-people.js';
+import { PersonOrders } from '../../../src/features/reports/person-orders.js';
+import { Reporter } from '../../../src/features/reports/reporter.js';
+import { SaleWriter } from '../../../src/features/reports/sale-writer.js';
+import { onceBuilt } from '../../support/once-built.js';
+import { anyCall } from '../../support/open-node.js';
+import { orderOnDay } from '../../support/people.js';
+import { day, orderReport, paymentReport } from '../../support/reports.js';
+import { eventsOf } from '../../support/store-requests.js';
+import { openFeatureNode } from '../feature-node.js';
+
+const digest = (bytes: Uint8Array) => createHash('sha256').update(bytes).digest().subarray(0, 16);
+
+async function open(featureLevel = FEATURE_LEVEL) {
+  const opened = await openFeatureNode(builtInModel);
+  const { node, calls } = opened;
+  const catalog = { featureLevel, requireLevel: async () => {} };
+  const environment = { ...opened.people.parts, calls };
+  const parts = { ...environment, catalog, digest, people: new NodePeople(environment, catalog) };
+  const orders = new PersonOrders(parts);
+  const newReporter = () => {
+    const reporter = new Reporter(parts, new SaleWriter(parts));
+    return (report: unknown) => onceBuilt(() => reporter.report({ report }, anyCall));
+  };
+  return {
+    ...opened,
+    newReporter,
+    report: newReporter(),
+    page: (pageToken = '') => orders.list({ who: 'ana', limit: 1000, pageToken }, anyCall),
+    /** Runs the task once, just before the next append of sales to that customer. */
+    beforeAppend(customerId: string, task: () => Promise<unknown>) {
+      calls.append = async (request, context) => {
+        if (request.customerId === customerId && request.aggregateType === 'customer') {
+          calls.append = node.ownCalls.append;
+          await task();
+        }
+        return await node.ownCalls.append(request, context);
+      };
+    },
+  };
+}
+
+it('stores the payments that 50 nodes report for one order', async () => {
+  const { report, newReporter, page } = await open();
+  await report(orderReport());
+  await Promise.all(
+    Array.from({ length: 50 }, (_, at) =>
+      newReporter()(paymentReport({ id: `p${at % 40}`, amountMinor: 10 })),
+    ),
+  );
+  expect((await page()).orders).toMatchObject([{ paidMinor: 400 }]);
+});
+
+it('reads a long history once for all reports, and once for all pages', async () => {
+  const { node, calls, append, report, page } = await open();
+  for (const part of [1, 2, 3])
+    await append('ana', ...Array.from({ length: 700 }, (_, at) => orderOnDay(part, `${part}-${at}`, 1)));
+  await report(orderReport());
+  const { nextPageToken } = await page();
+  let readCount = 0;
+  calls.read = async function* (request, context) {
+    for await (const batch of node.ownCalls.read(request, context)) {
+      readCount += batch.events.length;
+      yield batch;
+    }
+  };
+  await append('ana', orderOnDay(4, 'appended', 3400));
+  expect((await report(orderReport({ id: 'appended' }))).events).toMatchObject([{ type: 'order-reported' }]);
+  expect((await page(nextPageToken)).orders).toHaveLength(1000);
+  expect(readCount).toBeLessThan(10);
+  expect((await page()).orderCount).toBe(2102);
+});
+
+it.each([7, FEATURE_LEVEL])(
+  'leaves nothing of a person who is removed meanwhile, at level %i',
+  async (level) => {
+    const { node, report, beforeAppend, removePerson } = await open(level);
+    beforeAppend('ana', () => removePerson('ana'));
+    expect((await report(orderReport())).status).toBe('suppressed');
+    expect(await eventsOf(node.store, 'ana')).toEqual([]);
+  },
+);
+
+it.each([7, FEATURE_LEVEL])(
+  'does not bring back a buyer who is removed meanwhile, at level %i',
+  async (level) => {
+    const { node, report, beforeAppend, removePerson } = await open(level);
+    await report(orderReport());
+    beforeAppend('ana', () => removePerson('ana'));
+    expect((await report(paymentReport({}, { customerId: 'payer' }))).customerId).toBe('payer');
+    expect(await eventsOf(node.store, 'ana')).toEqual([]);
+  },
+);
+
+it('finishes an interrupted move when the report is repeated', async () => {
+  const { report, beforeAppend, page, person } = await open();
+  await report(paymentReport({}, { customerId: 'payer' }));
+  beforeAppend('payer', () => Promise.reject(new Error('the node has stopped')));
+  await expect(report(orderReport())).rejects.toThrow('has stopped');
+  expect(await report(orderReport())).toMatchObject({ status: 'stored', warnings: [{ code: 'moved' }] });
+  expect((await page()).orders).toMatchObject([{ paidMinor: 3400 }]);
+  expect(JSON.stringify((await person('payer')).state)).not.toMatch(/\b3400\b/);
+});
+
+it('stores sums at level 7, and says that it cannot keep a date alone', async () => {
+  const { node, report } = await open(7);
+  await report(orderReport());
+  await report(orderReport({ totalMinor: 3000 }, { asOf: day(2) }));
+  expect(await report(orderReport({ totalMinor: 3000 }, { asOf: day(3) }))).toMatchObject({
+    status: 'unchanged',
+    warnings: [{ code: 'not-stored' }],
+  });
+  expect(await eventsOf(node.store, 'ana')).toMatchObject([
+    { type: 'order-placed' },
+    { type: 'order-corrected' },
+  ]);
+});
