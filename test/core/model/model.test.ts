@@ -49,6 +49,12 @@ const dataByType: Record<string, fc.Arbitrary<unknown>> = {
   'order-itemized': fc.record({ orderId, items }),
   'order-cancelled': fc.record({ ...order, reason: text }, optional('orderId', 'itemCount', 'total')),
   'order-corrected': fc.record({ orderId, itemCount: fc.integer({ min: -50, max: 50 }), total: difference }),
+  'order-voided': fc.record(order),
+  'order-reported': fc.record({ orderId, items }, optional()),
+  'cancellation-corrected': fc.record(
+    { ...order, total: difference, reopened: fc.constant(true) },
+    optional('orderId', 'itemCount', 'total'),
+  ),
   'payment-received': fc.record({ amount: money, orderId }, optional('amount')),
   'payment-corrected': fc.record({ amount: difference, orderId }, optional('amount')),
   'payment-refunded': fc.record({ amount: money, reason: text }, optional('amount')),
@@ -134,6 +140,8 @@ describe('the customer model, for any history', () => {
         for (const { type, data } of history) {
           const { total, points: some } = data as { total: Money; points: number };
           if (type === 'order-placed') sums.placed += 1;
+          if (type === 'order-voided') sums.placed -= 1;
+          if (type === 'order-voided' && total.currency === 'USD') sums.usdMinor -= total.amountMinor;
           const isOrder = type === 'order-placed' || type === 'order-corrected';
           if (isOrder && total.currency === 'USD') sums.usdMinor += total.amountMinor;
           if (type === 'loyalty-points-earned') sums.points += some;

@@ -37,13 +37,23 @@ it.each<[string, () => unknown]>([
   ['search an index', () => vi.spyOn(client, 'find').mockImplementationOnce(throwing(failure()))],
   ['read the stored events', () => vi.spyOn(client, 'read').mockImplementationOnce(throwing(failure()))],
   [
-    'read the feed of payments',
+    'read the feed of payments in place of an index',
     () => {
       const feed = { checkpoint: '', close() {}, [Symbol.asyncIterator]: throwing(failure()) };
-      Object.assign(client, { subscribe: () => feed });
+      Object.assign(client, {
+        subscribe: () => feed,
+        find: throwing(new RingfoldError('INVALID_ARGUMENT', 'no such index')),
+      });
     },
   ],
-  ['find linked customers', () => vi.spyOn(client, 'person').mockRejectedValueOnce(failure())],
+  [
+    'find linked customers',
+    async () => {
+      const data = { orderId: '#1', itemCount: 1, total: { amountMinor: 2000, currency: 'EUR' } };
+      await shop.client.append(BEN, { type: 'order-placed', data });
+      vi.spyOn(client, 'person').mockRejectedValueOnce(failure());
+    },
+  ],
   ['ask whether anybody was removed', () => vi.spyOn(client, 'identify').mockRejectedValueOnce(failure())],
   ['ask whether the buyer was removed', () => failIdentify(failure(), ({ email }) => email === ANA)],
   [
@@ -62,7 +72,7 @@ it.each<[string, () => unknown]>([
     () => vi.spyOn(client.consumers, 'list').mockRejectedValueOnce(failure('CANCELLED')),
   ],
 ])('an import stores no order if it cannot %s', async (_, breakCall) => {
-  breakCall();
+  await breakCall();
   expect((await importing(ORDER)).stderr).toContain(REASON);
   expect(await shop.sums(ANA)).toMatchObject({ orders: 0 });
 });

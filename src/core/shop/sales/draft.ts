@@ -95,6 +95,8 @@ export class Draft {
     const value = orderValueOf(order);
     if (isOnce(claim) && ofFact(order.claims, claim.fact).some((other) => other !== claim && isOnce(other))) {
       if (order.isDoubtful) entry.decision.warnings.add('doubtful-order');
+      const isOtherTotal = (other: Claim) => isOnce(other) && !isSameMoney(other.amount, claim.amount);
+      if (isHead(claim) && order.heads.some(isOtherTotal)) entry.decision.warnings.add('total-stays');
       this.drop([entry]);
     } else if (claim.fact === 'refund' && value.winner !== undefined && amountOf(claim, value) === undefined)
       this.drop([entry], { reason: 'price-unknown' });

@@ -33,6 +33,8 @@ export interface OrderSums {
   readonly holderIds: readonly string[];
   /** Its claims may belong to another order with the same number. */
   readonly isDoubtful: boolean;
+  /** Its `order-placed` event. */
+  readonly placement: SaleEvent | undefined;
   /** The event that has its current items. Only the first currency of an order has it. */
   readonly itemsEvent: SaleEvent | undefined;
 }
@@ -47,7 +49,7 @@ export interface SalesView {
    * event that causes it.
    */
   readonly adjustments: readonly SaleEvent[];
-  /** The `order-placed` events that a later event of their stream has voided. */
+  /** The `order-placed` events that a later event of their stream, or an adjustment, has voided. */
   readonly voided: readonly SaleEvent[];
 }
 
@@ -61,10 +63,14 @@ export function* viewsOf(ledger: Ledger): Generator<SalesView> {
       );
       const selections = isShared ? balances.map(selectionOf) : [];
       const placements = new Set(placementsOf(ofFact(sale.claims, 'order')));
+      const surplus = selections.flatMap((one) => one.surplus);
+      const adjustments = selections.flatMap((one) => one.adjustments);
+      for (const _ of adjustments.filter(({ type }) => type === 'order-voided'))
+        placements.delete([...placements].findLast((event) => !surplus.includes(event))!);
       yield {
         orders: ordersOf(sale, balances),
-        surplus: selections.flatMap(({ surplus }) => surplus),
-        adjustments: selections.flatMap(({ adjustments }) => adjustments),
+        surplus,
+        adjustments,
         voided: eventsOf(sale.claims).filter(
           (event) => event.type === 'order-placed' && !placements.has(event),
         ),
@@ -73,7 +79,7 @@ export function* viewsOf(ledger: Ledger): Generator<SalesView> {
   }
 }
 
-export function netSalesMinor(totalMinor: number, cancelledMinor: number, refundedMinor: number): number {
+function netSalesMinor(totalMinor: number, cancelledMinor: number, refundedMinor: number): number {
   return totalMinor - Math.max(cancelledMinor, refundedMinor);
 }
 
@@ -194,6 +200,7 @@ function rowsOf(value: OrderValue, paid: Sums, refunded: Sums, sources: readonly
       sources,
       holderIds: [...new Set(placements.map(({ customerId }) => customerId))],
       isDoubtful: order.isDoubtful,
+      placement,
       itemsEvent: at === 0 ? itemsEventOf(value) : undefined,
     };
   });

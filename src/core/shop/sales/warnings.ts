@@ -2,7 +2,7 @@
 export const WARNINGS = {
   older: 'This source has already reported a later state, which stays.',
   'total-stays':
-    'Another source has reported another total, which stays. To change it, send a report with a later date.',
+    'The order is stored with another total, which stays. To change it, send a report with a later date.',
   'undated-stays':
     'An undated file has reported more money or a cancellation, and may be newer. That stays until a report is dated after its import.',
   'undated-replaced':

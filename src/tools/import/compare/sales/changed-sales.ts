@@ -7,14 +7,16 @@ import { isKnownSource, isShop, STRIPE } from '../../../../core/shop/sales/vendo
 import { moneyText } from '../../../../lib/money.js';
 import type { OnChange } from '../../choices.js';
 import type { Fate } from '../../fate.js';
+import type { NumberedAppend } from '../../imported-append.js';
 import { changedError } from '../changed-lines.js';
 import { changeOf, isSame } from '../event-difference.js';
 import { wasMisread } from './misread-amounts.js';
 import { statementsOf } from './planned-stream.js';
-import type { KnownLine } from './sale-record.js';
+import type { KnownLine, SaleRecord } from './sale-record.js';
 import {
   AMOUNT_MISREAD,
   CANCELLATION_STAYS,
+  DENIAL_IGNORED,
   ITEM_COUNT_STAYS,
   PAYMENT_STAYS,
   REFUND_STAYS,
@@ -60,6 +62,13 @@ export class ChangedSales {
     if (claim.fact === 'cancellation')
       return known.versions === undefined && !isAffirming(claim) ? 'accept' : 'repeat';
     return this.#ofMoney(known);
+  }
+
+  /** A file may lack a refund only because it lacks the column. So it takes a stored one back only on request. */
+  allowsDenial(stored: Claim | undefined, record: SaleRecord, append: NumberedAppend): boolean {
+    if (this.#onChange === 'correct' || stored === undefined || !isAffirming(stored)) return true;
+    if (record.report.asOfMs! > (stored.asOfMs ?? 0)) record.remark(DENIAL_IGNORED, append, [stored.line]);
+    return false;
   }
 
   /** The dates decide which statement is in force. An edit of what a file has stated still needs the user's consent. */

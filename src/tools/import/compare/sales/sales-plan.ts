@@ -121,10 +121,14 @@ export class SalesPlan {
     const offers = appends.flatMap((append) => this.#offerOf(record, append, customerId) ?? []);
     const [head] = offers;
     if (head === undefined) return;
-    const { policy } = this.#context;
+    const { policy, changes } = this.#context;
     const isOffered = ({ type }: Line) => appends.some(({ events }) => events[0]!.type === type);
-    const denials =
-      policy.onChange === 'skip' && head.versions !== undefined ? [] : record.denials(head.line, head.append);
+    const { ledger } = this.#streamOf(customerId);
+    const denials = record
+      .denials(head.line, head.append)
+      .filter((line) =>
+        changes.allowsDenial(ledger.find(customerId, record.report, line), record, head.append),
+      );
     const others = [...record.companions.filter((line) => !isOffered(line)), ...denials];
     const report = { ...record.report, lines: [...offers.map(({ line }) => line), ...others] };
     const { lines, mends } = this.#decide(

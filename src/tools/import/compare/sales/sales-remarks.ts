@@ -47,7 +47,8 @@ export const CANCELLATION_STAYS: Remark = {
   code: 'cancellation-stays',
   text: (count) =>
     `The file has ${counted(count, 'order')} as open that the store has as cancelled. The cancellation stays, ` +
-    'because the file may be an older export. If the order was reopened, import a new export with --as-of.',
+    'because the file may be an older export. If the order was reopened, import a new export with ' +
+    '--as-of and --on-change correct.',
 };
 
 export const ORDER_STAYS: Remark = {
@@ -162,6 +163,13 @@ export const DATE_NOT_KEPT: Remark = {
   text: (count) =>
     `The cluster cannot keep the date of --as-of, so it has stored ${counted(count, 'record')} as undated. Run ` +
     '`ringfold upgrade`, or give your own model the event order-reported. Then import the file again.',
+};
+
+export const DENIAL_IGNORED: Remark = {
+  code: 'denial-ignored',
+  text: (count) =>
+    `The file lacks a stored payment, refund or cancellation of ${counted(count, 'order')}. It stays, because the ` +
+    'export may only lack the column. To take it back, import the file again with --on-change correct.',
 };
 
 export const TRUNCATED: Remark = {

@@ -1,0 +1,257 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { sha256Digest } from '../../../src/adapters/sha256-digest.js';
+import { customerModel } from '../../../src/core/shop/customer.js';
+import type { CustomerState } from '../../../src/core/shop/customer-state.js';
+import { decide } from '../../../src/core/shop/sales/decide.js';
+import { asOneAppend, CLAIMS_PER_SALE_MAX, type Target } from '../../../src/core/shop/sales/decision.js';
+import { ledgerOf } from '../../../src/core/shop/sales/ledger.js';
+import type { NewSaleEvent, SaleEvent } from '../../../src/core/shop/sales/report.js';
+import { type ReportedOrder, reportOf, type SaleReport } from '../../../src/core/shop/sales/sale-report.js';
+import { viewsOf } from '../../../src/core/shop/sales/sales-view.js';
+
+const aggregate = customerModel.aggregate('customer');
+const day = (number: number) => Date.UTC(2025, 0, number);
+const euros = (amountMinor: number) => ({ amountMinor, currency: 'EUR' });
+const whole = (type: string, minor: number) => ({
+  type,
+  data: { orderId: '1', itemCount: 1, total: euros(minor) },
+});
+const money = (type: string, minor: number) => ({ type, data: { orderId: '1', amount: euros(minor) } });
+
+function order(asOfDay: number, fields: Partial<ReportedOrder> = {}, source = 'shop'): SaleReport {
+  return {
+    source,
+    asOfMs: day(asOfDay),
+    order: { id: '1', placedAtMs: day(1), currency: 'EUR', totalMinor: 50, ...fields },
+  };
+}
+
+function payment(
+  id: string,
+  amountMinor: number,
+  fields: object = { orderId: '1' },
+  source = 'provider',
+): SaleReport {
+  return {
+    source,
+    asOfMs: day(2),
+    payment: { id, currency: 'EUR', amountMinor, paidAtMs: day(1), ...fields },
+  };
+}
+
+function refund(id: string, amountMinor: number, paymentId: string): SaleReport {
+  return { source: 'provider', asOfMs: day(3), refund: { id, currency: 'EUR', amountMinor, paymentId } };
+}
+
+class Stream {
+  readonly events: SaleEvent[] = [];
+  readonly #customerId: string;
+
+  constructor(customerId = 'ana') {
+    this.#customerId = customerId;
+  }
+
+  append(...events: NewSaleEvent[]): void {
+    const appendId = `${this.#customerId}-${this.events.length}`;
+    for (const { type, data, metadata = {}, occurredAtMs } of events) {
+      aggregate.check(type, 1, data);
+      this.events.push({
+        ...JSON.parse(JSON.stringify({ type, data, metadata })),
+        customerId: this.#customerId,
+        revision: this.events.length,
+        appendId,
+        occurredAtMs: occurredAtMs ?? day(100),
+        isTimeGiven: occurredAtMs !== undefined,
+        recordedAtMs: day(100),
+      });
+    }
+  }
+
+  report(report: SaleReport, supports: Target['supports'] = () => true) {
+    const target = { customerId: this.#customerId, nowMs: day(100), supports };
+    const outcome = asOneAppend(
+      decide(ledgerOf(this.events, sha256Digest), reportOf(report, sha256Digest), target),
+    );
+    if (outcome.refusal === undefined) this.append(...outcome.events);
+    return { ...outcome, types: outcome.events.map(({ type }) => type) };
+  }
+}
+
+/** Folds the streams as those of one person. */
+function sumsOf(...streams: Stream[]) {
+  const events = streams.flatMap((stream) => stream.events);
+  const views = [...viewsOf(ledgerOf(events, sha256Digest))];
+  const surplus = new Set(views.flatMap((view) => view.surplus));
+  const counted = [
+    ...events.filter((event) => !surplus.has(event)),
+    ...views.flatMap((view) => view.adjustments),
+  ];
+  const { orders, spend } = counted.reduce(
+    (state, event) => aggregate.fold(state, { ...event, version: 1 }),
+    aggregate.initial,
+  ) as CustomerState;
+  const net = views.flatMap((view) => view.orders).map(({ netSalesMinor }) => netSalesMinor);
+  return { placed: orders.placed, cancelled: orders.cancelled, ...spend.EUR, net };
+}
+
+it('gives the sums of the latest reports, in any order and over any streams', () => {
+  const minor = fc.integer({ min: 0, max: 4 });
+  const state = fc.record({
+    asOfDay: fc.integer({ min: 1, max: 30 }),
+    source: fc.constantFrom('shop', 'erp'),
+    stream: fc.nat(1),
+    totalMinor: minor,
+    paidMinor: minor,
+    refundedMinor: minor,
+    cancelledAtMs: fc.constantFrom(undefined, undefined, day(2)),
+  });
+  const states = fc.uniqueArray(state, { minLength: 1, selector: ({ asOfDay }) => asOfDay });
+  const property = fc.property(states, (all) => {
+    const streams = [new Stream('ana'), new Stream('guest')];
+    const sendAll = () =>
+      all.flatMap(
+        ({ asOfDay, source, stream, ...fields }) =>
+          streams[stream]!.report(order(asOfDay, fields, source)).types,
+      );
+    sendAll();
+    const byDate = all.toSorted((one, other) => one.asOfDay - other.asOfDay);
+    const latest = [...new Map(byDate.map((one) => [one.source, one])).values()];
+    const { totalMinor } = byDate.at(-1)!;
+    const cancelled = Number(latest.some(({ cancelledAtMs }) => cancelledAtMs));
+    const refundedMinor = Math.max(...latest.map((one) => one.refundedMinor));
+    expect(sumsOf(...streams)).toEqual({
+      placed: 1,
+      cancelled,
+      placedMinor: totalMinor,
+      cancelledMinor: cancelled * totalMinor,
+      paidMinor: Math.max(...latest.map((one) => one.paidMinor)),
+      refundedMinor,
+      net: [totalMinor - Math.max(cancelled * totalMinor, refundedMinor)],
+    });
+    expect(sendAll()).toEqual([]);
+  });
+  fc.assert(property, { numRuns: 300 });
+});
+
+describe('a report', () => {
+  it('keeps a later date in one event', () => {
+    const ana = new Stream();
+    const sums = { paidMinor: 50, refundedMinor: 0 };
+    expect(ana.report(order(1, sums)).types).toEqual(['order-placed', 'payment-received']);
+    expect(ana.report(order(3, sums))).toMatchObject({ types: ['order-reported'], warnings: [] });
+    expect(ana.report(order(2, { paidMinor: 9, refundedMinor: 9 }))).toMatchObject({
+      types: [],
+      warnings: ['older'],
+    });
+  });
+
+  it('keeps the item count if it has no items, and does not restore a redacted name', () => {
+    const ana = new Stream();
+    ana.report(order(1, { items: [{ name: '[redacted]', quantity: 3 }] }));
+    expect(ana.report(order(2)).types).toEqual(['order-reported']);
+    ana.report(order(3, { items: [{ name: 'Ring for Ana', quantity: 3 }] }));
+    expect(JSON.stringify(ana.events)).not.toContain('Ring for Ana');
+  });
+
+  it('voids a later append of its order, and says so', () => {
+    const ana = new Stream();
+    ana.report(order(1));
+    ana.append(whole('order-placed', 50));
+    expect(sumsOf(ana)).toMatchObject({ placed: 2, net: [100] });
+    expect(ana.report(order(1))).toMatchObject({ types: ['order-voided'], warnings: ['mended'] });
+    expect(sumsOf(ana)).toMatchObject({ placed: 1, cancelled: 0, net: [50] });
+  });
+
+  it.each([
+    ['order-cancelled', 50],
+    ['order-corrected', -50],
+    ['order-voided', 50],
+  ])('leaves a copy that %s has undone', (type, minor) => {
+    const ana = new Stream();
+    ana.report(order(1));
+    ana.append(whole('order-placed', 50), whole(type, minor));
+    expect(ana.report(order(1)).types).toEqual([]);
+  });
+
+  it('does not repeat a correction that was made by hand', () => {
+    const ana = new Stream();
+    ana.report(order(1, { paidMinor: 50 }));
+    ana.append(money('payment-corrected', -20), whole('order-corrected', -20));
+    expect(ana.report(order(1, { paidMinor: 50 })).types).toEqual([]);
+    ana.report(order(2, { totalMinor: 30, paidMinor: 30 }));
+    expect(sumsOf(ana)).toMatchObject({ placedMinor: 30, paidMinor: 30 });
+  });
+
+  it('is refused if its correction cannot be stored, and warns if only its date cannot', () => {
+    const ana = new Stream();
+    ana.report(order(1));
+    expect(ana.report(order(2), () => false)).toMatchObject({ types: [], warnings: ['not-stored'] });
+    expect(ana.report(order(2, { totalMinor: 9 }), () => false).refusal).toMatchObject({
+      event: { type: 'order-corrected' },
+    });
+  });
+
+  it('is refused for an order with too many payments', () => {
+    const ana = new Stream();
+    ana.append(...Array.from({ length: CLAIMS_PER_SALE_MAX + 1 }, () => money('payment-received', 1)));
+    expect(ana.report(order(1)).refusal).toEqual({ reason: 'too-many' });
+  });
+});
+
+describe.each([
+  ['in turn', (reports: SaleReport[]) => reports],
+  ['in reverse', (reports: SaleReport[]) => reports.toReversed()],
+])('reports that arrive %s', (_, arrange) => {
+  const paidBy = (paymentId: string) => ({ paidMinor: 50, paymentId });
+  it.each<[string, SaleReport[], object, string?]>([
+    [
+      'one charge for two orders',
+      [order(1, paidBy('p')), order(1, { ...paidBy('p'), id: '2' }), payment('p', 100, {})],
+      { paidMinor: 100 },
+    ],
+    [
+      'the sum of one payment and a refund of another',
+      [
+        order(1),
+        payment('1', 30, { orderId: '1', refundedMinor: 5 }),
+        payment('2', 20),
+        refund('1', 7, '2'),
+        refund('2', 5, '1'),
+      ],
+      { paidMinor: 50, net: [38] },
+    ],
+    [
+      'two providers',
+      [order(1), payment('a', 30), payment('b', 20, { orderId: '1' }, 'other')],
+      { paidMinor: 30 },
+      'several-providers',
+    ],
+    [
+      'an unproven payment',
+      [order(1, { paidMinor: 50 }), payment('a', 50, {})],
+      { paidMinor: 100 },
+      'may-count-twice',
+    ],
+    [
+      'two currencies',
+      [order(1, { currency: 'USD' }, 'erp'), order(2, { totalMinor: 45 })],
+      { placed: 1, net: [45] },
+      'two-currencies',
+    ],
+    [
+      'one number in two years',
+      [order(1), order(2, { totalMinor: 9, placedAtMs: day(-400) }, 'erp')],
+      { placed: 2 },
+      'doubtful-order',
+    ],
+    ['one number in two shops', [order(1), { ...order(1), shop: 'north' }], { placed: 2 }],
+    ['a refund without its payment', [refund('r', 5, 'p')], { refundedMinor: 5, net: [] }, 'order-unknown'],
+  ])('count %s', (_, reports, sums, warning) => {
+    const ana = new Stream();
+    const warnings = arrange(reports).flatMap((report) => ana.report(report).warnings);
+    expect(sumsOf(ana)).toMatchObject(sums);
+    if (warning !== undefined) expect(warnings).toContain(warning);
+    expect(reports.flatMap((report) => ana.report(report).types)).toEqual([]);
+  });
+});
