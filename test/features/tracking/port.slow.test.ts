@@ -254,10 +254,11 @@ it('counts a tracked order once in import --identify by an account that may only
     expect(stdout, stderr).toContain('tracked-before');
   }
   await using client = open();
-  expect(await client.get('u-17')).toMatchObject({
-    state: { spend: { EUR: { placedMinor: 0, paidMinor: 3000 } } },
+  // The payment joins its order, which the device's customer has.
+  expect(Object(await client.get('u-17')).state.spend).toEqual({});
+  expect(await client.person('u-17')).toMatchObject({
+    state: { spend: { EUR: { placedMinor: 3000, paidMinor: 3000 } } },
   });
-  expect(await client.person('u-17')).toMatchObject({ state: { spend: { EUR: { placedMinor: 3000 } } } });
 });
 
 let count = 0;
