@@ -14,6 +14,7 @@ const TYPE_NAMES = new Map<z.core.$ZodType, string>([
   [tagged.shape.tag, 'tag'],
   [orderPlaced.shape.total, 'money'],
   [orderCorrected.shape.total, 'money difference'],
+  [customerEvents.cancellationCorrected.shape.reopened.unwrap(), '`true`'],
   [address, '[address](#address)'],
   [address.shape.country, 'ISO 3166-1 country code, such as `FR`'],
   [orderItemized.shape.items, 'list of [items](#items-of-an-order)'],

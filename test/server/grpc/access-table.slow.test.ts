@@ -12,6 +12,7 @@ import { customerHash } from '../../../src/core/hash.js';
 import { NO_BYTES } from '../../../src/lib/bytes.js';
 import { collect } from '../../support/collect.js';
 import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
+import { orderReport } from '../../support/reports.js';
 import { waitUntil } from '../../support/wait-until.js';
 
 const ACCOUNTS = {
@@ -110,6 +111,17 @@ const DATA: Record<string, Row<Client>> = {
     ['writer'],
     (client) => client.identify({ customerId: 'ana' }),
     'POST /v1/persons {"customerId":"ana"}',
+  ],
+  report: [
+    ['writer'],
+    (client) => client.report(orderReport()),
+    `POST /v1/reports ${JSON.stringify(orderReport())}`,
+  ],
+  orders: [READERS, (client) => client.orders('ana'), 'GET /v1/persons/{id}/orders'],
+  'orders by an identifier': [
+    UNMASKED,
+    (client) => client.orders(EMAIL),
+    'GET /v1/persons/{id}/orders?by=email',
   ],
   link: [['writer'], (client) => client.link('ana', 'x'), 'PUT /v1/customers/{id}/links/{otherId}'],
   unlink: [['writer'], (client) => client.unlink('ana', 'x'), 'DELETE /v1/customers/{id}/links/{otherId}'],

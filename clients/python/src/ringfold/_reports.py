@@ -112,7 +112,7 @@ class Order:
 def report_request(sale: Sale, **origin: object) -> pb.ReportRequest:
     for kind, field in _FIELDS.items():
         if isinstance(sale, kind):
-            report = {**_json_fields(origin), field: _json_fields(vars(sale))}
+            report: dict[str, object] = {**_json_fields(origin), field: _json_fields(vars(sale))}
             return pb.ReportRequest(report=json_bytes(report, "the report"))
     raise invalid(f"expected a ReportedOrder, ReportedPayment or ReportedRefund, not {type(sale).__name__}")
 
