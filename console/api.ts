@@ -6,6 +6,7 @@ export type * from '../src/server/http/people-schemas.js';
 export type * from '../src/server/http/person-list-schemas.js';
 export type * from '../src/server/http/schemas.js';
 export type * from '../src/server/http/segment-schemas.js';
+export type * from './order-types.js';
 
 const TOKEN_ITEM = 'ringfold-token';
 /** Longer than the node's own deadline, whose problem says more. */

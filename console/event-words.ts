@@ -49,7 +49,13 @@ const changed =
     name === 'address' ? addressText(valueAt(data, name)) : field(name),
   ];
 
-const LOWERING_TYPES = new Set(['order-cancelled', 'payment-refunded', 'refund-corrected']);
+const LOWERING_TYPES = new Set([
+  'order-cancelled',
+  'order-voided',
+  'cancellation-corrected',
+  'payment-refunded',
+  'refund-corrected',
+]);
 
 const BACKFILL_CAUSES = new Map<string | undefined, string>([
   ['definition', 'The segment was made or changed'],
@@ -80,6 +86,19 @@ const WORDINGS: Record<string, Record<string, Wording>> = {
     'order-itemized': (field) => [phrase('Items of order', field('orderId'))],
     'order-cancelled': (field) => [phrase('Order', field('orderId'), 'cancelled'), field('reason')],
     'order-corrected': (field) => [phrase('Order', field('orderId'), 'corrected'), field('reason')],
+    'order-voided': (field) => [
+      phrase('Copy of order', field('orderId'), 'voided'),
+      'This is not a cancellation',
+    ],
+    'order-reported': (field) => [
+      phrase('Report', after('about order', field('orderId'))),
+      'No sum has changed',
+    ],
+    'cancellation-corrected': (field, data) => [
+      valueAt(data, 'reopened')
+        ? phrase('Order', field('orderId'), 'reopened')
+        : phrase('Cancellation of order', field('orderId'), 'corrected'),
+    ],
     'payment-received': ofOrder('Paid'),
     'payment-corrected': ofOrder('Payment corrected'),
     'payment-refunded': ofOrder('Refund'),

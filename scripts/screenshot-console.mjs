@@ -13,7 +13,7 @@ const HOUR_MS = 3_600_000;
 const SEGMENTS = {
   'lapsed-regulars': {
     all: [
-      { state: 'spend.EUR.paidMinor', gte: 10_000 },
+      { netSales: 'EUR', gte: 10_000 },
       { consent: 'email-marketing' },
       { not: { did: 'order-placed', within: '90d' } },
     ],
@@ -79,9 +79,9 @@ try {
   });
   await save('docs/images/console.png', {
     route: 'customers/mia',
-    height: 888,
+    height: 1076,
     colorScheme: 'light',
-    awaited: ['Gooseneck', 'Why?'],
+    awaited: ['Gooseneck', 'Why?', 'Sources'],
   });
 } finally {
   await browser?.close();

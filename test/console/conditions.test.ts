@@ -34,6 +34,10 @@ describe("the console's builder", () => {
       { state: 'spend.GBP.placedMinor', gt: 100_000 },
       'Sum of orders before cancellations is more than £1,000.00',
     ],
+    [
+      { netSales: 'EUR', within: '90d', gte: 48_000 },
+      'Sum of net sales in the last 90 days is at least €480.00',
+    ],
     [{ not: { state: 'tags', contains: 'VIP' } }, 'Tags do not include “VIP”'],
     [
       { any: [{ not: { consent: 'post' } }, { not: { did: 'order-placed', within: '90d' } }] },
@@ -118,7 +122,11 @@ describe("the console's builder", () => {
       { requiredKeys: ['did', 'gte'] },
     );
     const states = fc.tuple(path, comparison).map(([state, compared]) => ({ state, ...compared }));
-    const conditions = fc.record({ any: fc.tuple(states, events, fc.record({ not: events })) });
+    const sales = fc.record(
+      { netSales: fc.constantFrom('EUR', 'JPY', 'XYZ'), within: fc.constant('90d'), gte: fc.integer() },
+      { requiredKeys: ['netSales', 'gte'] },
+    );
+    const conditions = fc.record({ any: fc.tuple(states, sales, events, fc.record({ not: events })) });
     fc.assert(
       fc.property(conditions, (condition) => {
         const draft = draftOf(condition, choices);

@@ -86,6 +86,34 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await page.getByText('Revision 1 of 1').waitFor();
   });
 
+  it('lists each order once with its net sales, and marks the copy', async () => {
+    const order = (day: number, amountMinor: number) =>
+      onDay(day, 'order-placed', { orderId: `N-${day}`, itemCount: 1, total: euros(amountMinor) });
+    await client.append('nia', [...[1, 2, 3, 4, 5].map((day) => order(day, 100)), order(6, 50_000)]);
+    await client.append('nia-2', [
+      order(6, 50_000),
+      onDay(7, 'payment-refunded', { orderId: 'N-6', amount: euros(2000) }),
+    ]);
+    await client.link('nia', 'nia-2');
+    const page = await open('nia');
+    const rows = card(page, 'Orders').locator('tbody tr');
+    await textsOf(rows.first().locator('td:nth-child(n+3)')).toEqual([
+      '€500.00',
+      '–',
+      '€20.00',
+      '€480.00',
+      'append',
+    ]);
+    await textsOf(card(page, 'Spend').locator('dl > :nth-child(-n+3) dd')).toEqual([
+      '€485.00',
+      '€505.00',
+      '–€20.00 refunded',
+    ]);
+    await textsOf(page.locator('.entry', { hasText: 'Copy, not counted' }).locator('s')).toEqual(['€500.00']);
+    await button(page, 'Show older orders').click();
+    await textsOf(rows).toHaveLength(6);
+  });
+
   it('takes a tag and a consent back from every customer that has them', async () => {
     const given = [onDay(1, 'tagged', { tag: 'old' }), onDay(1, 'consent-given', { purpose: 'post' })];
     for (const id of ['bo', 'bo-2']) await client.append(id, given);

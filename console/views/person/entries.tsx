@@ -1,7 +1,7 @@
 import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
 import { UNDATED_AT_MS } from '../../../src/lib/undated.js';
-import type { RecordedEvent } from '../../api.js';
+import type { OrderPage, RecordedEvent } from '../../api.js';
 import { eventWords, type ItemWords } from '../../event-words.js';
 import { dayText, hueOf, printable, timeText } from '../../format.js';
 import { EventFields, JsonButton } from '../../parts/event-fields.js';
@@ -18,6 +18,8 @@ interface EntryProps {
   openId: string;
   /** Without it, no event offers a change. */
   onDone?: PersonProps['onDone'];
+  /** The events of the aggregate `customer` that do not count for the person. */
+  copies?: OrderPage['copies'];
 }
 
 /** Events in plain words, under a heading for each day. */
@@ -39,10 +41,13 @@ export function Entries({ events, ...props }: EntryProps & { events: readonly Re
   );
 }
 
-function Entry({ event, openId, onDone }: EntryProps & { event: RecordedEvent }) {
+function Entry({ event, openId, onDone, copies }: EntryProps & { event: RecordedEvent }) {
   const { title, details, amount, items } = eventWords(event, hasBuiltInCustomer(useSession()));
   const [isOpen, setOpen] = useState(false);
   const { customerId, aggregate, revision, type, occurredAt, recordedAt, actor, imported } = event;
+  const isCopy =
+    aggregate === 'customer' &&
+    copies?.some((copy) => copy.revision === revision && copy.customerId === customerId);
   const time = new Date(occurredAt);
   return (
     <li class="entry" style={hueOf(type.split('-')[0]!)}>
@@ -52,8 +57,13 @@ function Entry({ event, openId, onDone }: EntryProps & { event: RecordedEvent })
           <button type="button" class="value" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
             {title}
           </button>
-          {amount && <strong>{amount}</strong>}
+          {amount && <strong>{isCopy ? <s class="muted">{amount}</s> : amount}</strong>}
         </div>
+        {isCopy && (
+          <p>
+            <span class="badge">Copy, not counted</span>
+          </p>
+        )}
         {details === undefined ? (
           <EventFields event={event} />
         ) : (

@@ -15,6 +15,7 @@ import { Erase } from './erasure.js';
 import { AddNote, type PersonProps } from './forms.js';
 import { LinkedCustomers } from './links.js';
 import { type LoadedPerson, loadPerson } from './load-person.js';
+import { Orders, useOrders } from './orders.js';
 import { Consents, Contact, OwnState, Spending, Tags } from './summary.js';
 import { Timeline, useTimeline } from './timeline.js';
 import { Values } from './values.js';
@@ -69,6 +70,7 @@ function Overview({
   const { person } = props;
   const { customerId, state, builtIn } = person;
   const timeline = useTimeline(person);
+  const orders = useOrders(person);
   const id = printable(customerId);
   const hasSummary = hasBuiltInCustomer(session) && may(session, 'read', 'customer');
   return (
@@ -92,7 +94,8 @@ function Overview({
           {text}
         </p>
       ))}
-      {builtIn && <Spending person={person} state={builtIn} />}
+      {builtIn && <Spending person={person} state={builtIn} netSales={orders.newest.value?.netSales} />}
+      <Orders {...orders} />
       <div class="overview">
         <div class="stack">
           {hasSummary ? (
@@ -110,7 +113,7 @@ function Overview({
           <LinkedCustomers {...props} />
           <Values person={person} />
         </div>
-        <Timeline {...props} timeline={timeline} />
+        <Timeline {...props} timeline={timeline} copies={orders.newest.value?.copies} />
       </div>
     </>
   );

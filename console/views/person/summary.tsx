@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import type { CustomerState, Spend } from '../../../src/core/shop/customer-state.js';
 import { localMoneyText } from '../../../src/lib/money.js';
-import { type PersonExplanation, personPath, streamPath } from '../../api.js';
+import { type OrderPage, type PersonExplanation, personPath, streamPath } from '../../api.js';
 import { addressText } from '../../event-words.js';
 import {
   counted,
@@ -73,7 +73,14 @@ function Causes({ person: { customerId, isMerged }, path }: WhyProps) {
   );
 }
 
-export function Spending({ person, state }: { person: LoadedPerson; state: CustomerState }) {
+interface SpendingProps {
+  person: LoadedPerson;
+  state: CustomerState;
+  /** Undefined until the orders are loaded. */
+  netSales: OrderPage['netSales'] | undefined;
+}
+
+export function Spending({ person, state, netSales = [] }: SpendingProps) {
   const { orders, spend, points, registeredAtMs } = state;
   const sums = (amountOf: (sums: Spend) => number) =>
     Object.entries(spend)
@@ -81,6 +88,9 @@ export function Spending({ person, state }: { person: LoadedPerson; state: Custo
       .map(([currency, one]) => localMoneyText(amountOf(one), currency))
       .join(' + ');
   const refunded = sums((one) => one.refundedMinor);
+  // Tracking reports refunds but no payments.
+  const paid = sums((one) => one.paidMinor && one.paidMinor - one.refundedMinor);
+  const net = netSales.map(({ amountMinor, currency }) => localMoneyText(amountMinor, currency)).join(' + ');
   const figure = (name: string, path: string[], text: string | false, remark?: string | false) => (
     <div>
       <dt>{name}</dt>
@@ -93,18 +103,17 @@ export function Spending({ person, state }: { person: LoadedPerson; state: Custo
   return (
     <section class="card" aria-label="Spend">
       <dl class="figures spending">
+        <div>
+          <dt>Net sales</dt>
+          <dd>{net || <span class="muted">–</span>}</dd>
+        </div>
         {figure(
           'Ordered',
           ['spend'],
           sums((one) => one.placedMinor - one.cancelledMinor),
           orders.cancelled > 0 && 'after cancellations',
         )}
-        {figure(
-          'Paid',
-          ['spend'],
-          sums((one) => one.paidMinor - one.refundedMinor),
-          refunded && `after ${refunded} refunded`,
-        )}
+        {figure('Paid', ['spend'], paid, refunded && `${paid && 'after '}${refunded} refunded`)}
         {figure(
           'Orders',
           ['orders', 'placed'],

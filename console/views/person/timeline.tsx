@@ -1,5 +1,12 @@
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
-import { ask, type EventPage, type RecordedEvent, type Stream, streamPath } from '../../api.js';
+import {
+  ask,
+  type EventPage,
+  type OrderPage,
+  type RecordedEvent,
+  type Stream,
+  streamPath,
+} from '../../api.js';
 import { isBookkeeping } from '../../event-words.js';
 import { valueAt } from '../../format.js';
 import { Card, Progress } from '../../parts/page.js';
@@ -62,7 +69,8 @@ export function Timeline({
   person,
   onDone,
   timeline,
-}: PersonProps & { timeline: ReturnType<typeof useTimeline> }) {
+  copies,
+}: PersonProps & { timeline: ReturnType<typeof useTimeline>; copies: OrderPage['copies'] | undefined }) {
   const { aggregates, choose, showOlder, newest, events } = timeline;
   return (
     <Card
@@ -85,7 +93,7 @@ export function Timeline({
     >
       <Progress of={newest} />
       {events?.length === 0 && <p class="none">No events.</p>}
-      <Entries events={events ?? []} openId={person.customerId} onDone={onDone} />
+      <Entries events={events ?? []} openId={person.customerId} onDone={onDone} copies={copies} />
       {newest.value?.hasMore && (
         <p class="none">
           <button type="button" aria-busy={!newest.isCurrent} onClick={showOlder}>

@@ -1,7 +1,7 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { inWords } from '../../format.js';
 import { type Choices, choiceAt, choicesFor } from './choices.js';
-import { groupWord } from './condition-words.js';
+import { groupWord, NET_SALES } from './condition-words.js';
 import { Currency, Input, RemoveButton, Select, TestList } from './controls.js';
 import {
   type ConsentDraft,
@@ -9,9 +9,10 @@ import {
   type GroupDraft,
   hasCurrency,
   newTest,
+  type SalesDraft,
   type StateDraft,
 } from './draft.js';
-import { EventCondition } from './event-condition.js';
+import { EventCondition, TimeWindow } from './event-condition.js';
 
 /** Deeper groups do not fit a page. A condition that has them can still be edited. */
 const OFFERED_DEPTH_MAX = 3;
@@ -34,6 +35,7 @@ export function newGroup(choices: Choices, kind: GroupDraft['kind'] = 'all'): Gr
 }
 
 function firstLeaf(choices: Choices): Leaf {
+  if (choices.hasNetSales) return newLeaf(['netSales', '', ''], choices);
   const { name = 'customer', values = [] } = choices.aggregates[0] ?? {};
   return newLeaf(['state', name, values[0]?.path ?? ''], choices);
 }
@@ -41,6 +43,7 @@ function firstLeaf(choices: Choices): Leaf {
 function newLeaf([kind, aggregate, name]: Subject, choices: Choices): Leaf {
   const currency = choices.currencies[0]!;
   if (kind === 'consent') return { kind, isNegated: false, purpose: choices.purposes?.[0] ?? '' };
+  if (kind === 'netSales') return { kind, currency, tests: [newTest({ kind: 'money' })] };
   if (kind === 'did')
     return { kind, isNegated: false, aggregate, type: name, filters: [], tests: [], currency };
   const choice = choiceAt(choicesFor(choices, aggregate)?.values, name);
@@ -111,7 +114,7 @@ export function Group({ draft, choices, onChange, depth = 1 }: DraftProps<GroupD
 }
 
 function subjectOf(draft: Leaf, choices: Choices): Subject {
-  if (draft.kind === 'consent') return ['consent', '', ''];
+  if (draft.kind === 'consent' || draft.kind === 'netSales') return [draft.kind, '', ''];
   const known = choicesFor(choices, draft.aggregate);
   if (draft.kind === 'did') return ['did', draft.aggregate, known?.events.has(draft.type) ? draft.type : ''];
   return ['state', draft.aggregate, known?.values.some(({ path }) => path === draft.path) ? draft.path : ''];
@@ -123,7 +126,7 @@ function Sentence({ draft, choices, onChange }: DraftProps<Leaf>) {
   // A typed name may pass through a listed one, and its field must not vanish then.
   const shown: Subject = isTyped.current && draft.kind !== 'consent' ? [subject[0], subject[1], ''] : subject;
   const option = (one: Subject, text: string) => (
-    <option key={one[2]} value={JSON.stringify(one)}>
+    <option key={one.join()} value={JSON.stringify(one)}>
       {text}
     </option>
   );
@@ -139,6 +142,7 @@ function Sentence({ draft, choices, onChange }: DraftProps<Leaf>) {
         value={JSON.stringify(shown)}
         onChange={({ currentTarget }) => choose(JSON.parse(currentTarget.value))}
       >
+        {(choices.hasNetSales || draft.kind === 'netSales') && option(['netSales', '', ''], NET_SALES)}
         {(choices.purposes || draft.kind === 'consent') && option(['consent', '', ''], 'Current consent')}
         {choices.aggregates.map(({ name, values, events }) => (
           <>
@@ -154,6 +158,7 @@ function Sentence({ draft, choices, onChange }: DraftProps<Leaf>) {
         ))}
       </select>
       {draft.kind === 'consent' && <ConsentCondition {...{ draft, choices, onChange }} />}
+      {draft.kind === 'netSales' && <SalesCondition draft={draft} choices={choices} onChange={onChange} />}
       {draft.kind === 'state' && (
         <>
           {shown[2] === '' && (
@@ -201,6 +206,20 @@ function StateCondition({ draft, choices, onChange }: DraftProps<StateDraft>) {
           onChange={(currency) => onChange({ ...draft, currency })}
         />
       )}
+    </>
+  );
+}
+
+function SalesCondition({ draft, choices, onChange }: DraftProps<SalesDraft>) {
+  return (
+    <>
+      <TestList tests={draft.tests} onChange={(tests) => onChange({ ...draft, tests })} />
+      <Currency
+        choices={choices}
+        value={draft.currency}
+        onChange={(currency) => onChange({ ...draft, currency })}
+      />
+      <TimeWindow draft={draft} onChange={onChange} />
     </>
   );
 }

@@ -24,6 +24,7 @@ export interface Choices {
   readonly aggregates: readonly AggregateChoices[];
   /** Undefined if the model has no consents. */
   readonly purposes?: readonly string[];
+  readonly hasNetSales: boolean;
   /** The most common first. Never empty. */
   readonly currencies: readonly string[];
 }
@@ -71,8 +72,16 @@ export function choicesOf(aggregates: readonly ModelAggregate[], states: readonl
       ),
     })),
     purposes: hasConsents ? byFrequency([...keysAt('consents'), ...COMMON_PURPOSES]) : undefined,
+    hasNetSales: aggregates.some(hasOrderTotals),
     currencies: byFrequency([...(hasConsents ? keysAt('spend') : []), 'EUR', 'USD', 'GBP']),
   };
+}
+
+function hasOrderTotals({ name, eventFields }: ModelAggregate): boolean {
+  return (
+    name === 'customer' &&
+    (eventFields['order-placed'] ?? []).some(({ path }) => path === 'total.amountMinor')
+  );
 }
 
 function customerValues(states: readonly unknown[]): Choice[] {

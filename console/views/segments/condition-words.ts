@@ -31,6 +31,7 @@ const DATE_WORDS: Partial<typeof OPERATOR_WORDS> = {
   lte: 'is up to the start of',
 };
 const LIST_WORDS: Partial<typeof OPERATOR_WORDS> = { contains: 'include', lacks: 'do not include' };
+export const NET_SALES = 'Sum of net sales';
 export const TIME_UNITS: Record<string, string> = {
   d: 'day',
   h: 'hour',
@@ -62,6 +63,10 @@ export function draftWords(draft: Draft, choices: Choices): string {
       return printable(`${draft.isNegated ? 'Has no' : 'Has given'} consent to ${draft.purpose}`);
     case 'did':
       return printable(eventWords(draft, choices));
+    case 'netSales':
+      return [NET_SALES, windowWords(draft.within), testsWords(draft.tests, draft.currency)]
+        .filter(Boolean)
+        .join(' ');
     default:
       return `${inWords(groupWord(draft))} of these`;
   }
@@ -80,6 +85,10 @@ export function draftSummary(draft: Draft, choices: Choices, isInner = false): s
 
 function uncapitalized(text: string): string {
   return text.replace(/^\p{Lu}(?=\p{Ll})/u, (first) => first.toLowerCase());
+}
+
+function windowWords(within: EventDraft['within']): string | undefined {
+  return within && `in the last ${counted(Number(within.text), TIME_UNITS[within.unit] ?? within.unit)}`;
 }
 
 function inAggregate(aggregate: string): string {
@@ -102,7 +111,7 @@ function eventWords(draft: EventDraft, choices: Choices): string {
   const filters = draft.filters.map(({ path, test }) => `${nameOf(path)} ${testsWords([test], currency)}`);
   const events = [
     `“${inWords(type)}”${inAggregate(aggregate)}`,
-    within && `in the last ${counted(Number(within.text), TIME_UNITS[within.unit] ?? within.unit)}`,
+    windowWords(within),
     filters.length > 0 && `where ${filters.join(' and ')}`,
   ]
     .filter(Boolean)

@@ -59,7 +59,14 @@ export interface EventDraft {
   readonly currency: string;
 }
 
-export type Draft = GroupDraft | StateDraft | ConsentDraft | EventDraft;
+export interface SalesDraft {
+  readonly kind: 'netSales';
+  readonly currency: string;
+  readonly within?: EventDraft['within'];
+  readonly tests: readonly Test[];
+}
+
+export type Draft = GroupDraft | StateDraft | ConsentDraft | EventDraft | SalesDraft;
 
 const AMOUNT = /amountMinor$/;
 
@@ -73,6 +80,12 @@ export function conditionOf(draft: Draft): Condition {
       return negated(draft.isNegated, { consent: filled(draft.purpose) });
     case 'did':
       return negated(draft.isNegated, eventCondition(draft));
+    case 'netSales':
+      return {
+        netSales: draft.currency,
+        ...windowField(draft.within),
+        ...comparisonOf(draft.tests, draft.currency),
+      };
     default:
       if (draft.parts.length === 0) throw new Incomplete('add a condition to every group');
       return negated(draft.isNegated, { [draft.kind]: draft.parts.map(conditionOf) });
@@ -81,6 +94,10 @@ export function conditionOf(draft: Draft): Condition {
 
 function filled(text: string): string {
   return String(operandOf(text, { kind: 'text', currency: '' }));
+}
+
+function windowField(within: EventDraft['within']): Condition | undefined {
+  return within && { within: `${filled(within.text)}${within.unit}` };
 }
 
 export function hasCurrency({ path }: StateDraft): boolean {
@@ -124,7 +141,7 @@ function eventCondition(draft: EventDraft): Condition {
   return {
     did: filled(type),
     ...(aggregate !== 'customer' && { aggregate }),
-    ...(within && { within: `${filled(within.text)}${within.unit}` }),
+    ...windowField(within),
     ...(where.length > 0 && { where: Object.fromEntries(where) }),
     ...(sum !== undefined && { sum: filled(sum) }),
     ...comparisonOf(tests, currency),
@@ -158,6 +175,7 @@ export function draftOf(condition: Condition, choices: Choices): Draft {
   if ('not' in condition) return negation(draftOf(condition.not as Condition, choices));
   if ('state' in condition) return stateDraft(condition, choices);
   if ('did' in condition) return eventDraft(condition, choices);
+  if ('netSales' in condition) return salesDraft(condition);
   if ('consent' in condition)
     return { kind: 'consent', isNegated: false, purpose: String(condition.consent) };
   const kind = 'all' in condition ? 'all' : 'any';
@@ -169,7 +187,7 @@ export function draftOf(condition: Condition, choices: Choices): Draft {
 }
 
 function negation(draft: Draft): Draft {
-  if (draft.kind !== 'state') return { ...draft, isNegated: !draft.isNegated };
+  if ('isNegated' in draft) return { ...draft, isNegated: !draft.isNegated };
   const [test, other] = draft.tests;
   if (test?.operator === 'contains' && other === undefined)
     return { ...draft, tests: [{ ...test, operator: 'lacks' }] };
@@ -213,7 +231,6 @@ function eventDraft(condition: Condition, choices: Choices): EventDraft {
   });
   const tests = testsOf(condition, sum === undefined ? { kind: 'number', currency } : unitAt(sum));
   const implied = currencyPaths({ filters, sum, tests });
-  const [, text, unit] = /^([\d.]+) ?(\w*)$/.exec(String(condition.within ?? '').trim()) ?? [];
   return {
     kind: 'did',
     isNegated: false,
@@ -222,9 +239,25 @@ function eventDraft(condition: Condition, choices: Choices): EventDraft {
     sum,
     tests,
     currency,
-    within: text === undefined ? undefined : { text, unit: unit || 'ms' },
+    within: windowOf(condition),
     filters: filters.filter(({ path }) => !implied.includes(path)),
   };
+}
+
+function salesDraft(condition: Condition): SalesDraft {
+  const currency = String(condition.netSales);
+  const kind = decimalsOf(currency) === undefined ? 'number' : 'money';
+  return {
+    kind: 'netSales',
+    currency,
+    within: windowOf(condition),
+    tests: testsOf(condition, { kind, currency }),
+  };
+}
+
+function windowOf({ within = '' }: Condition): EventDraft['within'] {
+  const [, text, unit] = /^([\d.]+) ?(\w*)$/.exec(String(within).trim()) ?? [];
+  return text === undefined ? undefined : { text, unit: unit || 'ms' };
 }
 
 function testsOf(comparison: Condition, unit: Unit): Test[] {

@@ -41,7 +41,7 @@ export function EventCondition(props: EventProps) {
     <>
       <Measure {...props} />
       {draft.tests.some(({ kind }) => kind === 'money') && currencyField}
-      <Window {...props} />
+      <TimeWindow {...props} />
       {filters.map(({ path, test }, at) => (
         <div key={at} class="sentence filter-line">
           <span>{at === 0 ? 'where' : 'and'}</span>
@@ -114,7 +114,13 @@ function Measure(props: EventProps) {
   );
 }
 
-function Window({ draft, onChange }: EventProps) {
+export function TimeWindow<Edited extends Pick<EventDraft, 'within'>>({
+  draft,
+  onChange,
+}: {
+  draft: Edited;
+  onChange(draft: Edited): void;
+}) {
   const { within } = draft;
   const setWithin = (changed: EventDraft['within']) => onChange({ ...draft, within: changed });
   return (

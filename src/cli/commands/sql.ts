@@ -44,7 +44,7 @@ export function addSqlCommand(program: Command, parts: ProgramParts): void {
 const EXAMPLES = `
 Examples:
   $ ringfold sql --tables
-  $ ringfold sql "select currency, sum(net) from orders group by all"
+  $ ringfold sql "select currency, sum(net_sales) from orders group by all"
   $ ringfold sql --mirror shop.duckdb --csv < report.sql
   $ ringfold sql --output orders.parquet "from orders"
 

@@ -6,6 +6,7 @@ import { utf8Text } from '../../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { retain } from '../../support/job-rounds.js';
 import { anyCall } from '../../support/open-node.js';
+import { onDay } from '../../support/people.js';
 import { anAppend, anEvent } from '../../support/store-requests.js';
 import { openFeatureNode } from '../feature-node.js';
 
@@ -93,4 +94,29 @@ it('no further stream is read once a history exceeds its page', async () => {
     await MergedHistory.ifShort(people.parts, { customers, aggregateType: 'visits' }, anyCall),
   ).toBeUndefined();
   expect(read.mock.calls.length).toBeLessThan(customers.length);
+});
+
+it.each([
+  ['has', { 'cancellation-corrected': z.unknown() }, 1],
+  ['lacks', {}, 0],
+  ['refuses', { 'cancellation-corrected': z.never() }, 0],
+])('a person has a state if the model %s the event that would adjust it', async (_, more, count) => {
+  const schemas = { 'order-placed': z.unknown(), 'order-cancelled': z.unknown(), ...more };
+  const fold = (types: string[], { type }: { type: string }) => [...types, type];
+  const events = Object.fromEntries(
+    Object.entries(schemas).map(([type, schema]) => [type, { schema, fold }]),
+  );
+  const own = defineAggregate({ type: 'customer', stateVersion: 1, initial: [] as string[], events });
+  const { append, link, person, clock } = await openFeatureNode(createModel([own]));
+  const order = (type: string, amountMinor: number) =>
+    onDay(1, type, { orderId: '1', itemCount: 1, total: { amountMinor, currency: 'EUR' } });
+  await append('ana', order('order-placed', 50), order('order-cancelled', 50));
+  clock.jump(1000);
+  await append('ben', order('order-placed', 80));
+  await link('ana', 'ben');
+  expect((await person<string[]>('ana')).state).toEqual([
+    'order-cancelled',
+    ...Array(count).fill('cancellation-corrected'),
+    'order-placed',
+  ]);
 });

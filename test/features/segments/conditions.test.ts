@@ -7,8 +7,8 @@ import { activity } from '../../../src/core/shop/activity.js';
 import { evaluate, type FactEvent, type Facts } from '../../../src/features/segments/evaluate.js';
 import { SEGMENT_LIMITS } from '../../../src/features/segments/limits.js';
 import { refusalOf } from '../../../src/features/segments/rights.js';
-import { leavesOf, parseRule } from '../../../src/features/segments/rule.js';
-import { checkEventRule, checkStateRule } from '../../../src/features/segments/shapes.js';
+import { leavesOf, parseRule, type SalesRule } from '../../../src/features/segments/rule.js';
+import { checkEventRule, checkSalesRule, checkStateRule } from '../../../src/features/segments/shapes.js';
 
 const DAY_MS = 86_400_000;
 const NOW_MS = 1000 * DAY_MS;
@@ -67,6 +67,9 @@ describe('a condition is refused', () => {
     [{ state: 'spend.EUR', gt: 1 }, 'Name one of its fields: placedMinor'],
     [{ state: 'points', gt: '1' }, `'points' is a number, and cannot be compared with "1"`],
     [{ state: 'points', contains: 5 }, `'points' is a number, but 'contains' needs a text or a list`],
+    [{ netSales: 'eur', gt: 1 }, 'three capital letters'],
+    [{ netSales: 'EUR' }, 'a number of minor units'],
+    [{ netSales: 'EUR', gt: '1' }, 'a number of minor units'],
     [{ state: 'points' }, 'it needs a comparison'],
     [{ state: 'tags[0]', eq: 'a' }, 'leave the index out'],
     [{ state: 'closed', eq: null }, "use 'exists'"],
@@ -204,6 +207,7 @@ it.each<[object, boolean]>([
   [{ did: 'registered', where: { channel: 'web' } }, true],
   [{ state: 'total', aggregate: 'cards', gt: 1 }, true],
   [{ consent: 'mail' }, true],
+  [{ netSales: 'EUR', gt: 1 }, true],
 ])('a masked account may use %j: %s', (condition, isAllowed) => {
   const viewer = maskedReaderOf('customer', 'cards');
   expect(refusalOf(viewer, parse(condition))?.code).toBe(isAllowed ? undefined : 'PERMISSION_DENIED');
@@ -242,4 +246,32 @@ it('an evaluation reads no further once the answer is known', async () => {
   };
   const rule = parse({ any: [{ did: 'order-placed' }, { did: 'tagged' }] });
   expect((await evaluate(rule, { ...facts, events })).holds).toBe(true);
+});
+
+it('net sales count the orders of one currency until they leave the window', async () => {
+  const order = (daysAgo: number, currency: string) => ({
+    currency,
+    netSalesMinor: 100,
+    atMs: NOW_MS - daysAgo * DAY_MS,
+  });
+  const orders = async () => [order(1, 'EUR'), order(2, 'USD'), order(20, 'EUR'), order(31, 'EUR')];
+  const verdict = await evaluate(parse({ netSales: 'EUR', within: '30d', gt: 100 }), {
+    ...factsOf({}),
+    orders,
+  });
+  expect(verdict).toMatchObject({ holds: true, value: 200, untilMs: NOW_MS + 10 * DAY_MS });
+});
+
+it("refuses 'netSales' if a model's totals are masked, or have another form", () => {
+  const placed = { ...events.seen, schema: z.strictObject({ total: z.number() }), mask: ['total'] };
+  const own = defineAggregate({
+    type: 'customer',
+    stateVersion: 1,
+    initial: {},
+    mask: [],
+    events: { 'order-placed': placed },
+  });
+  const rule = parseRule('{"netSales":"EUR","gt":1}', createModel([own])) as SalesRule;
+  expect(refusalOf(maskedReaderOf('customer'), rule)?.message).toContain('total, which is masked');
+  expect(() => checkSalesRule(rule)).toThrow("has no 'total.amountMinor'");
 });

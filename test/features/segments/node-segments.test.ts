@@ -137,3 +137,22 @@ it('concurrent calls in a cluster without segments share one read', async () => 
   await Promise.all(['ana', 'ben'].map((customerId) => segments.getPersonSegments({ customerId }, anyCall)));
   expect(get).toHaveBeenCalledOnce();
 });
+
+it('net sales wait for the upgrade, because an older node cannot evaluate them', async () => {
+  const { node, segments } = await withSegment(BY_STATE);
+  stayAtFeatureLevel(FEATURE_LEVELS.ledger - 1, node);
+  const request = { name, condition: '{"netSales":"EUR","gt":0}' };
+  await expect(segments.defineSegment(request, anyCall)).rejects.toThrow('compare net sales');
+});
+
+it('a voided order counts neither for one customer nor for linked ones', async () => {
+  const { segments, append, link } = await withSegment(BY_EVENTS);
+  const count = async () =>
+    (await segments.explainSegment({ name, customerId: 'ana' }, anyCall)).reason!.value;
+  await append('ana', anOrder('2'));
+  await append('ana', { ...anOrder('2'), type: 'order-voided' });
+  expect(await count()).toBe(1);
+  await append('ben', anOrder('3'));
+  await link('ana', 'ben');
+  expect(await count()).toBe(2);
+});

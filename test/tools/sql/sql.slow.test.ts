@@ -3,6 +3,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { CustomerState } from '../../../src/client/index.js';
+import { TRACKING_SOURCE } from '../../../src/core/write-keys.js';
 import { splitStatements } from '../../../src/tools/sql/statements.js';
 import { TABLE_NAMES } from '../../../src/tools/sql/tables.js';
 import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
@@ -45,6 +46,13 @@ describe('the tables', () => {
       [2, 'NUT', 3, 0.004, 0.012],
     ]);
     expect((await rows('select amount from payments order by 1')).flat()).toEqual([-7, -5, 1, 30]);
+    expect(
+      await rows('select paid, refunded, net_sales, net_sales_minor from orders order by order_id'),
+    ).toEqual([
+      [25, 6, 19, 1900],
+      [0, 0, 0, 0],
+      [0, 0, -1.234, -1234],
+    ]);
   });
 
   it('have an order of linked customers once, and the consents of the person', async () => {
@@ -78,6 +86,25 @@ describe('the tables', () => {
       ['ana', 'ana', []],
       ['guest', 'ana', []],
     ]);
+  });
+
+  it("agree with the person and a segment on a refund that needs a linked customer's prices", async () => {
+    const { client, rows } = await startSqlNode();
+    await client.append('ana', orderEvent('order-placed', 'a', 5000, { items: [item('TEA', 2, 2000)] }));
+    const metadata = {
+      source: TRACKING_SOURCE,
+      reported: { id: 'refund', by: 'tracking', open: { products: [{ skus: ['TEA'], quantity: 1 }] } },
+    };
+    await client.append('guest', { ...orderEvent('payment-refunded', 'a', 0), metadata });
+    await client.link('ana', 'guest');
+    expect(await rows('select refunded, net_sales from orders')).toEqual([[20, 30]]);
+    expect(await rows('select sum(amount) from payments')).toEqual([[-20]]);
+    expect((await client.person<CustomerState>('ana'))!.state!.spend.EUR!.refundedMinor).toBe(2000);
+    expect(await client.persons.explain('ana', 'spend.EUR.refundedMinor')).toMatchObject({
+      value: 2000,
+      events: [{ customerId: 'guest', data: { amount: { amountMinor: 0 } } }],
+    });
+    expect(await client.segments.preview({ netSales: 'EUR', eq: 3000 })).toMatchObject({ matching: 1 });
   });
 
   it('have the items that a linked customer reports for an order', async () => {
@@ -122,6 +149,13 @@ describe('with accounts', () => {
     const everything = 'select aggregate, data from events union all select aggregate, state from states';
     expect(JSON.stringify(await sql.rows(everything))).toMatch(/(?=.*Ana)(?=.*activity)/);
     expect(JSON.stringify(await rows(everything))).not.toMatch(/Ana|activity/);
+  });
+
+  it('only a masked reader of sales is warned that the sums may be wrong', async () => {
+    const { command } = await as('intern', { read: ['customer'], masked: true });
+    expect((await command(['from orders'])).stderr).toContain('--unmasked');
+    expect((await command(['from customers'])).stderr).toBe('');
+    expect((await sql.command(['from orders'])).stderr).toBe('');
   });
 
   it('a table that needs another right is refused, not empty', async () => {
