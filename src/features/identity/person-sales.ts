@@ -1,16 +1,23 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
 import { orderKey, textOf } from '../../core/shop/sales/evidence.js';
 import { Ledger } from '../../core/shop/sales/ledger.js';
+import { itemsIn } from '../../core/shop/sales/order-value.js';
 import type { SaleEvent } from '../../core/shop/sales/report.js';
 import { type SalesView, viewsOf } from '../../core/shop/sales/sales-view.js';
+import { LEDGER_BYTES_MAX } from '../../lib/heap-share.js';
 import { shortSha256 } from '../../lib/sha256.js';
 import { saleEventOf } from '../sale-event.js';
 import type { MergedHistory } from './merged-history.js';
 import { saleOutline } from './sale-outline.js';
 
+/** Roughly the memory that a ledger of outlines takes. */
+const LEDGER_BYTES = { event: 1400, item: 125, metadataByte: 3 };
+
 /**
  * Visits the sales of a history, and lets other calls run in between. The events of a view are outlines.
  * @param onEvent gets every event first, which saves a second reading
+ * @throws REQUEST_TOO_LARGE
  */
 export async function visitSales(
   history: MergedHistory,
@@ -18,10 +25,21 @@ export async function visitSales(
   onEvent?: (event: RecordedEvent, sale: SaleEvent | undefined) => void,
 ): Promise<void> {
   const ledger = new Ledger(shortSha256);
+  let memoryBytes = 0;
   await history.visit((event) => {
     const sale = saleEventOf(event);
     onEvent?.(event, sale);
-    if (sale !== undefined) ledger.add(saleOutline(sale));
+    if (sale === undefined) return;
+    const outline = saleOutline(sale);
+    memoryBytes +=
+      LEDGER_BYTES.event +
+      (itemsIn(outline)?.length ?? 0) * LEDGER_BYTES.item +
+      event.metadata.length * LEDGER_BYTES.metadataByte;
+    if (memoryBytes > LEDGER_BYTES_MAX) {
+      const message = `the person's orders and payments need more than ${LEDGER_BYTES_MAX} bytes of memory: give the node more`;
+      throw new RingfoldError('REQUEST_TOO_LARGE', message);
+    }
+    ledger.add(outline);
   });
   for (const view of viewsOf(ledger)) {
     onView(view);

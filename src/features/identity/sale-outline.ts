@@ -23,7 +23,8 @@ export function saleOutline(event: SaleEvent): SaleEvent {
   const { items } = Object(event.data);
   if (Array.isArray(items))
     data.items = items.filter((item) => item?.sku && item.price).map((item) => pick(item, ITEM_FIELDS));
-  return { ...event, data, metadata: pick(event.metadata, METADATA_FIELDS) };
+  const hasMetadata = Object.keys(event.metadata).length > 0;
+  return { ...event, data, metadata: hasMetadata ? pick(event.metadata, METADATA_FIELDS) : event.metadata };
 }
 
 function pick(value: unknown, fields: readonly string[]): Record<string, unknown> {

@@ -1,10 +1,16 @@
 /** Gives each person's events to the ledger, as a node does, and writes its answers into temporary tables. */
+import { RingfoldError } from '../../core/errors.js';
 import { Ledger } from '../../core/shop/sales/ledger.js';
 import { SALE_EVENTS, type SaleEvent } from '../../core/shop/sales/report.js';
-import { type OrderSums, viewsOf } from '../../core/shop/sales/sales-view.js';
+import { type OrderSums, type SalesView, viewsOf } from '../../core/shop/sales/sales-view.js';
+import { LEDGER_BYTES_MAX } from '../../lib/heap-share.js';
 import { shortSha256 } from '../../lib/sha256.js';
 import { quoted } from './statements.js';
 import { jsonText, type Workspace } from './workspace.js';
+
+const SALES_PER_BATCH = 2000;
+/** Roughly the memory that a ledger takes for an event, besides the length of its JSON. */
+const EVENT_BYTES = 1400;
 
 const EVENT = { customerId: 'VARCHAR', revision: 'BIGINT' };
 const COLUMNS = {
@@ -40,26 +46,39 @@ export async function readLedgers(work: Workspace, whose: 'all' | 'linked'): Pro
     for (const [name, list] of Object.entries(rows))
       if (list.length > 0) await work.insert(name, [[jsonText(list.splice(0))]]);
   };
-  let personId = '';
-  let ledger = new Ledger(shortSha256);
-  for await (const page of work.pages<[string]>(eventsSql(whose))) {
-    for (const [json] of page) {
-      const event: SaleEvent & { personId: string } = JSON.parse(json);
-      if (event.personId !== personId) {
-        addRows(rows, ledger);
-        personId = event.personId;
-        ledger = new Ledger(shortSha256);
-      }
-      ledger.add(event);
+  let saleCount = 0;
+  for await (const ledger of ledgersOf(work.pages<[string]>(eventsSql(whose))))
+    for (const view of viewsOf(ledger)) {
+      addRows(rows, view);
+      if (++saleCount % SALES_PER_BATCH === 0) await writeRows();
     }
-    await writeRows();
-  }
-  addRows(rows, ledger);
   await writeRows();
   for (const [name, columns] of Object.entries(COLUMNS))
     await work.run(`
       create or replace temp table ${name} as
       select one.* from (select unnest(from_json(list, '${JSON.stringify([columns])}')) as one from ${name})`);
+}
+
+/** Yields one ledger for each person. @throws REQUEST_TOO_LARGE */
+async function* ledgersOf(pages: AsyncIterable<[json: string][]>): AsyncGenerator<Ledger> {
+  let person: { readonly id: string; readonly ledger: Ledger; memoryBytes: number } | undefined;
+  for await (const page of pages)
+    for (const [json] of page) {
+      const event: SaleEvent & { personId: string } = JSON.parse(json);
+      if (person?.id !== event.personId) {
+        if (person !== undefined) yield person.ledger;
+        person = { id: event.personId, ledger: new Ledger(shortSha256), memoryBytes: 0 };
+      }
+      person.memoryBytes += EVENT_BYTES + json.length;
+      if (person.memoryBytes > LEDGER_BYTES_MAX) {
+        const message =
+          `the orders and payments of ${JSON.stringify(person.id)} need more than ${LEDGER_BYTES_MAX} bytes of memory\n` +
+          'Raise the limit with NODE_OPTIONS=--max-old-space-size=MEBIBYTES';
+        throw new RingfoldError('REQUEST_TOO_LARGE', message);
+      }
+      person.ledger.add(event);
+    }
+  if (person !== undefined) yield person.ledger;
 }
 
 /** Items are most of the data. The ledger reads their prices only for a refund whose metadata lists products. */
@@ -79,12 +98,10 @@ function eventsSql(whose: 'all' | 'linked'): string {
     from sales order by person, customer_id, revision`;
 }
 
-function addRows(rows: Rows, ledger: Ledger): void {
-  for (const { orders, surplus, adjustments } of viewsOf(ledger)) {
-    for (const order of orders) rows.ledger_orders.push(orderRow(order));
-    for (const event of surplus) rows.ledger_surplus.push(placeOf(event));
-    for (const event of adjustments) rows.ledger_adjustments.push(event);
-  }
+function addRows(rows: Rows, { orders, surplus, adjustments }: SalesView): void {
+  for (const order of orders) rows.ledger_orders.push(orderRow(order));
+  for (const event of surplus) rows.ledger_surplus.push(placeOf(event));
+  for (const event of adjustments) rows.ledger_adjustments.push(event);
 }
 
 function orderRow(order: OrderSums): Record<keyof typeof COLUMNS.ledger_orders, unknown> {

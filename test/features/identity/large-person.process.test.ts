@@ -72,4 +72,11 @@ it('folds, links and evaluates a person with many orders, which both customers h
   expect(persons).toMatchObject(Array(4).fill({ state: { orders: { placed } } }));
   expect(preview).toMatchObject({ matching: 1 });
   expect(await client.link('ana', 'shop-7')).toMatchObject({ sharedOrders: ['A-0-0'] });
+  // A ledger that would exhaust the heap is refused.
+  for (let start = 0; start < EVENT_COUNT / 8; start += 1000)
+    await client.append(
+      'ana',
+      Array.from({ length: 1000 }, (_, at) => orderOf(EVENT_COUNT + 2 * start + at)),
+    );
+  await expect(client.person('ana')).rejects.toThrow('give the node more');
 });
