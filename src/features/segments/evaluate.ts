@@ -31,6 +31,7 @@ export interface FactOrder {
   readonly netSalesMinor: number;
   /** When it was placed. A credit note has only the time of its cancellation, and a lone correction has none. */
   readonly atMs: number | undefined;
+  readonly placement?: EventReference | undefined;
 }
 
 export interface Verdict extends Reason {
@@ -107,9 +108,10 @@ async function evaluateEvents(rule: EventRule, facts: Facts): Promise<Verdict> {
 async function evaluateSales(rule: SalesRule, facts: Facts): Promise<Verdict> {
   const matches = (await facts.orders())
     .filter(({ currency }) => currency === rule.currency)
-    .map(({ atMs = UNDATED_AT_MS, netSalesMinor }) => ({ atMs, amount: netSalesMinor }))
+    .map(({ atMs = UNDATED_AT_MS, netSalesMinor, placement }) => ({ atMs, amount: netSalesMinor, placement }))
     .filter(({ atMs }) => atMs > facts.nowMs - rule.withinMs);
-  return verdictOn(rule, matches, NONE);
+  const events = facts.eventsBehind ? latest(matches.flatMap(({ placement }) => placement ?? [])) : NONE;
+  return verdictOn(rule, matches, events);
 }
 
 function verdictOn(

@@ -2,7 +2,7 @@ import type { CallContext, GetRequest, RecordedEvent } from '../../core/customer
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { ValuePath } from '../../core/model/json-value.js';
-import type { SalesView } from '../../core/shop/sales/sales-view.js';
+import type { OrderSums, SalesView } from '../../core/shop/sales/sales-view.js';
 import { batchesOf } from '../../lib/batches.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
 import type { Clock } from '../../ports/clock.js';
@@ -202,8 +202,7 @@ export class PersonFacts implements Facts {
       const orders: FactOrder[] = [];
       const voided = new ByEvent<true>();
       const add = (view: SalesView) => {
-        for (const { currency, netSalesMinor, placedAtMs, cancelledAtMs } of view.orders)
-          orders.push({ currency, netSalesMinor, atMs: placedAtMs ?? cancelledAtMs });
+        for (const order of view.orders) orders.push(factOrder(order));
         for (const event of view.voided) voided.set(event, true);
       };
       await this.budget.spend(await sources.histories.visitSales(members, add, context, asOf));
@@ -251,6 +250,18 @@ export class PersonFacts implements Facts {
     if (!this.loaded.has(key)) this.loaded.set(key, load());
     return this.loaded.get(key) as Value;
   }
+}
+
+function factOrder({ currency, netSalesMinor, placedAtMs, cancelledAtMs, placement }: OrderSums): FactOrder {
+  const atMs = placedAtMs ?? cancelledAtMs;
+  if (placement === undefined) return { currency, netSalesMinor, atMs };
+  const { customerId, revision, type, occurredAtMs } = placement;
+  return {
+    currency,
+    netSalesMinor,
+    atMs,
+    placement: { customerId, aggregateType: 'customer', revision, type, occurredAtMs },
+  };
 }
 
 function factEvent({

@@ -156,3 +156,9 @@ it('a voided order counts neither for one customer nor for linked ones', async (
   await link('ana', 'ben');
   expect(await count()).toBe(2);
 });
+
+it('the reason for net sales lists the orders', async () => {
+  const { segments } = await withSegment({ netSales: 'USD', gt: 0 });
+  const { reason } = await segments.explainSegment({ name, customerId: 'ana' }, anyCall);
+  expect(reason).toMatchObject({ holds: true, events: [{ type: 'order-placed', revision: 1 }] });
+});
