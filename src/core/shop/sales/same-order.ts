@@ -8,6 +8,8 @@ import { isShop } from './vendors.js';
 
 const DAY_MS = 24 * 60 * 60_000;
 const SAME_ORDER_WITHIN_MS = 2 * DAY_MS;
+/** Times this close are better evidence than a total, which an edit may have changed. */
+const SAME_CHECKOUT_WITHIN_MS = 5 * 60_000;
 /** An invoice may be paid weeks after the order, but a subscription charges the same amount again after four weeks. */
 export const SAME_PAYMENT_WITHIN_MS = 27 * DAY_MS;
 
@@ -134,13 +136,14 @@ export function shareAmount(one: Claim, other: Claim): boolean {
   return one.amounts.some((amount) => other.amounts.some((another) => isSameMoney(amount, another)));
 }
 
-function areClose(one: Claim, other: Claim): boolean {
-  return Math.abs(one.seenAtMs - other.seenAtMs) <= SAME_ORDER_WITHIN_MS;
+function areClose(one: Claim, other: Claim, withinMs = SAME_ORDER_WITHIN_MS): boolean {
+  return Math.abs(one.seenAtMs - other.seenAtMs) <= withinMs;
 }
 
 function rankForHead(head: Claim, { heads }: Order): Rank {
   return [
     heads.some(({ id }) => id === head.id),
+    heads.some((other) => areClose(head, other, SAME_CHECKOUT_WITHIN_MS)),
     heads.some((other) => areClose(head, other)),
     heads.some((other) => shareAmount(head, other)),
   ];
