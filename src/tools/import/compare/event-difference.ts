@@ -1,5 +1,5 @@
+import { canonicalJson } from '../../../lib/canonical-json.js';
 import { shorten } from '../../../lib/shorten.js';
-import { canonicalJson } from '../canonical-json.js';
 
 /** The content of an event, without its time and metadata. */
 export interface Statement {

@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import type { Expected, NewEvent } from '../../../client/types.js';
 import { LIMITS } from '../../../core/limits.js';
+import { canonicalJson } from '../../../lib/canonical-json.js';
 import { uuidBytes } from '../../../lib/uuid.js';
 import { BadLine } from '../../../sources/bad-line.js';
 import type { DateRules } from '../../../sources/dates.js';
 import { EVENT_INPUT, EVENT_INPUT_SHAPE, firstIssue, newEventOf } from '../../input/event-input.js';
 import type { AppendIds } from '../append-ids.js';
-import { canonicalJson } from '../canonical-json.js';
 import type { ImportedAppend, LineParser } from '../imported-append.js';
 import { storedAppend } from './export-line.js';
 import { foreignJsonReason } from './foreign-json.js';

@@ -1,8 +1,10 @@
 import { RingfoldError } from '../../../core/errors.js';
+import { isPlacedByLedger, isSameLine, lineKey } from '../../../core/shop/sales/same-line.js';
 import { counted } from '../../../lib/printable.js';
 import type { Remark } from '../../../sources/remark.js';
-import { isSame } from '../compare/event-difference.js';
 import { fieldOf } from '../compare/lists/list-history.js';
+import { saleEventOf } from '../compare/sales/planned-stream.js';
+import { lineOf } from '../compare/sales/sale-record.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { recentEntries } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
@@ -15,8 +17,6 @@ import { PHONE_ID, standsForAddress } from './record-facts.js';
 const REMEMBERED_MAX = 200_000;
 /** These vendors' customer numbers are unique across shops. With other vendors, each shop starts at 1. */
 const VENDORS_WITH_UNIQUE_NUMBERS = ['shopify', 'stripe'];
-const QUARTER_HOUR_MS = 15 * 60_000;
-const ZONE_DIFFERENCE_MS_MAX = 14 * 60 * 60_000;
 
 const JOINED: Remark = {
   code: 'joined',
@@ -107,7 +107,10 @@ export class PersonResolver {
     const order = orderOf(record);
     const others = [
       ...doubles.filter((customer) => provesNumber(customer, person)),
-      ...byOrder.filter((customer) => order !== undefined && hasOrder(customer, order)),
+      ...byOrder.filter(
+        (customer) =>
+          order !== undefined && hasOrder(customer, order) && !this.#isLeftToLedger(customer, order),
+      ),
       ...byPhone.filter((customer) => sharesPhone(customer, person) && ownsPhone(customer, person)),
     ];
     if (this.#link !== undefined) for (const other of others) this.#link(record, other.customerId);
@@ -131,6 +134,7 @@ export class PersonResolver {
     );
     const isProven = mayHaveName(holder, person) && (!person.isIdChosen || isNewAddress);
     if (own !== undefined || decided !== undefined) {
+      if (this.#isLeftToLedger(holder, order)) return undefined;
       if (this.#link === undefined || !isProven) return this.#bothExist(fact, decided ?? customerId, holder);
       this.#link(record, decided ?? customerId);
       return holder.customerId;
@@ -143,6 +147,11 @@ export class PersonResolver {
     }
     this.#decided.set(customerId, holder.customerId);
     return holder.customerId;
+  }
+
+  /** With `--identify`, the order is still a reason to link the two customers. */
+  #isLeftToLedger(holder: KnownCustomer, order: NumberedAppend): boolean {
+    return this.#link === undefined && hasOrder(holder, order, isPlacedByLedger);
   }
 
   /** A file that joins two exports may have one order under an old and a new email address. */
@@ -289,28 +298,15 @@ function isOtherAccount({ numbers }: KnownCustomer, { person, appends }: PersonR
   return appends[0]!.row !== undefined && numbers.length > 0 && !numbers.includes(person.number);
 }
 
-/** The append id includes `--source`. Without that option, the time distinguishes the orders of two shops. */
-function hasOrder({ events }: KnownCustomer, { appendId, events: [order] }: NumberedAppend): boolean {
-  const stored = events.find((event) => event.appendId === appendId);
-  if (stored === undefined || order === undefined) return false;
-  const vendor = stored.metadata.source;
-  if (vendor !== undefined && vendor !== order.metadata?.source) return false;
-  const isSameTotal = isSame(fieldOf(stored, 'total'), fieldOf(order, 'total'));
-  if (order.occurredAt === undefined) return isSameTotal;
-  const apartMs = Math.abs(new Date(order.occurredAt).getTime() - stored.occurredAt.getTime());
-  // A day without a time of day proves little.
-  if (apartMs === 0 && stored.occurredAt.getTime() % (24 * 60 * 60_000) !== 0) return true;
-  // The files may have been read in different time zones.
-  return isSameTotal && apartMs <= ZONE_DIFFERENCE_MS_MAX && apartMs % QUARTER_HOUR_MS === 0;
+function hasOrder({ events }: KnownCustomer, order: NumberedAppend, matches = isSameLine): boolean {
+  const stored = events.find(({ appendId }) => appendId === order.appendId);
+  return stored !== undefined && matches(saleEventOf(stored), lineOf(order));
 }
 
-/** The number, time and total of a shop's order; empty for other records. */
+/** Empty unless the record is a shop's order. */
 function orderKeyOf(record: PersonRecord): string {
   const order = record.person.isIdChosen ? undefined : orderOf(record);
-  const event = order?.events[0];
-  return event?.occurredAt === undefined
-    ? ''
-    : JSON.stringify([order!.appendId, event.occurredAt, fieldOf(event, 'total')]);
+  return order === undefined ? '' : lineKey(order.appendId, lineOf(order));
 }
 
 function areMerged(one: KnownCustomer, other: KnownCustomer): boolean {

@@ -1,7 +1,7 @@
 import type { CallOptions, NewEvent, RecordedEvent } from '../../../../client/types.js';
+import { canonicalJson } from '../../../../lib/canonical-json.js';
 import { UNDATED_AT_MS } from '../../../../lib/undated.js';
 import { followingId } from '../../append-ids.js';
-import { canonicalJson } from '../../canonical-json.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../../occurrence-counter.js';

@@ -197,12 +197,15 @@ export function remarksOn(
   const { type } = append.events[0]!;
   const isSharedMoney = type.startsWith('payment-') && partners.length > 0;
   const isTracked = partners.some(({ entrance }) => entrance === 'tracking');
+  // A line may also mend another fact of its order.
+  const takesMoneyBack = events.some(({ data }) => Object(data).amount?.amountMinor < 0);
+  const wasCountedTwice = isSharedMoney && takesMoneyBack && warnings.has('mended');
   const remarks = Array.from(warnings, (code): [Remark, MoneyEvent[]?] => {
-    if (code === 'mended' && isSharedMoney) return [COUNTED_TWICE_BEFORE];
+    if (code === 'mended' && wasCountedTwice) return [COUNTED_TWICE_BEFORE];
     if (code === 'total-stays' && isTracked) return [TRACKED_TOTAL_STAYS];
     return [WARNING_REMARKS[code], code === 'may-count-twice' ? append.events : []];
   });
-  if (isSharedMoney && !warnings.has('mended')) remarks.push([COUNTED_ONCE, append.events]);
+  if (isSharedMoney && !wasCountedTwice) remarks.push([COUNTED_ONCE, append.events]);
   if (type === 'order-placed' && partners.length > 0 && !warnings.has('total-stays'))
     remarks.push([isTracked ? TRACKED_BEFORE : STORED_BEFORE]);
   const changesMoney = events.some(({ data }) => Object(data).total?.amountMinor);

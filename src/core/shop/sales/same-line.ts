@@ -1,0 +1,47 @@
+/** Decides whether another customer has the order of a file's line. An import takes that as proof of one person. */
+import { canonicalJson } from '../../../lib/canonical-json.js';
+import type { NewSaleEvent, SaleEvent } from './report.js';
+import { storedReportOf } from './stored-report.js';
+import { isKnownSource, sourceOf } from './vendors.js';
+
+const QUARTER_HOUR_MS = 15 * 60_000;
+const DAY_MS = 24 * 60 * 60_000;
+const ZONE_DIFFERENCE_MS_MAX = 14 * 60 * 60_000;
+
+/**
+ * The append id includes the shop's name. Without a name, the time distinguishes the orders of two shops.
+ * @param stored the event that has the line's append id
+ */
+export function isSameLine(stored: SaleEvent, order: NewSaleEvent): boolean {
+  const vendor = stored.metadata.source;
+  if (vendor !== undefined && vendor !== order.metadata?.source) return false;
+  const isSameTotal = totalText(stored) === totalText(order);
+  if (order.occurredAtMs === undefined) return isSameTotal;
+  const apartMs = Math.abs(order.occurredAtMs - stored.occurredAtMs);
+  // A day without a time of day proves little.
+  if (apartMs === 0 && stored.occurredAtMs % DAY_MS !== 0) return true;
+  // The files may have been read in different time zones.
+  return isSameTotal && apartMs <= ZONE_DIFFERENCE_MS_MAX && apartMs % QUARTER_HOUR_MS === 0;
+}
+
+/**
+ * Whether `placementOf` chooses the stream of a stored line: it is dated, or has joined another source's order. Its
+ * holder then need not be the customer that the file names.
+ */
+export function isPlacedByLedger(stored: SaleEvent, order: NewSaleEvent): boolean {
+  if (stored.occurredAtMs !== order.occurredAtMs) return false;
+  return (
+    stored.type !== 'order-placed' ||
+    (isKnownSource(sourceOf(stored)) && storedReportOf(stored).asOfMs !== undefined)
+  );
+}
+
+/** Two lines of one file with the same key are the same order. It is empty for an order without a time. */
+export function lineKey(appendId: string, order: NewSaleEvent): string {
+  return order.occurredAtMs === undefined ? '' : `${appendId} ${order.occurredAtMs} ${totalText(order)}`;
+}
+
+/** A user's own model may keep the total in any form. */
+function totalText({ data }: NewSaleEvent): string {
+  return canonicalJson(Object(data).total ?? null);
+}
