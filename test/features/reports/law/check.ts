@@ -1,0 +1,138 @@
+/** Compares what each reader says with the oracle, and adds the differences to the trials' faults. */
+import { isDeepStrictEqual } from 'node:util';
+import type { CustomerState } from '../../../../src/core/model/index.js';
+import { collect } from '../../../support/collect.js';
+import type { TrackedShop } from '../../../support/tracked-shop.js';
+import { waitUntil } from '../../../support/wait-until.js';
+import { sqlAt } from '../../../tools/sql.js';
+import { CURRENCIES, type History, sum } from './history.js';
+import { type OrderSums, rightSumsOf } from './oracle.js';
+import type { Trial } from './trial.js';
+
+const SEGMENT = 'good-customers';
+const SEGMENT_MINOR_MIN = 3000;
+const COLUMNS = [
+  'currency',
+  'itemCount',
+  'totalMinor',
+  'cancelledMinor',
+  'paidMinor',
+  'refundedMinor',
+  'netSalesMinor',
+] as const;
+
+export async function defineSegment({ client }: TrackedShop): Promise<void> {
+  await client.segments.define(SEGMENT, {
+    any: CURRENCIES.map((netSales) => ({ netSales, gte: SEGMENT_MINOR_MIN })),
+  });
+}
+
+/** One customer id for each person. Those who have only paid for others must be left with nothing. */
+export function personsOf({ buyers, orders }: History): string[] {
+  const payers = orders.flatMap(({ charges, buyer }) =>
+    charges.map(({ email }) => email).filter((email) => !buyer.emails.includes(email)),
+  );
+  return [...buyers.map(({ emails }) => emails[0]!), ...new Set(payers)];
+}
+
+export async function check(shop: TrackedShop, trials: readonly Trial[]): Promise<void> {
+  const { client } = shop;
+  const members = await membersOf(shop);
+  const rows = await sqlAt(shop.node.address).rows(`
+    select person_id, 'orders', concat_ws(' ', ltrim(order_id, '#'), currency, item_count, total_minor,
+      cancelled_minor, paid_minor, refunded_minor, net_sales_minor) from orders
+    union all select person_id, 'order_items', concat_ws(' ', ltrim(order_id, '#'), quantity::int, sku) from order_items
+    union all select person_id, 'payments', concat_ws(' ', currency, sum(amount_minor)) from payments
+      group by person_id, currency having sum(amount_minor) <> 0`);
+  for (const { history, statements, faults } of trials) {
+    for (const id of personsOf(history)) {
+      const right = history.orders
+        .filter(({ buyer }) => buyer.emails[0] === id)
+        .map((order) => rightSumsOf(order, statements));
+      const compare = (reader: string, found: unknown, expected: unknown) => {
+        if (!isDeepStrictEqual(found, expected))
+          faults.push(
+            `${reader} of ${id}: ${JSON.stringify(found)}, but right is ${JSON.stringify(expected)}`,
+          );
+      };
+      const identified = await client.person<CustomerState>({ email: id });
+      if (identified) compare('person by address', foundState(identified.state), rightState(right));
+      const person = await client.person<CustomerState>(id);
+      compare('person', foundState(person?.state), rightState(right));
+      if (person?.state === undefined) continue;
+
+      const lines = right.map((order) => lineOf(order.number, order)).sort();
+      compare('orders', (await client.orders(id)).map((order) => lineOf(order.id, order)).sort(), lines);
+
+      const netSales = CURRENCIES.map((currency) => sumIn(right, currency, 'netSalesMinor'));
+      const why = await client.segments.why(SEGMENT, id);
+      compare(
+        'net sales in the segment',
+        why?.reason.parts.map(({ value }) => value),
+        netSales,
+      );
+      compare('membership', members.has(person.id), Math.max(...netSales) >= SEGMENT_MINOR_MIN);
+
+      const table = (name: string) =>
+        rows
+          .filter((row) => row[0] === person.id && row[1] === name)
+          .map((row) => row[2])
+          .sort();
+      compare('SQL orders', table('orders'), lines);
+      compare(
+        'SQL order_items',
+        table('order_items'),
+        right.flatMap(({ number, items }) => items.map((item) => `${number} ${item}`)).sort(),
+      );
+      compare('SQL payments', table('payments'), rightPayments(right));
+    }
+  }
+}
+
+async function membersOf({ client }: TrackedShop): Promise<Set<string>> {
+  const now = new Date();
+  await waitUntil(async () => (await client.segments.get(SEGMENT)).asOf >= now, 'the segment is current');
+  return new Set((await collect(client.segments.members(SEGMENT))).map(({ personId }) => personId));
+}
+
+function lineOf(id: string, order: Record<(typeof COLUMNS)[number], unknown>): string {
+  return [id.replace('#', ''), ...COLUMNS.map((column) => order[column])].join(' ');
+}
+
+function sumIn(
+  orders: readonly OrderSums[],
+  currency: string,
+  field: keyof OrderSums & `${string}Minor`,
+): number {
+  return sum(orders.filter((order) => order.currency === currency).map((order) => order[field]));
+}
+
+function foundState(state: CustomerState | undefined) {
+  const { placed = 0, cancelled = 0, itemsPlaced = 0, itemsCancelled = 0 } = state?.orders ?? {};
+  const spend = Object.entries(state?.spend ?? {}).filter(([, sums]) => Object.values(sums).some(Boolean));
+  return { placed, cancelled, itemsPlaced, itemsCancelled, spend: Object.fromEntries(spend) };
+}
+
+function rightState(orders: readonly OrderSums[]): ReturnType<typeof foundState> {
+  const cancelled = orders.filter(({ cancelledMinor }) => cancelledMinor > 0);
+  const spendIn = (currency: string) => ({
+    placedMinor: sumIn(orders, currency, 'totalMinor'),
+    cancelledMinor: sumIn(orders, currency, 'cancelledMinor'),
+    paidMinor: sumIn(orders, currency, 'paidMinor'),
+    refundedMinor: sumIn(orders, currency, 'refundedMinor'),
+  });
+  return {
+    placed: orders.length,
+    cancelled: cancelled.length,
+    itemsPlaced: sum(orders.map(({ itemCount }) => itemCount)),
+    itemsCancelled: sum(cancelled.map(({ itemCount }) => itemCount)),
+    spend: Object.fromEntries(orders.map(({ currency }) => [currency, spendIn(currency)])),
+  };
+}
+
+function rightPayments(orders: readonly OrderSums[]): string[] {
+  return CURRENCIES.flatMap((currency) => {
+    const keptMinor = sumIn(orders, currency, 'paidMinor') - sumIn(orders, currency, 'refundedMinor');
+    return keptMinor === 0 ? [] : `${currency} ${keptMinor}`;
+  });
+}

@@ -1,0 +1,63 @@
+import { expect } from 'vitest';
+import type { StartNodeOptions } from '../../../../src/embedded.js';
+import { RUN_SEED } from '../../../support/seeds.js';
+import { times } from '../../../support/thorough.js';
+import { TrackedShop } from '../../../support/tracked-shop.js';
+import { check, defineSegment, personsOf } from './check.js';
+import { deliver } from './deliver.js';
+import { ROUNDS, type Trial, trialOf } from './trial.js';
+
+const TRIALS_PER_NODE = 100;
+const DESCRIBED_TRIALS_MAX = 5;
+
+/** The histories of this run. Each batch is one test, with a node of its own. */
+export function batches(): { first: number; last: number }[] {
+  const { RINGFOLD_TEST_HISTORY: only, RINGFOLD_TEST_HISTORIES: count = times(60, 2000) } = process.env;
+  if (only !== undefined)
+    return only.split(',').map((index) => ({ first: Number(index), last: Number(index) }));
+  return Array.from({ length: Math.ceil(Number(count) / TRIALS_PER_NODE) }, (_, at) => ({
+    first: at * TRIALS_PER_NODE + 1,
+    last: Math.min(Number(count), (at + 1) * TRIALS_PER_NODE),
+  }));
+}
+
+export async function runTrials(first: number, last: number, options: StartNodeOptions = {}): Promise<void> {
+  const trials = Array.from({ length: last - first + 1 }, (_, at) => trialOf(first + at));
+  const shop = await TrackedShop.start(options);
+  try {
+    for (const round of ROUNDS.keys()) {
+      // The segment is built from the earlier rounds, and then has to follow the later ones.
+      if (round === ROUNDS.length - 2) await defineSegment(shop);
+      await deliver(shop, trials, round);
+    }
+    await check(shop, trials);
+    const wrong = trials.filter(({ faults }) => faults.length > 0);
+    if (wrong.length === 0) return;
+    const described = await Promise.all(
+      wrong.slice(0, DESCRIBED_TRIALS_MAX).map((trial) => describeTrial(shop, trial)),
+    );
+    const summary = `${wrong.length} of ${trials.length} histories are wrong: ${wrong.map(({ index }) => index)}`;
+    expect.fail([summary, ...described].join('\n\n'));
+  } finally {
+    await shop.close();
+  }
+}
+
+async function describeTrial(shop: TrackedShop, { index, history, log, faults }: Trial): Promise<string> {
+  const lines = [
+    `To repeat it: RINGFOLD_SEED=${RUN_SEED} RINGFOLD_TEST_HISTORY=${index}. A race may take another course.`,
+    ...faults,
+    'The history:',
+    ...history.orders.map((order) => JSON.stringify(order)),
+    'The deliveries:',
+    ...log,
+  ];
+  for (const id of personsOf(history)) {
+    for (const { customerId } of (await shop.client.person(id))?.customers ?? []) {
+      lines.push(`The events of ${customerId}:`);
+      for (const { revision, type, data, metadata } of await shop.events(customerId))
+        lines.push(`${revision} ${type} ${JSON.stringify(data)} ${JSON.stringify(metadata)}`);
+    }
+  }
+  return lines.join('\n');
+}

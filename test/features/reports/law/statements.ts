@@ -1,0 +1,197 @@
+/** Chooses what the sources say about a history. Every statement is true at its date, but a source may lag or be silent. */
+import type { Prng } from '../../../../src/lib/prng.js';
+import {
+  type Buyer,
+  type Charge,
+  DAY_MS,
+  END_MS,
+  type History,
+  isPaidByStranger,
+  type Order,
+  refundsOf,
+  returnsOf,
+  START_MS,
+  type Transfer,
+} from './history.js';
+
+const EXPORT_TIMES_MS = [START_MS + 15 * DAY_MS, START_MS + 27 * DAY_MS, END_MS];
+
+export type Who = { readonly customerId: string } | { readonly email: string };
+
+export type Statement = { readonly order: Order; readonly asOfMs: number } & (
+  | { readonly kind: 'shop-row'; readonly email: string }
+  | { readonly kind: 'provider-row'; readonly charge: Charge }
+  | {
+      readonly kind: 'order-report';
+      readonly who: Who;
+      readonly source: string;
+      readonly hasTime: boolean;
+      readonly hasSums: boolean;
+    }
+  | {
+      readonly kind: 'payment-report';
+      readonly who: Who;
+      readonly charge: Charge;
+      readonly hasSums: boolean;
+      readonly hasShop: boolean;
+    }
+  | {
+      readonly kind: 'refund-report';
+      readonly who: Who;
+      readonly charge: Charge;
+      readonly refund: Transfer;
+      readonly hasOrder: boolean;
+    }
+  | { readonly kind: 'Order Completed' | 'Order Updated' | 'Order Cancelled'; readonly userId: string }
+  | {
+      readonly kind: 'Order Refunded';
+      readonly userId: string;
+      readonly refund: Transfer;
+      readonly hasCurrency: boolean;
+    }
+);
+
+/** `link` joins the customer whose id is the address, and `identify` the one who has it as an identifier. */
+export interface Link {
+  readonly kind: 'link' | 'identify';
+  readonly accountId: string;
+  readonly email: string;
+}
+
+export function linksOf({ buyers }: History): Link[] {
+  return buyers.flatMap(({ accountId, emails }) =>
+    accountId === undefined
+      ? []
+      : emails.flatMap((email): Link[] => [
+          { kind: 'link', accountId, email },
+          { kind: 'identify', accountId, email },
+        ]),
+  );
+}
+
+export function generateStatements({ orders }: History, random: Prng): Statement[] {
+  return orders.flatMap((order) => {
+    const namesake = orders.find((other) => other !== order && other.number === order.number);
+    const ownNamesake = namesake?.buyer === order.buyer ? namesake : undefined;
+    const tracked = random.chance(0.6) ? trackedMessages(order, ownNamesake, random) : [];
+    const provided = order.charges.flatMap((charge) => providerStatements(order, charge, random));
+    const shown = shopStatements(order, ownNamesake, random);
+    // Only the shop can say which shop an order belongs to, and which order a charge without a number has paid.
+    const needsProof =
+      namesake !== undefined || isPaidByStranger(order) || order.charges[0]?.namesOrder === false;
+    const isPlaced = shown.length > 0 || tracked.some(({ kind }) => kind === 'Order Completed');
+    if (!isPlaced || (needsProof && provided.length > 0) || (ownNamesake && shown.length === 0))
+      shown.push(
+        random.chance(0.5)
+          ? shopRow(order, END_MS, ownNamesake, random)
+          : orderReport(order, END_MS, ownNamesake, random),
+      );
+    return [...shown, ...provided, ...tracked];
+  });
+}
+
+function some<Item>(items: readonly Item[], random: Prng): Item[] {
+  const share = random.pick([0, 0.3, 0.5, 0.7]);
+  return items.filter(() => random.chance(share));
+}
+
+function shopStatements(order: Order, ownNamesake: Order | undefined, random: Prng): Statement[] {
+  const changes = [...order.versions, ...order.charges, ...refundsOf(order)].map(({ atMs }) => atMs);
+  const exports = EXPORT_TIMES_MS.filter((asOfMs) => asOfMs >= order.placedAtMs);
+  return [
+    ...some(exports, random).map((asOfMs) => shopRow(order, asOfMs, ownNamesake, random)),
+    ...some([...changes, order.cancelledAtMs ?? END_MS], random).map((asOfMs) =>
+      orderReport(order, asOfMs, ownNamesake, random),
+    ),
+  ];
+}
+
+/** A shop may show a buyer's new address on old orders. */
+function shopRow(order: Order, asOfMs: number, ownNamesake: Order | undefined, random: Prng): Statement {
+  const isRenamed = asOfMs === END_MS && !ownNamesake && random.chance(0.3);
+  return { kind: 'shop-row', order, asOfMs, email: isRenamed ? order.buyer.emails.at(-1)! : order.email };
+}
+
+function orderReport(order: Order, asOfMs: number, ownNamesake: Order | undefined, random: Prng): Statement {
+  const { shop, buyer, email } = order;
+  // If one of two shops has no name, a second source may mean either order with this number.
+  const sources = ownNamesake && !(shop.name && ownNamesake.shop.name) ? [shop.vendor] : [shop.vendor, 'erp'];
+  const who =
+    ownNamesake && ownNamesake.email !== email ? { customerId: email } : whoIs(buyer, email, random);
+  // Without its time, an order is recognised by its total.
+  const hasTime = ownNamesake !== undefined || order.versions.length > 1 || random.chance(0.8);
+  return {
+    kind: 'order-report',
+    order,
+    asOfMs,
+    who,
+    source: random.pick(sources),
+    hasTime,
+    hasSums: random.chance(0.85),
+  };
+}
+
+function whoIs({ accountId, emails }: Buyer, email: string, random: Prng): Who {
+  if (accountId === undefined || !emails.includes(email)) return { customerId: email };
+  return random.pick([{ customerId: email }, { customerId: accountId }, { email }]);
+}
+
+function providerStatements(order: Order, charge: Charge, random: Prng): Statement[] {
+  const who = () => whoIs(order.buyer, charge.email, random);
+  const exports = EXPORT_TIMES_MS.filter((asOfMs) => asOfMs >= charge.atMs);
+  const returns = returnsOf(charge);
+  const payments = [
+    ...some(exports, random).map((asOfMs): Statement => ({ kind: 'provider-row', order, asOfMs, charge })),
+    ...some([charge, ...returns], random).map(
+      ({ atMs }): Statement => ({
+        kind: 'payment-report',
+        order,
+        asOfMs: atMs,
+        who: who(),
+        charge,
+        hasSums: random.chance(0.7),
+        hasShop: random.chance(0.3),
+      }),
+    ),
+  ];
+  if (payments.length === 0) return [];
+  const refunds = returns.slice(0, random.between(0, returns.length));
+  return [
+    ...payments,
+    ...refunds.map(
+      (refund): Statement => ({
+        kind: 'refund-report',
+        order,
+        asOfMs: refund.atMs,
+        who: who(),
+        charge,
+        refund,
+        hasOrder: charge.namesOrder && random.chance(0.5),
+      }),
+    ),
+  ];
+}
+
+function trackedMessages(order: Order, ownNamesake: Order | undefined, random: Prng): Statement[] {
+  const { buyer, email, versions, placedAtMs, cancelledAtMs } = order;
+  // A message names no shop. So only its customer says which of a person's two orders with one number it changes.
+  const sender = () => ({
+    order,
+    userId: ownNamesake ? email : random.pick([email, buyer.accountId ?? email]),
+  });
+  const messages: Statement[] = [{ kind: 'Order Completed', ...sender(), asOfMs: placedAtMs }];
+  if (ownNamesake?.email === email) return messages;
+  for (const { atMs } of versions.slice(1))
+    messages.push({ kind: 'Order Updated', ...sender(), asOfMs: atMs });
+  for (const refund of refundsOf(order))
+    messages.push({
+      kind: 'Order Refunded',
+      ...sender(),
+      asOfMs: refund.atMs,
+      refund,
+      hasCurrency: random.chance(0.5),
+    });
+  if (cancelledAtMs !== undefined)
+    messages.push({ kind: 'Order Cancelled', ...sender(), asOfMs: cancelledAtMs });
+  return messages.filter(() => random.chance(0.9));
+}
