@@ -17,6 +17,7 @@ export function saleEventOf(event: RecordedEvent): SaleEvent | undefined {
     appendId: uuidText(event.appendId),
     occurredAtMs,
     isTimeGiven,
+    isImported: event.isImported,
     recordedAtMs,
   };
 }

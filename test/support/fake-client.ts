@@ -113,7 +113,8 @@ export class FakeClient extends ClientWithoutCalls {
       }
       return resultOf(known.firstRevision, events.length, true);
     }
-    const firstRevision = this.#stream(customerId, aggregate).length;
+    const last = this.#stream(customerId, aggregate).at(-1)?.revision ?? this.removed.get(customerId);
+    const firstRevision = Number(last ?? -1) + 1;
     if (typeof expected !== 'string' && Number(expected) !== firstRevision - 1) {
       throw new RingfoldError('REVISION_CONFLICT', `the stream is at revision ${firstRevision - 1}`);
     }

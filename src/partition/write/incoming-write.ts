@@ -6,6 +6,9 @@ import { isJsonObject } from '../../core/model/json-value.js';
 import type { Model } from '../../core/model/model.js';
 import { type IncomingEvent, type Stage, stagesFor, withoutSecrets } from '../../core/model/stage.js';
 import { CORRECTED_TO_FIELD, checkEventType } from '../../core/names.js';
+import { factOf } from '../../core/shop/sales/report.js';
+import { quoteIn } from '../../core/shop/sales/stored-report.js';
+import { moneyIn } from '../../core/shop/sales/sums.js';
 import { asBuffer, utf8Bytes } from '../../lib/bytes.js';
 import { deepFreeze } from '../../lib/deep-freeze.js';
 import { checkBounds, checkTime, parseJson } from './prepare-append.js';
@@ -106,7 +109,11 @@ function arrivalOf(
     metadata,
     occurredAtMs,
   });
-  return { stages: stagesFor(intake, aggregate.type, type), event: deepFreeze(event), version, sent };
+  const stages = [
+    ...stagesFor(intake, aggregate.type, type),
+    ...quotedFilters(intake, aggregate.type, event),
+  ];
+  return { stages, event: deepFreeze(event), version, sent };
 }
 
 /** The parser's own messages quote the text. */
@@ -130,7 +137,24 @@ function newest(aggregate: Aggregate, { type, version }: ProposedEvent, data: un
   throw new RingfoldError('INVALID_EVENT', `${what} cannot be brought up from version ${version}`);
 }
 
-/** A correction by `ringfold import` quotes the events of the corrected line in its metadata. */
+/** A correction of zero keeps a payment or refund that may count later, so it must pass the filters of that event. */
+function quotedFilters(intake: readonly Stage[], aggregateType: string, event: IncomingEvent): Stage[] {
+  const quote = quoteIn(event.metadata);
+  if (
+    event.type !== 'payment-corrected' ||
+    moneyIn(event.data)?.amountMinor !== 0 ||
+    !moneyIn(quote?.data)?.amountMinor
+  )
+    return [];
+  const { type, data } = quote!;
+  return stagesFor(intake, aggregateType, type).flatMap((stage) =>
+    stage.kind === 'filter'
+      ? { ...stage, keep: (given: IncomingEvent) => stage.keep({ ...given, type, data }) }
+      : [],
+  );
+}
+
+/** A correction quotes the event that it stands for, so the sanitizers of that event apply to both. */
 function withoutQuotedSecrets(
   intake: readonly Stage[],
   aggregateType: string,
@@ -143,5 +167,19 @@ function withoutQuotedSecrets(
     const stages = stagesFor(intake, aggregateType, quote.type);
     return { ...quote, data: withoutSecrets(stages, { ...event, data: quote.data, metadata: {} }).data };
   });
-  return { ...event, metadata: { ...event.metadata, [CORRECTED_TO_FIELD]: hidden } };
+  const own = stagesFor(intake, aggregateType, event.type);
+  const inherited =
+    quotes.length === 1 && factOf(event.type) !== undefined
+      ? stagesFor(intake, aggregateType, String(quotes[0]?.type))
+      : [];
+  const { data, metadata } = withoutSecrets(
+    inherited.filter((stage) => !own.includes(stage)),
+    event,
+  );
+  return {
+    ...event,
+    // This event is not valid without its list.
+    data: event.type === 'order-itemized' && data !== event.data ? { items: [], ...Object(data) } : data,
+    metadata: { ...metadata, [CORRECTED_TO_FIELD]: hidden },
+  };
 }

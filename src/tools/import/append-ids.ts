@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { followingName, keyName, type Sha256 } from '../../core/shop/sales/derived-ids.js';
+import { followingName, keyName } from '../../core/shop/sales/derived-ids.js';
 import { digestOf, OccurrenceCounter } from './occurrence-counter.js';
 
 const DIGEST_BYTES = 32;
@@ -55,8 +55,6 @@ export function followingId(
 ): string {
   return uuidOf(followingName(appendId, purpose, number));
 }
-
-export const sha256: Sha256 = (bytes) => hash('sha256', bytes, 'buffer').subarray(0, 16);
 
 /** RFC 9562 version 8: the application defines all bits except the version and variant. Ours come from SHA-256. */
 function uuidOf(name: string | Uint8Array): string {

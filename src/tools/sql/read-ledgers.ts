@@ -91,6 +91,7 @@ function eventsSql(whose: 'all' | 'linked'): string {
     select concat(
       '{"personId":', to_json(person), ',"customerId":', to_json(customer_id), ',"revision":', revision,
       ',"type":"', type, '","appendId":"', append_id, '","isTimeGiven":', time_given,
+      ',"isImported":', imported,
       ',"occurredAtMs":', epoch_ms(occurred_at), ',"recordedAtMs":', epoch_ms(recorded_at), ',"metadata":', metadata,
       ',"data":', if(
         contains(data, '"items":[') and person not in (select person from sales where contains(metadata, '"products"')),

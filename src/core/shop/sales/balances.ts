@@ -2,12 +2,13 @@
 import { groupBy } from '../../../lib/group-by.js';
 import type { Money } from '../customer-events.js';
 import { type Claim, countedBy, isAffirming, isCharge, isLoose, isManual, voiceOf } from './claim.js';
+import { CLAIMS_PER_SALE_MAX } from './decision.js';
 import { shares } from './evidence.js';
 import { itemsIn, moneyOfMajor, type OrderValue, orderValueOf } from './order-value.js';
 import { best } from './rank.js';
 import type { Fact } from './report.js';
 import type { Sale } from './same-money.js';
-import { minorIn, minus, NOTHING, plus, type Sums, sumsOf, total } from './sums.js';
+import { areEqual, isSameMoney, minorIn, minus, NOTHING, plus, type Sums, sumsOf, total } from './sums.js';
 import { latestOfEach, looseSums, providerSums } from './voices.js';
 import type { WarningCode } from './warnings.js';
 
@@ -59,7 +60,13 @@ export function moneyBalanceOf(fact: Fact, claims: readonly Claim[], values: rea
   const hasOwn = claims.some((claim) => isLoose(claim) && !isManual(claim)) || claims.every(isManual);
   const byHand = hasOwn ? [] : claims.filter(isManual);
   const stating = hasOwn ? claims : claims.filter((claim) => !isManual(claim));
-  const voices = [...groupBy(stating, voiceOf).values()];
+  const further = furtherMoney(stating, values);
+  const voices = [
+    ...groupBy(
+      stating.filter((claim) => !further.has(claim)),
+      voiceOf,
+    ).values(),
+  ];
   const sums = voices.map((own) => sumsOfVoice(own, values)).filter(({ amounts }) => amounts.length > 0);
   const warnings: WarningCode[] = [];
   let target = sums[0] ?? NOTHING;
@@ -71,10 +78,51 @@ export function moneyBalanceOf(fact: Fact, claims: readonly Claim[], values: rea
     const currency = best(currencies, (code) => [code === counted, code === value?.currency, code]);
     target = best(sums, (one) => [minorIn(one, currency), one.amounts.length])!;
     if (currencies.some((code) => minorIn(target, code) === 0)) warnings.push('two-currencies');
-    if (mayBeParts(stating.filter(isAffirming))) warnings.push('several-providers');
+    if (mayBeParts(voices.flat().filter(isAffirming))) warnings.push('several-providers');
   }
+  if (further.size > 0) target = plus(target, sumsOfVoice([...further], values));
+  if (hasEqualLines(stating)) warnings.push('may-count-twice');
   if (byHand.length > 0) target = withCorrections(target, countedBy(stating), countedBy(byHand));
   return { fact, claims, target, value, warnings };
+}
+
+/**
+ * Returns the loose claims that no other source can have included: they are newer than every running sum, and have
+ * another amount. If the order is too small for them, they are taken for repeats after all.
+ */
+function furtherMoney(claims: readonly Claim[], values: readonly OrderValue[]): Set<Claim> {
+  const loose = claims.filter(isLoose);
+  const others = claims.filter((claim) => !isLoose(claim) && isAffirming(claim));
+  if (loose.length === 0 || others.length === 0 || claims.length > CLAIMS_PER_SALE_MAX) return new Set();
+  const covers = (other: Claim, claim: Claim) =>
+    isSameMoney(other.amount, claim.amount) ||
+    other.amount?.currency !== claim.amount?.currency ||
+    (other.scope === 'single'
+      ? shares(other.references, claim.references)
+      : claim.seenAtMs <= (other.asOfMs ?? other.changed.recordedAtMs));
+  const further = loose.filter((claim) => !isManual(claim) && !others.some((other) => covers(other, claim)));
+  if (further.length === 0 || loose.some(isManual)) return new Set();
+  const [added, all] = [sumsOfVoice(further, values), sumsOfVoice(loose, values)];
+  const placed = total(values.map((value) => value.placed));
+  const hasRoom = (stated: Sums) =>
+    !areEqual(stated, added) &&
+    !areEqual(stated, all) &&
+    (placed.count === 0 ||
+      plus(stated, added).amounts.every((sum) => sum.amountMinor <= minorIn(placed, sum.currency)));
+  return new Set(
+    [...groupBy(others, voiceOf).values()].every((own) => hasRoom(sumsOfVoice(own, values))) ? further : [],
+  );
+}
+
+/** Lines of a user's own files add up, even if a shop and its provider each have one for the same money. */
+function hasEqualLines(claims: readonly Claim[]): boolean {
+  const [first, ...others] = claims.filter((claim) => isLoose(claim) && claim.asOfMs !== undefined);
+  return others.some(
+    ({ source, amount, references }) =>
+      source !== first!.source &&
+      isSameMoney(amount, first!.amount) &&
+      !shares(references, first!.references),
+  );
 }
 
 function sumsOfVoice(claims: readonly Claim[], values: readonly OrderValue[]): Sums {

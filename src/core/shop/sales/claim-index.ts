@@ -26,7 +26,13 @@ export class ClaimIndex {
   /** Changes a claim in place. */
   replace(claim: Claim, next: Claim): Claim {
     const known = keysOf(claim);
-    const keys = keysOf(next).filter((key) => !known.includes(key));
+    const all = keysOf(next);
+    const keys = all.filter((key) => !known.includes(key));
+    for (const key of known.filter((one) => !all.includes(one)))
+      this.#byKey.set(
+        key,
+        this.#byKey.get(key)!.filter((other) => other !== claim),
+      );
     const knownAmount = amountKey(claim);
     this.#enter(Object.assign(claim, next), keys, knownAmount);
     return claim;

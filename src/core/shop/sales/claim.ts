@@ -136,7 +136,11 @@ export function restated(stored: Claim, fresh: Claim): Claim {
   const isChanged = isReplaced && (fresh.asOfMs !== undefined || !isSameMoney(fresh.amount, stored.amount));
   const isKnownAmount =
     fresh.line.role === 'repeat' || stored.amounts.some((amount) => isSameMoney(amount, fresh.amount));
-  const { entrance, scope } = stored.entrance === 'report' || fresh.source === '' ? stored : fresh;
+  const { entrance, scope } =
+    stored.entrance === 'report' || (isLoose(fresh) && fresh.asOfMs === undefined) ? stored : fresh;
+  // A source may assign a payment to another order.
+  const isReassigned = stored.key !== undefined && fresh.key !== undefined && stored.key !== fresh.key;
+  const { orderId, key } = isReassigned ? current : stored;
   const atMs = stored.atMs ?? fresh.atMs;
   return {
     ...stored,
@@ -154,7 +158,9 @@ export function restated(stored: Claim, fresh: Claim): Claim {
     amounts: isKnownAmount ? stored.amounts : [...stored.amounts, ...fresh.amounts],
     atMs,
     seenAtMs: atMs ?? stored.seenAtMs,
-    numbers: union(stored.numbers, fresh.numbers),
+    orderId,
+    key,
+    numbers: isReassigned ? current.numbers : union(stored.numbers, fresh.numbers),
     references: union(stored.references, fresh.references),
     sameAs: union(stored.sameAs, fresh.sameAs),
     separateFrom: union(stored.separateFrom, fresh.separateFrom),
@@ -181,6 +187,11 @@ export function isAffirming(claim: Claim): boolean {
 /** A provider's payment or refund, which has an id of its own. */
 export function isCharge(claim: Claim): boolean {
   return isMoney(claim.fact) && claim.scope !== 'order' && !isLoose(claim) && claim.entrance !== 'tracking';
+}
+
+/** Each shop may number its payments from one. Stripe's ids are the same everywhere. */
+export function referenceName({ shop = '' }: Claim, reference: string): string {
+  return /^(?:refund:)?(?:ch|pi|py|re|pyr)_/.test(reference) ? reference : `${reference} ${shop}`;
 }
 
 /** The claims of one voice add up. Different voices describe the same money. */

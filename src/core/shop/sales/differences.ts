@@ -1,5 +1,6 @@
 /** Turns what a balance lacks into events. */
 import { decimalsOf } from '../../../lib/money.js';
+import { REDACTED } from '../../redaction.js';
 import type { Money, OrderItem } from '../customer-events.js';
 import type { Balance } from './balances.js';
 import { type Claim, isLoose } from './claim.js';
@@ -158,7 +159,11 @@ function inCurrency(items: readonly OrderItem[], { order, currency }: OrderValue
  */
 export function areSameGoods(stored: unknown, now: unknown): boolean {
   if (!Array.isArray(stored) || !Array.isArray(now)) return false;
-  const haveSkus = [...stored, ...now].every((item) => Object(item).sku !== undefined);
+  // An empty list shows that a stage removes the items.
+  if (stored.length === 0) return true;
+  const haveSkus = [...stored, ...now].every(
+    (item) => ![undefined, REDACTED].includes(JSON.stringify(Object(item).sku)),
+  );
   const goods = (items: unknown[]) =>
     items
       .map((item) => `${Object(item).quantity} ${haveSkus ? Object(item).sku : ''}`)

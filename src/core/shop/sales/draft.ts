@@ -8,7 +8,7 @@ import { overlapsOf } from './overlaps.js';
 import { compareRanks } from './rank.js';
 import { isMoney, type Line, type Report } from './report.js';
 import { type Sale, salesOf } from './same-money.js';
-import { isHead } from './same-order.js';
+import { isHead, SAME_ORDER_WITHIN_MS } from './same-order.js';
 import { areEqual, isSameMoney } from './sums.js';
 import { mayBeNewer } from './voices.js';
 
@@ -65,7 +65,7 @@ export class Draft {
 
   #match(): void {
     const around = this.#ledger.index.around(
-      this.#all.map(({ claim }) => claim),
+      this.#all.flatMap(({ claim, stored }) => (stored === undefined ? claim : [claim, stored])),
       CLAIMS_PER_SALE_MAX,
     );
     if (around === undefined) {
@@ -147,6 +147,12 @@ function entryOf(fresh: Claim, stored: Claim | undefined): Entry {
   const offered: Claim = stays ? { ...fresh, line: { ...line, role: 'repeat' } } : fresh;
   const isAccepted = replaces(offered, stored);
   const differs = !isSameMoney(fresh.amount, stored.amount) && !areEqual(statedBy(fresh), statedBy(stored));
+  if (
+    fresh.entrance === 'report' &&
+    isHead(fresh) &&
+    Math.abs(fresh.atMs! - stored.atMs!) > SAME_ORDER_WITHIN_MS
+  )
+    decision.warnings.add('doubtful-order');
   if (mayBeOlder) decision.warnings.add('undated-stays');
   else if (!isAccepted && differs && offered.line.role !== 'repeat' && fresh.move !== 'out')
     decision.warnings.add('older');

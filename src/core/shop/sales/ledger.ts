@@ -1,7 +1,9 @@
 import { type Claim, claimOf, isCharge, restated } from './claim.js';
 import { ClaimIndex } from './claim-index.js';
 import { derivedId, followingName, type Sha256 } from './derived-ids.js';
+import { orderKey, referencesIn, textOf } from './evidence.js';
 import { factOf, type Line, type Report, type SaleEvent } from './report.js';
+import { claimId } from './sale-report.js';
 import { type StoredReport, storedReportOf } from './stored-report.js';
 
 /** Returns the orders and payments of one stream, or of a person's streams. Each stream's events must be in order. */
@@ -35,7 +37,7 @@ export class Ledger {
   /** Ignores events that are not about sales. */
   add(event: SaleEvent): void {
     if (factOf(event.type) === undefined) return;
-    const report = storedReportOf(event);
+    const report = this.#reportOf(event);
     const [line, ...companions] = report.lines as [Line, ...Line[]];
     const known = this.#claimBehind(event, report);
     const claim = known !== undefined && report.isMend ? known : this.#state(event, report, line, known);
@@ -46,16 +48,35 @@ export class Ledger {
   }
 
   /** Returns the claim that a line restates. Earlier releases stored some lines of files without their source. */
-  find(
-    customerId: string,
-    { source, entrance }: Omit<Report, 'lines'>,
-    { id, type }: Line,
-  ): Claim | undefined {
-    const claims = this.index
-      .withId(id)
-      .filter((one) => one.customerId === customerId && one.fact === factOf(type));
-    const isOfFile = (one: Claim) => entrance === 'file' && one.entrance === 'file';
-    return claims.find((one) => one.source === source) ?? claims.find(isOfFile);
+  find(customerId: string, { source, entrance, shop }: Omit<Report, 'lines'>, line: Line): Claim | undefined {
+    const fact = factOf(line.type)!;
+    const withId = (id: string) =>
+      this.index.withId(id).filter((one) => one.customerId === customerId && one.fact === fact);
+    const claims = withId(line.id);
+    const isOfFile = (one: Claim) => entrance === 'file' && one.entrance !== 'report';
+    const found = claims.find((one) => one.source === source) ?? claims.find(isOfFile);
+    const orderId = textOf(Object(line.data).orderId);
+    if (
+      found !== undefined ||
+      entrance !== 'report' ||
+      shop === undefined ||
+      orderId === undefined ||
+      line.scope
+    )
+      return found;
+    // Earlier releases stored the shop only in the append id, together with the file's spelling of the order id.
+    const spelling = orderId.startsWith('#') ? orderKey(orderId) : `#${orderId}`;
+    return withId(claimId(this.#sha256, shop, fact, spelling)).find((one) => one.source === source);
+  }
+
+  /** An unmarked event that names a vendor is an early import only if it has the id that an import gives it. */
+  #reportOf(event: SaleEvent): StoredReport {
+    const report = storedReportOf(event);
+    if (report.entrance !== 'file' || event.isImported || report.isNamed || report.isQuoted) return report;
+    const name = textOf(Object(event.data).orderId) ?? referencesIn(event.metadata)[0];
+    const isImport =
+      name === undefined || claimId(this.#sha256, '', factOf(event.type)!, name) === event.appendId;
+    return isImport ? report : { ...report, entrance: 'append' };
   }
 
   #claimBehind(event: SaleEvent, report: StoredReport): Claim | undefined {

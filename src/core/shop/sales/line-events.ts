@@ -4,6 +4,7 @@ import { type Claim, isAffirming, rankByDate, SAME_AS, SEPARATE_FROM, statedBy }
 import type { Target } from './decision.js';
 import { moneyEvent, orderIdOf } from './differences.js';
 import type { Entry } from './draft.js';
+import { mentionsIn } from './evidence.js';
 import { itemsIn } from './order-value.js';
 import { best } from './rank.js';
 import { isMoney, isStating, type Metadata, type NewSaleEvent, NOTE_EVENT } from './report.js';
@@ -138,13 +139,17 @@ function noteOf(entry: Entry, claim: Claim, balance: Balance, target: Target): N
 function ownMetadata(entry: Entry, isQuoted: boolean): Metadata {
   const { claim, stored, line, decision } = entry;
   const isFirst = claim.events.length === 0;
-  const hasNewMentions = claim.numbers.length > (stored?.numbers.length ?? 0);
+  // Of a repeated description only the order numbers are kept, because the rest may have been redacted.
+  const mentions = isFirst
+    ? []
+    : mentionsIn({ description: line.metadata?.description }).filter((one) => !stored?.numbers.includes(one));
   // The matches of an undated file are final. Those of a dated report may change with later reports.
   const isFinal = isQuoted && claim.asOfMs === undefined && isMoney(claim.fact);
   const partners = isFinal ? decision.partners.slice(0, PARTNERS_MAX).map(({ id }) => id) : [];
   const sameAs = [...new Set([...claim.sameAs, ...partners])].filter((id) => !stored?.sameAs.includes(id));
   return {
-    ...(isFirst || hasNewMentions ? line.metadata : evidenceIn(line.metadata)),
+    ...(isFirst ? line.metadata : evidenceIn(line.metadata)),
+    ...(mentions.length > 0 && { description: mentions.map((number) => `order ${number}`).join(', ') }),
     ...(claim.source !== '' && { source: claim.source }),
     ...(sameAs.length > 0 && { [SAME_AS]: sameAs }),
     ...(claim.separateFrom.length > (stored?.separateFrom.length ?? 0) && {

@@ -12,11 +12,22 @@ import {
   rankByDate,
   statedBy,
 } from './claim.js';
+import { CLAIMS_PER_SALE_MAX } from './decision.js';
 import { best, compareRanks } from './rank.js';
 import type { SaleEvent } from './report.js';
 import { type Order, shareAmount } from './same-order.js';
 import { storedReportOf } from './stored-report.js';
-import { itemCountIn, NOTHING, plus, type Sums, sumsOf } from './sums.js';
+import {
+  effectOf,
+  isSameMoney,
+  itemCountIn,
+  minorIn,
+  NOTHING,
+  plus,
+  type Sums,
+  sumsOf,
+  total,
+} from './sums.js';
 import { latestOfEach, looseSums } from './voices.js';
 
 export interface OrderValue {
@@ -75,11 +86,19 @@ function winnerOf(stating: readonly Claim[], corrections: readonly Claim[]): Cla
 }
 
 /** A shop cancels an order as a whole, whatever its total has become. A loose claim may cancel a part. */
-function cancelledOf({ claims, heads }: Order, winner: Claim | undefined, placed: Sums): Sums {
+function cancelledOf(order: Order, winner: Claim | undefined, placed: Sums): Sums {
+  const { claims, heads } = order;
   const all = claims.filter(({ fact }) => fact === 'cancellation');
   if (all.length === 0) return NOTHING;
-  const whole = latestOfEach(all.filter((claim) => !isLoose(claim) && !isManual(claim))).filter(isAffirming);
-  const loose = all.filter((claim) => isLoose(claim) || isManual(claim));
+  // A file of one's own may name a shop as its source, and still cancel a part.
+  const isPart = (claim: Claim) =>
+    claim.asOfMs === undefined &&
+    heads.some(({ source }) => source === claim.source) &&
+    !heads.some((head) => shareAmount(head, claim)) &&
+    (claim.amount?.amountMinor ?? 0) < minorIn(placed, claim.amount?.currency);
+  const isOwn = (claim: Claim) => isLoose(claim) || isManual(claim) || isPart(claim);
+  const whole = latestOfEach(all.filter((claim) => !isOwn(claim))).filter(isAffirming);
+  const loose = all.filter(isOwn);
   if (winner === undefined) {
     const stated = best(
       whole.filter(({ line, amount }) => line.open === undefined && amount !== undefined),
@@ -88,11 +107,26 @@ function cancelledOf({ claims, heads }: Order, winner: Claim | undefined, placed
     return stated === undefined ? looseSums(loose, []) : statedBy(stated);
   }
   const isShared = heads.length > 1 || winner.asOfMs !== undefined;
-  const isWhole = (claim: Claim) =>
-    isShared && isAffirming(claim) && heads.some((head) => shareAmount(head, claim));
+  const isWhole = (claim: Claim) => isShared && isAffirming(claim) && cancelsTotal(claim, order);
   if (whole.length === 0 && !loose.some(isWhole)) return looseSums(loose, heads);
-  const latest = best(all, ({ changed }) => rankByArrival(changed))!;
-  return isManual(latest) ? plus(placed, countedBy([latest])) : placed;
+  const stated = best(
+    all.filter(isAffirming).map(({ changed }) => changed),
+    rankByArrival,
+  )!;
+  const holds = (claim: Claim) =>
+    isManual(claim) && compareRanks(rankByArrival(claim.first), rankByArrival(stated)) > 0;
+  return plus(placed, countedBy(all.filter(holds)));
+}
+
+/** Whether a cancellation has a source's total, or the total that its stream had at that moment. */
+function cancelsTotal({ amount, customerId, first }: Claim, { heads, claims }: Order): boolean {
+  if (heads.some((head) => isSameMoney(head.amount, amount))) return true;
+  if (claims.length > CLAIMS_PER_SALE_MAX) return false;
+  const events = claims.flatMap((claim) =>
+    claim.fact === 'order' && claim.customerId === customerId ? claim.events : [],
+  );
+  const before = total(events.filter(({ revision }) => revision < first.revision).map(effectOf));
+  return isSameMoney(before.amounts[0], amount);
 }
 
 /** Moves the decimal point in the text, because 1.005 × 100 is below 100.5 in floating point. */

@@ -1,7 +1,15 @@
 /** Chooses the stream for a report, and finds what other customers hold of the same sale. */
 import { groupBy } from '../../../lib/group-by.js';
 import { CORRECTED_TO_FIELD } from '../../names.js';
-import { type Claim, isAffirming, isCharge, isLoose, SAME_AS, SEPARATE_FROM } from './claim.js';
+import {
+  type Claim,
+  isAffirming,
+  isCharge,
+  isLoose,
+  referenceName,
+  SAME_AS,
+  SEPARATE_FROM,
+} from './claim.js';
 import { CLAIMS_PER_SALE_MAX } from './decision.js';
 import { claimsOf } from './draft.js';
 import { isUnique, paymentKeys, shares } from './evidence.js';
@@ -11,7 +19,7 @@ import { itemsEventOf, itemsIn, orderValueOf } from './order-value.js';
 import { areCompatible } from './overlaps.js';
 import { best } from './rank.js';
 import type { Line, Report } from './report.js';
-import { salesOf } from './same-money.js';
+import { mayPay, salesOf } from './same-money.js';
 import { areOtherShops, isHead, type Order, shareAmount } from './same-order.js';
 import { REPORTED_FIELD } from './stored-report.js';
 import { STRIPE } from './vendors.js';
@@ -189,7 +197,9 @@ function isSameCharge(one: Claim, other: Claim): boolean {
     one.id === other.id &&
     one.atMs === other.atMs &&
     (one.atMs !== undefined || shares(one.numbers, other.numbers));
-  return isSameLine || shares(one.references.filter(isUnique), other.references);
+  const namesOf = (claim: Claim) =>
+    claim.references.filter(isUnique).map((reference) => referenceName(claim, reference));
+  return isSameLine || shares(namesOf(one), namesOf(other));
 }
 
 /**
@@ -213,7 +223,10 @@ function buyerOf(given: readonly Claim[], payer: Holding, holdings: readonly Hol
       shop !== undefined && charge.some((one) => one.key !== undefined && one.shop === shop);
     const isPerson = holding === payer || holds || (holding.isLinked && payer.isLinked);
     return [
-      ofOrders.some((claim) => claim.scope === 'order' && shares(claim.references, references)),
+      ofOrders.some(
+        (claim) =>
+          claim.scope === 'order' && shares(claim.references, references) && mayPay(given[0]!, claim),
+      ),
       named.some(isOfShop),
       isPerson && named.some(isHead),
       named.some(isPaid),

@@ -75,6 +75,8 @@ export interface SaleEvent extends NewSaleEvent {
   readonly metadata: Metadata;
   readonly occurredAtMs: number;
   readonly isTimeGiven?: boolean | undefined;
+  /** False for the imports of early releases. */
+  readonly isImported?: boolean | undefined;
   readonly recordedAtMs: number;
 }
 

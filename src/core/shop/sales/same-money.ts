@@ -1,7 +1,8 @@
 /** Decides which payments and refunds belong together, and to which orders. */
 import { groupBy } from '../../../lib/group-by.js';
-import { type Claim, isCharge, isLoose, voiceOf } from './claim.js';
+import { type Claim, isCharge, isLoose, referenceName, voiceOf } from './claim.js';
 import { CLAIMS_PER_REFERENCE_MAX, momentKey } from './claim-index.js';
+import { isUnique } from './evidence.js';
 import { best, compareRanks } from './rank.js';
 import { isMoney } from './report.js';
 import { areOtherShops, isHead, type Order, Orders } from './same-order.js';
@@ -45,11 +46,21 @@ function needsEvidence(claim: Claim): boolean {
 }
 
 function joinCharges(charges: readonly Claim[], orders: Orders, sets: DisjointSets): void {
-  for (const same of groupBy(charges, (one) => (isLoose(one) ? (momentKey(one) ?? one) : one.id)).values())
+  for (const same of groupBy(charges, (one) =>
+    isLoose(one) ? (momentKey(one) ?? one) : one.source + one.id,
+  ).values())
     sets.join(same);
   // Programs may give unrelated payments one reference, so it joins loose claims only if they have no order id.
-  for (const same of byReference(charges).values())
-    sets.join(same.some(isCharge) ? same : same.filter(({ key }) => key === undefined));
+  for (const [reference, same] of byReference(charges)) {
+    const nameOf = (one: Claim) =>
+      `${referenceName(one, reference)}\0${isUnique(reference) ? '' : one.source}`;
+    const [first = [], ...others] = groupBy(same.filter(isCharge), nameOf).values();
+    sets.join([
+      ...first,
+      ...same.filter((one) => !isCharge(one) && (first.length > 0 || one.key === undefined)),
+    ]);
+    for (const other of others) sets.join(other);
+  }
   const ofOrders = byReference(orders.all.flatMap(({ claims }) => claims));
   const ofStream = groupBy(
     orders.all.flatMap(({ claims }) => claims),
@@ -62,7 +73,7 @@ function joinCharges(charges: readonly Claim[], orders: Orders, sets: DisjointSe
     );
     const naming = charge
       .flatMap(({ references }) => references.flatMap((reference) => ofOrders.get(reference) ?? []))
-      .filter((claim) => voiceOf(claim) !== voiceOf(payment));
+      .filter((claim) => voiceOf(claim) !== voiceOf(payment) && mayPay(payment, claim));
     // A charge pays the orders of one shop.
     const nearest = best(naming, ({ seenAtMs }) => [-Math.abs(seenAtMs - payment.seenAtMs)]);
     const proven = [...linked, ...naming.filter((claim) => !areOtherShops(claim, nearest!))];
@@ -70,6 +81,11 @@ function joinCharges(charges: readonly Claim[], orders: Orders, sets: DisjointSe
     for (const claim of proven) numbers.delete(claim.numbers[0]!);
     sets.join([payment, ...proven, ...Array.from(numbers, (number) => orders.orderFor(payment, number))]);
   }
+}
+
+/** A provider's file may have a `--source` that names no shop, but the shop of a report is binding. */
+export function mayPay(charge: Claim, ofOrder: Claim): boolean {
+  return charge.entrance !== 'report' || !areOtherShops(charge, ofOrder);
 }
 
 function byReference(claims: readonly Claim[]): Map<string, Claim[]> {

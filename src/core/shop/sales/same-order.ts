@@ -7,7 +7,7 @@ import { Timeline } from './timeline.js';
 import { isShop } from './vendors.js';
 
 const DAY_MS = 24 * 60 * 60_000;
-const SAME_ORDER_WITHIN_MS = 2 * DAY_MS;
+export const SAME_ORDER_WITHIN_MS = 2 * DAY_MS;
 /** Times this close are better evidence than a total, which an edit may have changed. */
 const SAME_CHECKOUT_WITHIN_MS = 5 * 60_000;
 /** An invoice may be paid weeks after the order, but a subscription charges the same amount again after four weeks. */

@@ -15,7 +15,7 @@ import {
   STATING_EVENTS,
 } from './report.js';
 import { moneyIn } from './sums.js';
-import { sourceOf } from './vendors.js';
+import { isKnownSource, sourceOf } from './vendors.js';
 
 export const REPORTED_FIELD = 'reported';
 
@@ -59,7 +59,9 @@ export function storedReportOf(event: SaleEvent): StoredReport {
   const reported = field === undefined ? undefined : REPORTED.safeParse(field).data;
   const quote = quoteIn(metadata);
   const source = sourceOf(event);
-  const unnamed = source === TRACKING_SOURCE ? 'tracking' : isDerivedId(appendId) ? 'file' : 'append';
+  const isOfFile =
+    event.isImported || (isDerivedId(appendId) && (quote !== undefined || isKnownSource(source)));
+  const unnamed = source === TRACKING_SOURCE ? 'tracking' : isOfFile ? 'file' : 'append';
   const entrance = reported === undefined || reported.by === 'ledger' ? unnamed : reported.by;
   const line: Line = {
     id: reported?.id ?? appendId,
@@ -153,8 +155,12 @@ export function mendOf({ id, source }: Claim): Metadata {
 }
 
 /** The items have their own event. Earlier releases recognise a charge that has moved by its amount of zero. */
-function quoteOf({ line, move, fact, amount }: Claim): Pick<Line, 'type' | 'data'> {
-  const { items: _, ...data } = Object(line.data);
+function quoteOf({ line, move, fact, amount, asOfMs, events }: Claim): Pick<Line, 'type' | 'data'> {
+  const { items: _, ...all } = Object(line.data);
+  const { orderId, itemCount, total, method } = all;
+  // A dated statement comes again and again, and must not bring redacted text back.
+  const isRestated = asOfMs !== undefined && events.length > 0;
+  const data = isRestated ? withoutAbsent({ orderId, itemCount, total, amount: all.amount, method }) : all;
   if (move === 'out' && isMoney(fact)) data.amount = { ...amount, amountMinor: 0 };
   return { type: line.type, data };
 }

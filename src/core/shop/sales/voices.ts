@@ -1,16 +1,33 @@
 /** Adds up the claims of one voice. */
 import { groupBy } from '../../../lib/group-by.js';
-import { type Claim, rankByDate, statedBy } from './claim.js';
+import { type Claim, isLoose, rankByDate, referenceName, statedBy } from './claim.js';
 import { shares } from './evidence.js';
 import { best } from './rank.js';
+import { SAME_ORDER_WITHIN_MS } from './same-order.js';
 import { NOTHING, plus, type Sums, total } from './sums.js';
+import { Timeline } from './timeline.js';
 
 /** Keeps one of the claims that a source has made about the same thing, in several streams or through two entrances. */
 export function latestOfEach(claims: readonly Claim[]): Claim[] {
   const present = claims.filter(({ move }) => move !== 'out');
   if (present.length < 2) return present;
-  const nameOf = ({ source, scope, key, references, id }: Claim) =>
-    `${source} ${scope} ${scope === 'order' ? key : (references[0] ?? id)}`;
+  // One report may name a payment by its charge, and another by the payment intent that the charge refers to.
+  const ownIds = new Map(
+    present.flatMap(({ scope, references: [own, ...others] }) =>
+      others.map((other) => [scope + other, own!]),
+    ),
+  );
+  const nameOf = (claim: Claim) => {
+    const {
+      source,
+      scope,
+      key,
+      references: [own],
+      id,
+    } = claim;
+    if (isLoose(claim) || (scope !== 'order' && own === undefined)) return source + id;
+    return `${source} ${scope} ${scope === 'order' ? key : referenceName(claim, ownIds.get(scope + own) ?? own!)}`;
+  };
   // Lines of files in one stream are told apart by their ids alone.
   const areLines = (same: readonly Claim[]) =>
     same.every(({ entrance, customerId }) => entrance === 'file' && customerId === same[0]!.customerId);
@@ -46,30 +63,61 @@ export function providerSums(claims: readonly Claim[]): Sums {
 }
 
 /**
- * Equal claims count as often as the writer with the most of them has them. Of the customers that each have their own
+ * Equal claims count as often as the customer with the most of them has them. Of the customers that each have their own
  * copy of the order, the one with the highest sum counts.
  */
 export function looseSums(all: readonly Claim[], heads: readonly Claim[]): Sums {
   if (all.length < 2) return total(all.map(statedBy));
   const dated = all.filter(({ asOfMs }) => asOfMs !== undefined);
-  const claims = [...all.filter(({ asOfMs }) => asOfMs === undefined), ...latestOfEach(dated)];
-  const writerOf = ({ customerId, entrance, source, asOfMs }: Claim) =>
-    `${entrance} ${dated.length > 0 && entrance === 'file' ? source : ''} ${asOfMs === undefined ? customerId : dated[0]!.customerId}`;
+  const claims = withoutEchoes([...all.filter(({ asOfMs }) => asOfMs === undefined), ...latestOfEach(dated)]);
+  const writerOf = ({ customerId, asOfMs }: Claim) =>
+    asOfMs === undefined ? customerId : dated[0]!.customerId;
   const holders = new Set(heads.map(({ customerId }) => customerId));
   const sumFor = (holder?: string) => {
     const own = claims.filter(
       ({ customerId, asOfMs }) => customerId === holder || !holders.has(customerId) || asOfMs !== undefined,
     );
-    const equals = groupBy(
-      own,
-      ({ line, amount }) => `${line.type} ${amount?.amountMinor} ${amount?.currency}`,
-    );
+    const equals = groupBy(own, amountName);
     const counted = [...equals.values()].flatMap(
       (equal) => best([...groupBy(equal, writerOf).values()], ({ length }) => [length])!,
     );
     return total(counted.map(statedBy));
   };
   return holders.size === 0 ? sumFor() : highestByCurrency(Array.from(holders, sumFor));
+}
+
+function amountName({ line, amount }: Claim): string {
+  return `${line.type} ${amount?.amountMinor} ${amount?.currency}`;
+}
+
+/** Drops the claims that repeat an equal one of their stream. Equal instalments stay, because their times differ. */
+function withoutEchoes(claims: readonly Claim[]): Claim[] {
+  const paired = new Set<Claim>();
+  return [...groupBy(claims, (claim) => `${amountName(claim)} ${claim.customerId}`).values()].flatMap(
+    (equal) => {
+      const kept = new Timeline<Claim>();
+      return equal
+        .sort((one, other) => one.seenAtMs - other.seenAtMs)
+        .filter((claim) => {
+          const first = kept
+            .nearest(claim.seenAtMs)
+            .find((other) => !paired.has(other) && isEcho(claim, other));
+          if (first === undefined) kept.add(claim.seenAtMs, claim);
+          else paired.add(first);
+          return first === undefined;
+        });
+    },
+  );
+}
+
+function isEcho(one: Claim, other: Claim): boolean {
+  const isDated = one.asOfMs !== undefined || other.asOfMs !== undefined;
+  if (one.entrance === other.entrance)
+    return isDated && one.source !== other.source && shares(one.references, other.references);
+  const [line, append] = one.entrance === 'file' ? [one, other] : [other, one];
+  if (shares(one.references, other.references) || one.fact === 'cancellation') return true;
+  if (line.atMs === undefined) return append.first.revision < line.first.revision;
+  return Math.abs(line.atMs - append.seenAtMs) <= SAME_ORDER_WITHIN_MS;
 }
 
 function highest(all: readonly Sums[]): Sums {

@@ -128,5 +128,6 @@ export function asRecorded(item: AppendItem, firstRevision: bigint): RecordedEve
     isTimeGiven: occurredAt !== undefined,
     recordedAt,
     appendId,
+    imported: true,
   }));
 }

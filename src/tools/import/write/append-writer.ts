@@ -1,12 +1,13 @@
 import type { AppendItem, AppendOutcome, CallOptions } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { groupBy } from '../../../lib/group-by.js';
 import { followingId } from '../append-ids.js';
 import { alreadyRecorded } from '../compare/already-recorded.js';
 import { ChangedLines } from '../compare/changed-lines.js';
 import type { CompareResult } from '../compare/compare-result.js';
 import type { Comparison, WritePolicy } from '../compare/comparison.js';
 import { EarlierImports } from '../compare/earlier-imports.js';
-import { question } from '../compare/impossible-revision.js';
+import { firstRevisionOf, question } from '../compare/impossible-revision.js';
 import { ListComparison } from '../compare/lists/list-comparison.js';
 import { UndatedConsents } from '../compare/lists/undated-consents.js';
 import { RemovedStreams, streamOf } from '../compare/removed-streams.js';
@@ -22,6 +23,8 @@ import { ValueMender } from './values/value-mender.js';
 
 /** Rounds in a row that may finish no append, because other writers keep changing the streams. */
 const COMPARISONS_MAX = 20;
+/** Enough for the lines of one order. */
+const RETRIED_APPENDS_MIN = 4;
 
 /** Writes appends, and decides what to do with the ones that the store already knows. */
 export class AppendWriter {
@@ -81,10 +84,16 @@ export class AppendWriter {
     await this.#mender.mend(others);
     let left: readonly NumberedAppend[] = others;
     const written = new Set<NumberedAppend>();
+    let perStreamMax = left.length;
     for (let round = 1; left.length > 0; ) {
-      const { length } = left;
-      left = await this.#compareAndAppend(left, fates, written, round < COMPARISONS_MAX);
-      round = left.length < length ? 1 : round + 1;
+      const sent = firstOfEachStream(left, perStreamMax);
+      const again = await this.#compareAndAppend(sent, fates, written, round < COMPARISONS_MAX);
+      const done = new Set(sent);
+      for (const append of again) done.delete(append);
+      left = left.filter((append) => !done.has(append));
+      round = done.size > 0 ? 1 : round + 1;
+      // A filtered line makes all later appends of its stream conflict. Sending them all each time would be quadratic.
+      perStreamMax = Math.max(RETRIED_APPENDS_MIN, 2 * done.size);
     }
     return fates;
   }
@@ -130,7 +139,8 @@ export class AppendWriter {
         overtaken.add(original);
         changedStreams.add(streamOf(append));
         outcomes.delete(append);
-      } else if (isRepeatable && original.row === undefined && (fate === 'written' || fate === 'revived')) {
+      } else if (fate === 'repeated' && isRepeatable && written.has(original)) outcomes.delete(append);
+      else if (isRepeatable && original.row === undefined && (fate === 'written' || fate === 'revived')) {
         written.add(original);
         // After a conflict, the other writer's events can bring the stream to the revision that a later append expects.
         if (changedStreams.size > 0 && changedStreams.has(streamOf(append))) overtaken.add(original);
@@ -232,6 +242,9 @@ export class AppendWriter {
         if (this.#countFiltered(append, outcome)) fates.set(append, 'filtered');
         else if (outcome.ok && outcome.repeated) known.set(append, outcome.firstRevision);
         else if (outcome.ok) fates.set(append, 'written');
+        // A dated line has other metadata in each export.
+        else if (this.#policy.asOfMs !== undefined && outcome.error.details.firstRevision !== undefined)
+          known.set(append, firstRevisionOf(outcome)!);
         else fates.set(append, isToRestore ? outcome.error : 'removed');
         if (outcome.ok && !outcome.repeated) this.#removedStreams.forget(append);
       }
@@ -241,6 +254,12 @@ export class AppendWriter {
       left = [...removedAgain];
     }
   }
+}
+
+function firstOfEachStream(appends: readonly NumberedAppend[], countMax: number): readonly NumberedAppend[] {
+  if (appends.length <= countMax) return appends;
+  const firsts = new Set([...groupBy(appends, streamOf).values()].flatMap((own) => own.slice(0, countMax)));
+  return appends.filter((append) => firsts.has(append));
 }
 
 function requestOf({ customerId, aggregate, appendId, expected, events }: NumberedAppend): AppendItem {

@@ -95,7 +95,7 @@ export class ChangedSales {
     const { claim, line, standing, record, append, versions } = known;
     const isKnown = isKnownSource(record.report.source);
     const [now, last] = [dataOf(line), dataOf(claim.line)];
-    if (versions === undefined) {
+    if (versions === undefined || claim.entrance === 'report') {
       if (!isSameMoney(last.total, now.total)) record.remark(WARNING_REMARKS['total-stays'], append);
       return 'repeat';
     }
@@ -106,7 +106,7 @@ export class ChangedSales {
       : claim.events.map(dataOf).findLast((one) => one.items)?.items;
     const areSame = isKnown ? areSameGoods : isSame;
     const says = (order: SaleData) => (isKnown ? hasSameSums(order, now) : isSame(bare(order), bare(now)));
-    if (says(last) && (now.items === undefined || items === undefined || areSame(items, now.items)))
+    if (says(last) && (now.items === undefined || !items?.length || areSame(items, now.items)))
       return this.#unchanged(known);
     // Earlier versions counted one item where they could not read the items of a shop.
     const isMiscounted =
@@ -119,7 +119,7 @@ export class ChangedSales {
     }
     const isEarlierVersion =
       statementsOf(versions)
-        .slice(0, claim.entrance === 'report' ? undefined : -1)
+        .slice(0, -1)
         .some((one) => says(dataOf(one))) &&
       (!says(last) || areSame(dataOf(versions.events[0]!).items, now.items));
     if (isEarlierVersion && this.#onChange !== 'correct') return 'repeat';
@@ -169,6 +169,16 @@ export class ChangedSales {
   #changed(known: KnownLine): Verdict {
     this.#deferred.add(nameOf(known.claim));
     if (known.standing.isAlone) return 'defer';
+    // Redactions and stages change stored text. Here only the node could tell that from an edit, and no sum depends on it.
+    const [last, now] = [dataOf(known.claim.line), dataOf(known.line)];
+    const hasSameGoods = now.items === undefined || areSameGoods(known.standing.items, now.items);
+    if (
+      hasSameSums(last, now) &&
+      isSame(last.amount, now.amount) &&
+      last.orderId === now.orderId &&
+      hasSameGoods
+    )
+      return 'repeat';
     return this.#onChange === 'correct' ? 'accept' : this.#refused(known);
   }
 

@@ -32,9 +32,11 @@ export function appendFor(
 
 /** If the ledger takes a line as it is, the line's own event is sent, so that the node recognises a repeat of it. */
 export function asGiven(append: NumberedAppend, { events: [given] }: NumberedAppend): NumberedAppend {
-  const { metadata, data } = append.events[0]!;
+  const { type, metadata, data } = append.events[0]!;
   const isAsStated =
-    quoteIn(metadata ?? {}) === undefined && Object(data).items === Object(given!.data).items;
+    type === given!.type &&
+    quoteIn(metadata ?? {}) === undefined &&
+    Object(data).items === Object(given!.data).items;
   return isAsStated ? { ...append, events: [{ ...given!, ...(metadata && { metadata }) }] } : append;
 }
 

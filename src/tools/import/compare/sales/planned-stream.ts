@@ -2,7 +2,8 @@ import type { Expected, NewEvent, RecordedEvent } from '../../../../client/types
 import { Ledger } from '../../../../core/shop/sales/ledger.js';
 import { factOf, isStating, type NewSaleEvent, type SaleEvent } from '../../../../core/shop/sales/report.js';
 import { quoteIn } from '../../../../core/shop/sales/stored-report.js';
-import { followingId, sha256 } from '../../append-ids.js';
+import { shortSha256 } from '../../../../lib/sha256.js';
+import { followingId } from '../../append-ids.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { isSame, type Statement } from '../event-difference.js';
 import { asRecorded, type StoredStream } from '../stored-streams.js';
@@ -10,22 +11,17 @@ import { asRecorded, type StoredStream } from '../stored-streams.js';
 /** A customer who was removed and imported again more often than this is compared by append ids alone. */
 const RESTORATIONS_MAX = 10;
 
-interface StoredEvent extends SaleEvent {
-  /** False for the imports of early versions. */
-  readonly isImported: boolean;
-}
-
 /** An imported event and its corrections. Each correction is an append whose id is derived from the event's id. */
 export interface Versions {
   readonly appendId: string;
   /** The first event of each append, oldest first. */
-  readonly events: readonly StoredEvent[];
+  readonly events: readonly SaleEvent[];
 }
 
 /** A customer's stream as it will be after the appends of the current batch. */
 export class PlannedStream {
-  readonly ledger = new Ledger(sha256);
-  readonly #firstEvents = new Map<string, StoredEvent>();
+  readonly ledger = new Ledger(shortSha256);
+  readonly #firstEvents = new Map<string, SaleEvent>();
   /** By append id: the number of events that the batch adds. */
   readonly #planned = new Map<string, number>();
   #stored: StoredStream;
@@ -72,7 +68,7 @@ export class PlannedStream {
   versionsOf(append: Pick<NumberedAppend, 'appendId' | 'contentAppendId'>): Versions | undefined {
     const appendId = this.#storedId(append);
     if (appendId === undefined) return undefined;
-    const events: StoredEvent[] = [];
+    const events: SaleEvent[] = [];
     for (let next = this.#firstEvents.get(appendId); next !== undefined; ) {
       events.push(next);
       next = this.#firstEvents.get(followingId(appendId, 'correction', events.length));
@@ -129,7 +125,7 @@ export function areMasked({ events }: Versions): boolean {
   );
 }
 
-export function saleEventOf(event: RecordedEvent): StoredEvent {
+export function saleEventOf(event: RecordedEvent): SaleEvent {
   const { customerId, appendId, type, data, metadata, isTimeGiven } = event;
   return {
     customerId,

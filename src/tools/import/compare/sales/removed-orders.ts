@@ -19,11 +19,13 @@ export class RemovedOrders {
     this.#onRemoved = onRemoved;
   }
 
-  /** @returns the removed orders among the sales, and the other sales of their records */
+  /** @returns the removed orders and payments among the sales, and the other sales of their records */
   async among(sales: ReadonlyMap<NumberedAppend, StoredStream>): Promise<NumberedAppend[]> {
     if (this.#onRemoved === 'restore') return [];
     const orders = [...sales.keys()].filter(
-      (sale) => sales.get(sale)!.status === 'removed' && sale.events[0]!.type === 'order-placed',
+      (sale) =>
+        sales.get(sale)!.status === 'removed' &&
+        ['order-placed', 'payment-received'].includes(sale.events[0]!.type),
     );
     const questions = orders.map((order) => question(order, order.appendId));
     const outcomes = orders.length === 0 ? [] : await this.#store.appendMany(questions, this.#callOptions);

@@ -1,5 +1,4 @@
 import type { Claim } from '../../../../core/shop/sales/claim.js';
-import { isDerivedId } from '../../../../core/shop/sales/derived-ids.js';
 import {
   type Fact,
   factOf,
@@ -14,8 +13,8 @@ import type { Standing } from '../../../../core/shop/sales/standing.js';
 import { companionOf } from '../../../../core/shop/sales/stored-report.js';
 import { moneyIn } from '../../../../core/shop/sales/sums.js';
 import { isKnownSource, isShop, sourceOf } from '../../../../core/shop/sales/vendors.js';
+import { shortSha256 } from '../../../../lib/sha256.js';
 import type { Remark } from '../../../../sources/remark.js';
-import { sha256 } from '../../append-ids.js';
 import type { Fate } from '../../fate.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import type { MoneyEvent } from '../../report/money-sums.js';
@@ -83,8 +82,7 @@ export class SaleRecord {
     const source = sourceOf(first.events[0]!);
     // For a file of events, `--source` only keeps equal lines apart.
     const isOfShop = shop !== '' && (first.recordTypes !== undefined || asOfMs !== undefined);
-    const entrance = isDerivedId(first.appendId) || asOfMs !== undefined ? 'file' : 'append';
-    this.report = { entrance, source, shop: isOfShop ? shop : undefined, asOfMs, lines: this.#lines };
+    this.report = { entrance: 'file', source, shop: isOfShop ? shop : undefined, asOfMs, lines: this.#lines };
     this.#remarks = remarks;
   }
 
@@ -113,7 +111,7 @@ export class SaleRecord {
     return facts
       .filter((fact) => !recordTypes?.includes(STATING_EVENTS[fact]))
       .map((fact) =>
-        companionOf(head, claimId(sha256, shop, fact, Object(head.data).orderId), STATING_EVENTS[fact]),
+        companionOf(head, claimId(shortSha256, shop, fact, Object(head.data).orderId), STATING_EVENTS[fact]),
       );
   }
 

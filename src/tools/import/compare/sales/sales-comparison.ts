@@ -110,18 +110,35 @@ export class SalesComparison implements Comparison {
       if (context.hasRetention && streamOf(line)?.lacksStart) part?.record.remark(TRUNCATED, line);
     }
     plan.end();
-    // Each append expects the revision that it was decided on, so another writer causes a new decision.
+    this.#guard(lines, plan.decisions, streamOf);
+    return plan.decisions;
+  }
+
+  /** Each append expects the revision that it was decided on, so another writer causes a new decision. */
+  #guard(
+    lines: readonly NumberedAppend[],
+    decisions: Map<NumberedAppend, Decision>,
+    streamOf: (append: NumberedAppend) => PlannedStream | undefined,
+  ): void {
+    const guarded = new Set<PlannedStream | undefined>();
     for (const line of lines) {
-      const decision = plan.decisions.get(line);
-      if (decision === undefined) streamOf(line)?.expecting(line);
+      const decision = decisions.get(line);
+      if (decision === undefined) {
+        const expected = streamOf(line)?.expecting(line);
+        // Otherwise the line would overtake a sale that has to be sent again.
+        const follows =
+          guarded.has(streamOf(line)) && line.expected === undefined && line.exportedRevision === undefined;
+        if (follows) decisions.set(line, [{ ...line, expected }]);
+      }
       for (const append of Array.isArray(decision) ? decision : []) {
-        const expected = streamOf(append)!.expecting(append);
+        const stream = streamOf(append)!;
+        const expected = stream.expecting(append);
         if (append.expected !== undefined) continue;
         append.expected = expected;
-        this.#readRevisions.set(append, streamOf(append)!.readRevision);
+        guarded.add(stream);
+        this.#readRevisions.set(append, stream.readRevision);
       }
     }
-    return plan.decisions;
   }
 
   /** Returns the parts by their first lines. */

@@ -8,9 +8,15 @@ import {
   type Target,
 } from '../../../../core/shop/sales/decision.js';
 import { type Placement, placementOf, type Step } from '../../../../core/shop/sales/placement.js';
-import { factOf, isMoney, type Line, type NewSaleEvent } from '../../../../core/shop/sales/report.js';
+import {
+  factOf,
+  isMoney,
+  type Line,
+  type NewSaleEvent,
+  NOTE_EVENT,
+} from '../../../../core/shop/sales/report.js';
 import { standingOf } from '../../../../core/shop/sales/standing.js';
-import { storedReportOf } from '../../../../core/shop/sales/stored-report.js';
+import { mendOf, storedReportOf } from '../../../../core/shop/sales/stored-report.js';
 import { isKnownSource } from '../../../../core/shop/sales/vendors.js';
 import type { OnOverlap } from '../../choices.js';
 import type { NumberedAppend } from '../../imported-append.js';
@@ -135,6 +141,15 @@ export class SalesPlan {
       { customerId, report },
       head.append.isNamed ? (onOverlap ?? 'fail') : 'ignore',
     );
+    // After a removal, an import recognises its records only by their append ids. So even a mere repeat stores its id.
+    const repeated =
+      head.versions === undefined &&
+      lines[0]!.events.length === 0 &&
+      ledger.find(customerId, report, head.line);
+    if (repeated && head.line.type === record.report.lines[0]!.type && this.#context.probe.has(NOTE_EVENT))
+      lines[0]!.events = [
+        { type: NOTE_EVENT, data: { orderId: repeated.orderId }, metadata: mendOf(repeated) },
+      ];
     const isGuess = ({ refusal, warnings }: LineDecision) =>
       refusal?.reason === 'overlap' || warnings.has('may-count-twice');
     const waiting: NumberedAppend[] = [];
