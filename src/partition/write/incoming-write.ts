@@ -17,6 +17,8 @@ import { checkBounds, checkTime, parseJson } from './prepare-append.js';
 export interface Arrival {
   readonly stages: readonly Stage[];
   readonly event: IncomingEvent;
+  /** A correction of zero keeps a payment or refund that may count later, so that event must pass its filters. */
+  readonly quoted: { readonly event: IncomingEvent; readonly filters: readonly Stage[] } | undefined;
   /** The version of `event`. Undefined stands for the newest. */
   readonly version: number | undefined;
   /** Its data and metadata as the request has them. */
@@ -109,11 +111,8 @@ function arrivalOf(
     metadata,
     occurredAtMs,
   });
-  const stages = [
-    ...stagesFor(intake, aggregate.type, type),
-    ...quotedFilters(intake, aggregate.type, event),
-  ];
-  return { stages, event: deepFreeze(event), version, sent };
+  const stages = stagesFor(intake, aggregate.type, type);
+  return { stages, event: deepFreeze(event), quoted: quotedOf(intake, aggregate.type, event), version, sent };
 }
 
 /** The parser's own messages quote the text. */
@@ -137,21 +136,12 @@ function newest(aggregate: Aggregate, { type, version }: ProposedEvent, data: un
   throw new RingfoldError('INVALID_EVENT', `${what} cannot be brought up from version ${version}`);
 }
 
-/** A correction of zero keeps a payment or refund that may count later, so it must pass the filters of that event. */
-function quotedFilters(intake: readonly Stage[], aggregateType: string, event: IncomingEvent): Stage[] {
-  const quote = quoteIn(event.metadata);
-  if (
-    event.type !== 'payment-corrected' ||
-    moneyIn(event.data)?.amountMinor !== 0 ||
-    !moneyIn(quote?.data)?.amountMinor
-  )
-    return [];
-  const { type, data } = quote!;
-  return stagesFor(intake, aggregateType, type).flatMap((stage) =>
-    stage.kind === 'filter'
-      ? { ...stage, keep: (given: IncomingEvent) => stage.keep({ ...given, type, data }) }
-      : [],
-  );
+function quotedOf(intake: readonly Stage[], aggregateType: string, event: IncomingEvent): Arrival['quoted'] {
+  const quote = event.type === 'payment-corrected' ? quoteIn(event.metadata) : undefined;
+  if (quote === undefined || moneyIn(event.data)?.amountMinor !== 0 || !moneyIn(quote.data)?.amountMinor)
+    return undefined;
+  const filters = stagesFor(intake, aggregateType, quote.type).filter(({ kind }) => kind === 'filter');
+  return { event: deepFreeze({ ...event, type: quote.type, data: quote.data }), filters };
 }
 
 /** A correction quotes the event that it stands for, so the sanitizers of that event apply to both. */

@@ -170,6 +170,9 @@ export class Intake {
     const pass = async (arrival: Arrival) => {
       let event: IncomingEvent | undefined = arrival.event;
       try {
+        for (const filter of arrival.quoted?.filters ?? [])
+          if (event && !(await this.runners.get(filter)!.run(arrival.quoted!.event, checkWanted)))
+            event = undefined;
         for (const stage of arrival.stages) event &&= await this.runners.get(stage)!.run(event, checkWanted);
         results.set(arrival, event);
       } catch (thrown) {

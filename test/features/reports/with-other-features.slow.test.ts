@@ -139,9 +139,9 @@ describe("a user's own file", () => {
     expect(await shop.sums(id)).toMatchObject(sums);
   });
 
-  it.each(['test', 'Not A Label'])('keeps its order after a line with the method %s', async (method) => {
+  it.each([{ method: 'test' }, { amount: 'much' }])('keeps its order after a line with %j', async (more) => {
     await shop.import(
-      lines(paid(1, { method }), whole('order-placed', 90), paid(90), { type: 'closed', data: {} }),
+      lines(paid(1, more), whole('order-placed', 90), paid(90), { type: 'closed', data: {} }),
       '--keep-going',
     );
     expect((await shop.events(id)).map(({ type }) => type)).toEqual([
