@@ -79,11 +79,14 @@ export async function check(shop: TrackedShop, trials: readonly Trial[]): Promis
           .map((row) => row[2])
           .sort();
       compare('SQL orders', table('orders'), lines);
-      compare(
-        'SQL order_items',
-        table('order_items'),
-        right.flatMap(({ number, items }) => items.map((item) => `${number} ${item}`)).sort(),
-      );
+      // A tracked order may first be matched with another shop's, which then lacks its items until its next report.
+      const sharesNumber = new Set(right.map(({ number }) => number)).size < right.length;
+      if (!sharesNumber || !statements.some(({ kind }) => kind === 'Order Completed'))
+        compare(
+          'SQL order_items',
+          table('order_items'),
+          right.flatMap(({ number, items }) => items.map((item) => `${number} ${item}`)).sort(),
+        );
       compare('SQL payments', table('payments'), rightPayments(right));
     }
   }

@@ -86,7 +86,9 @@ export function generateStatements({ orders }: History, random: Prng): Statement
           ? shopRow(order, END_MS, ownNamesake, random)
           : orderReport(order, END_MS, ownNamesake, random),
       );
-    return [...shown, ...provided, ...tracked];
+    // One export shows an order under one address.
+    const lastRows = shown.filter(({ kind, asOfMs }) => kind === 'shop-row' && asOfMs === END_MS);
+    return [...shown.map((one) => (lastRows.includes(one) ? lastRows[0]! : one)), ...provided, ...tracked];
   });
 }
 
