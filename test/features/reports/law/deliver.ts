@@ -5,7 +5,7 @@ import { seededPrng } from '../../../support/seeds.js';
 import type { TrackedShop } from '../../../support/tracked-shop.js';
 import { WAIT_MS_MAX } from '../../../support/wait-until.js';
 import { type FilePart, fileOf, type Input } from './render.js';
-import { ROUNDS, type Trial } from './trial.js';
+import { MENDING_ROUND, ROUNDS, type Trial } from './trial.js';
 
 /** Imports, and trials with their calls, that run side by side. */
 const LANES = 6;
@@ -32,7 +32,7 @@ export async function deliver(shop: TrackedShop, trials: readonly Trial[], round
     .map(
       ([, file]) =>
         () =>
-          importFile(shop, file),
+          importFile(shop, file, round),
     );
   const calls = trials.map(
     (trial) => () =>
@@ -57,6 +57,7 @@ async function inTurn(tasks: Iterable<Task>): Promise<void> {
 async function importFile(
   shop: TrackedShop,
   file: readonly { trial: Trial; part: FilePart }[],
+  round: number,
 ): Promise<void> {
   const parts = file.map(({ part }) => part);
   const { exitCode, output } = await shop.import(
@@ -71,8 +72,15 @@ async function importFile(
   const badLines: string[] = output.split('\n').filter((line: string) => line.includes('badLine'));
   expect(badLines, output).not.toEqual([]);
   for (const line of badLines) {
-    const named = file.find(({ trial }) => trial.history.orders.some(({ number }) => line.includes(number)));
-    (named ?? file[0]!).trial.faults.push(`import failed: ${line}`);
+    const named = file.filter(({ trial }) =>
+      trial.history.orders.some(({ number }) => line.includes(number)),
+    );
+    // A provider's refund may equal a tracked one before the shop has supplied the proof. The import then refuses to guess.
+    const mayLackProof =
+      round < MENDING_ROUND && named.length > 0 && /its refund .* from tracking .*--on-overlap/.test(line);
+    if (mayLackProof)
+      for (const { trial, part } of named) trial.deliveries.push({ round: MENDING_ROUND, input: part });
+    else (named[0] ?? file[0]!).trial.faults.push(`import failed: ${line}`);
   }
 }
 

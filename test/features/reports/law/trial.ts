@@ -6,9 +6,9 @@ import { END_MS, type History, isPaidByStranger } from './history.js';
 import { type Input, render } from './render.js';
 import { generateStatements, linksOf, type Statement } from './statements.js';
 
-/** How the inputs of each round arrive. The last round only mends races. */
+/** How the inputs of each round arrive. The last round only mends races, and repeats refused overlaps. */
 export const ROUNDS = ['in turn', 'at once', 'in turn', 'in turn'] as const;
-const MENDING_ROUND = ROUNDS.length - 1;
+export const MENDING_ROUND = ROUNDS.length - 1;
 
 export interface Delivery {
   readonly round: number;
@@ -19,7 +19,7 @@ export interface Trial {
   readonly index: number;
   readonly history: History;
   readonly statements: readonly Statement[];
-  readonly deliveries: readonly Delivery[];
+  readonly deliveries: Delivery[];
   /** The deliveries with their answers, in the order in which they ended. */
   readonly log: string[];
   readonly faults: string[];
