@@ -19,6 +19,8 @@ import {
 
 const MIRROR_QUERIES: Record<Scale['name'], number> = { full: 3, small: 1 };
 const LONG_STREAM_EVENTS: Record<Scale['name'], number> = { full: 1_000_000, small: 1000 };
+/** The ledger of the long stream takes about 2 GB, and the default heap depends on the machine. */
+const HEAP_FLAG = '--max-old-space-size=4096';
 const EVENTS_PER_APPEND = 1000;
 /** Before each query from the mirror. */
 const NEW_ORDERS = 100;
@@ -109,7 +111,7 @@ async function measure(address: string, file: string, { scale, note }: Run): Pro
 async function ask(address: string, words: readonly string[], expectedMinor: number) {
   const startedAtMs = performance.now();
   const args = ['--import', REPORT_MEMORY, MAIN, 'sql', REVENUE, '--json', '--address', address, ...words];
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, [HEAP_FLAG, ...args]);
   const seconds = (performance.now() - startedAtMs) / 1000;
   const lines = stdout.trim().split('\n');
   const minor = lines.reduce((sum, line) => sum + JSON.parse(line).minor, 0);
