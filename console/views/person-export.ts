@@ -47,12 +47,16 @@ export function personExport(order: Order, segment: string | undefined): AllRows
 function rowOf(person: ListedPerson, currencies: readonly string[]): object {
   const { id, name, email, phone, orders, lastOrderAt, spend = [], customerIds } = person;
   const row: Record<string, unknown> = { id, name, email, phone, orders, lastOrderAt };
+  const netSales: Record<string, unknown> = {};
   for (const currency of new Set([...currencies, ...spend.map((sums) => sums.currency)])) {
     const sums = spend.find((one) => one.currency === currency);
     const unit = 10 ** (decimalsOf(currency) ?? 0);
     row[`ordered${currency}`] = sums && sums.orderedMinor / unit;
     row[`paid${currency}`] = sums && sums.paidMinor / unit;
+    netSales[`netSales${currency}`] =
+      sums?.netSalesMinor === undefined ? undefined : sums.netSalesMinor / unit;
   }
   row.linkedCustomers = customerIds.filter((other) => other !== id).join(', ');
-  return row;
+  // Net sales come last, because spreadsheets may refer to the other columns by position.
+  return { ...row, ...netSales };
 }

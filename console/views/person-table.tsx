@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { Order } from '../../src/features/directory/order.js';
+import { type Order, SUM_BY_SORT } from '../../src/features/directory/order.js';
 import { localMoneyText } from '../../src/lib/money.js';
 import type { ListedPerson } from '../api.js';
 import { dayText, printable, timeText } from '../format.js';
@@ -18,18 +18,25 @@ interface Figure {
 
 export const FIGURES: readonly Figure[] = [
   {
+    sort: 'net-sales',
+    title: 'Net sales',
+    meaning: 'The value of all orders, after cancellations and refunds',
+    ends: ['highest', 'lowest'],
+    cell: (person, currency) => amounts(person.spend, 'netSalesMinor', currency),
+  },
+  {
     sort: 'ordered',
     title: 'Ordered',
     meaning: 'The value of all orders, after cancellations',
     ends: ['highest', 'lowest'],
-    cell: (person, currency) => amounts(person, 'orderedMinor', currency),
+    cell: (person, currency) => amounts(person.spend, 'orderedMinor', currency),
   },
   {
     sort: 'paid',
     title: 'Paid',
     meaning: 'All payments, after refunds',
     ends: ['highest', 'lowest'],
-    cell: (person, currency) => amounts(person, 'paidMinor', currency),
+    cell: (person, currency) => amounts(paymentsOf(person), 'paidMinor', currency),
   },
   {
     sort: 'orders',
@@ -49,16 +56,21 @@ export const FIGURES: readonly Figure[] = [
 ];
 
 export function isByAmount({ sort }: Order): boolean {
-  return sort === 'ordered' || sort === 'paid';
+  return sort in SUM_BY_SORT;
+}
+
+/** Tracking reports refunds but no payments, so a negative sum does not say what was paid. */
+function paymentsOf({ spend = [] }: ListedPerson) {
+  return spend.filter(({ paidMinor }) => paidMinor > 0);
 }
 
 /** Currencies are never added up. The one that the list is sorted by stands out. */
 function amounts(
-  { spend = [] }: ListedPerson,
-  sum: 'orderedMinor' | 'paidMinor',
+  spend: ListedPerson['spend'],
+  sum: 'netSalesMinor' | 'orderedMinor' | 'paidMinor',
   currency: string | undefined,
 ) {
-  const lines = spend
+  const lines = (spend ?? [])
     .filter((sums) => sums[sum] !== 0)
     .sort((one, other) => Number(other.currency === currency) - Number(one.currency === currency))
     .map((sums) => (
@@ -66,7 +78,7 @@ function amounts(
         key={sums.currency}
         class={currency === undefined || sums.currency === currency ? 'amount' : 'amount muted'}
       >
-        {localMoneyText(sums[sum], sums.currency)}
+        {sums[sum] === undefined ? `${sums.currency} unknown` : localMoneyText(sums[sum], sums.currency)}
       </span>
     ));
   return lines.length === 0 ? undefined : lines;
@@ -81,7 +93,8 @@ interface PersonTableProps {
 }
 
 export function PersonTable({ persons, order, hasFigures, link }: PersonTableProps) {
-  const figures = hasFigures ? FIGURES : [];
+  const showsPaid = order.sort === 'paid' || persons.some((person) => paymentsOf(person).length > 0);
+  const figures = hasFigures ? FIGURES.filter(({ sort }) => sort !== 'paid' || showsPaid) : [];
   const hasEmails = persons.some(({ email }) => email !== undefined);
   const direction = order.descending ? 'descending' : 'ascending';
   return (

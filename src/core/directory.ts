@@ -1,7 +1,7 @@
 /** The list of persons and the search, in domain types. */
 import type { Key } from './model/derived.js';
 
-export const PERSON_SORTS = ['id', 'paid', 'ordered', 'orders', 'last-order'] as const;
+export const PERSON_SORTS = ['id', 'paid', 'ordered', 'orders', 'last-order', 'net-sales'] as const;
 export type PersonSort = (typeof PERSON_SORTS)[number];
 
 export const CURRENCY_CODE = /^[A-Z]{3}$/;
@@ -11,7 +11,7 @@ export interface ListPersonsRequest {
   readonly segment?: string;
   readonly sort: PersonSort;
   readonly descending: boolean;
-  /** The currency for `paid` and `ordered`. Undefined: the most frequent. */
+  /** The currency for `net-sales`, `paid` and `ordered`. Undefined: the most frequent. */
   readonly currency?: string;
   /** Counts again, even if the last count is recent. */
   readonly recount: boolean;
@@ -28,6 +28,8 @@ export interface ListedSpend {
   readonly orderedMinor: number;
   /** After refunds. */
   readonly paidMinor: number;
+  /** The net sales of all orders. Absent if the person has refunds and the orders cannot be read in full. */
+  readonly netSalesMinor?: number;
 }
 
 /** A row of the list. It is plain JSON, because HTTP sends it unchanged and the console sorts such rows too. */

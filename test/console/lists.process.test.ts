@@ -5,7 +5,7 @@ import { type Client, connect } from '../../src/client/index.js';
 import type { RunningNode } from '../../src/embedded.js';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
 import { startRealNode } from '../support/real-node.js';
-import { ordered, paid, registered } from '../support/shop-events.js';
+import { ordered, paid, refunded, registered } from '../support/shop-events.js';
 import { button, card, openConsole, tabTo, textsOf } from './console-page.js';
 
 /** More than one page of an export. Each has ordered on a day of its own, for its number in cents. */
@@ -34,7 +34,11 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
     await client.append('ana', [registered('=Ana Lima'), ordered('#1', 700, 'EUR', '2019-01-01')]);
     await client.append('guest', ordered('#2', 600, 'EUR', '2019-01-02'));
     await client.link('ana', 'guest');
-    await client.append('ken', [registered('Ken'), ordered('#3', 5000, 'JPY', '2018-01-01')]);
+    await client.append('ken', [
+      registered('Ken'),
+      ordered('#3', 5000, 'JPY', '2018-01-01'),
+      refunded('#3', 200, 'JPY'),
+    ]);
   });
   afterAll(() => Promise.all([browser.close(), client.close(), node.stop()]));
 
@@ -51,21 +55,21 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
   it('counts, sorts and exports all people, by keyboard', async () => {
     const page = await open('customers');
     await textsOf(page.locator('.count')).toEqual(['1,102 people']);
-    await firstRow(page).toEqual(['Buyer 1100', '€11.00', '€11.00', '1', 'Jan 4, 2023']);
+    await firstRow(page).toEqual(['Buyer 1100', '€11.00', '€11.00', '€11.00', '1', 'Jan 4, 2023']);
     await tabTo(page, page.getByRole('link', { name: 'Ordered' }));
     await page.keyboard.press('Enter');
-    await firstRow(page).toEqual(['=Ana Lima', '€13.00', '–', '2', 'Jan 2, 2019']);
+    await firstRow(page).toEqual(['=Ana Lima', '€13.00', '€13.00', '–', '2', 'Jan 2, 2019']);
     const lines = await exported(page);
     expect(lines).toHaveLength(1103);
     expect([...lines.slice(0, 3), lines.at(-1)]).toEqual([
-      'id,name,email,phone,orders,lastOrderAt,orderedEUR,paidEUR,orderedJPY,paidJPY,linkedCustomers',
-      `guest,"'=Ana Lima",,,2,2019-01-02T12:00:00.000Z,13,0,,,ana`,
-      'c1100,Buyer 1100,,,1,2023-01-04T12:00:00.000Z,11,11,,,',
-      'ken,Ken,,,1,2018-01-01T12:00:00.000Z,,,5000,0,',
+      'id,name,email,phone,orders,lastOrderAt,orderedEUR,paidEUR,orderedJPY,paidJPY,linkedCustomers,netSalesEUR,netSalesJPY',
+      `guest,"'=Ana Lima",,,2,2019-01-02T12:00:00.000Z,13,0,,,ana,13,`,
+      'c1100,Buyer 1100,,,1,2023-01-04T12:00:00.000Z,11,11,,,,11,',
+      'ken,Ken,,,1,2018-01-01T12:00:00.000Z,,,5000,-200,,,4800',
     ]);
     await tabTo(page, page.getByLabel('Sort amounts in'));
     await page.keyboard.press('ArrowDown');
-    await firstRow(page).toEqual(['Ken', '¥5,000', '–', '1', 'Jan 1, 2018']);
+    await firstRow(page).toEqual(['Ken', '¥4,800', '¥5,000', '–', '1', 'Jan 1, 2018']);
   });
 
   it('filters by a segment, and exports only its members', async () => {

@@ -12,3 +12,8 @@ export const paid = (orderId: string, amountMinor: number, currency = 'EUR', day
   data: { orderId, amount: { amountMinor, currency } },
   occurredAt: new Date(`${day}T12:00Z`),
 });
+
+export const refunded = (orderId: string, amountMinor: number, currency = 'EUR') => ({
+  ...paid(orderId, amountMinor, currency),
+  type: 'payment-refunded',
+});

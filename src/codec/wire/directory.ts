@@ -20,7 +20,14 @@ const { v1 } = ringfold;
 
 /** Persons in a page when the request does not say how many. */
 const LIMIT_DEFAULT = 100;
-const SORT_NUMBERS: Record<PersonSort, number> = { id: 1, paid: 2, ordered: 3, orders: 4, 'last-order': 5 };
+const SORT_NUMBERS: Record<PersonSort, number> = {
+  id: 1,
+  paid: 2,
+  ordered: 3,
+  orders: 4,
+  'last-order': 5,
+  'net-sales': 6,
+};
 
 function invalid(message: string): RingfoldError {
   return new RingfoldError('INVALID_ARGUMENT', message);
@@ -64,10 +71,11 @@ function personToWire(person: ListedPerson): ringfold.v1.ListPersonsResponse.IPe
     isUnreadable: person.unreadable,
     orders,
     lastOrderAtMs: lastOrderAt === undefined ? undefined : Date.parse(lastOrderAt),
-    spend: spend.map(({ currency, orderedMinor, paidMinor }) => ({
+    spend: spend.map(({ currency, orderedMinor, paidMinor, netSalesMinor }) => ({
       currency,
       orderedMinor: clamped(orderedMinor),
       paidMinor: clamped(paidMinor),
+      netSalesMinor: netSalesMinor === undefined ? undefined : clamped(netSalesMinor),
     })),
   };
 }
@@ -76,7 +84,12 @@ function personFromWire(message: ringfold.v1.ListPersonsResponse.IPerson): Liste
   const person = message as ringfold.v1.ListPersonsResponse.Person;
   const { orders, lastOrderAtMs } = person;
   const spend = (person.spend as ringfold.v1.ListPersonsResponse.Spend[]).map(
-    ({ currency, orderedMinor, paidMinor }) => ({ currency, orderedMinor, paidMinor }),
+    ({ currency, orderedMinor, paidMinor, netSalesMinor }) => ({
+      currency,
+      orderedMinor,
+      paidMinor,
+      netSalesMinor: netSalesMinor ?? undefined,
+    }),
   );
   return {
     id: person.personId,

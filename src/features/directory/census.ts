@@ -6,6 +6,7 @@ import { counted } from '../../lib/printable.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import { sleep } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
+import { withNetSales } from './net-sales.js';
 import { comparePlaces, figuresOf, type Order, type Place, placeOf } from './order.js';
 import { PackedFigures, PackedIdSet, PackedTexts } from './packed.js';
 import type { DirectoryParts } from './parts.js';
@@ -141,7 +142,12 @@ export class Census {
     const { uncheckedCalls, catalog } = this.parts;
     const calls = uncheckedCalls();
     const { seen } = this;
-    const read = (id: string) => this.retried((context) => readRow({ calls, catalog }, id, context));
+    const read = async (id: string) => {
+      const row = await this.retried((context) => readRow({ calls, catalog }, id, context));
+      return (
+        row && withNetSales(row, (request) => this.retried((context) => calls.listOrders(request, context)))
+      );
+    };
     for (const row of await Promise.all(ids.filter((id) => !seen.has(id)).map(read))) {
       if (row === undefined || seen.has(row.id)) continue;
       for (const id of row.customerIds) seen.add(id);

@@ -7,14 +7,19 @@ import {
   type PersonPage,
 } from '../../core/directory.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { OrdersRequest } from '../../core/reports.js';
+import { within } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { type Audience, everybody, membersOf } from './audience.js';
 import type { Censuses } from './censuses.js';
+import { withNetSales } from './net-sales.js';
 import type { Order, Place } from './order.js';
 import type { CallerParts } from './parts.js';
 import { readRow } from './person-row.js';
 
 const READS_AT_ONCE = 16;
+/** @limit directory Time that a page of persons waits for one person's orders. The row then has no net sales. */
+const ORDERS_MS_MAX = 3000;
 /** The sort, the direction, the currency, the value and id of the last place, and the time of the first page's count. */
 const PageToken = z.tuple([
   z.enum(PERSON_SORTS),
@@ -80,8 +85,13 @@ async function readRows(
 ) {
   const slice = new TimeSlice(parts.clock, context);
   const rows = new Map<string, ListedPerson>();
-  const read = async ({ id }: Place) =>
-    (await audience.has(id)) ? await readRow(parts, id, context) : undefined;
+  // The row is already in the read log, and no mask covers net sales.
+  const listOrders = (request: OrdersRequest) =>
+    within(parts.clock, ORDERS_MS_MAX, parts.uncheckedCalls().listOrders(request, context));
+  const read = async ({ id }: Place) => {
+    const row = (await audience.has(id)) ? await readRow(parts, id, context) : undefined;
+    return row && withNetSales(row, listOrders);
+  };
   let [readCount, sizeBytes] = [0, 0];
   while (readCount < places.length && sizeBytes < parts.limits.personPageBytesMax) {
     const wave = places.slice(readCount, readCount + READS_AT_ONCE);

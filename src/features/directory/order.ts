@@ -1,6 +1,12 @@
 /** The order of the list of persons. The console sorts an export with it too. */
 import type { ListedPerson, PersonSort } from '../../core/directory.js';
 
+export const SUM_BY_SORT = {
+  'net-sales': 'netSalesMinor',
+  ordered: 'orderedMinor',
+  paid: 'paidMinor',
+} as const;
+
 export interface Order {
   readonly sort: PersonSort;
   readonly currency: string | undefined;
@@ -31,7 +37,7 @@ export function placeOf({ id, orders, lastOrderAtMs, spend }: Figures, { sort, c
   if (sort === 'orders') return { id, value: orders };
   if (sort === 'last-order') return { id, value: lastOrderAtMs };
   const sums = spend?.find((one) => one.currency === currency);
-  return { id, value: sort === 'paid' ? sums?.paidMinor : sums?.orderedMinor };
+  return { id, value: sums?.[SUM_BY_SORT[sort]] };
 }
 
 /** Persons without a value come last in both directions. Ids break ties. */

@@ -23,7 +23,7 @@ export class PackedTexts {
 interface Chunk {
   /** For each person: the id and the currencies. */
   readonly texts: PackedTexts;
-  /** For each person: orders, the last order's time or NaN, the number of currencies, and two sums for each. */
+  /** For each person: orders, the last order's time, the number of currencies, and three sums for each. NaN is absent. */
   readonly numbers: Float64Array;
 }
 
@@ -54,9 +54,9 @@ function pack(persons: readonly Figures[]): Chunk {
   for (const { id, orders, lastOrderAtMs = Number.NaN, spend = [] } of persons) {
     texts.push(id);
     numbers.push(orders, lastOrderAtMs, spend.length);
-    for (const { currency, orderedMinor, paidMinor } of spend) {
+    for (const { currency, orderedMinor, paidMinor, netSalesMinor = Number.NaN } of spend) {
       texts.push(currency);
-      numbers.push(orderedMinor, paidMinor);
+      numbers.push(orderedMinor, paidMinor, netSalesMinor);
     }
   }
   return { texts: new PackedTexts(texts), numbers: Float64Array.from(numbers) };
@@ -67,13 +67,22 @@ function unpack(chunk: Chunk): Figures[] {
   let [atText, atNumber] = [0, 0];
   const text = () => texts[atText++]!;
   const number = () => chunk.numbers[atNumber++]!;
+  const optional = () => {
+    const value = number();
+    return Number.isNaN(value) ? undefined : value;
+  };
   const persons: Figures[] = [];
   while (atText < texts.length) {
-    const [id, orders, lastMs] = [text(), number(), number()];
+    const [id, orders, lastOrderAtMs] = [text(), number(), optional()];
     const spend = [];
     for (let left = number(); left > 0; left--)
-      spend.push({ currency: text(), orderedMinor: number(), paidMinor: number() });
-    persons.push({ id, orders, lastOrderAtMs: Number.isNaN(lastMs) ? undefined : lastMs, spend });
+      spend.push({
+        currency: text(),
+        orderedMinor: number(),
+        paidMinor: number(),
+        netSalesMinor: optional(),
+      });
+    persons.push({ id, orders, lastOrderAtMs, spend });
   }
   return persons;
 }

@@ -7,7 +7,7 @@ import type { Logger } from '../../ports/logger.js';
 import type { DirectoryLimits } from './limits.js';
 
 export interface DirectoryParts {
-  /** Returns calls without rights, masks and the read log, for the counts that all callers share. */
+  /** Returns calls without rights, masks and the read log, for the counts and figures that all callers share. */
   readonly uncheckedCalls: () => Calls;
   /** Without the reserved indexes, because the search asks every index. */
   readonly model: Model;

@@ -7,6 +7,7 @@ import type { Person } from '../../core/people.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { NO_BYTES, parseJsonBytes } from '../../lib/bytes.js';
 import { momentText } from '../../lib/moment.js';
+import { netSalesInState } from './net-sales.js';
 import { type CallerParts, hasPersons } from './parts.js';
 
 /** A model's own customer may have any amount of text in these fields. */
@@ -83,6 +84,7 @@ function figuresOf({ orders, spend }: CustomerState): Pick<ListedPerson, 'orders
       currency,
       orderedMinor: sums.placedMinor - sums.cancelledMinor,
       paidMinor: sums.paidMinor - sums.refundedMinor,
+      netSalesMinor: netSalesInState(sums),
     })),
   };
 }

@@ -25,7 +25,7 @@ export function listPersons({ calls }: HttpEnvironment): Operation {
         .string()
         .regex(CURRENCY_CODE, 'must be a code such as EUR')
         .optional()
-        .describe('The currency for `paid` and `ordered`. Default: the most frequent.'),
+        .describe('The currency for `net-sales`, `paid` and `ordered`. Default: the most frequent.'),
       recount: z.boolean().default(false).describe('Count again, even if the last count is recent.'),
       partial: z
         .boolean()

@@ -21,6 +21,12 @@ export const ListedPerson = named(
         currency: z.string(),
         orderedMinor: z.number().describe('Without cancellations.'),
         paidMinor: z.number().describe('After refunds.'),
+        netSalesMinor: z
+          .number()
+          .optional()
+          .describe(
+            'The net sales of all orders. Absent if the person has refunds and the orders cannot be read in full.',
+          ),
       }),
     ).optional(),
   }),

@@ -10,7 +10,7 @@ import { type ListPersonsRequest, PERSON_SORTS } from '../../../src/core/directo
 import { LIMITS } from '../../../src/core/limits.js';
 import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
 import { askHttp } from '../../support/http-api.js';
-import { ordered, paid } from '../../support/shop-events.js';
+import { ordered, paid, refunded } from '../../support/shop-events.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { waitUntil } from '../../support/wait-until.js';
 
@@ -26,7 +26,12 @@ const FIRST_PAGE: ListPersonsRequest = {
 async function startShop(readLog?: string): Promise<GuardedNode> {
   const shop = await startGuardedNode({ readLog });
   const { root } = shop;
-  await root.append('ana', [{ type: 'registered', data: ANA }, ordered('A-1', 500), paid('A-1', 100)]);
+  await root.append('ana', [
+    { type: 'registered', data: ANA },
+    ordered('A-1', 500),
+    paid('A-1', 100),
+    refunded('A-1', 20),
+  ]);
   await root.append('ben', [ordered('B-1', 300, 'EUR', '2026-03-01'), paid('B-1', 300)]);
   await root.append('cy', [ordered('C-1', 10), ordered('C-2', 10)]);
   await root.append('dee', { type: 'registered', data: {} });
@@ -131,6 +136,7 @@ it('logs the persons of a page as reads of the caller, and neither the count nor
   expect(lines.filter(({ call }) => call === 'person')).toMatchObject([
     { account: 'reader', customerIds: ['ana'] },
   ]);
+  expect(lines.map(({ call }) => call)).not.toContain('orders');
   expect(lines).toContainEqual(expect.objectContaining({ account: 'reader', call: 'search' }));
 });
 
@@ -155,13 +161,22 @@ it.each([0, LIMITS.keyBytesMax + 1])('refuses a search for %i characters', async
 
 it('sends a sum beyond the integers of the protocol as their limit', () => {
   const { responseSerialize, responseDeserialize } = CALLS.listPersons;
-  const spend = [{ currency: 'EUR', orderedMinor: 1e17, paidMinor: -1e17 }];
+  const spend = [
+    { currency: 'EUR', orderedMinor: 1e17, paidMinor: -1e17, netSalesMinor: 1e17 },
+    { currency: 'JPY', orderedMinor: 1, paidMinor: 1 },
+  ];
   const page = {
     persons: [{ id: 'a', customerIds: ['a'], orders: 1, spend }],
     count: 1,
     currencies: ['EUR'],
   };
   expect(responseDeserialize(responseSerialize(page)).persons[0]!.spend).toEqual([
-    { currency: 'EUR', orderedMinor: Number.MAX_SAFE_INTEGER, paidMinor: Number.MIN_SAFE_INTEGER },
+    {
+      currency: 'EUR',
+      orderedMinor: Number.MAX_SAFE_INTEGER,
+      paidMinor: Number.MIN_SAFE_INTEGER,
+      netSalesMinor: Number.MAX_SAFE_INTEGER,
+    },
+    { currency: 'JPY', orderedMinor: 1, paidMinor: 1, netSalesMinor: undefined },
   ]);
 });

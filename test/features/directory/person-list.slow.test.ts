@@ -11,7 +11,7 @@ import { dispatcherOf } from '../../support/fake-dispatcher.js';
 import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
 import { askHttp } from '../../support/http-api.js';
 import { anyCall, openTestNode, silentLogger } from '../../support/open-node.js';
-import { ordered, paid, registered } from '../../support/shop-events.js';
+import { ordered, paid, refunded, registered } from '../../support/shop-events.js';
 import { anAppend, anEvent } from '../../support/store-requests.js';
 
 /** Amounts, counts and days that have different orders, and many ties. */
@@ -85,7 +85,7 @@ describe('the list of persons', () => {
       customerIds: ['c1'],
       orders: 1,
       lastOrderAt: '2026-02-17T12:00:00.000Z',
-      spend: [{ currency: 'EUR', orderedMinor: 104, paidMinor: 18 }],
+      spend: [{ currency: 'EUR', orderedMinor: 104, paidMinor: 18, netSalesMinor: 104 }],
     });
   });
 
@@ -148,6 +148,29 @@ describe('the list of persons', () => {
     await root.unlink('shop', 'till');
     await recount();
     expect((await page('limit=1')).count).toBe(62);
+  });
+
+  it('has the net sales of the list of orders, and sorts by them', async () => {
+    const { root } = guarded;
+    const order = (id: string, amountMinor: number) => ordered(id, amountMinor, 'CHF');
+    const cancelled = (id: string, amountMinor: number) => ({
+      ...order(id, amountMinor),
+      type: 'order-cancelled',
+    });
+    await root.append('refund', [order('R', 500), refunded('R', 20, 'CHF')]);
+    await root.append('cancel', [order('C', 600), cancelled('C', 110)]);
+    await root.append('both', [order('B-1', 900), cancelled('B-1', 900), order('B-2', 485)]);
+    await root.append('both-2', refunded('B-1', 900, 'CHF'));
+    await root.link('both', 'both-2');
+    await root.append('orderless', refunded('X', 30, 'CHF'));
+    await recount();
+    const { persons } = await page('sort=net-sales&currency=CHF&descending&limit=4');
+    expect(persons.map(({ spend }) => spend![0]!.netSalesMinor)).toEqual([490, 485, 480, 0]);
+    for (const { id, spend } of persons) {
+      let sumMinor = 0;
+      for (const { netSalesMinor } of await root.orders(id)) sumMinor += netSalesMinor;
+      expect(spend![0]!.netSalesMinor).toBe(sumMinor);
+    }
   });
 });
 

@@ -928,6 +928,7 @@ class ListPersonsRequest(_Message):
     SORT_ORDERED: int
     SORT_ORDERS: int
     SORT_LAST_ORDER: int
+    SORT_NET_SALES: int
     segment: str
     sort: int
     descending: bool
@@ -943,7 +944,8 @@ class ListPersonsResponse(_Message):
         currency: str
         ordered_minor: int
         paid_minor: int
-        def __init__(self, *, currency: str | None = ..., ordered_minor: int | None = ..., paid_minor: int | None = ...) -> None: ...
+        net_sales_minor: int
+        def __init__(self, *, currency: str | None = ..., ordered_minor: int | None = ..., paid_minor: int | None = ..., net_sales_minor: int | None = ...) -> None: ...
     class Person(_Message):
         person_id: str
         customer_ids: Sequence[str]
