@@ -120,6 +120,31 @@ async function releasedNode(args: readonly string[] = []) {
   return { node, directory, library, checkpoint, answers };
 }
 
+async function expectLedgerTakesOver({ address }: NodeProcess): Promise<void> {
+  await using client = currentLibrary.connect({ address });
+  const report = {
+    source: 'till',
+    customerId: 'ana',
+    asOf: new Date(),
+    order: { id: 'T-1', currency: 'EUR', totalMinor: 250, itemCount: 1 },
+  };
+  const { customerId, events } = await patiently(() => client.report(report));
+  expect(customerId).toBe('ana-at-the-till');
+  expect(events.map(({ type }) => type)).not.toContain('order-placed');
+  expect(await client.person('ana')).toMatchObject({
+    state: { orders: { placed: 2 }, spend: { EUR: { placedMinor: 1250 } } },
+  });
+
+  // A true change shows that the segment is being evaluated.
+  await client.append('ben', order('B-1', 500));
+  await expect.poll(() => client.segments.get('buyers')).toMatchObject({ status: 'live', count: 2 });
+  const changes = [];
+  for (const id of CUSTOMERS)
+    for await (const { type } of client.read(id, { aggregate: '$segments' }))
+      if (/entered|left/.test(type)) changes.push(`${id} ${type}`);
+  expect(changes).toEqual(['ana backfill-entered', 'ben entered']);
+}
+
 async function expectTakenOver(args: readonly string[]): Promise<void> {
   const released = await releasedNode(args);
   await released.node.kill('SIGKILL');
@@ -138,6 +163,7 @@ async function expectTakenOver(args: readonly string[]): Promise<void> {
     missed.push(item.event.data);
   }
   expect(missed).toEqual([{ tag: 'after the checkpoint' }]);
+  await expectLedgerTakesOver(node);
 }
 
 describe.runIf(release)('of the third release', () => {
