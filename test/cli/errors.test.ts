@@ -204,7 +204,7 @@ describe('the command line', () => {
     }
     const commands = [...stdout.matchAll(/^ {2}([a-z-]+) {2,}[A-Z]/gm)].map((match) => match[1]!);
     const names =
-      'start cluster append get events find customers projection sql why person identify link unlink identifiers segments tail consumers values remove redact import export backup restore removals generate rehearse status access write-key drain undrain transfer-leader partitions upgrade recover postgres help';
+      'start cluster append report get events find customers projection sql why person identify link unlink identifiers segments tail consumers values remove redact import export backup restore removals generate rehearse status access write-key drain undrain transfer-leader partitions upgrade recover postgres help';
     expect(commands.join(' ')).toBe(names);
     expect(linesTooLong(stdout)).toEqual([]);
     for (const command of commands.slice(0, -1)) {

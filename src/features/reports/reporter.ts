@@ -8,6 +8,7 @@ import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
 import { factOf, isMoney, type Report } from '../../core/shop/sales/report.js';
 import { reportOf } from '../../core/shop/sales/sale-report.js';
 import { InnerContext, untilDecided } from '../own-streams.js';
+import { completeProfile, identifyImported } from './buyer-address.js';
 import { checkReport } from './check-report.js';
 import type { SalesParts } from './parts.js';
 import { CUSTOMER } from './sale-stream.js';
@@ -34,6 +35,7 @@ export class Reporter {
     const report = reportOf(sale, digest);
     checkEvents(report, model.aggregate(CUSTOMER));
     const context = new InnerContext(caller);
+    await identifyImported(this.#parts, customer, context);
     const guards = people.newGuards();
     return await untilDecided('the customer', async () => {
       const identified = await people.identify(customer, context);
@@ -44,6 +46,8 @@ export class Reporter {
         const outcome = await this.#writer.write({ customerId, report, notRemovedAfter }, context);
         const isUnguarded = notRemovedAfter === undefined && outcome.appended?.beganStream;
         if (isUnguarded && (await this.#takeBack(customer, outcome, context))) return SUPPRESSED;
+        if ('order' in sale && outcome.refusal === undefined && identified.refusals.length === 0)
+          await completeProfile(this.#parts, customerId, customer, context);
         return resultOf(outcome, identified);
       } catch (thrown) {
         if (guards.record(customerId, thrown)) return undefined;

@@ -1,9 +1,9 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
 import { hexText } from '../../lib/bytes.js';
+import { LINEARIZABLE } from '../current-state.js';
 import { TRACKING_LIMITS } from './limits.js';
 import type { WriterParts } from './message-writer.js';
-import { LINEARIZABLE } from './streams.js';
 
 /** The corrected times of two attempts differ by their time in transit. */
 const TRANSIT_MS_MAX = 60_000;

@@ -2,6 +2,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import type { IdentifyRequest } from '../../core/people.js';
 import { hexText } from '../../lib/bytes.js';
 import { groupBy } from '../../lib/group-by.js';
+import { LINEARIZABLE } from '../current-state.js';
 import { identity } from '../identity/aggregates.js';
 import type { RemovalGuards } from '../identity/removal-guards.js';
 import { untilDecided } from '../own-streams.js';
@@ -12,7 +13,6 @@ import { canKeepMessages } from './order-writer.js';
 import { PostponedMessages } from './postponed-messages.js';
 import type { RecentSenders } from './recent-senders.js';
 import { Rejection } from './rejections.js';
-import { LINEARIZABLE } from './streams.js';
 import { fromBrowser, fromServer, isActivity, senderOf, type TrackedMessage } from './tracked-message.js';
 import type { Warning } from './warnings.js';
 

@@ -12,13 +12,13 @@ import { type RemovalGuarded, removalPositionOf } from '../../core/stream/remova
 import { type RejectionReason, TRACKING_SOURCE } from '../../core/write-keys.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import type { Digest } from '../../ports/digest.js';
+import { currentState, untilUnchanged } from '../current-state.js';
 import { ANY, STREAM_EXISTS } from '../own-streams.js';
 import { CUSTOMER } from '../reports/sale-stream.js';
 import type { Message } from './message.js';
 import type { OrderMessage } from './order-message.js';
 import { type OrderParts, writeOrder } from './order-writer.js';
 import { Rejection } from './rejections.js';
-import { currentState, untilUnchanged } from './streams.js';
 import type { TrackedMessage } from './tracked-message.js';
 import { profileEvents, type ShopEvent, type Traits } from './traits.js';
 import { badProducts, ledgerWarning, onlyActivity, type Warning } from './warnings.js';

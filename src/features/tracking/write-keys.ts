@@ -16,11 +16,11 @@ import { shorten } from '../../lib/shorten.js';
 import { isWriteKey, writeKeyPrefix } from '../../lib/write-key-text.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
+import { currentState, untilUnchanged } from '../current-state.js';
 import type { NodePeople } from '../identity/node-people.js';
 import { InnerContext, type ReadCopies, type Revised } from '../own-streams.js';
 import { TRACKING_LIMITS } from './limits.js';
 import { RecentNotices } from './recent-notices.js';
-import { currentState, untilUnchanged } from './streams.js';
 import { type StoredKey, type WriteKeysState, writeKeysAggregate } from './write-keys-aggregate.js';
 
 const NAME = /^[a-z0-9][\w.-]{0,63}$/i;

@@ -287,3 +287,42 @@ describe('after a removal, the same file', () => {
     }
   });
 });
+
+describe.each(['report', 'import'])('a buyer whose %s comes first', (first) => {
+  it.each([true, false])('is one person by the address, with an account: %s', async (hasAccount) => {
+    const origin = { source: 'shop', customerId: hasAccount ? `account${no}` : undefined, email: id };
+    const steps = [() => reportOrder(1, 90, {}, origin), () => shop.import(exported(), ...asOf(2))];
+    for (const step of first === 'report' ? steps : steps.toReversed()) await step();
+    const holders = async () => [...(await shop.client.find('order', `#${no}`).toArray())];
+    expect(await shop.client.orders({ email: id })).toMatchObject([
+      { netSalesMinor: 9000, sources: ['shop', 'shopify'] },
+    ]);
+    expect(await holders()).toHaveLength(1);
+    const removal = await runAt(shop.node, [
+      'remove',
+      (await shop.client.person({ email: id }))!.customers[0]!.customerId,
+      '--person',
+      '--yes',
+    ]);
+    expect(removal).toMatchObject({ exitCode: 0 });
+    for (const step of steps) await step();
+    expect(await holders()).toEqual([]);
+  });
+});
+
+it('does not take an imported customer with a new address for the buyer', async () => {
+  await shop.client.append(id, { type: 'email-changed', data: { email: `new.${id}` } });
+  expect((await reportOrder(1, 90, {}, { customerId: undefined, email: id })).customerId).not.toBe(id);
+});
+
+it("mends an undated copy that an import has stored without seeing another customer's report", async () => {
+  await reportOrder(1, 90, { paidMinor: 9000 }, { customerId: 'account' });
+  const { log } = (await run(['import', '-'], { stdin: exported() })).client;
+  for (const { appendId, type, data, metadata, occurredAt } of log)
+    await shop.client.append(id, { type, data, metadata, occurredAt }, { appendId });
+  expect(await shop.import(exported())).toMatchObject({ exitCode: 0 });
+  expect([await shop.sums('account'), await shop.sums(id)]).toMatchObject([
+    { placed: 90, paid: 90 },
+    { placed: 0, paid: 0 },
+  ]);
+});

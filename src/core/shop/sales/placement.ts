@@ -92,7 +92,9 @@ export function placementOf(
   const home = holdings[0]!;
   const holder = isCharge(head) ? buyerOf(fresh, home, holdings) : holderOfOrder(head, holdings);
   const { customerId } = holder;
-  const moves = isCharge(head) ? [] : holdings.flatMap((from) => movesOfOrder(head, from, holder));
+  const moves = isCharge(head)
+    ? []
+    : twinsOf(head, holdings).flatMap((from) => movesOfOrder(head, from, holder));
   const warnings = new Set<WarningCode>();
   const after = holdings.map((one) => (one === holder ? { ...one, claims: [...one.claims, ...fresh] } : one));
   for (const from of holdings) {
@@ -127,7 +129,7 @@ export function placementOf(
 /** The customer's own stream if it has the order, else the one that a link or the report's own id proves. */
 function holderOfOrder(head: Claim, holdings: readonly Holding[]): Holding {
   const home = holdings[0]!;
-  const twins = holdings.filter((one) => one.claims.some((claim) => isTwin(claim, head)));
+  const twins = twinsOf(head, holdings);
   // Writers who mend a race must agree on the customer, or each could take the order from the other.
   if (twins.some((one) => one !== home && !one.isLinked)) return leastOf(twins);
   const person = holdings.filter((one) => one === home || one.isLinked);
@@ -148,19 +150,25 @@ function orderOf(claim: Claim, claims: readonly Claim[]): Order | undefined {
     .find((order) => order.claims.includes(claim));
 }
 
+/** If only undated files have the order, the import's own rules for customers apply. */
+function twinsOf(head: Claim, holdings: readonly Holding[]): Holding[] {
+  const twins = holdings.flatMap(({ claims }) => claims.filter((claim) => isTwin(claim, head)));
+  const isDated = [head, ...twins].some(({ asOfMs }) => asOfMs !== undefined);
+  return isDated ? holdings.filter(({ claims }) => twins.some((twin) => claims.includes(twin))) : [];
+}
+
 function leastOf(holdings: readonly Holding[]): Holding {
   return holdings.reduce((one, other) => (other.customerId < one.customerId ? other : one));
 }
 
 /**
  * One source has reported one order for two customers. A source may number each customer's orders from one, so the time
- * must match too. Two undated files follow the import's own rules for customers.
+ * must match too.
  */
 function isTwin(stored: Claim, head: Claim): boolean {
   if (!isHead(stored) || !isHead(head) || !isAffirming(stored) || isLoose(stored) || isLoose(head))
     return false;
-  if (head.entrance === 'tracking' || (stored.asOfMs === undefined && head.asOfMs === undefined))
-    return false;
+  if (head.entrance === 'tracking') return false;
   const isOneName = stored.id === head.id || (stored.key === head.key && stored.shop === head.shop);
   const toleranceMs = stored.entrance === 'report' && head.entrance === 'report' ? 0 : TIME_TOLERANCE_MS;
   return isOneName && stored.source === head.source && Math.abs(stored.atMs! - head.atMs!) <= toleranceMs;

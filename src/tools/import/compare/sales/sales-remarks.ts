@@ -31,7 +31,7 @@ export const TOO_MANY_ITEMS: Remark = {
 
 const ITEMS_ADDED: Remark = {
   code: 'items-added',
-  text: (count) => `Items were added to ${counted(count, 'stored order')}. No sum of money has changed.`,
+  text: (count) => `Items were added to ${counted(count, 'stored order')}. Items change no sum.`,
 };
 
 const IMPORT_ANEW = 'remove the customer and import all their files with --on-removed restore';

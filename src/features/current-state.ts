@@ -1,7 +1,7 @@
-import type { CallContext, CustomerStore, ExpectedRevision } from '../../core/customer-store.js';
-import { RingfoldError } from '../../core/errors.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
-import { untilDecided } from '../own-streams.js';
+import type { CallContext, CustomerStore, ExpectedRevision } from '../core/customer-store.js';
+import { RingfoldError } from '../core/errors.js';
+import { parseJsonBytes } from '../lib/bytes.js';
+import { untilDecided } from './own-streams.js';
 
 export const LINEARIZABLE = { consistency: 'linearizable', sessionToken: '' } as const;
 
