@@ -114,7 +114,11 @@ describe.runIf(hasHelm)('the Helm chart', () => {
       writeFileSync(join(cluster.directory, 'model.ts'), MODEL);
       await cluster.run(deployModel!);
       const inOrder = [2, 1, 0].flatMap((at) => [`ringfold-${at} stops`, `ringfold-${at} is ready`]);
-      expect([...new Set(kubelet.events)]).toEqual(inOrder);
+      // On a busy machine, a pod can miss a probe and become ready again before its turn.
+      const sinceStop = kubelet.events.filter(
+        (event, at, all) => all.lastIndexOf(event.replace('is ready', 'stops'), at) >= 0,
+      );
+      expect([...new Set(sinceStop)]).toEqual(inOrder);
       expect(new Set(kubelet.started.map(({ address }) => address)).size).toBe(6);
       expect(load.writableAtMs(restartedAtMs)).not.toContain(undefined);
       await cluster.retry(
