@@ -23,6 +23,7 @@ process.exitCode = await runCommandLine(
     startNode: async (config) => (await import('./embedded.js')).startNode(config),
     loadModel: async (files) => (await import('./adapters/model-file.js')).loadModel(files),
     lowerPriority: () => setPriority(constants.priority.PRIORITY_LOW),
+    limitGarbage: () => process.getBuiltinModule('node:v8').setFlagsFromString('--heap-growing-percent=50'),
     recover: async (options) => (await import('./recovery.js')).recover(options),
     postgresSchema: async (name, isForCitus) =>
       (await import('./engines/postgres/schema.js')).schemaScript(name, isForCitus),

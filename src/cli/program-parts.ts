@@ -23,6 +23,8 @@ export interface ProgramParts {
   loadModel(files: readonly string[]): Promise<Model>;
   /** Lowers this process's priority, in favour of a node on the same machine. */
   lowerPriority(): void;
+  /** Makes this process collect garbage early. By default, V8 lets a busy heap grow to four times its live data. */
+  limitGarbage(): void;
   recover: Recover;
   /** The SQL that creates the schema with this name. */
   postgresSchema(name: string, isForCitus: boolean): Promise<string>;

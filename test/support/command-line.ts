@@ -81,6 +81,7 @@ export async function run(
     startNode: options.startNode ?? (() => Promise.reject(new Error('not in this test'))),
     loadModel,
     lowerPriority: () => {},
+    limitGarbage: () => {},
     postgresSchema: async (name, isForCitus) => schemaScript(name, isForCitus),
     recover: options.recover ?? (() => Promise.reject(new Error('not in this test'))),
     launchNode: options.launchNode ?? (() => Promise.reject(new Error('not in this test'))),
