@@ -8,8 +8,12 @@ const OVERHEAD_BYTES = 400;
 export class EventCache<Event extends Pick<RecordedEvent, 'data'> = RecordedEvent> {
   readonly #streams: LRUCache<string, { events: Event[]; sizeBytes: number }>;
 
-  constructor(sizeBytesMax: number) {
-    this.#streams = new LRUCache({ maxSize: sizeBytesMax, sizeCalculation: ({ sizeBytes }) => sizeBytes });
+  /** @param streamBytesMax a longer stream counts as this size, so that it is kept too */
+  constructor(sizeBytesMax: number, streamBytesMax = Number.POSITIVE_INFINITY) {
+    this.#streams = new LRUCache({
+      maxSize: sizeBytesMax,
+      sizeCalculation: ({ sizeBytes }) => Math.min(sizeBytes, streamBytesMax),
+    });
   }
 
   get(stream: string): readonly Event[] | undefined {

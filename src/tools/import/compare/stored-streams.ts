@@ -26,7 +26,8 @@ export interface StoredStream {
 export class StoredStreams {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
-  readonly #events = new EventCache(REMEMBERED_BYTES_MAX);
+  /** A batch holds its streams in memory anyway. Reading a long one again for each batch would take quadratic time. */
+  readonly #events = new EventCache(REMEMBERED_BYTES_MAX, REMEMBERED_BYTES_MAX / 4);
 
   constructor(store: ImportStore, callOptions: CallOptions) {
     this.#store = store;

@@ -160,9 +160,7 @@ function keysToLookUp(record: PersonRecord, own: KnownCustomer | undefined) {
   const { email, phone, number } = record.person;
   const order = orderOf(record);
   const orderId = order && fieldOf(order.events[0]!, 'orderId');
-  const hasOrder = own?.events.some(
-    (event) => event.type === 'order-placed' && fieldOf(event, 'orderId') === orderId,
-  );
+  const hasOrder = own?.orderIds?.has(orderId);
   // Older versions did not mark their events, and did not look for the customer under other ids.
   const mayBeDouble = own?.events[0] !== undefined && !own.events[0].imported;
   const key = (text: unknown) => (typeof text === 'string' && isCustomerId(text) ? text : '');

@@ -16,6 +16,8 @@ export interface KnownCustomer {
   /** The customer's numbers at the vendor of the file. */
   readonly numbers: readonly string[];
   readonly mergedInto?: unknown;
+  /** The ids of its stored orders. */
+  readonly orderIds?: ReadonlySet<unknown>;
   /** Empty unless the customer is stored. */
   readonly events: readonly RecordedEvent[];
 }
@@ -41,6 +43,9 @@ export function storedCustomer(
     ]).map(normalPhone),
     numbers: texts(numbers),
     mergedInto: merge && fieldOf(merge, 'customerId'),
+    orderIds: new Set(
+      events.filter(({ type }) => type === 'order-placed').map((event) => fieldOf(event, 'orderId')),
+    ),
     events,
   };
 }

@@ -165,7 +165,9 @@ export class SalesComparison implements Comparison {
     const stream = kept?.continueWith(stored) ? kept : new PlannedStream(stored);
     this.#longStreams.delete(customerId);
     if (stored.events.length >= LONG_STREAM_EVENTS)
-      this.#longStreams.set(customerId, stream, { size: stored.events.length });
+      this.#longStreams.set(customerId, stream, {
+        size: Math.min(stored.events.length, KEPT_EVENTS_MAX / 2),
+      });
     return stream;
   }
 
