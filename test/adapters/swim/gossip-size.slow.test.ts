@@ -54,8 +54,9 @@ test(`${NODES} members agree after they start, after one more joins, and after o
     `${NODES} members: all agree ${startMs} ms after the start, ${joinMs} ms after a join, ${deathMs} ms after a death`,
   );
 
-  const others = nodes.map((node) => node.members().filter(({ health }) => health === 'alive').length);
-  expect(others).toEqual(nodes.map(() => NODES - 2));
+  // A late answer makes a living member a suspect until it has refuted that.
+  const others = () => nodes.map((node) => node.members().filter(({ health }) => health === 'alive').length);
+  await expect.poll(others).toEqual(nodes.map(() => NODES - 2));
 });
 
 function names(count: number): string[] {
