@@ -56,7 +56,7 @@ export interface NamedIndex<State> {
 }
 
 /** The indexes of the built-in `customer`. */
-export type BuiltInIndexName = 'email' | 'phone' | 'tag' | 'order' | 'last-order' | 'name';
+export type BuiltInIndexName = 'email' | 'phone' | 'tag' | 'order' | 'payment' | 'last-order' | 'name';
 
 /** Like `NamedIndex`, for a projection. */
 export interface NamedProjection<Total> {

@@ -84,6 +84,7 @@ it('the built-in indexes find states of the built-in customer', async () => {
     phone: 1,
     tag: 1,
     order: 1,
+    payment: 1,
     'last-order': 1,
     name: 1,
   };

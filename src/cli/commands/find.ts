@@ -26,7 +26,7 @@ export function addFindCommand(program: Command, parts: ProgramParts): void {
   const command = program
     .command('find')
     .description('Find customers by email, phone, tag or another index.')
-    .argument('<index>', 'name, email, phone, tag, order, last-order, or an index of your model')
+    .argument('<index>', 'name, email, phone, tag, order, payment, last-order, or an index of your model')
     .argument('[key]', 'the key to find; omit it to list a range of keys, or all');
   addListOptions(addKeyOptions(command))
     .option('--states', 'show the states as well')

@@ -5,14 +5,12 @@ const PERSONS = Array.from({ length: 3100 }, (_, at) => ({
   id: `"👋\n${at}`.padEnd(36, '-'),
   orders: at,
   lastOrderAtMs: at % 5 === 1 ? undefined : at * 1e9,
-  spend: ['EUR', 'JPY']
-    .slice(at % 3)
-    .map((currency) => ({
-      currency,
-      orderedMinor: 2 ** 52 + at,
-      paidMinor: -at,
-      netSalesMinor: at % 7 === 1 ? undefined : at,
-    })),
+  spend: ['EUR', 'JPY'].slice(at % 3).map((currency) => ({
+    currency,
+    orderedMinor: 2 ** 52 + at,
+    paidMinor: -at,
+    netSalesMinor: at % 7 === 1 ? undefined : at,
+  })),
 }));
 
 it('keeps the figures of a person unchanged in under 100 bytes', () => {
