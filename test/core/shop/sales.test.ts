@@ -6,6 +6,7 @@ import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { decide } from '../../../src/core/shop/sales/decide.js';
 import { asOneAppend, CLAIMS_PER_SALE_MAX, type Target } from '../../../src/core/shop/sales/decision.js';
 import { ledgerOf } from '../../../src/core/shop/sales/ledger.js';
+import { placementOf } from '../../../src/core/shop/sales/placement.js';
 import type { NewSaleEvent, SaleEvent } from '../../../src/core/shop/sales/report.js';
 import { type ReportedOrder, reportOf, type SaleReport } from '../../../src/core/shop/sales/sale-report.js';
 import { viewsOf } from '../../../src/core/shop/sales/sales-view.js';
@@ -254,4 +255,24 @@ describe.each([
     if (warning !== undefined) expect(warnings).toContain(warning);
     expect(reports.flatMap((report) => ana.report(report).types)).toEqual([]);
   });
+});
+
+it("moves a payer's refund to a linked customer who has its charge", () => {
+  const holderOf = (customerId: string, isLinked: boolean, ...reports: SaleReport[]) => {
+    const stream = new Stream(customerId);
+    for (const report of reports) stream.report(report);
+    return { customerId, isLinked, ledger: ledgerOf(stream.events, sha256Digest) };
+  };
+  const paid = order(1, { paymentId: 'ch_1' });
+  const others = [
+    holderOf('account', true, paid, payment('ch_1', 50)),
+    holderOf('payer', false, refund('re_1', 5, 'ch_1')),
+  ];
+  const { moves } = placementOf(
+    reportOf(paid, sha256Digest),
+    holderOf('guest', true, paid),
+    others,
+    day(100),
+  );
+  expect(moves).toMatchObject([{ gift: { customerId: 'account' }, withdrawal: { customerId: 'payer' } }]);
 });

@@ -102,7 +102,9 @@ export function placementOf(
       const isReported = isCharge(head) && charge.some((claim) => isSameCharge(claim, head));
       const payer = after.find((one) => one.customerId === from.customerId)!;
       const buyer = isReported ? holder : buyerOf(charge, payer, after);
-      if (buyer.customerId !== customerId || from === holder) {
+      const isForPerson =
+        buyer.customerId === customerId || (buyer.isLinked && holder.isLinked && !from.isLinked);
+      if (!isForPerson || from === holder) {
         if (from !== holder && !isCharge(head) && isUnproven(charge, buyer, after))
           warnings.add('maybe-other-customer');
         continue;
@@ -110,8 +112,7 @@ export function placementOf(
       // A move may have ended after its withdrawal.
       const isLost = ({ id }: Claim) =>
         !holdings.some(({ claims }) => claims.some((one) => one.id === id && one.move !== 'out'));
-      for (const claim of charge)
-        if (claim.move !== 'out' || isLost(claim)) moves.push(moveOf(claim, holder));
+      for (const claim of charge) if (claim.move !== 'out' || isLost(claim)) moves.push(moveOf(claim, buyer));
     }
   }
   if (isCharge(head) && isUnproven(fresh, holder, holdings)) warnings.add('maybe-other-customer');
