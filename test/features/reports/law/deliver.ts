@@ -97,7 +97,7 @@ async function send(shop: TrackedShop, input: Exclude<Input, FilePart>): Promise
     case 'link':
       // Only customers that exist can be linked.
       for (const id of [input.accountId, input.email])
-        await shop.client.append(id, [{ type: 'tagged', data: { tag: 'member' } }]);
+        await shop.client.append(id, [{ type: 'tagged', data: { tag: 'member' } }], PATIENTLY);
       await shop.client.link(input.accountId, input.email, PATIENTLY);
       return 'linked';
     case 'identify':
@@ -109,6 +109,8 @@ async function send(shop: TrackedShop, input: Exclude<Input, FilePart>): Promise
     }
     case 'track': {
       const { status, body } = await shop.post('track', input.message);
+      // A request can outlast the node's deadline on a busy machine. Every library then sends it again.
+      if (status === 503) return await send(shop, input);
       if (status !== 200 || body.rejected?.length > 0) throw new Error(JSON.stringify(body));
       return 'accepted';
     }
