@@ -2,16 +2,17 @@ import { parseKeepingDigits } from '../src/lib/exact-json.js';
 import type { Problem } from '../src/server/http/schemas.js';
 import { type Query, withQuery } from './route.js';
 
+export type * from '../src/server/http/order-schemas.js';
 export type * from '../src/server/http/people-schemas.js';
 export type * from '../src/server/http/person-list-schemas.js';
 export type * from '../src/server/http/schemas.js';
 export type * from '../src/server/http/segment-schemas.js';
-export type * from './order-types.js';
 
-const TOKEN_ITEM = 'ringfold-token';
+/** Holds a token that could not be exchanged for a session. */
+export const TOKEN_ITEM = 'ringfold-token';
 /** Longer than the node's own deadline, whose problem says more. */
 const ANSWER_MS_MAX = 15_000;
-/** An event of the window: the token has changed, or the node has refused it. */
+/** An event of the window: the credentials have changed, or the node has refused them. */
 export const CALLER_CHANGED = 'caller-changed';
 
 export class ApiError extends Error {
@@ -21,6 +22,7 @@ export class ApiError extends Error {
   /** The cluster can do this only after `ringfold upgrade`. */
   readonly needsUpgrade: boolean;
   readonly isBeingBuilt: boolean;
+  readonly hasSessionEnded: boolean;
 
   constructor({
     detail,
@@ -32,25 +34,13 @@ export class ApiError extends Error {
     this.status = status;
     this.retryable = retryable;
     this.needsUpgrade = !retryable && details?.neededFeatureLevel !== undefined;
+    this.hasSessionEnded = details?.hasSessionEnded !== undefined;
     this.isBeingBuilt = details?.isBeingBuilt !== undefined;
   }
 }
 
 export function hasToken(): boolean {
   return sessionStorage.getItem(TOKEN_ITEM) !== null;
-}
-
-export async function signIn(token: string): Promise<void> {
-  if (!/^[!-~]+$/.test(token)) throw new Error('a token is one word, as `ringfold access grant` prints it');
-  await ask('me', { headers: { authorization: `Bearer ${token}` } });
-  sessionStorage.setItem(TOKEN_ITEM, token);
-  dispatchEvent(new Event(CALLER_CHANGED));
-}
-
-/** Reloads the page, so that no data stays in it. */
-export function signOut(): void {
-  sessionStorage.removeItem(TOKEN_ITEM);
-  location.reload();
 }
 
 export function customerPath(id: string): string {
@@ -89,7 +79,11 @@ export async function request(path: string, options: RequestInit): Promise<Respo
       retryable: false,
     });
   const token = sessionStorage.getItem(TOKEN_ITEM);
-  const headers = { ...(token !== null && { authorization: `Bearer ${token}` }), ...options.headers };
+  const headers = {
+    'x-ringfold-console': '1',
+    ...(token !== null && { authorization: `Bearer ${token}` }),
+    ...options.headers,
+  };
   const response = await fetch(apiUrl(path), { ...options, headers }).catch(() => {
     throw new ApiError({ detail: 'the node does not answer', status: 0, retryable: true });
   });

@@ -1,10 +1,12 @@
-import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
-import { ApiError, ask, CALLER_CHANGED, type Caller, hasToken, type ModelNames, signOut } from './api.js';
-import { Empty, Progress } from './parts/page.js';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { ApiError, ask, CALLER_CHANGED, type Caller, hasToken, type ModelNames } from './api.js';
+import { Empty, Failure, Progress } from './parts/page.js';
 import { SearchBox } from './parts/search-box.js';
 import { useResource } from './resource.js';
 import { isHistory, linkTo, type Route, useRoute } from './route.js';
+import { sectionsFor } from './sections.js';
 import { type Session, SessionContext, useSession } from './session.js';
+import { signOut } from './sign-in.js';
 import { toggleTheme } from './theme.js';
 import { ClusterView } from './views/cluster.js';
 import { ConsumersView } from './views/consumers.js';
@@ -15,27 +17,25 @@ import { PersonView } from './views/person/person.js';
 import { ProjectionsView } from './views/projections.js';
 import { SegmentsView } from './views/segments/segments.js';
 import { SignIn } from './views/sign-in.js';
+import { WebhooksView } from './views/webhooks.js';
 
 /** Rights can change while the page is open. */
 const SESSION_REFRESH_MS = 30_000;
-const SECTIONS = {
-  customers: 'Customers',
-  segments: 'Segments',
-  live: 'Live',
-  projections: 'Projections',
-  consumers: 'Consumers',
-  cluster: 'Cluster',
-};
 
-export function App() {
+/** @param props.refusal why the sign-in that led to this page has failed */
+export function App(props: { refusal: Error | undefined }) {
+  const refusal = useRef(props.refusal);
   const session = useResource('session', { load: loadSession, refreshMs: SESSION_REFRESH_MS });
   useEffect(() => {
     addEventListener(CALLER_CHANGED, session.reload);
     return () => removeEventListener(CALLER_CHANGED, session.reload);
   }, []);
   const { value, error } = session;
-  if (error instanceof ApiError && [401, 403].includes(error.status))
-    return <SignIn reason={hasToken() || error.status === 403 ? error : undefined} />;
+  if (value !== undefined) refusal.current = undefined;
+  if (error instanceof ApiError && [401, 403].includes(error.status)) {
+    const wasSignedIn = hasToken() || error.hasSessionEnded || error.status === 403;
+    return <SignIn reason={refusal.current ?? (wasSignedIn ? error : undefined)} />;
+  }
   if (value === undefined)
     return (
       <main>
@@ -44,7 +44,7 @@ export function App() {
     );
   return (
     <SessionContext.Provider value={value}>
-      <Shell />
+      <Shell key={value.account} />
     </SessionContext.Provider>
   );
 }
@@ -55,7 +55,11 @@ async function loadSession(): Promise<Session> {
 
 function Shell() {
   const route = useRoute();
-  const { account, rights, softwareVersion, pageProblem } = useSession();
+  const { account, user, hasSession, rights, softwareVersion, pageProblem } = useSession();
+  const sections = sectionsFor(useSession());
+  const [signOutError, setSignOutError] = useState<Error>();
+  const leave = () =>
+    signOut().catch(({ message }) => setSignOutError(new Error(`you may still be signed in: ${message}`)));
   const main = useRef<HTMLElement>(null);
   const place = JSON.stringify([
     route.view,
@@ -76,7 +80,7 @@ function Shell() {
           Ringfold
         </a>
         <nav aria-label="Sections">
-          {Object.entries(SECTIONS).map(([view, name]) => (
+          {sections.map(([view, name]) => (
             <a key={view} href={linkTo(view)} aria-current={view === route.view ? 'page' : undefined}>
               {name}
             </a>
@@ -86,12 +90,13 @@ function Shell() {
         <div class="row account">
           {account !== undefined && (
             <span class="badge">
+              {user !== undefined && `${user} · `}
               {account}
               {rights?.masked && ' · masked'}
             </span>
           )}
-          {hasToken() && (
-            <button type="button" onClick={signOut}>
+          {(hasSession || hasToken()) && (
+            <button type="button" onClick={leave}>
               Sign out
             </button>
           )}
@@ -110,6 +115,7 @@ function Shell() {
             This page can read, but not make changes: {pageProblem}
           </p>
         )}
+        <Failure error={signOutError} />
         <View key={place} route={route} />
       </main>
       <footer>
@@ -133,6 +139,8 @@ function View({ route }: { route: Route }) {
       return <ProjectionsView route={route} />;
     case 'consumers':
       return <ConsumersView />;
+    case 'webhooks':
+      return <WebhooksView />;
     case 'cluster':
       return <ClusterView />;
     default:

@@ -1,5 +1,7 @@
 import { useRef } from 'preact/hooks';
-import { ask, type Stream, streamPath } from './api.js';
+import { ApiError, ask, type Stream, streamPath } from './api.js';
+import { sentence } from './format.js';
+import type { Outcome } from './parts/outcome.js';
 
 /** Returns a function that appends an event. After a lost answer, sending the same event again appends it only once. */
 export function useAppend(): (stream: Stream, body: string) => Promise<void> {
@@ -13,4 +15,27 @@ export function useAppend(): (stream: Stream, body: string) => Promise<void> {
     await ask(path, { method: 'POST', headers, body });
     attempt.current = undefined;
   };
+}
+
+/**
+ * Makes a change for several linked customers. A rule sees one stream, so it may refuse the change for only some of them.
+ * @returns a warning if it has, and otherwise undefined
+ * @throws the refusal if nothing was saved
+ */
+export async function changeEach(
+  ids: readonly string[],
+  change: (id: string) => Promise<void>,
+): Promise<Outcome | undefined> {
+  const refusals = new Map<string, ApiError>();
+  for (const id of ids)
+    await change(id).catch((error) => {
+      if (!(error instanceof ApiError) || error.retryable) throw error;
+      refusals.set(id, error);
+    });
+  const [refusal] = refusals.values();
+  if (refusal === undefined) return undefined;
+  const savedIds = ids.filter((id) => !refusals.has(id));
+  if (savedIds.length === 0) throw refusal;
+  const text = `saved only for ${savedIds.join(', ')}. For ${[...refusals.keys()].join(', ')}: ${refusal.message}`;
+  return { text: sentence(text), isPartial: true };
 }

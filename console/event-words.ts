@@ -77,6 +77,13 @@ const WORDINGS: Record<string, Record<string, Wording>> = {
     'email-changed': changed('Email address', 'email'),
     'phone-changed': changed('Phone number', 'phone'),
     'address-changed': changed('Address', 'address'),
+    'registration-corrected': (field) => ['Registration corrected to this time', field('reason')],
+    'traits-changed': (_, data) => [
+      'Traits changed',
+      ...Object.entries(valueAt(data, 'traits') ?? {}).map(([name, value]) =>
+        value === null ? `${printable(name)} removed` : `${printable(name)}: ${traitText(value)}`,
+      ),
+    ],
     'consent-given': (field) => [
       phrase('Gave consent to', field('purpose')),
       after('Source:', field('source')),
@@ -175,6 +182,10 @@ function amountText(money: unknown, factor: number): string | undefined {
   const [amountMinor, currency] = [valueAt(money, 'amountMinor'), rawText(valueAt(money, 'currency'))];
   const isMoney = typeof amountMinor === 'number' && /^[A-Z]{3}$/.test(currency);
   return isMoney ? localMoneyText(amountMinor * factor || 0, currency) : undefined;
+}
+
+export function traitText(value: unknown): string {
+  return printable([value].flat().map(rawText).join(', ')) || '(empty)';
 }
 
 export function addressText(address: unknown): string | undefined {

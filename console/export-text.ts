@@ -1,23 +1,44 @@
 /** Text for other programs. Customers' data stays data in each of them. */
 import { csvLine } from '../src/lib/csv-line.js';
+import { TraitColumns } from '../src/lib/trait-columns.js';
 import { leavesOf, pathText, printable, rawText } from './format.js';
 
 /** With more, nested values stay JSON instead of getting a column each. */
 const FLAT_COLUMNS_MAX = 200;
 
-/** RFC 4180. */
-export function csvText(rows: readonly object[]): string {
-  const columnsOf = (records: Map<string, unknown>[]) => [
-    ...new Set(records.flatMap((record) => [...record.keys()])),
-  ];
-  const flat = rows.map(
-    (row) => new Map(leavesOf({ path: [], value: row }).map(({ path, value }) => [pathText(path), value])),
-  );
-  const records =
-    columnsOf(flat).length <= FLAT_COLUMNS_MAX ? flat : rows.map((row) => new Map(Object.entries(row)));
-  const columns = columnsOf(records);
-  const lines = [columns, ...records.map((record) => columns.map((name) => record.get(name)))];
-  return lines.map((cells) => `${csvLine(cells.map(cellOf))}\r\n`).join('');
+/** The key of a row's traits, which get the last columns. No field of the data can have it. */
+export const TRAITS = Symbol('traits');
+const traitsOf = (row: { [TRAITS]?: Record<string, unknown> }) => row[TRAITS];
+
+/** RFC 4180, a line at a time. A million flattened rows, or their text, would not fit into a page's memory. */
+export function* csvLines(rows: readonly object[]): Generator<string> {
+  const columnsOf = (recordOf: typeof flatRecord) => {
+    const names = new Set<string>();
+    for (const row of rows) for (const name of recordOf(row).keys()) names.add(name);
+    return [...names];
+  };
+  const flatColumns = columnsOf(flatRecord);
+  const isFlat = flatColumns.length <= FLAT_COLUMNS_MAX;
+  const columns = isFlat ? flatColumns : columnsOf(nestedRecord);
+  const traits = new TraitColumns();
+  for (const row of rows) traits.add(Object.keys(traitsOf(row) ?? {}));
+  yield lineOf([...columns, ...traits.heads]);
+  for (const row of rows) {
+    const record = isFlat ? flatRecord(row) : nestedRecord(row);
+    yield lineOf([...columns.map((name) => record.get(name)), ...traits.cellsOf(traitsOf(row))]);
+  }
+}
+
+function flatRecord(row: object): Map<string, unknown> {
+  return new Map(leavesOf({ path: [], value: row }).map(({ path, value }) => [pathText(path), value]));
+}
+
+function nestedRecord(row: object): Map<string, unknown> {
+  return new Map(Object.entries(row));
+}
+
+function lineOf(cells: readonly unknown[]): string {
+  return `${csvLine(cells.map(cellOf))}\r\n`;
 }
 
 /** A text is on one line, as the console shows it. */

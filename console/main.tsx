@@ -1,6 +1,9 @@
 import { render } from 'preact';
 import { App } from './app.js';
+import { followOtherTabs, returnFromProvider } from './sign-in.js';
 import { restoreTheme } from './theme.js';
 
 restoreTheme();
-render(<App />, document.getElementById('console')!);
+followOtherTabs();
+const show = (refusal?: Error) => render(<App refusal={refusal} />, document.getElementById('console')!);
+returnFromProvider().then(() => show(), show);

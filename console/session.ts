@@ -1,5 +1,6 @@
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
+import { allowsChanging, allowsEvent, allowsSomeEvent } from '../src/core/access/narrow-rights.js';
 import type { Caller, ModelNames } from './api.js';
 
 export interface Session extends Caller {
@@ -15,10 +16,33 @@ export function useSession(): Session {
 /** Only decides what the console offers. The node checks every request. */
 export function may(
   { rights }: Session,
-  right: 'read' | 'append' | 'remove' | 'consumers' | 'projections',
+  right: 'read' | 'append' | 'remove' | 'projections',
   name: string,
 ): boolean {
   return rights === undefined || rights[right].includes('*') || rights[right].includes(name);
+}
+
+/** Without a type: whether the account may append any event to the aggregate. */
+export function mayAppend({ rights }: Session, aggregate: string, type?: string): boolean {
+  if (rights === undefined) return true;
+  return type === undefined ? allowsSomeEvent(rights, aggregate) : allowsEvent(rights, aggregate, type);
+}
+
+export function mayChange({ rights }: Session, what: 'links' | 'segments'): boolean {
+  return rights === undefined || allowsChanging(rights, what);
+}
+
+export function maySeeConsumers(session: Session): boolean {
+  return mayOperate(session) || session.rights!.consumers.length > 0;
+}
+
+export function readableProjections(session: Session): string[] {
+  return session.model.projections
+    .filter(
+      ({ name, aggregate }) =>
+        may(session, 'projections', name) || (!session.rights?.masked && may(session, 'read', aggregate)),
+    )
+    .map(({ name }) => name);
 }
 
 export function mayOperate({ rights }: Session): boolean {
@@ -30,6 +54,17 @@ export function readableAggregates(session: Session): string[] {
 }
 
 /** A model file may replace the aggregate `customer`. The console then knows nothing about its events and its state. */
-export function hasBuiltInCustomer({ model }: Session): boolean {
-  return model.aggregates.some(({ name, builtIn }) => name === 'customer' && builtIn);
+export function hasBuiltInCustomer(session: Session): boolean {
+  return aggregateOf(session, 'customer')?.builtIn ?? false;
+}
+
+export function aggregateOf({ model }: Session, aggregate: string) {
+  return model.aggregates.find(({ name }) => name === aggregate);
+}
+
+/** The readable aggregates that model files define, other than `customer`. */
+export function ownAggregates(session: Session): string[] {
+  return readableAggregates(session).filter(
+    (name) => name !== 'customer' && !aggregateOf(session, name)?.builtIn,
+  );
 }

@@ -1,6 +1,7 @@
 // Generates the codec from proto/, and builds dist, the package's code.
 // With --sim and --bench it also builds those programs, one file for each source file.
 // With --if-needed it first installs missing dependencies, and skips what is up to date.
+// It checks no types, because that takes longer than the rest of a build: `npm run check` does.
 // This file must load before anything is installed, so it imports packages only when it builds.
 import { createHash } from 'node:crypto';
 import {
@@ -65,7 +66,7 @@ function programTarget(name, inputs) {
   const directory = `dist-${name}`;
   const project = `tsconfig.${name}.json`;
   const build = () => {
-    runTool('tsc', ['-p', project]);
+    runTool('tsc', ['--noCheck', '-p', project]);
     // The generated codec is JavaScript already.
     cpSync(CODEC, join(directory, CODEC), { recursive: true });
     // The version is read from it.

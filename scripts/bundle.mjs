@@ -14,7 +14,7 @@ import { runTool } from './run-tool.mjs';
  * @param entries paths in src without their ending, such as `client/index`; each becomes a file of that name
  */
 export async function bundle(target, project, entries, { keepsOldChunks = false } = {}) {
-  runTool('tsc', ['-p', project]);
+  runTool('tsc', ['--noCheck', '-p', project]);
   const build = await rolldown({
     input: Object.fromEntries(entries.map((entry) => [entry, `src/${entry}.ts`])),
     platform: 'node',

@@ -1,5 +1,5 @@
 // Generates src/codec/generated from the .proto files. The build calls this, and git ignores the result.
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import descriptor from 'protobufjs/ext/descriptor/index.js';
 import { describeProtos } from './describe-protos.mjs';
@@ -23,6 +23,8 @@ export function generateCodec(target) {
   const messages = join(target, 'messages.js');
   runTool('pbjs', [...PBJS_FLAGS, ...protosIn('.', 'proto'), '--out', messages]);
   runTool('pbts', ['--out', join(target, 'messages.d.ts'), messages]);
+  // Only pbts needs the comments. They are half of the code, which every node and command parses when it starts.
+  writeFileSync(messages, readFileSync(messages, 'utf8').replace(/^ *\/\*\*.*?\*\/\n/gms, ''));
 
   const files = REFLECTED.flatMap(([root, path]) => describeProtos(root, protosIn(root, path)));
   const lines = files.map((file) => {

@@ -99,7 +99,7 @@ function readConfigFile(path: string): ConfigFile {
 }
 
 /** Their values never appear in errors, because errors end up in logs. */
-const SECRETS: readonly OptionName[] = ['gossipKey', 'postgres'];
+const SECRETS: readonly OptionName[] = ['gossipKey', 'postgres', 'oidcClientSecret'];
 
 interface GivenValue {
   value: unknown;

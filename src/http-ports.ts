@@ -1,4 +1,5 @@
 /** Puts a node's two HTTP ports together: one for the data plane, one for operators. */
+
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import type { Calls } from './api/calls.js';
@@ -8,6 +9,7 @@ import type { CallContext } from './core/customer-store.js';
 import { RingfoldError } from './core/errors.js';
 import { formatHostPort, parseHostPort, portAfter } from './lib/host-port.js';
 import type { Clock } from './ports/clock.js';
+import type { IdentityProvider } from './ports/identity-provider.js';
 import type { ControlPlane, Diagnosis } from './server/http/environment.js';
 import { type HttpServer, type HttpServerOptions, startHttpServer } from './server/http/http-server.js';
 import { SOFTWARE_VERSION } from './software-version.js';
@@ -22,7 +24,17 @@ const MEMBER_DEADLINE_MS = 2000;
 
 export type HttpServices = Pick<
   HttpServerOptions,
-  'gate' | 'calls' | 'model' | 'ports' | 'tls' | 'clock' | 'logger' | 'budget' | 'engine'
+  | 'gate'
+  | 'calls'
+  | 'model'
+  | 'ports'
+  | 'tls'
+  | 'clock'
+  | 'logger'
+  | 'budget'
+  | 'engine'
+  | 'slowRequests'
+  | 'sessions'
 > &
   Omit<ControlPlane, 'diagnose'>;
 
@@ -64,8 +76,13 @@ export async function startHttpPorts(
   const packageRoot = dirname(createRequire(import.meta.url).resolve('ringfold/package.json'));
   const common = {
     ...services,
-    hosts: [config.advertise, ...config.httpHost].filter((host) => host !== ''),
+    hosts: [
+      config.advertise,
+      ...config.httpHost,
+      ...config.consoleUrl.map((url) => new URL(url).hostname),
+    ].filter((host) => host !== ''),
     softwareVersion: SOFTWARE_VERSION,
+    identityProvider: await identityProviderOf(config),
     consoleDirectory: join(packageRoot, 'dist', 'console'),
   };
   const control = await startPort(config, 'control', reservedPorts, {
@@ -83,6 +100,13 @@ export async function startHttpPorts(
     await control?.close(0);
     throw error;
   }
+}
+
+/** A node without a provider never loads the library. */
+async function identityProviderOf(config: Config): Promise<IdentityProvider | undefined> {
+  if (config.oidcIssuer === '') return undefined;
+  const { OpenIdProvider } = await import('./adapters/openid/openid-provider.js');
+  return new OpenIdProvider(config);
 }
 
 async function startPort(

@@ -16,12 +16,14 @@ const launchNode = processLauncher(fileURLToPath(import.meta.url));
 process.exitCode = await runCommandLine(
   {
     version: SOFTWARE_VERSION,
-    connect: connectOrFailFast(async (options) => (await import('./client/index.js')).connect(options)),
+    connect: connectOrFailFast(async (options) => (await import('./client/connect.js')).connect(options)),
     connectAdmin: connectOrFailFast(async (options) =>
-      (await import('./client/index.js')).connectAdmin(options),
+      (await import('./client/connect.js')).connectAdmin(options),
     ),
     startNode: async (config) => (await import('./embedded.js')).startNode(config),
+    startWatchedNode: async (config) => (await import('./watched-node.js')).startWatchedNode(config),
     loadModel: async (files) => (await import('./adapters/model-file.js')).loadModel(files),
+    loadSegmentCheck: async () => (await import('./features/segments/model-fit.js')).failureUnder,
     lowerPriority: () => setPriority(constants.priority.PRIORITY_LOW),
     limitGarbage: () => process.getBuiltinModule('node:v8').setFlagsFromString('--heap-growing-percent=50'),
     recover: async (options) => (await import('./recovery.js')).recover(options),

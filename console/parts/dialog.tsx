@@ -2,8 +2,6 @@ import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Failure } from './page.js';
 
-export const NO_RIGHT = 'Your account lacks the right to do this';
-
 interface DialogProps {
   title: string;
   onClose(): void;
@@ -36,7 +34,7 @@ interface ChangeProps<Result> {
   /** The text of the confirming button. Default: `label`. */
   action?: string;
   question: string;
-  /** Default: true. */
+  /** If false, there is no button. Default: true. */
   isAllowed?: boolean;
   isDangerous?: boolean;
   /** The consequences, and the fields of the form. */
@@ -55,14 +53,13 @@ export function Change<Result>(props: ChangeProps<Result>) {
     setError(failure);
     setOpen(true);
   };
+  if (!isAllowed) return null;
   return (
     <>
       <button
         type="button"
         class={[short && 'link', isDangerous && 'danger'].filter(Boolean).join(' ')}
         aria-label={short && label}
-        disabled={!isAllowed}
-        title={isAllowed ? undefined : NO_RIGHT}
         onClick={() => open()}
       >
         {short ?? label}

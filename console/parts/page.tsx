@@ -45,6 +45,11 @@ export function Empty({ title, children }: Titled) {
   );
 }
 
+/** Shows the parts of a message that are in backticks as code. */
+export function withCode(text: string) {
+  return text.split('`').map((part, at) => (at % 2 === 0 ? part : <code key={part}>{part}</code>));
+}
+
 export function Failure({ error }: { error: Error | undefined }) {
   return error === undefined ? null : (
     <p class="notice problem" role="alert">

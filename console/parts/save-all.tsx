@@ -1,11 +1,14 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { csvText } from '../export-text.js';
+import { csvLines } from '../export-text.js';
 import { counted, sentence } from '../format.js';
+import { saveFile } from '../save-file.js';
 
 /** Without it, Excel does not read the file as UTF-8. */
 const BYTE_ORDER_MARK = '\ufeff';
 /** All rows are in the page's memory until the file is saved. */
-const CSV_ROWS_MAX = 500_000;
+const CSV_ROWS_MAX = 2_000_000;
+/** The browser keeps each finished part of the file outside the page's memory. */
+const PART_LINES = 10_000;
 
 export interface AllRows {
   /** Loads all rows, a page at a time. */
@@ -63,7 +66,9 @@ export function SaveAll({ name, label, pages, compare }: AllRows & { name: strin
 }
 
 export function saveCsv(name: string, rows: readonly object[]): void {
-  const href = URL.createObjectURL(new Blob([BYTE_ORDER_MARK, csvText(rows)], { type: 'text/csv' }));
-  Object.assign(document.createElement('a'), { href, download: `${name}.csv` }).click();
-  URL.revokeObjectURL(href);
+  const parts: Blob[] = [];
+  const lines: string[] = [];
+  for (const line of csvLines(rows))
+    if (lines.push(line) === PART_LINES) parts.push(new Blob([lines.splice(0).join('')]));
+  saveFile(`${name}.csv`, new Blob([BYTE_ORDER_MARK, ...parts, lines.join('')], { type: 'text/csv' }));
 }

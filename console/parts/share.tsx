@@ -54,7 +54,8 @@ function Formats({ path, command, pipe = '', code, isControl, tables = {} }: Sha
     ? ['connectAdmin', session.ports.control]
     : ['connect', session.ports.client];
   const target = `ringfold://${location.hostname}:${port}${hasTls ? '?tls=true' : ''}`;
-  const authorization = hasToken() ? ' -H "Authorization: Bearer $RINGFOLD_TOKEN"' : '';
+  const needsToken = session.hasSession || hasToken();
+  const authorization = needsToken ? ' -H "Authorization: Bearer $RINGFOLD_TOKEN"' : '';
   return (
     <div class="stack">
       <Snippet label="Link" text={location.href} />
@@ -64,7 +65,7 @@ function Formats({ path, command, pipe = '', code, isControl, tables = {} }: Sha
         label="TypeScript"
         text={`import { ${connect} } from 'ringfold';\n\nconst client = ${connect}('${target}');\n${code}\nawait client.close();`}
       />
-      {hasToken() && (
+      {needsToken && (
         <p class="muted">
           These take your token from <code>RINGFOLD_TOKEN</code>.
         </p>

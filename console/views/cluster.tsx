@@ -3,12 +3,12 @@ import { ageText } from '../../src/lib/duration.js';
 import { ask, type Cluster, type Member, type Partition } from '../api.js';
 import { counted, numberText, printable, sentence, sizeText } from '../format.js';
 import { Change } from '../parts/dialog.js';
+import { ForOperators } from '../parts/for-operators.js';
 import { LoadCharts } from '../parts/load-charts.js';
-import { Card, Empty, Figures, Heading, Progress, Table } from '../parts/page.js';
+import { Card, Figures, Heading, Progress, Table, withCode } from '../parts/page.js';
 import { Share } from '../parts/share.js';
 import { useResource } from '../resource.js';
 import { withQuery } from '../route.js';
-import { mayOperate, useSession } from '../session.js';
 
 const REFRESH_MS = 2000;
 /** From green to purple: red and amber mean trouble. */
@@ -45,33 +45,10 @@ const shortId = (nodeId: string) => nodeId.slice(0, 8);
 const operate = (path: string) => ask(`cluster/${path}`, { method: 'POST' });
 
 export function ClusterView() {
-  const session = useSession();
-  if (session.plane === 'control') return <Overview />;
-  const port = session.ports.controlHttp;
-  const url = Object.assign(new URL('/#/cluster', location.href), { port });
   return (
-    <>
-      <Heading title="Cluster" />
-      {mayOperate(session) ? (
-        <Empty title="The cluster is operated on another port">
-          <p>
-            Operators have a port of their own, which <code>--control-http-listen</code> sets.
-            {port === undefined && ' This node does not serve it.'}
-          </p>
-          {port !== undefined && (
-            <a class="button primary" href={url.href}>
-              Open {url.host}
-            </a>
-          )}
-        </Empty>
-      ) : (
-        <Empty title="Your account may not operate the cluster">
-          <p>
-            That needs the right <code>--operate</code>.
-          </p>
-        </Empty>
-      )}
-    </>
+    <ForOperators title="Cluster" view="cluster">
+      <Overview />
+    </ForOperators>
   );
 }
 
@@ -153,10 +130,6 @@ function Outage({ cluster }: { cluster: Cluster }) {
       <p>Start the nodes that are down, or repair the network.</p>
     </div>
   );
-}
-
-function withCode(text: string) {
-  return text.split('`').map((part, at) => (at % 2 === 0 ? part : <code key={part}>{part}</code>));
 }
 
 function hueOfNode({ members }: Cluster, nodeId: string | undefined) {

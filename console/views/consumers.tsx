@@ -13,7 +13,7 @@ import { Card, Empty, Figures, Heading, Progress } from '../parts/page.js';
 import { Share, Snippet } from '../parts/share.js';
 import { useResource } from '../resource.js';
 import { historyLink, withQuery } from '../route.js';
-import { may, mayOperate, useSession } from '../session.js';
+import { may, maySeeConsumers, useSession } from '../session.js';
 
 const REFRESH_MS = 2000;
 const FAILED_EVENTS_MAX = 20;
@@ -23,7 +23,7 @@ const EXAMPLE = `client.consume('thanks', { eventTypes: ['order-placed'] }, (eve
 
 export function ConsumersView() {
   const session = useSession();
-  if (mayOperate(session) || session.rights?.consumers.length) return <Consumers />;
+  if (maySeeConsumers(session)) return <Consumers />;
   return (
     <>
       <Heading title="Consumers" />

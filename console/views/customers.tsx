@@ -1,7 +1,7 @@
 import { useEffect } from 'preact/hooks';
 import type { CustomerPage, FoundCustomer, SearchResult } from '../api.js';
 import { literal, printingEach } from '../export-text.js';
-import { counted, printable, profileText, rawText, sentence, timeText } from '../format.js';
+import { peopleText, printable, profileText, rawText, sentence, timeText } from '../format.js';
 import { rowsOf } from '../pages.js';
 import { Empty, Heading, Pager, Progress, Table } from '../parts/page.js';
 import { PersonLink } from '../parts/person-link.js';
@@ -38,7 +38,7 @@ export function CustomersView({ route: { query } }: { route: Route }) {
 
 function Results({ text }: { text: string }) {
   const { model, rights } = useSession();
-  const path = withQuery('search', { q: text, states: true });
+  const path = withQuery('search', { q: text, states: true, persons: true });
   const result = useResource<SearchResult>(path);
   const { customers, hasMore, failures = [], building = [] } = result.value ?? {};
   const isWaiting = building.length > 0;
@@ -55,7 +55,7 @@ function Results({ text }: { text: string }) {
     <>
       <Heading
         title={`Results for “${printable(text)}”`}
-        about={customers && `${hasMore ? 'The first ' : ''}${counted(customers.length, 'customer')}`}
+        about={customers && `${hasMore ? 'The first ' : ''}${peopleText(customers.length)}`}
       >
         {hasMore &&
           indexes.map((index) => (

@@ -2,7 +2,7 @@ import { ask, customerPath, type Stream, streamPath } from '../api.js';
 import { useAppend } from '../append.js';
 import { printable } from '../format.js';
 import { Change, checkTypedId, TypedId } from '../parts/dialog.js';
-import { may, useSession } from '../session.js';
+import { aggregateOf, may, mayAppend, useSession } from '../session.js';
 
 interface ChangeProps {
   stream: Stream;
@@ -11,7 +11,9 @@ interface ChangeProps {
 
 export function AppendEvent({ stream, onDone }: ChangeProps) {
   const session = useSession();
-  const types = session.model.aggregates.find(({ name }) => name === stream.aggregate)?.eventTypes ?? [];
+  const types = (aggregateOf(session, stream.aggregate)?.eventTypes ?? []).filter((type) =>
+    mayAppend(session, stream.aggregate, type),
+  );
   const appendJson = useAppend();
   const append = async (form: FormData) => {
     const data = String(form.get('data')).trim() || '{}';
@@ -23,7 +25,7 @@ export function AppendEvent({ stream, onDone }: ChangeProps) {
     <Change
       label="Append event"
       question={`Append an event to ${printable(stream.customerId)}?`}
-      isAllowed={may(session, 'append', stream.aggregate)}
+      isAllowed={mayAppend(session, stream.aggregate)}
       run={append}
       onDone={onDone}
     >

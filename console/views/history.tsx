@@ -4,13 +4,14 @@ import { literal } from '../export-text.js';
 import { leavesOf, pathText, printable, profileText, timeText } from '../format.js';
 import { CustomerTabs } from '../parts/customer-tabs.js';
 import { EventType, JsonButton } from '../parts/event-fields.js';
-import { Card, Empty, Heading, Progress } from '../parts/page.js';
+import { Card, Heading, Progress } from '../parts/page.js';
 import { Share, type Shared } from '../parts/share.js';
 import { StateTree } from '../parts/state-tree.js';
 import { type Resource, useResource } from '../resource.js';
 import { historyLink, type Route, replaceRoute } from '../route.js';
 import { AppendEvent, RemoveCustomer } from './history-changes.js';
 import { type Revisions, Story, useStory, Why } from './history-events.js';
+import { LinkedHistory } from './history-linked.js';
 
 const REFRESH_MS = 5000;
 /** Browsers limit how often a page may change its URL, so the link follows the slider after a pause. */
@@ -28,11 +29,7 @@ export function HistoryView({ route: { subject: customerId, query } }: { route: 
       </Heading>
       <CustomerTabs {...stream} />
       <Progress of={revisions} />
-      {revisions.value === null && (
-        <Empty title="No events">
-          <p>This customer's {stream.aggregate} stream was never begun, or it was removed.</p>
-        </Empty>
-      )}
+      {revisions.value === null && <LinkedHistory stream={stream} />}
     </>
   );
 }

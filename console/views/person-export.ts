@@ -7,18 +7,21 @@ import {
 } from '../../src/features/directory/order.js';
 import { decimalsOf } from '../../src/lib/money.js';
 import type { ListedPerson, PersonPage } from '../api.js';
+import { TRAITS } from '../export-text.js';
 import { askPatiently, pagesOf, pause } from '../pages.js';
 import type { AllRows } from '../parts/save-all.js';
 import { withQuery } from '../route.js';
 
 const POLL_MS = 500;
+/** A symbol gets no column. */
+const PLACE = Symbol('place');
+type Placed = { [PLACE]: Place };
 
 /**
  * All persons of a list, as rows for a spreadsheet. They are loaded by id and sorted afterwards: in any other order, a
  * person whose figures change meanwhile could be missed.
  */
 export function personExport(order: Order, segment: string | undefined): AllRows {
-  const places = new WeakMap<object, Place>();
   async function* pages() {
     // The file must not lack the persons that have come since the last count.
     const askCount = (recount?: true) =>
@@ -33,14 +36,12 @@ export function personExport(order: Order, segment: string | undefined): AllRows
     for await (const { persons } of pagesOf<PersonPage>('persons', { segment })) {
       yield persons
         .filter(({ id }) => !seen.has(id) && seen.add(id))
-        .map((person) => {
-          const row = rowOf(person, first.currencies);
-          places.set(row, placeOf(figuresOf(person), order));
-          return row;
-        });
+        .map((person) =>
+          Object.assign(rowOf(person, first.currencies), { [PLACE]: placeOf(figuresOf(person), order) }),
+        );
     }
   }
-  return { pages, compare: (one, other) => comparePlaces(places.get(one)!, places.get(other)!, order) };
+  return { pages, compare: (one: Placed, other: Placed) => comparePlaces(one[PLACE], other[PLACE], order) };
 }
 
 /** Amounts are in whole units, with a column for each currency. */
@@ -57,6 +58,6 @@ function rowOf(person: ListedPerson, currencies: readonly string[]): object {
       sums?.netSalesMinor === undefined ? undefined : sums.netSalesMinor / unit;
   }
   row.linkedCustomers = customerIds.filter((other) => other !== id).join(', ');
-  // Net sales come last, because spreadsheets may refer to the other columns by position.
-  return { ...row, ...netSales };
+  // Net sales and traits come last, because spreadsheets may refer to the other columns by position.
+  return Object.assign(row, netSales, { [TRAITS]: person.traits });
 }

@@ -10,7 +10,7 @@ import { Share } from '../parts/share.js';
 import { TimeChart } from '../parts/time-chart.js';
 import { useResource } from '../resource.js';
 import { linkTo, type Query, type Route, replaceRoute, withQuery } from '../route.js';
-import { may, useSession } from '../session.js';
+import { readableProjections, useSession } from '../session.js';
 import {
   BY_KEY,
   currencyInKey,
@@ -34,12 +34,7 @@ const TEXT_LENGTH_MAX = 120;
 export function ProjectionsView({ route }: { route: Route }) {
   const session = useSession();
   const { projections } = session.model;
-  const names = projections
-    .filter(
-      ({ name, aggregate }) =>
-        may(session, 'projections', name) || (!session.rights?.masked && may(session, 'read', aggregate)),
-    )
-    .map(({ name }) => name);
+  const names = readableProjections(session);
   const name = route.subject || names[0];
   if (name !== undefined) return <Projection key={name} name={name} names={names} query={route.query} />;
   return (

@@ -1,14 +1,16 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { signIn } from '../api.js';
 import { Failure, Heading } from '../parts/page.js';
+import { useResource } from '../resource.js';
+import { goToProvider, signInWithToken } from '../sign-in.js';
 
 export function SignIn({ reason }: { reason: Error | undefined }) {
   const [error, setError] = useState(reason);
+  const provider = useResource<{ provider?: string }>('sign-in').value?.provider;
   const input = useRef<HTMLInputElement>(null);
   useLayoutEffect(() => input.current?.focus(), []);
   const submit = (event: Event) => {
     event.preventDefault();
-    signIn(input.current!.value.trim()).catch(setError);
+    signInWithToken(input.current!.value.trim()).catch(setError);
   };
   return (
     <main>
@@ -17,17 +19,22 @@ export function SignIn({ reason }: { reason: Error | undefined }) {
           <img src="icon.svg" alt="" />
           Ringfold
         </span>
-        <Heading title="Sign in" about="Your token stays in this browser tab." />
+        <Heading title="Sign in" />
+        <Failure error={error} />
+        {provider !== undefined && (
+          <button type="button" class="primary" onClick={() => goToProvider().catch(setError)}>
+            Continue with {provider}
+          </button>
+        )}
         <label>
-          Token
+          {provider === undefined ? 'Token' : 'Or use a token'}
           <input ref={input} type="password" autocomplete="current-password" required />
         </label>
-        <Failure error={error} />
-        <button type="submit" class="primary">
+        <button type="submit" class={provider === undefined ? 'primary' : undefined}>
           Sign in
         </button>
         <p class="muted">
-          An operator creates a token with <code>ringfold access grant</code>.
+          Access comes from <code>ringfold access grant</code>.
         </p>
       </form>
     </main>

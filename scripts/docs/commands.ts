@@ -9,9 +9,10 @@ import { code, fromPlainText, linkTo, type Regions, table } from './markdown.js'
 const NODE_FLAGS = new Set(CONFIG_OPTIONS.map(({ flag }) => flag));
 const CONTROL_FLAG = '--control';
 
+// No command is run, so the program needs none of its other parts.
+const program = await createProgram({ version: '0' } as ProgramParts);
+
 export function commandRegions(): Regions {
-  // No command is run, so the program needs none of its other parts.
-  const program = createProgram({ version: '0' } as ProgramParts);
   const commands = program.commands.flatMap(withSubcommands);
   const control = commands.flatMap(({ options }) => options).find(({ long }) => long === CONTROL_FLAG)!;
   return {

@@ -12,6 +12,7 @@ const TYPE_NAMES = new Map<z.core.$ZodType, string>([
   [registered.shape.phone.unwrap(), 'phone number'],
   [consentGiven.shape.purpose, 'label'],
   [tagged.shape.tag, 'tag'],
+  [customerEvents.traitsChanged.shape.traits, 'values by name, or `null` to delete a trait'],
   [orderPlaced.shape.total, 'money'],
   [orderCorrected.shape.total, 'money difference'],
   [customerEvents.cancellationCorrected.shape.reopened.unwrap(), '`true`'],

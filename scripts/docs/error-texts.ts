@@ -90,6 +90,18 @@ export const ERROR_TEXTS: Readonly<Record<ErrorCode, ErrorText>> = {
     meaning: "The node's model does not know a stored event type or its version.",
     remedy: 'Start the node with the newer model.',
   },
+  RULE_REFUSED: {
+    region: 'refused',
+    meaning:
+      'The [rule](intake.md#rules) of `details.eventType` does not allow the event in the current state. Nothing was stored.',
+    remedy: 'Act on `details.reason`, which only callers that may read the whole state receive.',
+  },
+  RULE_FAILED: {
+    region: 'refused',
+    meaning:
+      'The rule of `details.eventType` [could not decide](intake.md#when-a-rule-fails). Nothing was stored.',
+    remedy: 'Correct the model.',
+  },
   STAGE_FAILED: {
     region: 'refused',
     meaning:

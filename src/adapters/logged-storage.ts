@@ -158,8 +158,9 @@ export class LoggedStorage implements Storage, EntryLog {
   }
 
   /** Also clears the log of everything that was overwritten, deleted or released before the call. */
-  async compact(range: ByteRange): Promise<void> {
-    if (this.#log !== undefined && this.#erasedAtCount !== this.#batchCount) await this.#erase(this.#log);
+  async compact(range: ByteRange, skipsLog = false): Promise<void> {
+    if (!skipsLog && this.#log !== undefined && this.#erasedAtCount !== this.#batchCount)
+      await this.#erase(this.#log);
     if (this.#closing !== undefined) throw closedError();
     try {
       this.#refuseAfterFailure();

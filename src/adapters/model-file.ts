@@ -6,9 +6,11 @@ import * as zod from 'zod';
 import { RingfoldError } from '../core/errors.js';
 import { adoptAggregate, adoptDerived } from '../core/model/adopt.js';
 import type { Aggregate } from '../core/model/aggregate.js';
+import { hasBuiltInFields } from '../core/model/built-in-versions.js';
 import type { Index, Projection } from '../core/model/derived.js';
 import * as modelSurface from '../core/model/index.js';
 import type { Model } from '../core/model/model.js';
+import { BUILT_IN_MODEL, withPreviousModel } from '../core/model/rollout.js';
 import { isStage, type Stage } from '../core/model/stage.js';
 import { builtInModel } from '../core/shop/built-in-model.js';
 
@@ -54,6 +56,16 @@ export async function loadModel(
   );
 }
 
+/**
+ * Returns the model for the first step of a rollout, or `model` itself if there are no paths.
+ * @param paths the values of `--previous-model`
+ * @throws INVALID_MODEL
+ */
+export async function addPreviousModel(model: Model, paths: readonly string[]): Promise<Model> {
+  if (paths.length === 0) return model;
+  return withPreviousModel(model, await loadModel(paths.filter((path) => path !== BUILT_IN_MODEL)));
+}
+
 function given(others: unknown): Found[] {
   const adopted = Array.isArray(others) ? others.map(adopt) : [undefined];
   return adopted.map((definition, at) => {
@@ -79,13 +91,17 @@ function checkDiffer(found: readonly Found[]): void {
         : `aggregate '${definition.type}'`;
     const other = places.get(what);
     if (other !== undefined) {
-      const advice =
-        'kind' in definition ? 'Raise the version of the newer one, or rename it' : 'Rename one of them';
-      const message = `${what} is defined twice: ${other} and ${place}. ${advice}`;
+      const message = `${what} is defined twice: ${other} and ${place}. ${adviceForDuplicate(definition)}`;
       throw new RingfoldError('INVALID_MODEL', message, { details: { places: `${other}, ${place}` } });
     }
     places.set(what, place);
   }
+}
+
+function adviceForDuplicate(definition: Definition): string {
+  if ('kind' in definition) return 'Raise the version of the newer one, or rename it';
+  if (hasBuiltInFields(definition)) return 'Export only one of them, and put all additions in it';
+  return 'Rename one of them, or load only one if they are versions of the same aggregate';
 }
 
 /**
@@ -102,8 +118,8 @@ async function definitionsIn(path: string): Promise<{ found: Found[]; intake: St
   if (found.length + intake.length > 0) return { found, intake };
   throw invalidModelFile(
     absolutePath,
-    "exports no definition. Export what defineAggregate, defineIndex or defineProjection of 'ringfold/model' returns," +
-      ' as default or by name',
+    'exports no definition. Export what defineAggregate, customer.extend, defineIndex or defineProjection' +
+      " of 'ringfold/model' returns, as default or by name",
   );
 }
 

@@ -1,4 +1,5 @@
 import { appendFile } from 'node:fs/promises';
+import { parsePrincipal } from '../core/access/principal.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
@@ -36,10 +37,15 @@ export class ReadLogFile implements ReadLog {
     this.logger = logger;
   }
 
-  add(account: string, call: string, subject: object): void {
+  add(principal: string, call: string, subject: object): void {
     if (this.waiting.length >= READ_LOG_WAITING_BYTES_MAX)
       throw new RingfoldError('UNAVAILABLE', 'the node cannot write its --read-log, so it refuses reads');
-    const line = JSON.stringify({ time: new Date(this.clock.nowMs()), account, call, ...subject });
+    const line = JSON.stringify({
+      time: new Date(this.clock.nowMs()),
+      ...parsePrincipal(principal),
+      call,
+      ...subject,
+    });
     // Plain ASCII holds nothing that a terminal would act on.
     this.waiting += `${line.replace(/[^ -~]/g, escaped)}\n`;
     this.writeSoon();

@@ -55,9 +55,11 @@ export interface Submitter<Request = unknown, Response = unknown> {
 /** A customer's id, or its hash where the id is not known. */
 export type CustomerKey = string | number;
 
-/** The call runs on this node first. If this node cannot serve the customer, the call goes to the owner. */
+/** The call goes to the customer's owner if this node cannot serve it. */
 export interface OwnerRoute<Request> {
   customer(request: Request): CustomerKey;
+  /** Whether the request may go to another owner without being tried on this node. Default: no. */
+  skipsCopies?(request: Request): boolean;
   /** Decides after which local failures the call may still be forwarded. */
   effect(request: Request): Effect;
   /** If a split has just moved the customer, the call is tried on this node again. */
@@ -101,6 +103,8 @@ export type Right<Request> = (caller: Caller, request: Request, model: Model) =>
 interface Rules<Request, Response, Result> {
   /** With `any_node`, the handler runs where the call arrives, and asks other nodes itself if it needs them. */
   readonly route: OwnerRoute<Request> | 'any_node';
+  /** Its request is a `FoldedRequest`, and it has a `mask`. A node whose model cannot answer passes it to another node. */
+  readonly isFolded?: boolean;
   /** Checked while the cluster has accounts. With `any_caller`, valid credentials are enough, and no rule of access applies. */
   readonly right: Right<Request> | 'any_caller';
   /** Refuses a large request before it is received, if no request of this caller could succeed. */

@@ -18,6 +18,7 @@ import { recordBackupCodec } from '../codec/wire/recorded-backup.js';
 import { snapshotCodec } from '../codec/wire/snapshot.js';
 import {
   createWriteKeyCodec,
+  listDeletionRequestsCodec,
   listMessageWarningsCodec,
   listRejectedMessagesCodec,
   listWriteKeysCodec,
@@ -71,6 +72,12 @@ export const CONTROL_CALLS = table(CLUSTER_ADMIN_SERVICE_NAME, {
     codec: listMessageWarningsCodec,
     ...FOR_OPERATORS,
     logAs: ({ name }) => ['warnings', { writeKey: name }],
+  }),
+  listDeletionRequests: call({
+    kind: 'command',
+    codec: listDeletionRequestsCodec,
+    ...FOR_OPERATORS,
+    logAs: () => ['deletions', {}],
   }),
 });
 

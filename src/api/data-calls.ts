@@ -21,10 +21,11 @@ import { getValuesCodec, writeCodec } from '../codec/wire/write.js';
 import { ALL } from '../core/access/account.js';
 import { CUSTOMER } from '../core/access/caller.js';
 import type { SearchContext } from '../core/access/gate.js';
-import type { CallContext } from '../core/customer-store.js';
+import type { CallContext, Consistency } from '../core/customer-store.js';
 import { LIMITS } from '../core/limits.js';
 import { readableModel } from '../core/readable-model.js';
 import { IDENTITY_AGGREGATE } from '../core/reserved.js';
+import { ACCESS_REPORT_CALLS } from './access-report-calls.js';
 import { call, type LoggedRead, type OwnerRoute, table } from './call.js';
 import { filterDeliveries, filterOutcomes, filterViews, needToTake } from './consumer-rights.js';
 import { DIRECTORY_CALLS } from './directory-calls.js';
@@ -35,14 +36,16 @@ import { SEGMENT_CALLS } from './segment-calls.js';
 
 export const CUSTOMER_STORE_SERVICE_NAME = 'ringfold.v1.CustomerStore';
 
-const READ_AT_OWNER: OwnerRoute<{ customerId: string }> = {
+const READ_AT_OWNER: OwnerRoute<{ customerId: string; consistency?: Consistency }> = {
   customer: ({ customerId }) => customerId,
+  skipsCopies: ({ consistency }) => consistency === 'linearizable',
   effect: () => 'none',
 };
 
 /** A write with an append id is applied once, however often it is sent. */
 const WRITE_AT_OWNER: OwnerRoute<{ customerId: string; appendId: Uint8Array }> = {
   customer: ({ customerId }) => customerId,
+  skipsCopies: () => true,
   effect: ({ appendId }) => (appendId.length > 0 ? 'idempotent' : 'not_idempotent'),
 };
 
@@ -54,6 +57,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     route: { ...READ_AT_OWNER, followsSplit: true },
     right: (caller, { aggregateType }) => caller.need('read', aggregateType),
     logAs: streamRead('get'),
+    isFolded: true,
     mask: maskState,
     metric: { name: 'lookups', result: ({ status }) => status },
     exchangeField: 3,
@@ -64,7 +68,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'command',
     codec: appendCodec,
     route: WRITE_AT_OWNER,
-    right: (caller, { aggregateType }) => caller.need('append', aggregateType),
+    right: (caller, { aggregateType, events }) => caller.needToAppend(aggregateType, events),
     rightToSend: (caller) => caller.needAny('append'),
     metric: {
       name: 'appends',
@@ -79,7 +83,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     codec: writeCodec,
     route: WRITE_AT_OWNER,
     right: (caller, request) => caller.needToWrite(request),
-    rightToSend: (caller) => caller.needAny('append'),
+    rightToSend: (caller) => caller.needAnyWrite(),
     metric: {
       name: 'appends',
       result: appendResult,
@@ -121,7 +125,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
       caller.need('remove', aggregateType);
       // Success and failure show which fields the event has, and what its schema makes of them.
       if (!caller.seesAllOf(aggregateType)) throw caller.lacks(`--read ${aggregateType} --unmasked`);
-      // A replacement of one's own choice writes data, such as another amount.
+      // A replacement of one's own choice writes data, such as another amount, into an event of any type.
       if (replacement.length > 0) caller.need('append', aggregateType);
     },
   }),
@@ -149,6 +153,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     route: READ_AT_OWNER,
     right: (caller, { aggregateType }) => caller.need('read', aggregateType),
     logAs: streamRead('explain'),
+    isFolded: true,
     mask: maskExplanation,
   }),
 
@@ -175,11 +180,14 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'report',
     codec: getReadableModelCodec,
     route: 'any_node',
-    right: (caller) => caller.needAny('read'),
+    right(caller, { withOutline }) {
+      if (withOutline && !caller.seesAllOf(ALL)) throw caller.lacks("--read '*' --unmasked");
+      caller.needAny('read');
+    },
     filter: (getAll, access) => async (request, context) => {
       const caller = access.callerOf(context.principal);
       const all = await getAll(request, context);
-      return caller === undefined ? all : readableModel(access.model, caller);
+      return caller === undefined ? all : { ...all, ...readableModel(access.model, caller) };
     },
   }),
 
@@ -280,6 +288,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
   ...REPORT_CALLS,
   ...SEGMENT_CALLS,
   ...DIRECTORY_CALLS,
+  ...ACCESS_REPORT_CALLS,
 
   watchRoutes: call({ kind: 'stream', codec: watchRoutesCodec, route: 'any_node', right: 'any_caller' }),
 });

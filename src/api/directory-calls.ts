@@ -1,8 +1,9 @@
 /**
- * The rows of the table for the list of persons and the search. Their handlers are a `Composite` each: they read through
- * other calls as the caller, so the masks and the read log of those calls apply.
+ * The rows of the table for the list of persons, the search and the overview. Each handler is a `Composite`: it reads
+ * through other calls as the caller, so the masks and the read log of those calls apply.
  */
 import { listPersonsCodec, searchCodec } from '../codec/wire/directory.js';
+import { getPersonOverviewCodec } from '../codec/wire/person-overview.js';
 import { CUSTOMER } from '../core/access/caller.js';
 import { call } from './call.js';
 
@@ -12,6 +13,14 @@ export const DIRECTORY_CALLS = {
     codec: listPersonsCodec,
     route: 'any_node',
     right: (caller) => caller.need('read', CUSTOMER),
+  }),
+
+  // It is a call of its own because an older node would ignore new fields of `getPerson`.
+  getPersonOverview: call({
+    kind: 'report',
+    codec: getPersonOverviewCodec,
+    route: 'any_node',
+    right: (caller) => caller.needAny('read'),
   }),
 
   search: call({

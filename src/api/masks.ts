@@ -1,9 +1,11 @@
 /** What masked accounts see of states and events. Data that this node's model cannot judge stays hidden. */
 
 import type { ViewKind } from '../core/access/caller.js';
+import { parsePrincipal } from '../core/access/principal.js';
 import type {
   ExplainRequest,
   Explanation,
+  FoldedAnswer,
   GetRequest,
   GetResult,
   ReadBatch,
@@ -16,6 +18,7 @@ import { RingfoldError } from '../core/errors.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import { hidesAll, type MaskPath, masked, pathsWithin } from '../core/model/mask.js';
 import type { Model } from '../core/model/model.js';
+import { newestShape } from '../core/model/newest-shape.js';
 import type { Person, PersonRequest } from '../core/people.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../lib/bytes.js';
 import type { Filter } from './call.js';
@@ -25,22 +28,27 @@ const NO_DATA = utf8Bytes('{}');
 export const maskState: Filter<GetRequest, GetResult | Promise<GetResult>> =
   (get, { model }) =>
   async (request, context) => {
+    const result = await withoutFoldDetails(() => get({ ...request, isMasked: true }, context));
+    if (result.status !== 'found' || isMaskedAlready(result)) return result;
     const aggregate = model.aggregate(request.aggregateType);
-    const result = await withoutFoldDetails(() => get(request, context));
-    if (result.status !== 'found') return result;
     return { ...result, state: maskedState(aggregate, result.state, result.stateVersion) };
   };
 
 export const maskPerson: Filter<PersonRequest, Person | Promise<Person>> =
   (getPerson, { model }) =>
   async (request, context) => {
+    const person = await withoutFoldDetails(() => getPerson({ ...request, isMasked: true }, context));
+    if (isMaskedAlready(person)) return person;
     const aggregate = model.aggregate(request.aggregateType);
-    const person = await withoutFoldDetails(() => getPerson(request, context));
     const mask = (state: Uint8Array) =>
       state.length === 0 ? state : maskedState(aggregate, state, person.stateVersion);
     const customers = person.customers.map((customer) => ({ ...customer, state: mask(customer.state) }));
     return { ...person, state: mask(person.state), customers };
   };
+
+function isMaskedAlready(answer: object): boolean {
+  return (answer as FoldedAnswer).isMasked === true;
+}
 
 function maskedState(aggregate: Aggregate, state: Uint8Array, stateVersion: number): Uint8Array {
   if (stateVersion === aggregate.stateVersion)
@@ -51,19 +59,29 @@ function maskedState(aggregate: Aggregate, state: Uint8Array, stateVersion: numb
 
 export const maskBatches: Filter<ReadRequest, AsyncIterable<ReadBatch>> =
   (read, { model }) =>
-  (request, context) =>
-    mapped(read(request, context), (batch) => ({
+  (request, context) => {
+    const mask = storedEventMask(request, model);
+    return mapped(read({ ...request, asStored: true }, context), (batch) => ({
       ...batch,
-      events: batch.events.map((event) => maskedEvent(event, model)),
+      events: batch.events.map(mask),
     }));
+  };
 
 export const maskSteps: Filter<SubscribeRequest, AsyncIterable<SubscriptionStep>> =
   (subscribe, { model }) =>
-  (request, context) =>
-    mapped(subscribe(request, context), (step) => ({
+  (request, context) => {
+    const mask = storedEventMask(request, model);
+    return mapped(subscribe({ ...request, asStored: true }, context), (step) => ({
       ...step,
-      events: step.events.map((item) => ({ ...item, event: maskedEvent(item.event, model) })),
+      events: step.events.map((item) => ({ ...item, event: mask(item.event) })),
     }));
+  };
+
+/** This node upcasts the events, because its masks do not fit the newest shape of an owner with another model. */
+function storedEventMask({ asStored }: { asStored?: boolean }, model: Model) {
+  const newest = newestShape(model);
+  return (event: RecordedEvent) => maskedEvent(asStored ? event : newest(event), model);
+}
 
 export const maskExplanation: Filter<ExplainRequest, Promise<Explanation>> = (explain, access) => {
   const { model } = access;
@@ -74,15 +92,16 @@ export const maskExplanation: Filter<ExplainRequest, Promise<Explanation>> = (ex
       pathsWithin,
       model.aggregate(aggregateType).masks?.state ?? [],
     );
+    const { account } = parsePrincipal(context.principal);
     if (hidesAll(paths))
-      throw new RingfoldError(
-        'PERMISSION_DENIED',
-        `${path.join('.')} is masked for account '${context.principal}'`,
-        { details: { account: context.principal, right: '--unmasked' } },
-      );
-    // An explanation does not say which version of the state its owner has. A lookup does.
+      throw new RingfoldError('PERMISSION_DENIED', `${path.join('.')} is masked for account '${account}'`, {
+        details: { account, right: '--unmasked' },
+      });
+    // Below feature level 8 the owner's model explains. Only a lookup says which version of the state that has.
     await getMasked({ customerId, aggregateType, consistency: 'linearizable', sessionToken: '' }, context);
-    const { value, events, revision } = await withoutFoldDetails(() => explain(request, context));
+    const explanation = await withoutFoldDetails(() => explain({ ...request, isMasked: true }, context));
+    if (isMaskedAlready(explanation)) return explanation;
+    const { value, events, revision } = explanation;
     return {
       revision,
       value: maskedJson(value, paths, path.length === 0 ? NO_DATA : value),
@@ -105,16 +124,17 @@ export function hideFoldFailures<Request, Page>(
   };
 }
 
-/** Also drops the metadata: it has no schema, and corrections of imports copy data into it. */
+/** Also drops the metadata, unless the masks name its paths: it has no schema, and corrections of imports copy data into it. */
 export function maskedEvent(event: RecordedEvent, model: Model): RecordedEvent {
   const aggregate = model.aggregates.find(({ type }) => type === event.aggregateType);
   if (aggregate !== undefined && aggregate.masks === undefined) return event;
-  const isCurrent = aggregate?.eventVersions.get(event.type) === event.version;
-  const paths = isCurrent ? aggregate.masks?.events.get(event.type) : undefined;
+  const { events, otherEvents, metadata } = aggregate?.masks ?? {};
+  const isCurrent = otherEvents !== undefined || aggregate?.eventVersions.get(event.type) === event.version;
+  const paths = isCurrent ? (events?.get(event.type) ?? otherEvents) : undefined;
   return {
     ...event,
     data: paths === undefined ? NO_DATA : maskedJson(event.data, paths, NO_DATA),
-    metadata: NO_BYTES,
+    metadata: metadata === undefined ? NO_BYTES : maskedJson(event.metadata, metadata, NO_BYTES),
   };
 }
 

@@ -18,7 +18,7 @@ import { maskBatches, maskExplanation, maskPerson } from './masks.js';
 /** Roughly the size of one customer or link in an answer. */
 const PART_BYTES = 200;
 
-const needToAppend = (caller: Caller) => caller.need('append', CUSTOMER);
+const needToLink = (caller: Caller) => caller.needToChange('links');
 
 /** A search by an identifier tells whether somebody has it, as a search in an index does. */
 export function needToSearch(caller: Caller, kind: string): void {
@@ -56,7 +56,7 @@ export const PEOPLE_CALLS = {
     codec: identifyCodec,
     route: 'any_node',
     right(caller, { identifiers }) {
-      needToAppend(caller);
+      needToLink(caller);
       // The answer says who has an identifier, which a mask is meant to hide.
       if (caller.rights.masked) for (const { kind } of identifiers) needToSearch(caller, kind);
     },
@@ -67,11 +67,11 @@ export const PEOPLE_CALLS = {
     kind: 'command',
     codec: linkCodec,
     route: 'any_node',
-    right: needToAppend,
+    right: needToLink,
     filter: filterLink,
   }),
 
-  unlink: call({ kind: 'command', codec: linkCodec, route: 'any_node', right: needToAppend }),
+  unlink: call({ kind: 'command', codec: linkCodec, route: 'any_node', right: needToLink }),
 
   getPerson: call({
     kind: 'lookup',
@@ -82,6 +82,7 @@ export const PEOPLE_CALLS = {
       if (typeof who !== 'string') needToSearch(caller, who.kind);
     },
     filter: filterPerson,
+    isFolded: true,
     mask: maskPerson,
     exchangeField: 14,
     answerBytes: ({ state, customers }) =>
@@ -103,6 +104,7 @@ export const PEOPLE_CALLS = {
     route: 'any_node',
     right: (caller, { aggregateType }) => caller.need('read', aggregateType),
     logAs: ({ customerId, aggregateType: aggregate }) => ['explainPerson', { customerId, aggregate }],
+    isFolded: true,
     mask: maskExplanation,
   }),
 
@@ -111,7 +113,7 @@ export const PEOPLE_CALLS = {
     codec: changeIdentifierCodec,
     route: 'any_node',
     right(caller, { identifier }) {
-      needToAppend(caller);
+      needToLink(caller);
       needToSearch(caller, identifier.kind);
     },
   }),

@@ -7,6 +7,7 @@ import { SALE_EVENTS } from '../core/shop/sales/report.js';
 import { call, type Filter } from './call.js';
 import { withoutFoldDetails } from './masks.js';
 import { needToSearch } from './people-calls.js';
+import { needToStore } from './report-rights.js';
 
 /** An event is the difference from stored sums, and another customer's id comes from an index. */
 const filterReport: Filter<ReportRequest, Promise<NodeReportResult>> =
@@ -19,7 +20,13 @@ const filterReport: Filter<ReportRequest, Promise<NodeReportResult>> =
       events,
       warnings,
     } = await withoutFoldDetails(() => report(request, context));
-    return { status, customerId: namedId, events: events.map(({ type }) => ({ type, data: {} })), warnings };
+    return {
+      status,
+      customerId: namedId,
+      events: events.map(({ type }) => ({ type, data: {} })),
+      // This warning would confirm a guess about a stored value, and leave no trace.
+      warnings: warnings.filter(({ code }) => code !== 'outdated'),
+    };
   };
 
 const logOrders: Filter<OrdersRequest, Promise<OrdersPage>> =
@@ -50,12 +57,15 @@ export const REPORT_CALLS = {
     kind: 'command',
     codec: reportCodec,
     route: 'any_node',
-    right(caller, { report }) {
-      caller.need('append', CUSTOMER);
+    right(caller, { report }, model) {
+      needToStore(caller, Object(report), model);
+      // The answer shows whether a guess equals a masked value.
+      if (caller.rights.masked && Object(report).profile) throw caller.lacks('--unmasked');
+      if (Object(report).import?.isDryRun) caller.need('read', CUSTOMER);
       // As for `identify`: the answer says who has the address.
       if (caller.rights.masked && Object(report).email) needToSearch(caller, 'email');
     },
-    rightToSend: (caller) => caller.need('append', CUSTOMER),
+    rightToSend: (caller) => caller.needToAppend(CUSTOMER),
     filter: filterReport,
     exchangeField: 15,
   }),

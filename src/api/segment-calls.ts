@@ -22,7 +22,7 @@ const CHANGING = {
   ...READING,
   right(caller: Caller) {
     caller.need('read', CUSTOMER);
-    caller.need('append', CUSTOMER);
+    caller.needToChange('segments');
   },
 } as const;
 

@@ -1,4 +1,4 @@
-import type { Identifiers, Person, PersonOptions } from '../client/people-types.js';
+import type { Identifiers, Person, PersonLookupOptions } from '../client/people-types.js';
 import type { Client } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
 import { printable } from '../lib/printable.js';
@@ -33,8 +33,9 @@ export async function findPerson(
   client: Client,
   who: string,
   aggregate?: string,
+  include?: PersonLookupOptions['include'],
 ): Promise<Person | undefined> {
-  const person = await personNamed(client, who, { ...session.callOptions, aggregate });
+  const person = await personNamed(client, who, { ...session.callOptions, aggregate, include });
   if (person === undefined && !session.settings.json) await session.notes.prose(printable(nobodyText(who)));
   return person;
 }
@@ -43,7 +44,7 @@ export async function findPerson(
 export async function personNamed(
   client: Client,
   who: string,
-  options: PersonOptions,
+  options: PersonLookupOptions,
 ): Promise<Person | undefined> {
   const byId = await client.person(who, options);
   return (

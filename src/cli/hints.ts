@@ -21,6 +21,8 @@ const HINTS: Readonly<Record<ErrorCode, string>> = {
   MODEL_OUTDATED: 'restart the node with the newer model',
   UNAUTHENTICATED: 'set RINGFOLD_TOKEN to a token from `ringfold access grant`',
   PERMISSION_DENIED: 'an operator can give the right with `ringfold access grant`',
+  RULE_REFUSED: '',
+  RULE_FAILED: 'correct `allow` in the model file; see docs/reference/intake.md',
   STAGE_FAILED: 'correct the event, or the stage in the model file',
   STAGE_UNAVAILABLE: 'check the service that the stage calls, then try again',
   RESOURCE_EXHAUSTED: 'the node is busy; try again in a moment',
@@ -67,6 +69,10 @@ export function hintOf(
   // The usual hints are about appends. These messages already say what to do.
   if (code === 'REQUEST_TOO_LARGE' && (command === 'why' || command === 'sql')) return '';
   if (code === 'REVISION_CONFLICT' && command === 'values') return '';
+  // The usual hints ask for another --model, which would not help here.
+  if (code === 'MODEL_OUTDATED' && details.segment !== undefined) return '';
+  if (message.includes('--previous-model'))
+    return 'docs/guides/change-a-model.md shows the steps of a rollout';
   // The error concerns a backup, not a node, and its message says what to do.
   if (details.backup !== undefined) return '';
   // A failure of the system is not a bug. Messages with other codes already include the remedy.

@@ -1,7 +1,10 @@
 import type { AdminClient } from '../client/admin-types.js';
 import type { Client, ConnectOptions } from '../client/types.js';
 import type { Config } from '../config.js';
+import type { RingfoldError } from '../core/errors.js';
 import type { Model } from '../core/model/model.js';
+import type { ModelChange } from '../core/model/model-changes.js';
+import type { ModelOutline } from '../core/model/model-outline.js';
 import type { RecoverOptions, RecoveryReport } from '../core/recovery-report.js';
 import type { HostPort } from '../lib/host-port.js';
 import type { ExitCode } from '../tools/terminal/exit-codes.js';
@@ -19,8 +22,10 @@ export interface ProgramParts {
   /** Connects to a control port. */
   connectAdmin: ConnectAdmin;
   startNode: StartNode;
+  startWatchedNode(config: Config): Promise<WatchedNode>;
   /** Loads the model that a node would have with these files. @throws INVALID_MODEL */
   loadModel(files: readonly string[]): Promise<Model>;
+  loadSegmentCheck(): Promise<SegmentCheck>;
   /** Lowers this process's priority, in favour of a node on the same machine. */
   lowerPriority(): void;
   /** Makes this process collect garbage early. By default, V8 lets a busy heap grow to four times its live data. */
@@ -36,6 +41,13 @@ export interface ProgramParts {
   /** Called once, when a command has run to its end. */
   finish(exitCode: ExitCode): void;
 }
+
+/** Says why a segment that fits the `earlier` model would fail with `model`. The condition is a JSON text. */
+export type SegmentCheck = (
+  segment: { name: string; condition: string },
+  model: Model,
+  earlier?: { aggregates: ModelOutline },
+) => string | undefined;
 
 /** Starts a node. Rejects when it cannot serve. */
 export type StartNode = (config: Config) => Promise<RunningNode>;
@@ -74,6 +86,19 @@ export interface RunningNode {
   /** Answers the calls in progress, then releases the store. Idempotent. */
   stop(): Promise<void>;
 }
+
+/** A node that follows its model files. */
+export interface WatchedNode {
+  /** Each restart replaces it. */
+  readonly node: RunningNode;
+  /** Restarts the node after each change, until `stopped`. Throws the error that ends the node. */
+  reloads(stopped: AbortSignal): AsyncIterable<ModelReload>;
+}
+
+/** After a failure, the node runs with the model that it had. `staleFiles` have changed, but were not read again. */
+export type ModelReload =
+  | { readonly failure: RingfoldError }
+  | { readonly changes: readonly ModelChange[]; readonly staleFiles: readonly string[] };
 
 /** Checks, and can repair, a data directory that no node is using. */
 export type Recover = (options: RecoverOptions) => Promise<RecoveryReport>;

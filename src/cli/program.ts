@@ -1,43 +1,53 @@
 import { Command, Help, type Option } from 'commander';
 import { exitCodesHelp } from '../tools/terminal/exit-codes.js';
 import { TLS_FLAGS } from './client-tls.js';
-import { addAccessCommand } from './commands/access.js';
-import { addAppendCommand } from './commands/append.js';
-import { addBackupCommand } from './commands/backup.js';
-import { addClusterCommand } from './commands/cluster.js';
-import { addConsumersCommand } from './commands/consumers.js';
-import { addDrainCommands } from './commands/drain.js';
-import { addEventsCommand } from './commands/events.js';
-import { addExportCommand } from './commands/export.js';
-import { addCustomersCommand, addFindCommand } from './commands/find.js';
-import { addGenerateCommand } from './commands/generate.js';
-import { addGetCommand } from './commands/get.js';
-import { addIdentifiersCommand, addIdentifyCommand } from './commands/identifiers.js';
-import { addImportCommand } from './commands/import.js';
-import { addLinkCommands } from './commands/link.js';
-import { addPartitionsCommand } from './commands/partitions.js';
-import { addPersonCommand } from './commands/person.js';
-import { addPostgresCommand } from './commands/postgres.js';
-import { addProjectionCommand } from './commands/projection.js';
-import { addRecoverCommand } from './commands/recover.js';
-import { addRedactCommand } from './commands/redact.js';
-import { addRehearseCommand } from './commands/rehearse.js';
-import { addRemovalsCommand } from './commands/removals.js';
-import { addRemoveCommand } from './commands/remove.js';
-import { addReportCommand } from './commands/report.js';
-import { addRestoreCommand } from './commands/restore.js';
-import { addSegmentsCommand } from './commands/segments.js';
-import { addSqlCommand } from './commands/sql.js';
-import { addStartCommand } from './commands/start.js';
-import { addStatusCommand } from './commands/status.js';
-import { addTailCommand } from './commands/tail.js';
-import { addTransferLeaderCommand } from './commands/transfer-leader.js';
-import { addUpgradeCommand } from './commands/upgrade.js';
-import { addValuesCommand } from './commands/values.js';
-import { addWhyCommand } from './commands/why.js';
-import { addWriteKeyCommand } from './commands/write-key.js';
 import type { ProgramParts } from './program-parts.js';
 import { addGlobalOptions } from './settings.js';
+
+type AddCommands = (program: Command, parts: ProgramParts) => void;
+
+/** In the order of the help. Loading all of them takes longer than most commands run. */
+const COMMANDS: readonly [names: string[], load: () => Promise<AddCommands>][] = [
+  [['start'], async () => (await import('./commands/start.js')).addStartCommand],
+  [['cluster'], async () => (await import('./commands/cluster.js')).addClusterCommand],
+  [['append'], async () => (await import('./commands/append.js')).addAppendCommand],
+  [['report'], async () => (await import('./commands/report.js')).addReportCommand],
+  [['get'], async () => (await import('./commands/get.js')).addGetCommand],
+  [['events'], async () => (await import('./commands/events.js')).addEventsCommand],
+  [['find'], async () => (await import('./commands/find.js')).addFindCommand],
+  [['customers'], async () => (await import('./commands/find.js')).addCustomersCommand],
+  [['projection'], async () => (await import('./commands/projection.js')).addProjectionCommand],
+  [['sql'], async () => (await import('./commands/sql.js')).addSqlCommand],
+  [['why'], async () => (await import('./commands/why.js')).addWhyCommand],
+  [['person'], async () => (await import('./commands/person.js')).addPersonCommand],
+  [['identify'], async () => (await import('./commands/identifiers.js')).addIdentifyCommand],
+  [['link', 'unlink'], async () => (await import('./commands/link.js')).addLinkCommands],
+  [['identifiers'], async () => (await import('./commands/identifiers.js')).addIdentifiersCommand],
+  [['segments'], async () => (await import('./commands/segments.js')).addSegmentsCommand],
+  [['mcp'], async () => (await import('./commands/mcp.js')).addMcpCommand],
+  [['tail'], async () => (await import('./commands/tail.js')).addTailCommand],
+  [['forward'], async () => (await import('./commands/forward.js')).addForwardCommand],
+  [['consumers'], async () => (await import('./commands/consumers.js')).addConsumersCommand],
+  [['values'], async () => (await import('./commands/values.js')).addValuesCommand],
+  [['remove'], async () => (await import('./commands/remove.js')).addRemoveCommand],
+  [['redact'], async () => (await import('./commands/redact.js')).addRedactCommand],
+  [['import'], async () => (await import('./commands/import.js')).addImportCommand],
+  [['export'], async () => (await import('./commands/export.js')).addExportCommand],
+  [['backup'], async () => (await import('./commands/backup.js')).addBackupCommand],
+  [['restore'], async () => (await import('./commands/restore.js')).addRestoreCommand],
+  [['removals'], async () => (await import('./commands/removals.js')).addRemovalsCommand],
+  [['generate'], async () => (await import('./commands/generate.js')).addGenerateCommand],
+  [['rehearse'], async () => (await import('./commands/rehearse.js')).addRehearseCommand],
+  [['status'], async () => (await import('./commands/status.js')).addStatusCommand],
+  [['access'], async () => (await import('./commands/access.js')).addAccessCommand],
+  [['write-key'], async () => (await import('./commands/write-key.js')).addWriteKeyCommand],
+  [['drain', 'undrain'], async () => (await import('./commands/drain.js')).addDrainCommands],
+  [['transfer-leader'], async () => (await import('./commands/transfer-leader.js')).addTransferLeaderCommand],
+  [['partitions'], async () => (await import('./commands/partitions.js')).addPartitionsCommand],
+  [['upgrade'], async () => (await import('./commands/upgrade.js')).addUpgradeCommand],
+  [['recover'], async () => (await import('./commands/recover.js')).addRecoverCommand],
+  [['postgres'], async () => (await import('./commands/postgres.js')).addPostgresCommand],
+];
 
 /** These commands connect to no node, so their help omits the client options. */
 const LOCAL_COMMANDS = ['start', 'recover', 'postgres'];
@@ -58,8 +68,9 @@ const CONTROL_COMMANDS = [
 
 /**
  * Builds the command line, which `run.ts` runs. It throws errors instead of printing them, and never ends the process.
+ * @param firstWord if it names a command, the other commands are left out
  */
-export function createProgram(parts: ProgramParts): Command {
+export async function createProgram(parts: ProgramParts, firstWord = ''): Promise<Command> {
   const program = new Command('ringfold')
     .description('An event-sourced customer datastore: append events, look up customers, follow changes.')
     .version(parts.version, '--version', 'print the version')
@@ -79,44 +90,13 @@ export function createProgram(parts: ProgramParts): Command {
     })
     .addHelpText('after', `\n${exitCodesHelp()}\n\nFor examples, run \`ringfold help <command>\`.`);
   addGlobalOptions(program);
-  addStartCommand(program, parts);
-  addClusterCommand(program, parts);
-  addAppendCommand(program, parts);
-  addReportCommand(program, parts);
-  addGetCommand(program, parts);
-  addEventsCommand(program, parts);
-  addFindCommand(program, parts);
-  addCustomersCommand(program, parts);
-  addProjectionCommand(program, parts);
-  addSqlCommand(program, parts);
-  addWhyCommand(program, parts);
-  addPersonCommand(program, parts);
-  addIdentifyCommand(program, parts);
-  addLinkCommands(program, parts);
-  addIdentifiersCommand(program, parts);
-  addSegmentsCommand(program, parts);
-  addTailCommand(program, parts);
-  addConsumersCommand(program, parts);
-  addValuesCommand(program, parts);
-  addRemoveCommand(program, parts);
-  addRedactCommand(program, parts);
-  addImportCommand(program, parts);
-  addExportCommand(program, parts);
-  addBackupCommand(program, parts);
-  addRestoreCommand(program, parts);
-  addRemovalsCommand(program, parts);
-  addGenerateCommand(program, parts);
-  addRehearseCommand(program, parts);
-  addStatusCommand(program, parts);
-  addAccessCommand(program, parts);
-  addWriteKeyCommand(program, parts);
-  addDrainCommands(program, parts);
-  addTransferLeaderCommand(program, parts);
-  addPartitionsCommand(program, parts);
-  addUpgradeCommand(program, parts);
-  addRecoverCommand(program, parts);
-  addPostgresCommand(program, parts);
+  for (const add of await loadCommands(firstWord)) add(program, parts);
   return program;
+}
+
+function loadCommands(firstWord: string): Promise<AddCommands[]> {
+  const named = COMMANDS.filter(([names]) => names.includes(firstWord));
+  return Promise.all((named.length > 0 ? named : COMMANDS).map(([, load]) => load()));
 }
 
 /** If an option is wider, as in `start`, descriptions go below the options instead of into a narrow column. */

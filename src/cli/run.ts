@@ -18,13 +18,16 @@ export interface RunParts extends Omit<ProgramParts, 'terminal' | 'finish'> {
 export async function runCommandLine(parts: RunParts, words: readonly string[]): Promise<number> {
   const terminal = parts.terminal ?? processTerminal();
   let exitCode = 0;
-  const program = createProgram({
-    ...parts,
-    terminal,
-    finish: (code) => {
-      exitCode = code;
+  const program = await createProgram(
+    {
+      ...parts,
+      terminal,
+      finish: (code) => {
+        exitCode = code;
+      },
     },
-  });
+    words[2],
+  );
   try {
     await program.parseAsync(words);
     await new LineWriter(terminal.stdout, terminal.outputFailed).flush();

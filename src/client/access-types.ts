@@ -1,13 +1,20 @@
-import type { Account, Rights } from '../core/access/account.js';
+import type { Account, PeopleEntry, Rights } from '../core/access/account.js';
 import type { CallOptions } from './types.js';
 
-export type { Account, Rights } from '../core/access/account.js';
+export type { Account, ListedPeople, PeopleEntry, Rights } from '../core/access/account.js';
 
 export interface GrantOptions extends CallOptions {
   /** How long the token of a new account is valid. Default: for ever. */
   validMs?: number | undefined;
   /** Client certificates with this common name authenticate as the account. A new account then gets no token. */
   commonName?: string | undefined;
+  /** These people may sign in to the console as the account. A new account then gets no token. */
+  people?: readonly PeopleEntry[] | undefined;
+}
+
+export interface RevokeOptions extends CallOptions {
+  /** Takes these entries off the account, and ends their sessions. The account stays, even if `rights` is omitted. */
+  people?: readonly PeopleEntry[] | undefined;
 }
 
 export interface RotateOptions extends CallOptions {
@@ -35,7 +42,7 @@ export interface AccessControl {
   /**
    * Revokes these rights, or deletes the account if `rights` is omitted. @throws INVALID_ARGUMENT for the last operator
    */
-  revoke(name: string, rights?: Partial<Omit<Rights, 'masked'>>, options?: CallOptions): Promise<void>;
+  revoke(name: string, rights?: Partial<Omit<Rights, 'masked'>>, options?: RevokeOptions): Promise<void>;
   /** Deletes all accounts, which turns access control off. */
   turnOff(options?: CallOptions): Promise<void>;
 }

@@ -20,16 +20,17 @@ export function aggregateOf<Defined extends Aggregate>(model: Model<Defined>, ty
 
 export function aggregateClient<Defined extends Aggregate>(
   client: Client,
-  { type: aggregate }: Defined,
+  defined: Defined,
 ): AggregateClient<Defined> {
+  const aggregate = defined.type;
   return {
     append: (customerId, events, options) =>
-      client.append(customerId, events as NewEvent | readonly NewEvent[], { ...options, aggregate }),
+      client.append(customerId, withVersions(defined, events), { ...options, aggregate }),
     get: (customerId, options) => client.get(customerId, { ...options, aggregate }),
     update: (customerId, decide, options) =>
       client.update<StateOf<Defined>>(
         customerId,
-        async (state, found) => (await decide(state, found)) as NewEvent | readonly NewEvent[] | undefined,
+        async (state, found) => withVersions(defined, await decide(state, found)),
         { ...options, aggregate },
       ),
     read: (customerId, options) => client.read(customerId, { ...options, aggregate }) as EventReading<never>,
@@ -38,4 +39,16 @@ export function aggregateClient<Defined extends Aggregate>(
       return client.consume(name, { ...options, aggregates: [aggregate] }, handler as EventHandler);
     },
   };
+}
+
+/**
+ * Typed data has the newest shape, so it names its version where the node would assume an older one. Anything else
+ * stays as it is, for the call to check.
+ */
+function withVersions({ defaultVersions, eventVersions }: Aggregate, events: unknown): NewEvent | NewEvent[] {
+  const versioned = (event: NewEvent) =>
+    defaultVersions?.has(event?.type) && event.version === undefined
+      ? { ...event, version: eventVersions.get(event.type) }
+      : event;
+  return Array.isArray(events) ? events.map(versioned) : versioned(events as NewEvent);
 }

@@ -78,7 +78,7 @@ export interface NearCacheStatistics {
 export interface NewEvent {
   type: string;
   data: unknown;
-  /** Schema version; default: the newest the node knows. */
+  /** Schema version; default: the event's `defaultVersion` in the node's model, or else the newest. */
   version?: number | undefined;
   metadata?: Record<string, unknown> | undefined;
   /**

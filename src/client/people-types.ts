@@ -1,8 +1,17 @@
 /** Identifiers, links and persons in the client. docs/guides/people.md introduces them. */
-import type { CustomerKind, Refusal, RefusalReason, RemovePersonResult } from '../core/people.js';
-import type { CallOptions, Explanation, RecordedEvent } from './call-types.js';
 
-export type { CustomerKind, Refusal, RefusalReason, RemovePersonResult };
+import type { AccessReport } from '../core/access-report.js';
+import type {
+  CustomerKind,
+  Refusal,
+  RefusalReason,
+  RemovePersonResult,
+  ReviewReason,
+} from '../core/people.js';
+import type { CallOptions, Explanation, RecordedEvent } from './call-types.js';
+import type { Order } from './order-types.js';
+
+export type { AccessReport, CustomerKind, Refusal, RefusalReason, RemovePersonResult };
 
 /** Identifiers by their kind. Absent, null and empty ones are ignored. */
 export interface Identifiers {
@@ -67,6 +76,35 @@ export interface PersonOptions extends CallOptions {
   aggregate?: string;
 }
 
+export interface PersonLookupOptions extends PersonOptions {
+  /** Further parts to read in the same request. If one of them fails or is not allowed, the call fails. */
+  include?: PersonIncludes;
+}
+
+export interface PersonIncludes {
+  aggregates?: readonly string[];
+  segments?: boolean;
+  /** How many of the latest orders to list, at most 1,000. 0 gives only their count and net sales. */
+  orders?: number;
+}
+
+export interface PersonAggregate {
+  /** Undefined if there are no events, or the aggregate is not merged. */
+  state: unknown;
+  /** If the aggregate is not merged: the customers that have a state. */
+  customers: { customerId: string; state: unknown }[];
+}
+
+export interface PersonOrders {
+  /** Newest first. */
+  latest: Order[];
+  /** It covers all orders, as `netSales` does. */
+  count: number;
+  netSales: readonly { currency: string; amountMinor: number }[];
+  /** Retention has dropped events, so orders or parts of their sums may be missing. */
+  isPartial: boolean;
+}
+
 export interface Person<State = unknown> {
   /** The id of its oldest known customer. It changes when an older one is linked. */
   id: string;
@@ -77,6 +115,10 @@ export interface Person<State = unknown> {
   links: PersonLink[];
   /** Guards that concurrent links have passed. Normally empty. */
   conflicts: readonly string[];
+  /** By name. This field and the next two are present only if `include` names them. */
+  aggregates?: Record<string, PersonAggregate>;
+  segments?: readonly string[];
+  orders?: PersonOrders;
 }
 
 export interface PersonCustomer<State = unknown> {
@@ -105,7 +147,9 @@ export interface PersonReadOptions extends PersonOptions {
   asStored?: boolean;
 }
 
-export interface ListedRefusal extends Refusal {
+export interface ListedRefusal extends Omit<Refusal, 'reason'> {
+  /** With `aliased-accounts`, a tracked alias has linked `customerId` and `holderId`. */
+  reason: ReviewReason;
   /** The customer that gave the identifier. Absent for an entry of the block list. */
   customerId?: string;
   /** The customer that has the identifier, or that the device is linked to. */
@@ -133,7 +177,7 @@ export interface PeopleCalls {
   /** Looks a person up by any of its customer ids, or by one identifier: `person({ email })`. Undefined: nobody. */
   person<State = unknown>(
     who: string | Identifiers,
-    options?: PersonOptions,
+    options?: PersonLookupOptions,
   ): Promise<Person<State> | undefined>;
   /** A person's events and explanations, and its removal. */
   readonly persons: Persons;
@@ -150,6 +194,11 @@ export interface Persons {
     path: string | readonly (string | number)[],
     options?: PersonOptions,
   ): Promise<Omit<Explanation<Value>, 'revision'>>;
+  /**
+   * Returns what is stored about a person, as one HTML file for that person to read. Undefined: nobody.
+   * @throws REQUEST_TOO_LARGE if the person has too much data for one file; `histories` has no limit
+   */
+  accessReport(customerId: string, options?: CallOptions): Promise<AccessReport | undefined>;
   /**
    * Removes all customers and identifiers of a person permanently, and keeps its older data out from now on. After a
    * failure, look the person up again and remove what is left.

@@ -1,10 +1,12 @@
 /** Reports and orders in the client. docs/guides/report-orders.md introduces them. Amounts are in the minor unit. */
-import type { ListedOrder, ReportResult, ReportWarning } from '../core/reports.js';
-import type { OrderItem } from '../core/shop/customer-events.js';
+import type { ReportResult, ReportWarning } from '../core/reports.js';
+import type { Address, OrderItem } from '../core/shop/customer-events.js';
+import type { TraitChanges } from '../core/shop/profile/traits.js';
 import type { CallOptions } from './call-types.js';
+import type { Order } from './order-types.js';
 import type { Identifiers } from './people-types.js';
 
-export type { OrderItem, ReportResult, ReportWarning };
+export type { Order, OrderItem, ReportResult, ReportWarning };
 
 /** Null counts as absent. */
 type Optional<Value> = Value | null | undefined;
@@ -48,27 +50,60 @@ export interface ReportedRefund {
   orderId?: Optional<string>;
 }
 
-/** What one source knows about one order, payment or refund. It needs `customerId`, `email` or both, as `identify` does. */
-export type Report = {
+/** An absent field keeps its value. */
+export interface ReportedProfile {
+  name?: Optional<string>;
+  email?: Optional<string>;
+  /** Null deletes it. */
+  phone?: string | null | undefined;
+  /** Null deletes it. */
+  address?: Address | null | undefined;
+  registeredAt?: Optional<Date | string>;
+  /** Null deletes a trait. */
+  traits?: Optional<TraitChanges>;
+  /** By purpose. `at` is when the customer decided, and `source` the form or text that was agreed to. */
+  consents?: Optional<
+    Record<string, boolean | { given: boolean; at?: Optional<Date | string>; source?: Optional<string> }>
+  >;
+}
+
+/** It needs `customerId`, `email` or both, as `identify` does. */
+interface ReportOrigin {
   /** The system that reports, in lower case, such as `shopify`. */
   source: string;
   /** Different shops never share an order. It is the `--source` of an import. */
   shop?: Optional<string>;
   customerId?: Optional<string>;
   email?: Optional<string>;
+}
+
+export type SaleReport = ReportOrigin & {
   /** When the source last changed this record. The latest report of a source counts. */
   asOf: Date | string;
 } & ({ order: ReportedOrder } | { payment: ReportedPayment } | { refund: ReportedRefund });
 
-/** An order in one currency. */
-export interface Order extends Omit<ListedOrder, 'placedAtMs' | 'cancelledAtMs'> {
-  readonly placedAt?: Date;
-  readonly cancelledAt?: Date;
+export interface ProfileReport extends ReportOrigin {
+  /** When the source last changed this record. Without it, the report overrides what is stored. */
+  asOf?: Optional<Date | string>;
+  profile: ReportedProfile;
 }
+
+/** For `ringfold import`, which has found the customer and checked for its suppression. */
+export interface ImportedProfileReport extends ProfileReport {
+  customerId: string;
+  import: {
+    metadata: Readonly<Record<string, unknown>>;
+    notRemovedAfter?: number | undefined;
+    isDryRun?: boolean | undefined;
+  };
+}
+
+/** What one source knows about one order, payment, refund or profile. */
+export type Report = SaleReport | ProfileReport;
 
 export interface ReportCalls {
   /**
-   * Appends what the store lacks of an order, a payment or a refund. Reports can be repeated, and can arrive in any order.
+   * Appends what the store lacks of an order, a payment, a refund or a profile. Reports can be repeated, and can arrive in any order.
    * @throws INVALID_ARGUMENT for a wrong field, or if retention has dropped events of the person
    * @throws UNKNOWN_EVENT if the model or the feature level lacks an event that the report needs
    */

@@ -5,6 +5,7 @@ import type { Aggregate } from '../core/model/aggregate.js';
 import type { Key } from '../core/model/derived.js';
 import type { Model } from '../core/model/model.js';
 import { checkCustomerId } from '../core/names.js';
+import type { ReadableModelRequest } from '../core/readable-model.js';
 import { aggregateClient, aggregateOf } from './aggregate-client.js';
 import type { AggregateClient } from './aggregate-types.js';
 import { appendMany } from './calls/append-many.js';
@@ -41,7 +42,7 @@ import type {
   Linked,
   LinkOptions,
   Person,
-  PersonOptions,
+  PersonLookupOptions,
   Persons,
   Unlinked,
 } from './people-types.js';
@@ -270,7 +271,7 @@ export class RingfoldClient implements Client {
 
   person<State = unknown>(
     who: string | Identifiers,
-    options?: PersonOptions,
+    options?: PersonLookupOptions,
   ): Promise<Person<State> | undefined> {
     return this.people.person(who, options);
   }
@@ -383,8 +384,12 @@ export class RingfoldClient implements Client {
     return askFeatureLevel(this.nodes, this.boundsOf(options, CALL_OPTIONS));
   }
 
-  async readableModel(options: CallOptions = {}): Promise<ReadableModel> {
-    return askReadableModel(this.nodes, this.boundsOf(options, CALL_OPTIONS));
+  async readableModel(options: CallOptions & ReadableModelRequest = {}): Promise<ReadableModel> {
+    const bounds = this.boundsOf(options, [...CALL_OPTIONS, 'withOutline', 'withNames']);
+    return askReadableModel(this.nodes, bounds, {
+      withOutline: options.withOutline === true,
+      withNames: options.withNames === true,
+    });
   }
 
   async close(): Promise<void> {

@@ -1,4 +1,5 @@
 import type { Condition, Reason as FoundReason, SegmentPreview, SegmentStatus } from '../core/segments.js';
+import type { Traits } from '../core/shop/profile/traits.js';
 import type { CallOptions } from './call-types.js';
 
 export type {
@@ -24,16 +25,18 @@ export interface Segment {
   count: number;
   /** The count and the list of members have every change up to this time. */
   asOf: Date;
-  /** Why the segment has failed, or which persons could not be evaluated. */
+  /** Why the segment has failed or may be wrong, or which persons could not be evaluated. */
   problem?: string;
 }
 
 export interface SegmentMember {
   personId: string;
   customerIds: readonly string[];
-  /** From the profile. A masked account gets neither. */
+  /** From the profile. A masked account gets none of these three. */
   name?: string;
+  /** If the segment rests on a consent, this is the address of the customer who gave it. */
   email?: string;
+  traits?: Traits;
 }
 
 /** One condition, and what it has found. */
@@ -71,6 +74,12 @@ export interface SegmentControl {
    * @param options `deadlineMs` applies to each page, and not to that wait
    */
   members(name: string, options?: CallOptions): AsyncIterable<SegmentMember>;
+  /** The customer's person as `members` would list it now, with its phone number. Undefined if it is not a member. */
+  member(
+    name: string,
+    customerId: string,
+    options?: CallOptions,
+  ): Promise<(SegmentMember & { phone?: string }) | undefined>;
   /** Each condition with its value and events. Undefined if the customer's person has no events. */
   why(name: string, customerId: string, options?: CallOptions): Promise<SegmentExplanation | undefined>;
   /** Counts an unsaved condition on a sample of the customers. */

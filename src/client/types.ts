@@ -6,7 +6,7 @@ import type { CustomerHistory, RestoreResult } from '../core/customer-store.js';
 import type { ErrorCode } from '../core/errors.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { Model } from '../core/model/model.js';
-import type { ReadableModel } from '../core/readable-model.js';
+import type { ReadableModel, ReadableModelRequest } from '../core/readable-model.js';
 import type { AggregateClient } from './aggregate-types.js';
 import type {
   AppendItem,
@@ -151,7 +151,7 @@ export interface Client extends CustomerQueries, PeopleCalls, ReportCalls, Segme
   /** The cluster's feature level, which `ringfold upgrade` raises. 0 if the node is too old to report it. */
   featureLevel(options?: CallOptions): Promise<number>;
   /** The caller's account and the aggregates that it may read. A program that keeps a copy checks it with this. */
-  readableModel(options?: CallOptions): Promise<ReadableModel>;
+  readableModel(options?: CallOptions & ReadableModelRequest): Promise<ReadableModel>;
   subscribe(
     options: SubscribeWithRedactionsOptions,
   ): Subscription<SubscriptionItem | RemovalItem | RedactionItem>;

@@ -1,13 +1,29 @@
-import type { MessageWarning, RejectedMessage, WriteKey } from '../core/write-keys.js';
+import type {
+  DeletionRequest,
+  MessageWarning,
+  RejectedMessage,
+  WebhookSettings,
+  WriteKey,
+} from '../core/write-keys.js';
 import type { CallOptions } from './types.js';
 
-export type { MessageWarning, RejectedMessage, RejectionReason, WriteKey } from '../core/write-keys.js';
+export type {
+  DeletionRequest,
+  Deliveries,
+  MessageWarning,
+  RejectedMessage,
+  RejectionReason,
+  WebhookSettings,
+  WriteKey,
+} from '../core/write-keys.js';
 
 export interface CreateWriteKeyOptions extends CallOptions {
   /** Creates a public key for web pages and apps, which can only add activity. Default: false. */
   isBrowser?: boolean | undefined;
   /** Messages per second that each node accepts. Default: 1,000 for a browser, and 50,000 for a server. */
   rate?: number | undefined;
+  /** Creates a key for a vendor's webhooks, which has no text (docs/reference/webhooks.md). */
+  webhook?: WebhookSettings | undefined;
 }
 
 /** The keys of the tracking port (docs/reference/tracking.md). With access control, every method needs `operate`. */
@@ -22,4 +38,6 @@ export interface WriteKeyControl {
   rejected(name: string, options?: CallOptions): Promise<readonly RejectedMessage[]>;
   /** Returns the latest warnings about the key's messages that the connected node has accepted, newest first. */
   warnings(name: string, options?: CallOptions): Promise<readonly MessageWarning[]>;
+  /** Returns the persons that vendors have asked to delete and that still exist, oldest request first. */
+  deletions(options?: CallOptions): Promise<readonly DeletionRequest[]>;
 }

@@ -41,6 +41,7 @@ export function encodeAppendEntry(entry: AppendEntry): Uint8Array {
   if (entry.actor) writer.lengthField(4).string(entry.actor);
   if (entry.notRemovedAfter !== undefined) writer.varintField(7).uint64(entry.notRemovedAfter);
   const form = formOf(entry);
+  if (entry.isImported && form === FORMS.write) writer.varintField(8).bool(true);
   writer.lengthField(form).fork();
   if (form === FORMS.write || form === FORMS.restoredWrite) writeWithValues(writer, entry);
   else writeAppend(writer, entry);
@@ -121,6 +122,7 @@ export function decodeAppendEntry(bytes: Uint8Array): AppendEntry | undefined {
     else if (field === 3) entry.stampedAtMs = reader.int64();
     else if (field === 4) entry.actor = reader.name();
     else if (field === 7) entry.notRemovedAfter = reader.uint64();
+    else if (field === 8) entry.isImported = reader.bool();
     else if (readForm(reader, field, entry)) form = field;
     else reader.skipField();
   }

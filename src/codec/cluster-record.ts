@@ -1,5 +1,6 @@
 /** The cluster's record and the commands that change it ↔ bytes: proto/ringfold/internal/cluster.proto. */
 
+import type { SignedOutSession } from '../core/access/session-record.js';
 import type { ClusterCommand, MemberProfile } from '../core/cluster/commands.js';
 import type {
   ClusterRecord,
@@ -36,6 +37,8 @@ export function encodeClusterRecord(record: ClusterRecord): Uint8Array {
     lastBackup: record.lastBackup,
     origins: record.origins?.map(originToMessage),
     restore: record.restore,
+    sessionKey: record.sessions?.key,
+    signedOut: record.sessions?.signedOut.slice(),
     members: record.members.map((member) => ({
       profile: profileToMessage(member),
       status: NUMBER_OF_STATUS[member.status],
@@ -66,6 +69,9 @@ export function decodeClusterRecord(bytes: Uint8Array): ClusterRecord {
     moves: message.moves.map(moveFromMessage),
     members: message.members.map(memberFromMessage),
     accounts: accountsFromWire(message),
+    ...(message.sessionKey !== '' && {
+      sessions: { key: message.sessionKey, signedOut: message.signedOut.map(signedOutFromMessage) },
+    }),
     ...(message.lastBackup && { lastBackup: recordedBackupFromWire(message.lastBackup) }),
     ...(message.origins.length > 0 && { origins: message.origins.map(originFromMessage) }),
     ...(message.restore != null && { restore: finishedRestoreFromMessage(message.restore) }),
@@ -121,6 +127,10 @@ function commandToMessage(command: ClusterCommand): ringfold.internal.IClusterCo
     }
     case 'change_access':
       return { changeAccess: { ...command, change: accessChangeToWire(command.change) } };
+    case 'set_session_key':
+      return { setSessionKey: command.key };
+    case 'sign_out':
+      return { signOut: { session: command, atMs: command.atMs } };
     case 'record_backup':
       return { recordBackup: command.backup };
     case 'move_replica': {
@@ -170,6 +180,12 @@ function commandFromMessage(message: ringfold.internal.ClusterCommand): ClusterC
         origins: (origins ?? []).map(originFromMessage),
       };
     }
+    case 'setSessionKey':
+      return { kind: 'set_session_key', key: message.setSessionKey ?? '' };
+    case 'signOut': {
+      const { session, atMs } = message.signOut ?? {};
+      return { kind: 'sign_out', ...signedOutFromMessage(session ?? {}), atMs: atMs ?? 0 };
+    }
     case 'recordBackup':
       return { kind: 'record_backup', backup: recordedBackupFromWire(message.recordBackup) };
     case 'changeAccess': {
@@ -184,6 +200,10 @@ function commandFromMessage(message: ringfold.internal.ClusterCommand): ClusterC
     default:
       return undefined;
   }
+}
+
+function signedOutFromMessage({ id, expiresAtMs }: ringfold.internal.ISignedOutSession): SignedOutSession {
+  return { id: id ?? '', expiresAtMs: expiresAtMs ?? 0 };
 }
 
 function moveFromMessage({ partition, fromNodeId, toNodeId }: ringfold.internal.IReplicaMove): ReplicaMove {

@@ -19,7 +19,26 @@ export function conflictsOf(config: Config): Conflict[] {
     ...ports(config),
     ...unlocking(config),
     ...engine(config),
+    ...rollout(config),
+    ...signIn(config),
   ];
+}
+
+function signIn(config: Config): Conflict[] {
+  const needed = ['oidcIssuer', 'oidcClientId', 'consoleUrl'] as const;
+  const given = [...needed, 'oidcClientSecret' as const].find((name) => config[name].length > 0);
+  const missing = needed.filter((name) => config[name].length === 0);
+  if (given === undefined || missing.length === 0) return [];
+  const message = `${flagOf(given)} also needs ${missing.map(flagOf).join(' and ')}. See docs/guides/sign-in.md`;
+  return [{ option: given, message }];
+}
+
+/** A file that was edited in place is no longer the previous model. */
+function rollout({ model, previousModel }: Config): Conflict[] {
+  if (model.length === 0 || model.join() !== previousModel.join()) return [];
+  const message =
+    '--previous-model names the same files as --model. Give it a copy of the model that the nodes ran so far';
+  return [{ option: 'previousModel', message }];
 }
 
 /** Options of the embedded engine that somebody who sets them relies on. The others are ignored. */

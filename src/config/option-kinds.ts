@@ -1,6 +1,6 @@
 import { type ZodType, z } from 'zod';
 import { parseDurationMs } from '../lib/duration.js';
-import { advertisableHost, canonicalAddress, HOST_PORT_RANGE } from '../lib/host-port.js';
+import { advertisableHost, canonicalAddress, HOST_PORT_RANGE, isLoopback } from '../lib/host-port.js';
 import { parseSizeBytes } from '../lib/size.js';
 
 /** How an option is parsed and described. */
@@ -87,6 +87,33 @@ export function originList(meaning: string) {
     kind: 'list',
     placeholder: 'origin',
     range: 'a list of origins, like https://shop.example',
+    default: '',
+    meaning,
+  });
+}
+
+/** Secrets are sent to it, so plain HTTP must stay on this machine. */
+const secureUrl = z.string().refine((given) => {
+  if (!URL.canParse(given) || /[?#@]/.test(given)) return false;
+  const { protocol, hostname } = new URL(given);
+  return protocol === 'https:' || (protocol === 'http:' && isLoopback(hostname.replace(/^\[|\]$/g, '')));
+});
+
+export function optionalSecureUrl(meaning: string) {
+  return option(z.literal('').or(secureUrl), {
+    placeholder: 'URL',
+    range: 'an https URL without a query (http only on loopback)',
+    default: '',
+    meaning,
+  });
+}
+
+/** Each gets a final slash, as in a browser's address bar. */
+export function secureDirectoryUrlList(meaning: string) {
+  return option(listOf(secureUrl.transform((given) => new URL(given).href.replace(/\/?$/, '/'))), {
+    kind: 'list',
+    placeholder: 'URL',
+    range: 'a list of https URLs without a query (http only on loopback)',
     default: '',
     meaning,
   });

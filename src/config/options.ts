@@ -13,8 +13,10 @@ import {
   oddInteger,
   optionalAddress,
   optionalHost,
+  optionalSecureUrl,
   optionalText,
   originList,
+  secureDirectoryUrlList,
   size,
   sizeOrNone,
   sqlName,
@@ -66,7 +68,11 @@ export const OPTIONS = {
   ),
   trackingListen: addressOrOff(
     'off',
-    "Address of the tracking API, which takes events from Segment's libraries.",
+    "Address of the tracking API, which takes events from Segment's libraries and webhooks from shops.",
+  ),
+  webhookSecrets: optionalText(
+    'path',
+    "Directory with the vendors' signing secrets: one file for each webhook key, named like the key. Changes need no restart. Secrets can also be in RINGFOLD_WEBHOOK_SECRET_NAME.",
   ),
   httpHost: hostNameList(
     'Host names that HTTP clients use for this node. Needed only if both access control and TLS are off.',
@@ -111,6 +117,17 @@ export const OPTIONS = {
     'Accept calls without a token on the control port, so that you can replace a lost token. The port must be on loopback.',
   ),
   readLog: optionalText('path', 'Audit file with one line of JSON per read: who read what, and when.'),
+  oidcIssuer: optionalSecureUrl(
+    'Issuer of the OpenID Connect provider at which people sign in to the console.',
+  ),
+  oidcClientId: optionalText('text', "Ringfold's client id at that provider."),
+  oidcClientSecret: optionalText(
+    'secret',
+    'Secret of that client, unless it is a public one. Prefer the environment variable, because other users can see flags.',
+  ),
+  consoleUrl: secureDirectoryUrlList(
+    'Addresses at which people open the console. Register each as a redirect URI at the provider.',
+  ),
   heartbeatMs: duration('10ms', '10s', '150ms', 'Interval at which leaders contact their followers.'),
   electionTimeoutMs: duration(
     '50ms',
@@ -148,6 +165,10 @@ export const OPTIONS = {
   model: list(
     'file',
     'TypeScript or JavaScript files with your model. An aggregate replaces a built-in one of the same type.',
+  ),
+  previousModel: list(
+    'file',
+    'For the first step of a rollout: the files of the model that --model replaces, or `built-in` if there were none. The node stores only what that model can read.',
   ),
   partitions: integer(
     1,
@@ -214,6 +235,12 @@ export const OPTIONS = {
     '1h',
     '1s',
     'Longest time between updates of indexes and projections. A shorter time causes more writes. Queries are always up to date.',
+  ),
+  slowMs: duration(
+    '1ms',
+    '1d',
+    '1s',
+    'Requests that take longer are logged at the level info, with the time of each phase.',
   ),
   logLevel: choice(['debug', 'info', 'warn', 'error', 'silent'], 'info', 'Lowest severity that is logged.'),
   logFormat: choice(

@@ -113,6 +113,31 @@ export interface NodeView {
   readonly consumers?: readonly ConsumerProgress[];
   /** Absent unless the node keeps its data in PostgreSQL. */
   readonly database?: DatabaseStatus;
+  /** Absent if the node is too old to report it. */
+  readonly modelStatus?: ModelStatus;
+}
+
+export interface ModelStatus {
+  /** The same on nodes whose model files have the same versions, masks, rules, views and stages. */
+  readonly fingerprint: string;
+  /** The node runs with `--previous-model`. */
+  readonly hasPrevious: boolean;
+  /** What the model loses by replacing the built-in customer, in short phrases. */
+  readonly losses: readonly string[];
+  readonly unreadable: readonly UnreadableData[];
+  /** Segments whose conditions do not fit the model. */
+  readonly failedSegments: readonly { readonly name: string; readonly reason: string }[];
+}
+
+/** Stored data that a recent lookup through this node has met, and that its model or the owner's could not read. */
+export interface UnreadableData {
+  readonly aggregate: string;
+  /** Empty for the state of a truncated stream. */
+  readonly event: string;
+  /** The version of the event or state. */
+  readonly version: number;
+  /** Lookups that no other node answered either. */
+  readonly failedLookups: number;
 }
 
 /** A PostgreSQL database, as one node sees it. */

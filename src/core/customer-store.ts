@@ -1,3 +1,5 @@
+import type { CancelSignal } from '../lib/cancellation.js';
+import type { RequestTrace } from '../lib/request-trace.js';
 import type { Redaction } from './redaction.js';
 import type { RemovalGuarded } from './stream/removal-guard.js';
 /**
@@ -67,12 +69,16 @@ export interface CallContext {
   signal?: AbortSignal;
   /** Like `signal.aborted`, for code that only polls: creating a signal costs more than many calls do. */
   isCancelled?: boolean;
+  /** Like `signal`, for code that only listens. It is present if `signal` is created on demand. */
+  cancellation?: CancelSignal;
   /**
    * The caller does its own routing, so a request for another owner fails with NOT_OWNER instead of being forwarded.
    */
   isForOwner?: boolean;
   /** Absent: the caller has room for any answer. */
   room?: AnswerRoom;
+  /** Collects times for the log of slow requests. It may be created on demand, so a cached lookup does not read it. */
+  trace?: RequestTrace;
 }
 
 /**
@@ -127,7 +133,7 @@ export interface WriteRequest extends RemovalGuarded {
   streams: readonly StreamEvents[];
   /** Each name at most once. */
   values: readonly ValueChange[];
-  /** Set only when the write stands for an AppendRequest, which has one stream and no values. */
+  /** As in AppendRequest. With several streams or with values, it counts from feature level 8 on. */
   isImported?: boolean;
 }
 
@@ -183,9 +189,25 @@ export interface GetValuesResult {
 
 export type Consistency = 'linearizable' | 'session' | 'eventual';
 
-export interface GetRequest {
-  customerId: string;
+/** A request whose answer a model folds. The flags matter while nodes have different models, and no codec carries them. */
+export interface FoldedRequest {
   aggregateType: string;
+  /** The answer must have the state version of this node's model. Below feature level 8 it may have the owner's. */
+  needsOwnModel?: boolean;
+  /** This node will mask the answer. If it comes from another model, that model's node masks it instead. */
+  isMasked?: boolean;
+}
+
+export interface FoldedAnswer {
+  /** The node that has folded the answer has also masked it. */
+  isMasked?: boolean;
+}
+
+/** First the answer to a lookup before the stream's first stored event, then the events as they are stored. */
+export type StoredStreamPart = GetResult | ReadBatch;
+
+export interface GetRequest extends FoldedRequest {
+  customerId: string;
   asOf?: { kind: 'revision'; revision: number } | { kind: 'time'; timeMs: number };
   /** `sessionToken` comes from the answer that held the state. It is empty if the caller did not keep it. */
   notModifiedSince?: { revision: number; stateVersion: number; sessionToken?: string };
@@ -310,9 +332,8 @@ export interface RemoveResult {
   sessionToken: string;
 }
 
-export interface ExplainRequest {
+export interface ExplainRequest extends FoldedRequest {
   customerId: string;
-  aggregateType: string;
   /** Field names and indexes, the outermost first. Empty for the whole state. */
   path: readonly string[];
   /** Undefined: now. */

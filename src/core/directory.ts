@@ -1,5 +1,6 @@
 /** The list of persons and the search, in domain types. */
 import type { Key } from './model/derived.js';
+import type { Traits } from './shop/profile/traits.js';
 
 export const PERSON_SORTS = ['id', 'paid', 'ordered', 'orders', 'last-order', 'net-sales'] as const;
 export type PersonSort = (typeof PERSON_SORTS)[number];
@@ -39,6 +40,7 @@ export interface ListedPerson {
   readonly name?: string;
   readonly email?: string;
   readonly phone?: string;
+  readonly traits?: Traits;
   /** Only a device or browser is known. */
   readonly anonymous?: boolean;
   /** The state cannot be computed. */

@@ -23,6 +23,8 @@ export const ERROR_CODES = {
   CUSTOMER_REMOVED: false,
   FOLD_FAILED: false,
   MODEL_OUTDATED: false,
+  RULE_REFUSED: false,
+  RULE_FAILED: false,
   STAGE_FAILED: false,
   // Temporary failures.
   STAGE_UNAVAILABLE: true,

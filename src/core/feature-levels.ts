@@ -55,10 +55,38 @@ export const FEATURE_LEVELS = {
   sharedRepositories: 8,
   /** The removal of a person is recorded until it is finished, so that each of the person's names leads to the rest. */
   removalRecords: 8,
+  /** A link that only a browser has claimed is marked. Older software would neither confirm it nor let it yield. */
+  unconfirmedLinks: 8,
+  /** A segment's definition records its paths in `initial`, and one node evaluates all customers of a person. */
+  segmentModels: 8,
+  /** Nodes fold each other's streams while their models differ. */
+  standIns: 8,
+  /** A node can list one person of a segment. Older software would answer with the first page. */
+  memberLookups: 8,
+  /** Owners compute the figures for the list of persons. */
+  personScans: 8,
+  /** Accounts can have rights for single event types, for links, for segments and for writing values. */
+  narrowRights: 8,
+  /** Replicas keep a journal of changed customers. Older software would never clear its rows. */
+  journal: 8,
+  /** Every owner knows all fields of a write, so the node that forwards it need not check it. */
+  directWrites: 8,
+  /** An owner returns the states that consumers keep for one customer. */
+  consumerStates: 8,
+  /** A node forwards several lookups in one call. */
+  lookupRuns: 8,
   /** Placement spreads votes over zones even if that loads nodes unevenly. */
   zonesBeforeBalance: 8,
   /** The built-in customer can keep reports, void orders and correct cancellations, and has the index `payment`. */
   ledger: 8,
+  /** The built-in customer has traits, and the reserved aggregate `$profile` keeps the times of statements. */
+  profiles: 8,
+  /** Conditions compare numbers, times, addresses and tags by meaning, and know times relative to now. */
+  meanings: 8,
+  /** Accounts list people, and the record has the key of the console's sessions. */
+  signIn: 8,
+  /** A write key can take a vendor's webhooks, and the vendors' requests to delete customers are listed. */
+  webhooks: 8,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

@@ -1,6 +1,13 @@
 /** Identifiers, links and persons in domain types. docs/reference/people.md has the rules. */
-import type { CallContext, ExplainRequest, Explanation, ReadBatch, ReadRequest } from './customer-store.js';
-import type { REFUSAL_REASONS } from './refusal-reasons.js';
+import type {
+  CallContext,
+  ExplainRequest,
+  Explanation,
+  FoldedRequest,
+  ReadBatch,
+  ReadRequest,
+} from './customer-store.js';
+import type { REFUSAL_REASONS, REVIEW_REASONS } from './refusal-reasons.js';
 
 /** `email`, `phone`, `anonymous`, or a kind of the user's own. */
 export interface Identifier {
@@ -23,6 +30,10 @@ export interface IdentifyRequest {
   readonly isDryRun?: boolean;
   /** The links that it makes are marked as imported, so the changes of segments that they cause are backfills. */
   readonly isImported?: boolean;
+  /** Anybody may have sent the ids, so the link of the device is unconfirmed. Only the node itself sets it. */
+  readonly isFromBrowser?: boolean;
+  /** The address comes from a tracked message's context, so the guest has not logged in. Only the node itself sets it. */
+  readonly isFromContext?: boolean;
 }
 
 export interface IdentifyResult {
@@ -46,8 +57,11 @@ export interface Refusal extends Identifier {
   readonly reason: RefusalReason;
 }
 
-/** A refusal that still stands, or an entry of the block list. */
-export interface ListedRefusal extends Refusal {
+export type ReviewReason = (typeof REVIEW_REASONS)[number];
+
+/** A refusal that still stands, an alias between two accounts, or an entry of the block list. */
+export interface ListedRefusal extends Identifier {
+  readonly reason: ReviewReason;
   /** The customer that gave the identifier. Empty for an entry of the block list. */
   readonly customerId: string;
   /** The customer that the identifier belongs to. Empty if there is none. */
@@ -75,7 +89,7 @@ export interface LinkResult {
   readonly remainingPath: readonly string[];
 }
 
-export interface PersonRequest {
+export interface PersonRequest extends FoldedRequest {
   /** A customer id, or an identifier. */
   readonly who: string | Identifier;
   readonly aggregateType: string;

@@ -2,6 +2,7 @@ import type { Caller } from './access/caller.js';
 import type { Aggregate, Retain } from './model/aggregate.js';
 import { fingerprintOf } from './model/fingerprint.js';
 import type { Model } from './model/model.js';
+import type { RunningModel } from './model/model-outline.js';
 
 /** What a program that keeps a copy of the data must know to tell whether its copy is still valid. */
 export interface ReadableModel {
@@ -11,6 +12,35 @@ export interface ReadableModel {
   readonly masked?: true;
   /** The aggregates that the caller may read. */
   readonly aggregates: readonly ReadableAggregate[];
+  /** Only with `withOutline`, and not from a node of an earlier release. */
+  readonly outline?: RunningModel;
+  /** Only with `withNames`, and not from a node of an earlier release. */
+  readonly names?: ModelNames;
+}
+
+export interface ReadableModelRequest {
+  /** Asks for what `ringfold rehearse` compares. This needs the right to read every aggregate without masks. */
+  readonly withOutline?: boolean | undefined;
+  /** Asks for the event types, fields and indexes, as `GET /v1/model` lists them. */
+  readonly withNames?: boolean | undefined;
+}
+
+export interface ModelNames {
+  aggregates: {
+    name: string;
+    builtIn: boolean;
+    addedFields: string[];
+    eventTypes: readonly string[];
+    stateFields: ModelField[];
+    eventFields: Record<string, ModelField[]>;
+  }[];
+  indexes: { name: string; aggregate: string }[];
+  projections: { name: string; aggregate: string }[];
+}
+
+export interface ModelField {
+  path: string;
+  kind: 'text' | 'number' | 'boolean' | 'any';
 }
 
 export interface ReadableAggregate {

@@ -9,3 +9,6 @@ export const REFUSAL_REASONS = [
   'too-many-devices',
   'too-many-identifiers',
 ] as const;
+
+/** The review also lists a link that no guard refuses. */
+export const REVIEW_REASONS = [...REFUSAL_REASONS, 'aliased-accounts'] as const;

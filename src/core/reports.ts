@@ -64,7 +64,7 @@ export interface OrdersPage {
   /** It covers all pages, as `netSales` does. */
   readonly orderCount: number;
   readonly netSales: readonly { readonly currency: string; readonly amountMinor: number }[];
-  /** On the first page: events that do not count, because they are voided or another customer has the same. */
+  /** On the first page: events that do not count, because they were taken back or another customer has the same. */
   readonly copies: readonly { readonly customerId: string; readonly revision: number }[];
   /** Retention has dropped events, so orders or parts of their sums may be missing. */
   readonly isPartial: boolean;

@@ -12,8 +12,14 @@ export const IDENTITY_AGGREGATE = '$identity';
 /** The events of `$identity` that change which customers are one person. */
 export const LINK_EVENTS: readonly string[] = ['linked', 'unlinked', 'link-dropped'];
 
+/** It holds the times at which the fields of a profile were last stated, and is removed with the stream `customer`. */
+export const PROFILE_AGGREGATE = '$profile';
+
 /** Its events are a person's entering and leaving of segments. */
 export const SEGMENTS_AGGREGATE = '$segments';
+
+/** It holds the conditions of all segments. */
+export const SEGMENT_DEFINITIONS_AGGREGATE = '$segment-definitions';
 
 /** Begins the ids of hidden customers, in which Ringfold keeps data of its own. */
 export const HIDDEN_ID_PREFIX = '$ringfold/';

@@ -1,10 +1,16 @@
 /** Segments in domain types. docs/reference/segments.md has the rules. */
 import type { Caller } from './access/caller.js';
 import type { CallContext } from './customer-store.js';
+import type { Traits } from './shop/profile/traits.js';
 
 export type Scalar = string | number | boolean;
 
-/** All given comparisons must hold. */
+/**
+ * All given comparisons must hold. Numbers, times, email addresses, phone numbers and tags are compared by meaning.
+ * A time is a text: `2026-11-27` (the whole day in UTC), `2026-11-27T10:00:00Z`, `now-12h` or `today+30d`.
+ *
+ * @example { gte: 'now', lte: 'now+30d' } // within the next 30 days
+ */
 export interface Comparison {
   readonly eq?: Scalar;
   readonly ne?: Scalar;
@@ -72,7 +78,7 @@ export interface Segment {
   readonly count: number;
   /** The count and the list of members have every change up to this time. */
   readonly asOfMs: number;
-  /** Why the segment has failed, or which persons could not be evaluated. Empty if all is well. */
+  /** Why the segment has failed or may be wrong, or which persons could not be evaluated. Empty if all is well. */
   readonly problem: string;
 }
 
@@ -82,6 +88,9 @@ export interface SegmentMember {
   /** Empty if the profile has none, or the caller may not see it. */
   readonly name: string;
   readonly email: string;
+  /** Present only if the request names a customer. */
+  readonly phone?: string;
+  readonly traits?: Traits;
 }
 
 export const REASON_KINDS = ['all', 'any', 'not', 'state', 'consent', 'did', 'netSales'] as const;
@@ -146,6 +155,8 @@ export interface PersonSegmentsRequest extends Viewed {
 }
 
 export interface MembersRequest extends SegmentName {
+  /** Lists only this customer's person, even while the segment is being built. */
+  readonly customerId?: string;
   readonly limit: number;
   /** Empty for the first page. */
   readonly pageToken: string;
@@ -177,8 +188,16 @@ export interface Segments {
 /** How far some partitions have come with the segments. */
 export interface SegmentProgress {
   readonly parts: readonly PartProgress[];
-  /** For each segment that was asked about: its members, and the persons that could not be evaluated. */
-  readonly counts: readonly { readonly members: number; readonly failed: number }[];
+  /** One for each segment that was asked about. */
+  readonly counts: readonly SegmentCount[];
+}
+
+export interface SegmentCount {
+  readonly members: number;
+  /** The persons that could not be evaluated. */
+  readonly failed: number;
+  /** Why the segment does not fit the model of an owner. Absent or empty if it fits. */
+  readonly failure?: string | undefined;
 }
 
 export interface PartProgress {
@@ -187,7 +206,10 @@ export interface PartProgress {
   readonly end: number;
   /** The segments that were defined up to this revision of the definitions are built. -1: none is. */
   readonly builtRevision: number;
-  /** The build of later segments has passed the range's hashes before this one. */
+  /** The build of later segments has covered as many hashes as the range has before this one. */
   readonly nextHash: number;
+  /** The segments that were defined up to this revision began earlier, and have come to `earlierNextHash`. */
+  readonly earlierRevision?: number;
+  readonly earlierNextHash?: number;
   readonly asOfMs: number;
 }

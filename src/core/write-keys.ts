@@ -11,6 +11,41 @@ export const WRITE_KEYS_STREAM = {
 /** The `source` in the metadata of tracked events. */
 export const TRACKING_SOURCE = 'tracking';
 
+/** A webhook key's name follows this path, on the tracking port. */
+export const WEBHOOKS_PATH = '/v1/webhooks/';
+
+/** Returns the name of the environment variable that holds a key's signing secret. */
+export function secretVariableOf(keyName: string): string {
+  return `RINGFOLD_WEBHOOK_SECRET_${keyName.toUpperCase().replace(/\W/g, '_')}`;
+}
+
+/** Whose webhooks a key takes. docs/reference/webhooks.md has the rules. */
+export interface WebhookSettings {
+  /** `shopify`, `stripe` or `woocommerce`. */
+  readonly vendor: string;
+  /** The same name as in `ringfold import --source`. */
+  readonly shop?: string | undefined;
+  /** The JSON text of a mapping, which turns other topics into events. */
+  readonly mapping?: string | undefined;
+}
+
+/** What one node has received for a webhook key since it started. */
+export interface Deliveries {
+  /** The time of the last delivery with a valid signature, or 0. */
+  readonly lastAtMs: number;
+  /** By result, such as `stored` or `rejected`. A result that has not occurred is absent. */
+  readonly counts: Readonly<Record<string, number>>;
+}
+
+/** A vendor has asked to delete a customer who still exists. */
+export interface DeletionRequest {
+  readonly atMs: number;
+  readonly keyName: string;
+  readonly personId: string;
+  /** `KIND=VALUE`. Releasing this identifier dismisses the request. */
+  readonly identifier: string;
+}
+
 export interface WriteKey {
   readonly name: string;
   /** The key is public, so it can only add activity. */
@@ -20,18 +55,23 @@ export interface WriteKey {
   /** Messages per second that each node accepts. */
   readonly rate: number;
   readonly createdAtMs: number;
+  /** Present if the key takes webhooks. Such a key has no text, and takes no tracked messages. */
+  readonly webhook?: WebhookSettings | undefined;
+  /** Present for a webhook key in a list. */
+  readonly deliveries?: Deliveries | undefined;
 }
 
 export interface NewWriteKey {
   readonly name: string;
   readonly isBrowser: boolean;
-  /** The caller makes it with `newWriteKey`, so that a retry creates the same key. */
+  /** The caller makes it with `newWriteKey`, so that a retry creates the same key. Empty for a webhook key. */
   readonly key: string;
   /** 0 means the default. */
   readonly rate: number;
+  readonly webhook?: WebhookSettings | undefined;
 }
 
-export const REJECTION_REASONS = [
+export const TRACKING_REJECTION_REASONS = [
   'invalid-message',
   'too-large',
   'bad-time',
@@ -39,7 +79,11 @@ export const REJECTION_REASONS = [
   'unknown-order',
   'refused-by-model',
   'link-refused',
+  'refused-request',
 ] as const;
+
+/** Only webhooks have the further reasons. */
+export const REJECTION_REASONS = [...TRACKING_REJECTION_REASONS, 'api-version', 'test-mode'] as const;
 
 export type RejectionReason = (typeof REJECTION_REASONS)[number];
 

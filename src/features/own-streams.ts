@@ -21,6 +21,7 @@ export function featureCalls(calls: () => Calls) {
   return {
     get: (request, context) => calls().get(request, context),
     append: (request, context) => calls().append(request, context),
+    write: (request, context) => calls().write(request, context),
     remove: (request, context) => calls().remove(request, context),
     redact: (request, context) => calls().redact(request, context),
     read: (request, context) => calls().read(request, context),
@@ -59,7 +60,7 @@ export class OwnStreams {
     customerId: string,
     { type }: Defined,
     context: CallContext,
-  ): Promise<Revised<StateOf<Defined>> | undefined> {
+  ): Promise<(Revised<StateOf<Defined>> & { readonly json: Uint8Array }) | undefined> {
     const found = await this.lookUp(customerId, type, context);
     if (found.status !== 'found') return undefined;
     let state = this.parsed.get(found.state);
@@ -67,7 +68,7 @@ export class OwnStreams {
       state = parseJsonBytes(found.state);
       this.parsed.set(found.state, state);
     }
-    return { state: state as StateOf<Defined>, revision: found.revision };
+    return { state: state as StateOf<Defined>, revision: found.revision, json: found.state };
   }
 
   lookUp(
@@ -119,7 +120,7 @@ export class OwnStreams {
     customerId: string,
     aggregate: Defined,
     context: CallContext,
-  ): AsyncGenerator<TypedEvent<Defined>> {
+  ): AsyncGenerator<TypedEvent<Defined> & { readonly metadata: Uint8Array }> {
     const all = {
       customerId,
       aggregateType: aggregate.type,
@@ -130,7 +131,8 @@ export class OwnStreams {
       { ...all, consistency: 'linearizable', sessionToken: '' },
       context,
     ))
-      for (const event of events) yield eventOf(aggregate, event);
+      for (const event of events)
+        yield Object.assign(eventOf(aggregate, event), { metadata: event.metadata });
   }
 
   /** Erases one text field of a stored event. */
@@ -208,6 +210,14 @@ export class InnerContext implements CallContext {
   /** A getter, because the outer context creates its signal only when it is asked. */
   get signal(): AbortSignal | undefined {
     return this.outer.signal;
+  }
+
+  get trace(): CallContext['trace'] {
+    return this.outer.trace;
+  }
+
+  get cancellation(): CallContext['cancellation'] {
+    return this.outer.cancellation;
   }
 
   get isCancelled(): boolean | undefined {

@@ -11,8 +11,10 @@ import {
   removal,
   rule,
 } from './identity/aggregates.js';
+import { statedTimes } from './profiles/stated-times.js';
 import { membersIndex, segmentDefinitions } from './segments/aggregates.js';
 import { writeKeysAggregate } from './tracking/write-keys-aggregate.js';
+import { deletionList } from './webhooks/deletion-list.js';
 
 const RESERVED: readonly Aggregate[] = [
   identity,
@@ -20,17 +22,25 @@ const RESERVED: readonly Aggregate[] = [
   rule,
   removal,
   digestKeys,
+  statedTimes,
   writeKeysAggregate,
+  deletionList,
   segmentDefinitions,
   segmentEvents,
 ];
 
 /** Returns a model that has the reserved indexes, and can look up the reserved aggregates. It does not list those. */
 export function withReservedAggregates(model: Model): Model {
-  const byType = new Map([...model.aggregates, ...RESERVED].map((aggregate) => [aggregate.type, aggregate]));
+  const { previous } = model;
   return {
     ...model,
     indexes: [...model.indexes, membersIndex, linksIndex, refusalsIndex, earlierRefusalsIndex],
-    aggregate: (type) => byType.get(type) ?? model.aggregate(type),
+    aggregate: lookUpWithReserved(model),
+    previous: previous && { ...previous, aggregate: lookUpWithReserved(previous) },
   };
+}
+
+function lookUpWithReserved(model: Model): Model['aggregate'] {
+  const byType = new Map([...model.aggregates, ...RESERVED].map((aggregate) => [aggregate.type, aggregate]));
+  return (type) => byType.get(type) ?? model.aggregate(type);
 }

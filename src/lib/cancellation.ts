@@ -1,6 +1,14 @@
+/** The part of an `AbortSignal` that a listener needs. */
+export interface CancelSignal {
+  readonly aborted: boolean;
+  addEventListener(type: 'abort', listener: () => void): void;
+  removeEventListener(type: 'abort', listener: () => void): void;
+}
+
 /** Whether a call was cancelled. The signal is created only on request, because it costs more than many calls do. */
-export class Cancellation {
+export class Cancellation implements CancelSignal {
   private controller: AbortController | undefined;
+  private listeners: (() => void)[] | undefined;
   private isDone = false;
 
   get isCancelled(): boolean {
@@ -13,8 +21,24 @@ export class Cancellation {
     return this.controller.signal;
   }
 
+  get aborted(): boolean {
+    return this.isDone;
+  }
+
+  addEventListener(_: 'abort', listener: () => void): void {
+    if (this.listeners === undefined) this.listeners = [listener];
+    else this.listeners.push(listener);
+  }
+
+  removeEventListener(_: 'abort', listener: () => void): void {
+    const at = this.listeners?.indexOf(listener) ?? -1;
+    if (at !== -1) this.listeners!.splice(at, 1);
+  }
+
   cancel(): void {
+    if (this.isDone) return;
     this.isDone = true;
     this.controller?.abort();
+    for (const listener of this.listeners?.splice(0) ?? []) listener();
   }
 }

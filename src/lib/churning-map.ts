@@ -26,16 +26,24 @@ export class ChurningMap<Key, Value> {
     this.entries.set(key, value);
   }
 
-  delete(key: Key): void {
-    this.entries.delete(key);
-    if (++this.deletionCount < Math.max(DELETIONS_MIN, this.entries.size)) return;
-    this.deletionCount = 0;
-    this.entries = new Map(this.entries);
+  /** Returns whether the key was there. */
+  delete(key: Key): boolean {
+    if (!this.entries.delete(key)) return false;
+    if (++this.deletionCount >= Math.max(DELETIONS_MIN, this.entries.size)) {
+      this.deletionCount = 0;
+      this.entries = new Map(this.entries);
+    }
+    return true;
+  }
+
+  /** Returns a copy, so the map may change while the caller iterates. */
+  values(): Value[] {
+    return [...this.entries.values()];
   }
 
   /** Empties the map, and returns its values. */
   takeAll(): Value[] {
-    const values = [...this.entries.values()];
+    const values = this.values();
     this.entries = new Map();
     return values;
   }

@@ -4,16 +4,35 @@ import { getHeapStatistics } from 'node:v8';
 const HEAP_PERCENT_MAX = 25;
 
 /** The memory for a task that needs all its input at once. */
-export const HEAP_SHARE_BYTES = Math.floor((getHeapStatistics().heap_size_limit * HEAP_PERCENT_MAX) / 100);
+export const HEAP_SHARE_BYTES = percentOfHeap(HEAP_PERCENT_MAX);
+
+/** Returns that part of the heap limit, in bytes. */
+export function percentOfHeap(percent: number): number {
+  return Math.floor((getHeapStatistics().heap_size_limit * percent) / 100);
+}
+
+/** Roughly the heap of an idle node. */
+const IDLE_HEAP_BYTES = 40 * 1024 * 1024;
 
 /**
- * @limit people Heap that must remain beside the orders and payments of one person, in a node or in `ringfold sql`. An
- * event takes about 2 KB. `REQUEST_TOO_LARGE`. Give the process more memory.
+ * @limit people Percentage of the heap limit, less 40 MiB, for the orders and payments of one person, in a node or in
+ * `ringfold sql`. An event takes 1 to 2 KB. `REQUEST_TOO_LARGE`. Give the process more memory.
  */
-const OTHER_HEAP_BYTES_MIN = 64 * 1024 * 1024;
+const LEDGER_PERCENT_MAX = 67;
+const LEDGER_BYTES_MIN = 4 * 1024 * 1024;
 
-/** The memory for the ledger of one person. */
-export const LEDGER_BYTES_MAX = Math.max(
-  HEAP_SHARE_BYTES,
-  getHeapStatistics().heap_size_limit - OTHER_HEAP_BYTES_MIN,
+/**
+ * Returns the memory for the ledger of one person. V8 may end a process whose old generation stays over 80 % full.
+ * @param heapLimitBytes includes the young generation, which can be most of it if a flag limits the old one
+ * @param flags the options of Node.js
+ */
+export function ledgerBytesMax(heapLimitBytes: number, flags: string): number {
+  const oldMib = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);
+  const oldBytes = oldMib > 0 ? Math.min(heapLimitBytes, oldMib * 1024 * 1024) : heapLimitBytes;
+  return Math.max(LEDGER_BYTES_MIN, Math.floor(((oldBytes - IDLE_HEAP_BYTES) * LEDGER_PERCENT_MAX) / 100));
+}
+
+export const LEDGER_BYTES_MAX = ledgerBytesMax(
+  getHeapStatistics().heap_size_limit,
+  [process.env.NODE_OPTIONS, ...process.execArgv].join(' '),
 );

@@ -10,6 +10,7 @@ import type { Digest } from '../ports/digest.js';
 import type { LogErasure, PartitionLog } from '../ports/partition-log.js';
 import type { RemoteRows } from '../ports/remote-rows.js';
 import type { ByteRange, PartitionStorage, RowScan, ScanOptions } from '../ports/storage.js';
+import { Journal } from './feed/journal.js';
 import { Tail } from './feed/tail.js';
 import { beingRestored, Restoration } from './restore/restoration.js';
 import { CheckpointRows } from './rows/checkpoint-rows.js';
@@ -29,6 +30,7 @@ export interface CopyEnvironment {
   customerCache: CustomerRecordCache;
   tailSizeBytesMax: number;
   feedStepEventsMax?: number;
+  featureLevel: () => number;
   /** The last restore that this node knows to be finished. */
   finishedRestoreId: () => string | undefined;
   /** A row of the partition is damaged, and the copy has stopped serving. */
@@ -51,6 +53,7 @@ export class PartitionCopy implements RowReader {
   readonly customers: CustomerRows;
   readonly checkpoints: CheckpointRows;
   readonly restoration: Restoration;
+  readonly journal: Journal;
   /** The range that the copy had when it was opened. */
   openedRange: KeyRange;
   /** Requests that the copy has served. */
@@ -84,6 +87,7 @@ export class PartitionCopy implements RowReader {
     this.checkpoints = new CheckpointRows(storage, this.keys);
     this.restoration = new Restoration({ storage, keys: this.keys, finishedRestoreId });
     this.tail = new Tail(tailSizeBytesMax, 0, clock.nowMs());
+    this.journal = new Journal(this, environment.featureLevel);
     this.environment = environment;
   }
 

@@ -36,10 +36,15 @@ import type { ViewEnvironment } from './views/derive-step.js';
 import { ViewsJob } from './views/views-job.js';
 import { CustomerWrites } from './write/customer-writes.js';
 import type { Outcome } from './write/outcome.js';
+import type { RuleEnvironment } from './write/ruled-writes.js';
 import { PartitionStateMachine } from './write/state-machine.js';
 
 /** What all partitions of a node share. */
-export interface PartitionEnvironment extends CopyEnvironment, ViewEnvironment, RetentionEnvironment {
+export interface PartitionEnvironment
+  extends CopyEnvironment,
+    ViewEnvironment,
+    RetentionEnvironment,
+    RuleEnvironment {
   jobs: JobRunner;
   /** Jobs of the node's services, which run on every partition beside its own. */
   sharedJobs: readonly Job[];
@@ -110,7 +115,7 @@ export class Partition {
     const lookups = new Lookups(copy, foldCache, foldedStates);
     const positions = new Positions(copy, environment.sessionToken);
     this.reads = new CustomerReads(copy, model, positions, lookups);
-    this.writes = new CustomerWrites(environment, copy, positions);
+    this.writes = new CustomerWrites(environment, copy, positions, this.reads);
     this.feeds = new Feeds(copy, model, foundedRange);
     this.histories = new Histories(copy, positions, environment);
     this.consumers = new PartitionConsumers(copy, environment.jobs, this.writes, environment);

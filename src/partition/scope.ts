@@ -232,6 +232,11 @@ export class PartitionScope implements RowReader {
     return this.copy.log.marks;
   }
 
+  /** As `Journal.hashesBetween`. */
+  changedHashes(afterIndex: number, throughIndex: number): Uint32Array | undefined {
+    return this.read(() => this.copy.journal.hashesBetween(afterIndex, throughIndex));
+  }
+
   /** The newest commits. Ask again after each wait. */
   get tail(): Tail {
     return this.copy.tail;
@@ -305,8 +310,8 @@ export class PartitionScope implements RowReader {
   }
 
   /** As in `Storage`. */
-  compact(range: ByteRange): Promise<void> {
-    return this.perform('compact', () => this.copy.storage.compact(range));
+  compact(range: ByteRange, skipsLog?: boolean): Promise<void> {
+    return this.perform('compact', () => this.copy.storage.compact(range, skipsLog));
   }
 
   /** As in `Storage`. */

@@ -69,7 +69,7 @@ export interface Catalog {
   /** Calls `listener` with each new record, before any partition is opened by it. */
   follow(listener: (record: ClusterRecord) => void): Cancel;
   /**
-   * Resolves once the cluster has agreed on the change. After a change of accounts or the end of a restore, the result
+   * Resolves once the cluster has agreed on the change. After a change of accounts or sessions, or a restore, the result
    * is the index of a record that has the change. After other commands it may be that of an earlier record.
    * @throws the error that the record refuses the command with; UNAVAILABLE
    */

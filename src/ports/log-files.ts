@@ -16,8 +16,11 @@ export const SPARE_BYTES = 32;
 export interface LogFiles {
   /** The whole file, or no bytes if there is none. What it returns is durable. */
   read(segment: Segment): Promise<Uint8Array>;
-  /** Resolves when the bytes are durable. First it extends the file durably with zeros, to at least `SPARE_BYTES` past them. */
-  write(segment: Segment, position: number, bytes: Uint8Array): Promise<void>;
+  /**
+   * Resolves when the bytes are durable. First it extends the file durably with zeros, to at least `SPARE_BYTES` past them.
+   * @param mustNotBlock keeps even a small write off the main thread
+   */
+  write(segment: Segment, position: number, bytes: Uint8Array, mustNotBlock?: boolean): Promise<void>;
   /** Overwrites the start of the file with zeros, at most to its end. Resolves when they are durable. */
   zero(segment: Segment, sizeBytes: number): Promise<void>;
   /** Releases the files. No call may be in flight. A later call opens them again. */

@@ -41,6 +41,22 @@ export const NODE_METRICS = {
     'Partitions for which this node knows no working leader. Absent until the node has joined.',
   ),
 
+  modelInfo: gauge('ringfold_model_info', 'Always 1. The label identifies the model.', {
+    fingerprint: 'hash of the versions, masks, rules, views and stages in the model files',
+  }),
+  previousModel: gauge('ringfold_previous_model', '1 if the node runs with `--previous-model`, otherwise 0.'),
+  outdatedLookups: counter(
+    'ringfold_outdated_lookups_total',
+    "Lookups through this node that its model or the owner's could not answer, by result.",
+    {
+      result: '`answered` (by a node with another model) or `failed`',
+    },
+  ),
+  failedSegments: gauge(
+    'ringfold_failed_segments',
+    "Segments whose conditions do not fit this node's model.",
+  ),
+
   appends: counter('ringfold_appends_total', 'Completed appends and value writes, by result.', {
     result: `\`appended\`, \`repeated\` (known append id), or ${ERROR_CODE}`,
   }),
@@ -64,6 +80,16 @@ export const NODE_METRICS = {
     'ringfold_tracking_warnings_total',
     'Warnings about tracked messages that were accepted. `ringfold write-key warnings` shows the latest.',
     { reason: 'such as `order-unknown` or `not-stored`' },
+  ),
+  webhooks: counter('ringfold_webhooks_total', 'Webhooks that vendors have sent to this node, by result.', {
+    key: 'name of the write key',
+    result:
+      '`stored`, `unchanged`, `suppressed`, `ignored`, `deletion-request`, `rejected`, `refused` or `postponed`',
+  }),
+  lastWebhook: gauge(
+    'ringfold_webhook_last_delivery_timestamp_seconds',
+    'When this node last received a webhook with a valid signature, or 0.',
+    { key: 'name of the write key' },
   ),
   stageEvents: counter('ringfold_stage_events_total', 'Events that reached a stage of `intake`, by result.', {
     stage: 'name in the model',

@@ -35,9 +35,15 @@ export interface PartitionLog<Entry, Outcome> {
   /**
    * For a linearizable read: undefined when what is applied here is fresh enough now, else a promise that resolves
    * when it is.
+   * @param hash makes the barrier hold only for the states and values of the customer with this hash
    * @throws NOT_OWNER when this replica does not lead, at once or later; UNAVAILABLE
    */
-  readBarrier(): Promise<void> | undefined;
+  readBarrier(hash?: number): Promise<void> | undefined;
+  /**
+   * A committed index, not below `appliedIndex`, at which the customer's states and values are as readers see them now.
+   * Absent if the log acknowledges no entry before it is visible.
+   */
+  visibleIndexOf?(hash: number): number;
   /** Resolves when the entry with this index is applied here; undefined when it is. @throws UNAVAILABLE */
   whenApplied(index: number): Promise<void> | undefined;
   /** A number that stays the same while this replica leads without a break. Undefined while it does not lead. */
@@ -79,6 +85,10 @@ export interface StateMachine<Entry, Outcome> {
   apply(entry: Entry, index: number, rows: RowBatch): Outcome;
   /** For a remote store: adds the rows that `apply` will probably read. Some are known only once others are loaded. */
   expectRows?(entry: Entry, hold: RowHold): void;
+  /** For a local store: adds this replica's journal to the batch that has the rows up to `appliedIndex`. */
+  putJournal?(batch: RowBatch, appliedIndex: number): void;
+  /** The first applied entry that is not published and may change the customer's states or values, or else infinity. */
+  firstUnpublishedIndex?(hash: number): number;
   /** The rows of everything applied so far are in the batch that is written next; those of later entries are not. */
   seal(): void;
   /** The sealed rows are durable: show them to readers. */

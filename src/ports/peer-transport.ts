@@ -1,3 +1,5 @@
+import type { CallContext } from '../core/customer-store.js';
+
 /**
  * Messages between nodes: authenticated, in order while they arrive at all, and possibly lost. Frames are bytes,
  * so that simulations and the wire carry the same thing.
@@ -47,7 +49,7 @@ export type PeerTarget = { readonly nodeId: string } | { readonly address: strin
 export interface PeerCallOptions {
   /** On the monotonic clock; Infinity for none. */
   deadlineMs: number;
-  signal?: AbortSignal;
+  signal?: CallContext['cancellation'];
   /** A large call that is not urgent. It uses its own connection, so that heartbeats do not queue behind it. */
   isBulk?: boolean;
 }

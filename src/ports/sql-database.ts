@@ -3,13 +3,22 @@ import { RingfoldError } from '../core/errors.js';
 /** A row as an array. `bytea` is a Uint8Array, integers are numbers, and `json` is parsed. */
 export type SqlRow = readonly unknown[];
 
+export interface QueryOptions {
+  /** The text is one of a fixed few, and one plan suits all its values. A connection may then prepare it. */
+  readonly isReusable: boolean;
+}
+
 export interface SqlQueries {
   /** Bytes are sent in PostgreSQL's binary form. Without values, the text may have several statements. @throws DatabaseError */
-  query<Row extends SqlRow>(text: string, values?: readonly unknown[]): Promise<Row[]>;
+  query<Row extends SqlRow>(
+    text: string,
+    values?: readonly unknown[],
+    options?: QueryOptions,
+  ): Promise<Row[]>;
 }
 
 /**
- * Connections to the primary of a PostgreSQL database. Each query is a transaction of its own, and uses no state of its
+ * Connections to the primary of a PostgreSQL database. Each query is a transaction of its own, and needs no state of its
  * session, so a pooler may stand in between. A query that loses a conflict with another transaction is sent again.
  * Each purpose has its own connections: no read can delay a lease.
  */

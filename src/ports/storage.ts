@@ -24,8 +24,11 @@ export interface PartitionStorage {
   readonly scansBegun: number;
   /** The first scans, up to this number, have all ended. `compact` keeps the rows that an open scan can see. */
   readonly scansEnded: number;
-  /** Gets the range's overwritten and deleted rows off the disk, and all of them out of the write-ahead log. */
-  compact(range: ByteRange): Promise<void>;
+  /**
+   * Gets the range's overwritten and deleted rows off the disk, and all of them out of the write-ahead log.
+   * @param skipsLog for rows that an earlier call has cleared from the log. Each clearing flushes and zeroes all of it.
+   */
+  compact(range: ByteRange, skipsLog?: boolean): Promise<void>;
 }
 
 /**
@@ -52,4 +55,6 @@ export type StorageState = 'open' | 'stopped' | 'closed';
 export interface CountedBatch extends RowBatch {
   /** Rows that it puts or deletes. */
   readonly rowCount: number;
+  /** Set it if the main thread has other callers to serve during the commit. */
+  mustNotBlock?: boolean;
 }

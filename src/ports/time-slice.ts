@@ -33,7 +33,18 @@ export class TimeSlice {
     this.endsAtMs = clock.monotonicMs() + TURN_MS;
   }
 
+  /** Runs the steps of a fold. The request's trace counts them as folding. */
   async run<Result>(steps: Steps<Result>): Promise<Result> {
+    const { trace } = this.context;
+    trace?.begin('folding');
+    try {
+      return await this.#runAll(steps);
+    } finally {
+      trace?.end('folding');
+    }
+  }
+
+  async #runAll<Result>(steps: Steps<Result>): Promise<Result> {
     for (;;) {
       const step = steps.next();
       if (step.done) return step.value;

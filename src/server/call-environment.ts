@@ -2,12 +2,15 @@ import type { Gate } from '../core/access/gate.js';
 import type { RingfoldError } from '../core/errors.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
+import type { SlowRequests } from '../service/slow-requests.js';
 
 export interface CallEnvironment {
   clock: Clock;
   logger: Logger;
   openCalls: OpenCalls;
   gate: Gate;
+  /** Default: the port logs no slow requests. */
+  slowRequests?: SlowRequests;
 }
 
 type End = (reason: RingfoldError) => void;

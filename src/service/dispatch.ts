@@ -13,7 +13,7 @@ import type { Model } from '../core/model/model.js';
 import { ReturnedReply, relay } from '../lib/reply.js';
 import type { ReadLog } from '../ports/read-log.js';
 import type { CallMeters } from './call-meters.js';
-import type { Router } from './routing/router.js';
+import type { Fallback, Router } from './routing/router.js';
 
 /** What runs each call on this node. A call that answers with a promise may have a `Submitter` or a `Composite`. */
 export type Handlers = {
@@ -36,6 +36,7 @@ export interface Steps {
   readonly access: AccessControl | undefined;
   readonly meters: CallMeters | undefined;
   readonly router: Router | undefined;
+  readonly fallback?: Fallback;
 }
 
 /**
@@ -49,10 +50,10 @@ export class Dispatcher {
   /** The same chains, for ports that take many calls at once. */
   readonly submit: SubmitsOf<typeof CALLS>;
 
-  constructor(handlers: Handlers, { access, meters, router }: Steps) {
+  constructor(handlers: Handlers, { access, meters, router, fallback }: Steps) {
     const submits = forEachCall(SINGLE_ANSWERS, (name, call) => {
       const local = this.#localSubmitOf(handlers[name] as Handler | Submitter | Composite);
-      const routed = router?.route(call, local) ?? local;
+      const routed = router?.route(call, local, fallback) ?? local;
       return meters?.meter(call, routed) ?? routed;
     });
     const unchecked = forEachCall(ROWS, (name, call) => {

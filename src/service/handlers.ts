@@ -14,13 +14,19 @@ import {
   checkOrdinaryIndex,
   checkOrdinaryWrite,
 } from '../core/reserved.js';
+import { runningModel } from '../core/running-model.js';
 import type { Segments } from '../core/segments.js';
 import type { WriteKeyAdmin } from '../core/write-keys.js';
+import type { AccessReports } from '../features/access-report/access-reports.js';
 import type { Directory } from '../features/directory/directory.js';
+import { personOverview } from '../features/directory/person-overview.js';
 import { forgettingRemoval } from '../features/identity/forgetting-removal.js';
 import type { NodePeople } from '../features/identity/node-people.js';
+import { modelNames } from '../features/model-names.js';
+import { redactWithCopies } from '../features/profiles/redact-copies.js';
 import type { PersonOrders } from '../features/reports/person-orders.js';
 import type { Reporter } from '../features/reports/reporter.js';
+import type { DeletionRequests } from '../features/webhooks/deletion-requests.js';
 import type { Handlers } from './dispatch.js';
 import type { ErasureReports } from './erasure/erasure-reports.js';
 import type { NodeCustomerStore } from './node-customer-store.js';
@@ -32,6 +38,7 @@ export interface Services {
   /** Streams that cover many partitions. They replace the store's methods, which serve only this node's partitions. */
   readonly streams: Pick<Calls, 'subscribe' | 'export' | 'watchRoutes'>;
   readonly model: Model;
+  readonly startedAtMs: number;
   readonly queries: CustomerQueries;
   readonly consumers: EventConsumers;
   readonly people: NodePeople;
@@ -39,11 +46,13 @@ export interface Services {
   readonly orders: PersonOrders;
   readonly segments: Segments;
   readonly directory: Directory;
+  readonly accessReports: AccessReports;
   readonly restores: BackupRestores;
   readonly erasure: Pick<ErasureReports, 'awaitErasure'>;
   readonly admin: ClusterAdmin;
   readonly accounts: AccessAdmin;
   readonly writeKeys: WriteKeyAdmin;
+  readonly deletions: DeletionRequests;
 }
 
 /** A call of the table that has no handler here does not compile. */
@@ -51,6 +60,7 @@ export function handlersOf({
   store,
   streams,
   model,
+  startedAtMs,
   queries,
   consumers,
   people,
@@ -58,16 +68,28 @@ export function handlersOf({
   orders,
   segments,
   directory,
+  accessReports,
   restores,
   erasure,
   admin,
   accounts,
   writeKeys,
+  deletions,
 }: Services) {
+  const redaction = {
+    calls: people.parts.streams.calls,
+    profiles: people.profiles.streams,
+    model,
+    redactOne: store.redact.bind(store),
+  };
   return {
     ...methodsOf(store),
     ...streams,
-    getReadableModel: async () => readableModel(model, undefined),
+    getReadableModel: async ({ withOutline, withNames }) => ({
+      ...readableModel(model, undefined),
+      ...(withOutline && { outline: runningModel(model, startedAtMs) }),
+      ...(withNames && { names: modelNames(model) }),
+    }),
     find: (request, context) => queries.find(request, context),
     readProjection: (request, context) => queries.readProjection(request, context),
     takeEvents: (request, context) => consumers.takeEvents(request, context),
@@ -75,6 +97,7 @@ export function handlersOf({
     listConsumers: (request, context) => consumers.listConsumers(request, context),
     changeConsumer: (request, context) => consumers.changeConsumer(request, context),
     remove: forgettingRemoval(store, people),
+    redact: (request, context) => redactWithCopies(redaction, request, context),
     identify: (request, context) => people.identify(request, context),
     link: (request, context) => people.link(request, context),
     unlink: (request, context) => people.unlink(request, context),
@@ -94,7 +117,13 @@ export function handlersOf({
     explainSegment: (request, context) => segments.explainSegment(request, context),
     previewSegment: (request, context) => segments.previewSegment(request, context),
     listPersons: directory.listPersons,
+    getPersonOverview: { compose: personOverview },
     search: directory.search,
+    getAccessReport: accessReports,
+    async getConsumerStates(request, context) {
+      accessReports.checkConsumerStates();
+      return await store.getConsumerStates(request, context);
+    },
     restoreBackup: (step, context) => restores.restoreBackup(step, context),
     awaitErasure: (request, context) => erasure.awaitErasure(request, context),
     listAccounts: (_, context) => accounts.listAccounts(context),
@@ -104,6 +133,7 @@ export function handlersOf({
     revokeWriteKey: (request, context) => writeKeys.revokeWriteKey(request, context),
     listMessageWarnings: (request, context) => writeKeys.listMessageWarnings(request, context),
     listRejectedMessages: (request, context) => writeKeys.listRejectedMessages(request, context),
+    listDeletionRequests: (_, context) => deletions.list(context),
     ...adminHandlers(admin),
   } satisfies Handlers;
 }

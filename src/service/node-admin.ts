@@ -28,6 +28,7 @@ import { checkStillWanted, nodeIsJoining } from '../ports/call-checks.js';
 import type { Clock } from '../ports/clock.js';
 import type { Engine } from '../ports/engine.js';
 import { CallEnd } from './call-end.js';
+import type { ModelReport } from './model-report.js';
 import type { ViewStatus } from './queries/view-status.js';
 
 export interface NodeAdminOptions {
@@ -38,6 +39,7 @@ export interface NodeAdminOptions {
   consumers: { readonly progress: NodeView['consumers'] };
   softwareVersion: string;
   model: ModelSummary;
+  modelReport: ModelReport;
   /** Undefined when the data ports listen on loopback. */
   publicPorts: { hasTls: boolean; needsCertificates: boolean } | undefined;
   clock: Clock;
@@ -132,7 +134,7 @@ export class NodeAdmin implements ClusterAdmin {
   }
 
   describeThisNode(): NodeView {
-    const { softwareVersion, model, views, consumers } = this.options;
+    const { softwareVersion, model, modelReport, views, consumers } = this.options;
     const { nodeId, catalog, admin } = this.engine;
     return {
       nodeId,
@@ -141,6 +143,7 @@ export class NodeAdmin implements ClusterAdmin {
       replicas: admin.localCopies(),
       movesInProgress: admin.movesInProgress,
       model,
+      modelStatus: modelReport.status,
       derived: views.status(),
       consumers: consumers.progress,
       ...this.exposure(),

@@ -1,5 +1,6 @@
 import type { Submitter } from '../api/call.js';
 import { decodeSessionToken, type SessionToken } from '../codec/session-token.js';
+import type { ConsumerState, CustomerRequest } from '../core/access-report.js';
 import type {
   AppendRequest,
   AppendResult,
@@ -19,6 +20,7 @@ import type {
   RemoveRequest,
   RemoveResult,
   RestoreResult,
+  StoredStreamPart,
   SubscribeRequest,
   SubscriptionStep,
   WriteRequest,
@@ -27,6 +29,7 @@ import type {
 import { RingfoldError } from '../core/errors.js';
 import { isSameRange } from '../core/key-range.js';
 import type { Model } from '../core/model/model.js';
+import { writingModel } from '../core/model/rollout.js';
 import { withBackfills } from '../core/model/segment-events.js';
 import { checkAggregateType } from '../core/names.js';
 import type { RedactRequest, RedactResult } from '../core/redaction.js';
@@ -34,6 +37,7 @@ import { checkHistory } from '../core/stream/check-history.js';
 import type { MarkedPosition } from '../core/stream/history-marks.js';
 import { relay } from '../lib/reply.js';
 import type { Semaphore } from '../lib/semaphore.js';
+import { checkFitsPreviousModel } from '../partition/history/rollout-history.js';
 import type { Partition } from '../partition/partition.js';
 import type { PlacedRead } from '../partition/read/customer-reads.js';
 import { withNewestStates } from '../partition/retention/exported-truncations.js';
@@ -120,25 +124,33 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
     return await partition.redactions.redact(request, hash, context);
   }
 
-  getValues(request: GetValuesRequest, { room }: CallContext): GetValuesResult | Promise<GetValuesResult> {
+  getValues(request: GetValuesRequest, context: CallContext): GetValuesResult | Promise<GetValuesResult> {
     const { partition, hash } = this.partitions.placeOf(request.customerId);
-    return partition.reads.values(this.placed(request, partition), hash, room);
+    return partition.reads.values(this.placed(request, partition), hash, context);
   }
 
-  get(request: GetRequest, { room }: CallContext): GetResult | Promise<GetResult> {
+  get(request: GetRequest, context: CallContext): GetResult | Promise<GetResult> {
     const { partition, hash } = this.partitions.placeOf(request.customerId);
     const placed = this.placed(request, partition);
     const { backupTakenAtMs: comparableUntilMs } = this.options.directory;
     const isUnproven = request.notModifiedSince !== undefined && !request.notModifiedSince.sessionToken;
     const needsLimit = isUnproven && comparableUntilMs !== undefined;
-    return partition.reads.get(needsLimit ? { ...placed, comparableUntilMs } : placed, hash, room);
+    return partition.reads.get(needsLimit ? { ...placed, comparableUntilMs } : placed, hash, context);
   }
 
   async *read(request: ReadRequest, context: CallContext): AsyncIterable<ReadBatch> {
     const { partition, hash } = this.partitions.placeOf(request.customerId);
-    for await (const batch of partition.reads.read(this.placed(request, partition), hash)) {
+    for await (const batch of partition.reads.read(this.placed(request, partition), hash, context.trace)) {
       this.checkWanted(context);
       yield batch;
+    }
+  }
+
+  async *storedStream(request: GetRequest, context: CallContext): AsyncIterable<StoredStreamPart> {
+    const { partition, hash } = this.partitions.placeOf(request.customerId);
+    for await (const part of partition.reads.storedStream(this.placed(request, partition), hash)) {
+      this.checkWanted(context);
+      yield part;
     }
   }
 
@@ -154,6 +166,14 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
   async explain(request: ExplainRequest, context: CallContext): Promise<Explanation> {
     const { partition, hash } = this.partitions.placeOf(request.customerId);
     return await partition.reads.explain(request, hash, context);
+  }
+
+  async getConsumerStates(
+    { customerId }: CustomerRequest,
+    context: CallContext,
+  ): Promise<readonly ConsumerState[]> {
+    const { partition, hash } = this.partitions.placeOf(customerId);
+    return await partition.reads.consumerStates(customerId, hash, context.trace);
   }
 
   async *export(request: ExportRequest, context: CallContext): AsyncIterable<ExportChunk> {
@@ -178,7 +198,8 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
     const sizeBytes = eventsSizeBytes(history.events) + appendIds * REMOVED_APPEND_BYTES;
     this.budget.take(sizeBytes);
     try {
-      const restored = withBackfills(withNewestStates(history, this.options.model));
+      checkFitsPreviousModel(history, this.options.model);
+      const restored = withBackfills(withNewestStates(history, writingModel(this.options.model)));
       return await partition.histories.restore(restored, context);
     } finally {
       this.budget.giveBack(sizeBytes);

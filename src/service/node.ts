@@ -7,6 +7,7 @@ import { FEATURE_LEVEL } from '../core/feature-levels.js';
 import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
 import type { PartitionMap } from '../core/partition-map.js';
+import { AccessReports } from '../features/access-report/access-reports.js';
 import { Directory } from '../features/directory/directory.js';
 import { DIRECTORY_LIMITS } from '../features/directory/limits.js';
 import { NodePeople } from '../features/identity/node-people.js';
@@ -16,6 +17,8 @@ import { Reporter } from '../features/reports/reporter.js';
 import { SaleWriter } from '../features/reports/sale-writer.js';
 import { withReservedAggregates } from '../features/reserved-aggregates.js';
 import { WriteKeys } from '../features/tracking/write-keys.js';
+import { DeletionRequests } from '../features/webhooks/deletion-requests.js';
+import type { DeliveryParts } from '../features/webhooks/delivery-writer.js';
 import { Semaphore } from '../lib/semaphore.js';
 import { ErasureRounds } from '../partition/erasure/erasure-job.js';
 import { type JobObserver, JobRunner } from '../partition/jobs.js';
@@ -35,34 +38,45 @@ import type { Random } from '../ports/random.js';
 import { Ticker } from '../ports/ticker.js';
 import { AccountGate } from './access/account-gate.js';
 import { NodeAccounts } from './access/node-accounts.js';
+import { NodeSessions } from './access/node-sessions.js';
 import { LocalMoments } from './backup/local-moments.js';
 import { NodeBackups } from './backup/node-backups.js';
 import { Consumers } from './consumers/consumers.js';
 import { Dispatcher, type Handlers, type Steps } from './dispatch.js';
 import { ErasureReports } from './erasure/erasure-reports.js';
 import { handlersOf, withoutReserved } from './handlers.js';
+import { ModelReport } from './model-report.js';
 import { NodeAdmin } from './node-admin.js';
 import { NodeCustomerStore } from './node-customer-store.js';
 import { ClashCount } from './queries/clash-count.js';
 import { ExpirySweepJob } from './queries/expiry-sweep-job.js';
 import { KeyQueries } from './queries/key-queries.js';
+import { PersonScan } from './queries/person-scan.js';
 import { ViewStatus } from './queries/view-status.js';
 import { type NodeNumbers, reportNode } from './report-node.js';
 import { NodeRestores } from './restore/node-restores.js';
 import { RestoreRouting } from './restore/restore-routing.js';
 import { serveForwardedCalls } from './routing/forwarding.js';
+import { LookupRuns } from './routing/lookup-runs.js';
+import { ModelFailures } from './routing/model-failures.js';
+import { ModelFallback } from './routing/model-fallback.js';
 import { OwnerWatch } from './routing/owner-watch.js';
+import { Refolds } from './routing/refolds.js';
 import { routeUpdates } from './routing/route-updates.js';
 import { routedExport } from './routing/routed-export.js';
 import { Router } from './routing/router.js';
 import { Routes } from './routing/routes.js';
+import { StandIns } from './routing/stand-ins.js';
 import { survivingCopies } from './routing/surviving-copies.js';
 import { SegmentService } from './segments/segment-service.js';
+import { SlowRequests } from './slow-requests.js';
 import { routedSubscribe } from './subscribe/routed-subscription.js';
 import { NodeStateWatches } from './watches/state-watches.js';
 
 /** The settings of a node on any engine. src/config.ts has their meanings, defaults and ranges. */
 export interface NodeSettings {
+  /** Default: no request is logged as slow. */
+  slowMs?: number;
   foldCacheBytes: number;
   customerCacheBytes: number;
   appendBytesMax: number;
@@ -108,14 +122,20 @@ export class RingfoldNode {
   readonly restores: NodeRestores;
   readonly admin: NodeAdmin;
   readonly accounts: AccessAdmin;
+  readonly sessions: NodeSessions;
   readonly writeKeys: WriteKeys;
+  /** What stores the vendors' webhooks. */
+  readonly deliveryParts: DeliveryParts;
   /** The services above check no rights. A dispatcher with access control does, and it asks this gate. */
   readonly gate: AccountGate;
+  readonly slowRequests: SlowRequests;
   readonly watches: NodeStateWatches;
   readonly foldCache: FoldCache;
   /** Resolves when the node belongs to a cluster and knows its record. From then on it answers callers. */
   readonly joined: Promise<void>;
   private readonly router: Router;
+  private readonly fallback: ModelFallback;
+  private readonly modelReport: ModelReport;
   private readonly handlers: Handlers;
   private readonly parts: NodeParts;
   private readonly localStore: NodeCustomerStore;
@@ -150,6 +170,7 @@ export class RingfoldNode {
 
     this.gate = new AccountGate({ ownNodeId: nodeId, clock, digest });
     this.accounts = new NodeAccounts({ ...parts, gate: this.gate, catalog });
+    this.sessions = new NodeSessions({ ...parts, gate: this.gate, catalog });
     peers.checkCallers((principal) => this.gate.checkPassedOn(principal));
     this.joined = new Promise((resolve) => {
       catalog.follow((record) => {
@@ -168,6 +189,7 @@ export class RingfoldNode {
         clock,
         random,
         digest,
+        gate: this.gate,
         jobs: this.jobs,
         erasureRounds: new ErasureRounds(clock, settings.eraseWithinMs),
         truncationIntervalMs: settings.truncationIntervalMs,
@@ -199,7 +221,17 @@ export class RingfoldNode {
     });
     const routes = new Routes(engine);
     const ownerWatch = new OwnerWatch(engine, clock);
-    this.router = new Router(engine, local, ownerWatch);
+    this.router = new Router(engine, local, ownerWatch, new LookupRuns(engine.peers, ownerWatch, clock));
+    const standIns = new StandIns(peers, clock);
+    const refolds = new Refolds({
+      peers,
+      router: this.router,
+      local: this.localStore,
+      model: parts.model,
+      clock,
+    });
+    const failures = new ModelFailures(clock);
+    this.fallback = new ModelFallback({ catalog, model: parts.model, refolds, standIns, failures });
 
     // ---- views and consumers
 
@@ -232,6 +264,7 @@ export class RingfoldNode {
       clock,
       logger,
       limits: DIRECTORY_LIMITS,
+      scan: new PersonScan(engine, local, ownerWatch, this.people.parts),
     });
 
     // ---- the operator's calls
@@ -246,10 +279,15 @@ export class RingfoldNode {
       clock,
       digest,
     });
+    const reporter = new Reporter(salesParts, this.sales);
+    const deletions = new DeletionRequests(salesParts);
+    this.deliveryParts = { ...salesParts, reporter, deletions };
     const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
+    this.modelReport = new ModelReport(given.model, failures, segments);
     this.admin = new NodeAdmin({
       engine,
       model,
+      modelReport: this.modelReport,
       clock,
       stopping,
       partitions: local,
@@ -276,18 +314,21 @@ export class RingfoldNode {
         watchRoutes: (_, context) => routeUpdates(this.admin.watchTopology(context), clock, engine),
       },
       model: parts.model,
+      startedAtMs: clock.nowMs(),
       queries: this.queries,
       consumers: this.consumers,
       people: this.people,
-      reporter: new Reporter(salesParts, this.sales),
+      reporter,
       orders: new PersonOrders(salesParts),
       segments: segments.calls,
       directory: this.directory,
+      accessReports: new AccessReports({ catalog, clock }),
       restores: this.restores,
       erasure: new ErasureReports({ engine, partitions: local, clock, stopping }),
       admin: this.admin,
       accounts: this.accounts,
       writeKeys: this.writeKeys,
+      deletions,
     });
     this.handlers = withoutReserved(ownHandlers);
     const unrouted = new Dispatcher(ownHandlers, {
@@ -295,12 +336,15 @@ export class RingfoldNode {
       meters: undefined,
       router: undefined,
     });
-    serveForwardedCalls(peers, unrouted.calls, clock);
+    this.slowRequests = new SlowRequests(clock, parts.logger, settings.slowMs ?? Number.POSITIVE_INFINITY);
+    serveForwardedCalls(peers, this.slowRequests.forPeers(unrouted), clock);
     this.ownCalls = new Dispatcher(ownHandlers, {
       access: undefined,
       meters: undefined,
       router: this.router,
+      fallback: this.fallback,
     }).calls;
+    standIns.serve(this.ownCalls, parts.model);
     this.store = this.dispatcher({ access: undefined, meters: undefined }).calls;
 
     this.tickers = [
@@ -314,8 +358,8 @@ export class RingfoldNode {
   }
 
   /** Returns an entrance to all of the node's calls, with the given checks and metrics. */
-  dispatcher(steps: Omit<Steps, 'router'>): Dispatcher {
-    return new Dispatcher(this.handlers, { ...steps, router: this.router });
+  dispatcher(steps: Omit<Steps, 'router' | 'fallback'>): Dispatcher {
+    return new Dispatcher(this.handlers, { ...steps, router: this.router, fallback: this.fallback });
   }
 
   // ---- state
@@ -389,6 +433,7 @@ export class RingfoldNode {
       foldCache: this.foldCache,
       proxiedRequests: this.proxiedRequests,
       watches: this.watches,
+      model: this.modelReport,
     };
   }
 
@@ -396,6 +441,7 @@ export class RingfoldNode {
 
   /** Joins the other nodes and starts background work. @throws ADDRESS_IN_USE, INVALID_CONFIGURATION */
   async start(addresses: ServiceAddresses): Promise<void> {
+    for (const warning of this.modelReport.warnings) this.parts.logger.warn({}, warning);
     await this.engine.start(addresses);
     for (const ticker of this.tickers) ticker.start();
     this.jobs.start();

@@ -2,6 +2,7 @@ import type { ConsumerProgress, MemberView, NodeView } from '../core/cluster-adm
 import type { Report } from '../ports/metrics.js';
 import { NODE_METRICS } from '../ports/node-metrics.js';
 import type { IntakeNumbers } from './intake/intake.js';
+import type { ModelReport } from './model-report.js';
 
 /** The numbers that a node's parts keep anyway, at one moment. */
 export interface NodeNumbers {
@@ -16,6 +17,7 @@ export interface NodeNumbers {
   consumers: readonly ConsumerProgress[];
   foldCache: { readonly hits: number; readonly misses: number; readonly sizeBytes: number };
   proxiedRequests: number;
+  model: Pick<ModelReport, 'status' | 'outdatedLookups'>;
   /** States in the near caches of clients. */
   watches: { readonly count: number; readonly ended: number };
 }
@@ -42,6 +44,7 @@ export function reportNode(report: Report, numbers: NodeNumbers): void {
   report(NODE_METRICS.foldCacheHits, foldCache.hits);
   report(NODE_METRICS.foldCacheMisses, foldCache.misses);
   report(NODE_METRICS.foldCacheBytes, foldCache.sizeBytes);
+  reportModel(report, numbers.model);
   reportIntake(report, numbers.intake);
   reportConsumers(report, numbers.consumers);
   report(NODE_METRICS.proxiedRequests, numbers.proxiedRequests);
@@ -55,6 +58,14 @@ function reportCluster(report: Report, { cluster }: NodeNumbers): void {
     if (status !== 'removed')
       report(NODE_METRICS.memberUp, Number(health === 'alive' || health === 'suspect'), { member });
   report(NODE_METRICS.partitions, cluster.partitions);
+}
+
+function reportModel(report: Report, { status, outdatedLookups }: NodeNumbers['model']): void {
+  report(NODE_METRICS.modelInfo, 1, { fingerprint: status.fingerprint });
+  report(NODE_METRICS.previousModel, Number(status.hasPrevious));
+  report(NODE_METRICS.failedSegments, status.failedSegments.length);
+  for (const [result, count] of Object.entries(outdatedLookups))
+    report(NODE_METRICS.outdatedLookups, count, { result });
 }
 
 function reportIntake(report: Report, { waitingEvents, stages }: IntakeNumbers): void {

@@ -7,10 +7,13 @@ export const COLUMN_IN_KEY = /\{([^{}]+)\}/g;
 /** All columns that a mapping names. */
 export function columnsOf(mapping: Mapping): Names[] {
   const { customerId, rowsOf, events } = mapping;
-  const ofEvents = events.flatMap(({ key, time, when = [], forEach }) => [
-    ...Array.from(key.matchAll(COLUMN_IN_KEY), ([, name]) => name!).filter((name) => name !== 'item'),
+  const ofEvents = events.flatMap(({ type, key, time, timeOfDay, when = [], forEach }) => [
+    ...Array.from(`${type} ${key}`.matchAll(COLUMN_IN_KEY), ([, name]) => name!).filter(
+      (name) => name !== 'item',
+    ),
     ...when.map(({ column }) => column),
     time,
+    timeOfDay,
     forEach?.column,
   ]);
   const named = [customerId, rowsOf, ...ofEvents, ...valuesOf(mapping).flatMap(columnsIn)];
@@ -20,7 +23,7 @@ export function columnsOf(mapping: Mapping): Names[] {
 /** The columns that show how a file writes amounts. */
 export function amountColumnsOf({ mapping, sales }: NamedMapping): string[] {
   const named = valuesOf(mapping).filter(isAmount);
-  return [...(sales?.amounts ?? []), ...named.flatMap(({ amount }) => amount)];
+  return [...(sales?.amounts ?? []), ...named.flatMap((value) => [value.amount, ...termsOf(value)].flat())];
 }
 
 /** The columns that show how a file writes dates. */
@@ -44,6 +47,19 @@ export function recordAmountsOf(mapping: Mapping): AmountValue[] {
   return valuesOf(mapping, false).filter(isAmount);
 }
 
+/** The columns that are added to an amount or subtracted from it. */
+export function termsOf({ plus = [], minus = [] }: AmountValue): string[] {
+  return [plus, minus].flat();
+}
+
+/** The columns whose JSON objects are copied whole. */
+export function copiedColumnsOf(mapping: Mapping): string[] {
+  return valuesOf(mapping).flatMap((value) => {
+    if (typeof value === 'string') return value;
+    return 'column' in value && (value.as ?? 'json') === 'json' ? value.column : [];
+  });
+}
+
 function valuesOf({ metadata, events }: Mapping, withLists = true): Value[] {
   const withParts = (value: Value): Value[] => {
     if (typeof value === 'string') return [value];
@@ -65,5 +81,5 @@ function columnsIn(value: Value): (Names | undefined)[] {
   if ('column' in value) return [value.column];
   if ('join' in value) return value.join;
   if ('sum' in value) return [value.sum];
-  return 'amount' in value ? [value.amount, value.currency, value.times] : [];
+  return 'amount' in value ? [value.amount, value.currency, value.times, ...termsOf(value)] : [];
 }

@@ -1,7 +1,7 @@
 import { MomentError, parseMoment } from '../lib/moment.js';
 import type { TimeZone } from '../lib/time-zone.js';
+import { monthsNamed } from './months.js';
 import type { DateOrder } from './notation.js';
-import { plainWord } from './words.js';
 
 export interface DateRules {
   /** How to read dates like 03/04/2025. Undefined if it is not known. */
@@ -71,9 +71,9 @@ function dayOf(text: string, { order }: DateRules): { day?: string; rest: string
   if (parts?.[3]?.length === 2) return inOrder(text, parts, [parts[1]!, parts[2]!, parts[3]!], order);
   if (parts !== null) return dated(text, parts, parts[3], parts[2], parts[1]);
   parts = found(DAY_MONTH_NAME);
-  if (parts !== null) return dated(text, parts, parts[3], monthOf(parts[2]!), parts[1]);
+  if (parts !== null) return dated(text, parts, parts[3], monthOf(parts[2]!, text), parts[1]);
   parts = found(MONTH_NAME_DAY);
-  if (parts !== null) return dated(text, parts, parts[3], monthOf(parts[1]!), parts[2]);
+  if (parts !== null) return dated(text, parts, parts[3], monthOf(parts[1]!, text), parts[2]);
   parts = found(SLASHED);
   return parts === null ? yearFirst(text) : inOrder(text, parts, [parts[1]!, parts[3]!, parts[4]!], order);
 }
@@ -127,27 +127,23 @@ function timeOf(rest: string): string {
   return `T${String(hour).padStart(2, '0')}:${minutes}:${seconds}${zone.replace(/^GMT(?=[+-])/i, '').replace(/^GMT$/i, 'UTC')}`;
 }
 
-const LANGUAGES = ['en', 'de', 'fr', 'es', 'it', 'nl', 'pt', 'sv', 'da', 'pl'];
-let months: Map<string, string> | undefined;
+/** Polish shares names of months with Croatian, which always has a point after the day. */
+const POLISH_DATE = /^(?:\p{L}+\.?,\s+)?\d{1,2}\s+(?:lip|lis|listopada?)\s/iu;
 
-function monthOf(name: string): string {
-  months ??= monthsByName();
-  const word = plainWord(name);
-  const month = months.get(word) ?? months.get(word.slice(0, 3));
-  if (month === undefined) throw new DateError(`has no month that is known: ${name}`);
-  return month;
+function monthOf(name: string, date: string): string {
+  const months = monthsNamed(name, POLISH_DATE.test(date) ? 'pl' : undefined);
+  if (months.length === 0) throw new DateError(`has no month that is known: ${name}`);
+  if (months.length > 1)
+    throw new DateError(
+      `has a name that means different months in different languages: write ${name} as a number`,
+    );
+  return String(months[0]);
 }
 
-function monthsByName(): Map<string, string> {
-  const found = new Map<string, string>();
-  for (const style of ['short', 'long'] as const) {
-    for (const language of LANGUAGES) {
-      const format = new Intl.DateTimeFormat(language, { month: style, timeZone: 'UTC' });
-      for (let month = 0; month < 12; month++) {
-        const word = plainWord(format.format(Date.UTC(2025, month, 1)));
-        if (!found.has(word)) found.set(word, String(month + 1));
-      }
-    }
-  }
-  return found;
+/** Some programs write a day with this time. */
+const MIDNIGHT = /[\sT]00:00(?::00(?:\.0+)?)?$/;
+
+/** Joins a day and a time of day into one text for `parseDate`. */
+export function dayAt(day: string, timeOfDay: string): string {
+  return `${day.replace(MIDNIGHT, '')} ${timeOfDay}`.trim();
 }

@@ -6,7 +6,7 @@ import { AmountError, currencyIn, isOfOtherCurrency, parseDecimal } from './amou
 import { BadLine } from './bad-line.js';
 import { CellError, codeOf, textOf } from './cells.js';
 import type { Columns, Names } from './columns.js';
-import { DateError, parseDate } from './dates.js';
+import { DateError, dayAt, parseDate } from './dates.js';
 import type { DateOrder, DecimalSign } from './notation.js';
 import type { Remark } from './remark.js';
 
@@ -35,7 +35,15 @@ export interface Cells {
 }
 
 /** A cell cannot be read, regardless of the other rows of its record. */
-export class BadCell extends BadLine {}
+export class BadCell extends BadLine {
+  /** Whether the remedy is an option of the command. The fault then concerns the whole file. */
+  readonly namesOption: boolean;
+
+  constructor(column: string, text: string, reason: string) {
+    super(`column "${column}": "${shown(text)}" ${reason}`);
+    this.namesOption = reason.includes(' --');
+  }
+}
 
 const SHOWN_MAX = 60;
 /** `Created (UTC)` and `date_paid_gmt` name their time zone, which overrides the options. */
@@ -54,7 +62,7 @@ export class MappedRecord {
   /** Remarks for the user about how the record was read. */
   readonly remarks: Remark[];
   readonly #table: RecordTable;
-  /** The whole record, if this is one of its rows. */
+  /** The whole record, if this is one of its rows or a changed copy. */
   readonly #whole: MappedRecord | undefined;
   #rows: MappedRecord[] | undefined;
   /** Most events of a record take their time from the same column. */
@@ -81,6 +89,21 @@ export class MappedRecord {
     return this.#rows;
   }
 
+  /** Returns the record with other texts in the non-empty cells of a column. The two share their remarks. */
+  withCells(name: string, change: (text: string) => string): MappedRecord {
+    const places = this.columns.placesOf(name);
+    const rows = this.#table.rows.map((row) => {
+      let cells = row;
+      for (const place of places) {
+        const text = textOf(row[place] ?? '');
+        const changed = text && change(text);
+        if (changed !== text) cells = cells.with(place, changed);
+      }
+      return cells;
+    });
+    return new MappedRecord({ ...this.#table, rows }, this.spelling, this);
+  }
+
   remark(remark: Remark): void {
     if (!this.remarks.some(({ code }) => code === remark.code)) this.remarks.push(remark);
   }
@@ -88,6 +111,16 @@ export class MappedRecord {
   /** Whether the table has one of these columns, with or without text in it. */
   hasColumn(names: Names): boolean {
     return this.columns.has(names);
+  }
+
+  /** Whether a column has no text, and the rows of a table end before its cell. */
+  lacksCell(name: string): boolean {
+    return this.columns.placesOf(name).some((place) => this.endsBefore(place)) && this.text(name) === '';
+  }
+
+  endsBefore(place: number): boolean {
+    const { rows, values } = this.#table;
+    return values === undefined && rows.every((row) => row.length <= place);
   }
 
   /** The cells of the first of these columns that has any text. */
@@ -128,12 +161,22 @@ export class MappedRecord {
 
   /** Returns the earliest time of the rows. They can differ, because an invoice may take a minute to type. */
   date(names: Names): Date | undefined {
-    if (this.#lastDate?.names !== names) this.#lastDate = { names, date: this.#earliestDate(names) };
+    if (this.#lastDate?.names !== names)
+      this.#lastDate = { names, date: this.#earliestDate(this.cells(names)) };
     return this.#lastDate.date;
   }
 
-  #earliestDate(names: Names): Date | undefined {
-    const cells = this.cells(names);
+  /** Like `date`, with the time of day in a column of its own. */
+  dateAt(days: Names, timesOfDay: Names): Date | undefined {
+    const [first, ...others] = this.rows
+      .filter((row) => row.text(days) !== '')
+      .map((row) => dayAt(row.text(days), row.text(timesOfDay) || this.text(timesOfDay)));
+    if (first === undefined) return undefined;
+    const column = [days, timesOfDay].flatMap((names) => this.cells(names)?.column ?? []).join('" with "');
+    return this.#earliestDate({ column, texts: [first, ...others] });
+  }
+
+  #earliestDate(cells: Cells | undefined): Date | undefined {
     if (cells === undefined) return undefined;
     const rules = UTC_COLUMN.test(cells.column) ? { ...this.spelling, zone: timeZone('UTC') } : this.spelling;
     const dates = [...new Set(cells.texts)].map((text) => parsed(cells, text, () => parseDate(text, rules)));
@@ -230,6 +273,6 @@ export function parsed<Result>(
     const isAboutCell =
       thrown instanceof AmountError || thrown instanceof DateError || thrown instanceof CellError;
     if (!isAboutCell) throw thrown;
-    throw new BadCell(`column "${column}": "${shown(text)}" ${thrown.message}`);
+    throw new BadCell(column, text, thrown.message);
   }
 }

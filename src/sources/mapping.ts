@@ -38,6 +38,11 @@ const amount = z
     per: z.enum(['row', 'record']).optional(),
     /** The amount is a price, and this is its quantity. The products of the rows are added. */
     times: columns.optional(),
+    /** Columns that are added to the amount, and subtracted from it. An empty cell counts as zero. */
+    plus: columns.optional(),
+    minus: columns.optional(),
+    /** With `minor`, 1250 is 12.50 dollars. Default: `major`. */
+    unit: z.enum(['major', 'minor']).optional(),
     negate: z.boolean().optional(),
     /** Rounds half up to the minor unit, after the rows are added. */
     round: z.boolean().optional(),
@@ -80,18 +85,26 @@ const value: z.ZodType<Value> = z.lazy(() =>
   ),
 );
 
-const event = z.strictObject({
-  type: name,
-  /** Identifies the event even if its data changes. `order-{number}` includes the value of the column `number`. */
-  key: name,
-  /** When the event happened. If this is absent or the cell is empty, the time of recording is used. */
-  time: columns.optional(),
-  /** All of them must hold. */
-  when: z.array(condition).optional(),
-  /** One event for each item of a list in a cell. */
-  forEach: z.strictObject({ column: columns, separator: name.default(',') }).optional(),
-  data: z.record(z.string(), value),
-});
+const event = z
+  .strictObject({
+    /** `{event}` stands for the value of the column `event`. */
+    type: name,
+    /** Identifies the event even if its data changes. `order-{number}` includes the value of the column `number`. */
+    key: name,
+    /** When the event happened. If this is absent or the cell is empty, the time of recording is used. */
+    time: columns.optional(),
+    /** The column with the time of day, if `time` has only the day. */
+    timeOfDay: columns.optional(),
+    /** All of them must hold. */
+    when: z.array(condition).optional(),
+    /** One event for each item of a list in a cell. */
+    forEach: z.strictObject({ column: columns, separator: name.default(',') }).optional(),
+    data: z.record(z.string(), value),
+  })
+  .refine(
+    ({ time, timeOfDay }) => timeOfDay === undefined || time !== undefined,
+    '"timeOfDay" needs "time", the column with the day',
+  );
 
 export const MAPPING = z.strictObject({
   /** Names for columns, each with the headers that it has in different files. */

@@ -1,16 +1,19 @@
 import Big from 'big.js';
 import type { Money } from '../core/shop/customer-events.js';
 import { assert } from '../lib/assert.js';
+import { countryCode } from '../lib/countries.js';
 import { parseKeepingDigits } from '../lib/exact-json.js';
+import { decimalsOf } from '../lib/money.js';
 import { counted } from '../lib/printable.js';
 import { BadLine } from './bad-line.js';
 import { CellError, codeOf, EMAIL } from './cells.js';
 import type { Names } from './columns.js';
-import { countryCode } from './countries.js';
 import { parseDate } from './dates.js';
 import { type MappedRecord, parsed, sumOf } from './mapped-record.js';
 import type { AmountValue, CellKind, Condition, Per, Value } from './mapping.js';
+import { checkAmount } from './mapping-hints.js';
 import { moneyOf, priceOf, roundedMoneyOf } from './minor-units.js';
+import { fieldLeftOut, sideField } from './side-fields.js';
 import { labelOf, plainWord, yesOrNo } from './words.js';
 
 /** An item of the list in a cell. */
@@ -28,6 +31,10 @@ export interface Scope {
   readonly item?: Item;
   /** The record is one row of a `list`. */
   readonly isInList?: boolean;
+  /** The record is a row of a customer list, and withdraws a consent. */
+  readonly optsOut?: boolean;
+  /** The side field that the value is a part of. */
+  readonly sideField?: string;
   /** Reads as earlier versions did: they took an amount from the first row and dropped objects. */
   readonly isFormer?: boolean;
 }
@@ -63,15 +70,34 @@ export function evaluate(value: Value, scope: Scope): unknown {
     return undefined;
   }
   const fields = evaluateAll(value.members, scope);
-  const isWhole = (value.needs ?? []).every((name) => fields[name] !== undefined);
-  return isWhole && Object.keys(fields).length > 0 ? fields : undefined;
+  const missing = (value.needs ?? []).filter((name) => fields[name] === undefined);
+  // Many lists have only a city or a country, which is no loss.
+  if (scope.sideField === 'address' && missing.length > 0 && fields.street !== undefined)
+    record.remark(fieldLeftOut('address', `it has no ${missing.join(' and no ')}`));
+  return missing.length === 0 && Object.keys(fields).length > 0 ? fields : undefined;
 }
 
-/** Returns an object of the values that the file has data for. @throws BadLine */
-export function evaluateAll(values: Readonly<Record<string, Value>>, scope: Scope): Record<string, unknown> {
+/**
+ * Returns an object of the values that the file has data for.
+ * @param sideFields the fields that are left out if their cells are unreadable
+ * @throws BadLine
+ */
+export function evaluateAll(
+  values: Readonly<Record<string, Value>>,
+  scope: Scope,
+  sideFields: readonly string[] = [],
+): Record<string, unknown> {
   const fields: Record<string, unknown> = {};
   for (const name in values) {
-    const found = evaluate(values[name]!, scope);
+    const value = values[name]!;
+    const path =
+      scope.sideField === undefined
+        ? sideFields.find((field) => field === name)
+        : `${scope.sideField}.${name}`;
+    const found =
+      path === undefined
+        ? evaluate(value, scope)
+        : sideField(scope.record, path, () => evaluate(value, { ...scope, sideField: path }));
     if (found !== undefined) fields[name] = found;
   }
   return fields;
@@ -184,8 +210,16 @@ function money(value: AmountValue, scope: Scope): Money | undefined {
   const { record, isInList } = scope;
   const currency = record.currency(value.amount, value.currency);
   if (currency === undefined) return undefined;
-  const exact =
+  checkAmount(record, value);
+  const first =
     value.times === undefined ? amountOf(value, currency, scope) : product(value, currency, record);
+  const termsIn = (names: Names = []) =>
+    [names]
+      .flat()
+      .filter((name) => record.text(name) !== '')
+      .map((name) => amountOf({ ...value, amount: name }, currency, scope));
+  const sum = sumOf([first, ...termsIn(value.plus), ...termsIn(value.minus).map((term) => term.neg())])!;
+  const exact = value.unit === 'minor' ? sum.div(10 ** decimalsOf(currency)!) : sum;
   const amount = value.negate ? exact.neg() : exact;
   try {
     return (value.round ? roundedMoneyOf : isInList ? priceOf : moneyOf)(amount, currency);

@@ -1,12 +1,6 @@
-/** Normalises a name by dropping case, accents, spaces and punctuation: `Order ID` and `order_id` are the same. */
-export function plainWord(text: string): string {
-  return text
-    .normalize('NFKD')
-    .toLowerCase()
-    .replaceAll('#', 'number')
-    .replaceAll('ß', 'ss')
-    .replace(/[^\p{Letter}\p{Number}]/gu, '');
-}
+import { plainWord } from '../lib/plain-word.js';
+
+export { plainWord };
 
 /** Turns text into a label such as `shopify-payments`. The result may be empty. */
 export function labelOf(text: string): string {

@@ -3,10 +3,10 @@ import { useState } from 'preact/hooks';
 import { UNDATED_AT_MS } from '../../../src/lib/undated.js';
 import type { OrderPage, RecordedEvent } from '../../api.js';
 import { eventWords, type ItemWords } from '../../event-words.js';
-import { dayText, hueOf, printable, timeText } from '../../format.js';
+import { dayText, hueOf, inWords, printable, timeText } from '../../format.js';
 import { EventFields, JsonButton } from '../../parts/event-fields.js';
 import { historyLink } from '../../route.js';
-import { hasBuiltInCustomer, useSession } from '../../session.js';
+import { hasBuiltInCustomer, ownAggregates, useSession } from '../../session.js';
 import { Redact } from './erasure.js';
 import type { PersonProps } from './forms.js';
 
@@ -42,7 +42,8 @@ export function Entries({ events, ...props }: EntryProps & { events: readonly Re
 }
 
 function Entry({ event, openId, onDone, copies }: EntryProps & { event: RecordedEvent }) {
-  const { title, details, amount, items } = eventWords(event, hasBuiltInCustomer(useSession()));
+  const session = useSession();
+  const { title, details, amount, items } = eventWords(event, hasBuiltInCustomer(session));
   const [isOpen, setOpen] = useState(false);
   const { customerId, aggregate, revision, type, occurredAt, recordedAt, actor, imported } = event;
   const isCopy =
@@ -58,10 +59,11 @@ function Entry({ event, openId, onDone, copies }: EntryProps & { event: Recorded
             {title}
           </button>
           {amount && <strong>{isCopy ? <s class="muted">{amount}</s> : amount}</strong>}
+          {ownAggregates(session).includes(aggregate) && <span class="badge">{inWords(aggregate)}</span>}
         </div>
         {isCopy && (
           <p>
-            <span class="badge">Copy, not counted</span>
+            <span class="badge">{type.endsWith('-corrected') ? 'Corrects a copy' : 'Copy, not counted'}</span>
           </p>
         )}
         {details === undefined ? (

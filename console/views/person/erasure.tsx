@@ -11,7 +11,7 @@ import {
   send,
   streamPath,
 } from '../../api.js';
-import { counted, inWords, leavesOf, pathText, printable, rawText, shorten } from '../../format.js';
+import { counted, inWords, leavesOf, pathText, printable, rawText, sentence, shorten } from '../../format.js';
 import { Change, checkTypedId, TypedId } from '../../parts/dialog.js';
 import type { Outcome } from '../../parts/outcome.js';
 import { withQuery } from '../../route.js';
@@ -49,8 +49,18 @@ export function Erase({ person: { customerId, linked }, onDone }: PersonProps) {
       version: linked?.version,
       receipt: true,
     });
-    const { receipt } = await ask<Pick<RemovedPerson, 'receipt'>>(path, { method: 'DELETE' });
-    return outcomeOf(`Erased ${counted(ids.length, 'customer')}.`, receipt);
+    const {
+      receipt,
+      leftOut = [],
+      searchFailure,
+    } = await ask<Partial<RemovedPerson>>(path, { method: 'DELETE' });
+    const outcome = outcomeOf(`Erased ${counted(ids.length, 'customer')}.`, receipt);
+    const remarks = [
+      leftOut.length > 0 &&
+        `Not erased, but with the same email address or phone number: ${leftOut.join(', ')}`,
+      searchFailure && `Other customers may have the same email address or phone number: ${searchFailure}`,
+    ].flatMap((text) => (text ? sentence(text) : []));
+    return remarks.length === 0 ? outcome : { text: [outcome.text, ...remarks].join(' '), isPartial: true };
   };
   return (
     <Change

@@ -1,12 +1,12 @@
 /** The forms that append an event of the built-in customer. */
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
-import { useAppend } from '../../append.js';
+import { changeEach, useAppend } from '../../append.js';
 import { printable, valueAt } from '../../format.js';
 import { Change } from '../../parts/dialog.js';
 import type { Outcome } from '../../parts/outcome.js';
-import { may, useSession } from '../../session.js';
+import { mayAppend, useSession } from '../../session.js';
 import { COMMON_PURPOSES } from '../segments/choices.js';
-import { knownIds, type LoadedPerson, loadOwnState, loadPerson } from './load-person.js';
+import { type LoadedPerson, loadAgain, loadOwnProfiles, loadOwnState, profileOf } from './load-person.js';
 
 export interface PersonProps {
   person: LoadedPerson;
@@ -14,45 +14,47 @@ export interface PersonProps {
   onDone(outcome?: Outcome): void;
 }
 
-function useEvents({ customerId, state }: LoadedPerson) {
+function useEvents(person: LoadedPerson, type: string) {
   const session = useSession();
   const append = useAppend();
-  const appendTo = (id: string, type: string, data: object) =>
+  const appendTo = (id: string, data: object) =>
     append({ customerId: id, aggregate: 'customer' }, JSON.stringify({ type, data }));
-  // The page may be hours old. Links may have changed, and an append would bring an erased customer back.
-  const loadIds = async () => {
-    const now = await loadPerson(customerId, session);
-    if (now === null || (now.linked === undefined && now.state === undefined && state !== undefined))
-      throw new Error('this customer was erased meanwhile, so nothing was saved');
-    const ids = knownIds(now);
-    return { ids, mainId: ids.includes(customerId) ? customerId : ids[0]! };
-  };
+  const loadIds = () => loadAgain(person, session);
   return {
-    isAllowed: may(session, 'append', 'customer'),
-    add: async (type: string, data: object) => appendTo((await loadIds()).mainId, type, data),
+    isAllowed: mayAppend(session, 'customer', type),
+    add: async (data: object) => appendTo((await loadIds()).mainId, data),
+    /** A consent covers only its own customer's address, so it must not go to a customer that has none. */
+    async addConsent(data: object) {
+      const { now, ids, mainId } = await loadIds();
+      const profiles = await loadOwnProfiles(ids);
+      const { email } = profileOf(now.state);
+      const needsAddress = email !== undefined && profiles.get(mainId)?.email === undefined;
+      const holder = needsAddress ? ids.find((id) => profiles.get(id)?.email === email) : undefined;
+      await appendTo(holder ?? mainId, data);
+    },
     /** Indexes and consumers see single customers, and a link may end. So each customer that `has` it gets the event. */
-    async takeBack(type: string, data: object, has: (state: CustomerState) => boolean) {
+    async takeBack(data: object, has: (state: CustomerState) => boolean) {
       const { ids, mainId } = await loadIds();
-      const states = (await Promise.all(ids.map(loadOwnState))) as (CustomerState | undefined)[];
+      const states = (await Promise.all(ids.map((id) => loadOwnState(id)))) as (CustomerState | undefined)[];
       const holders = ids.filter((_, at) => states[at] && has(states[at]));
-      for (const id of holders.length > 0 ? holders : [mainId]) await appendTo(id, type, data);
+      return await changeEach(holders.length > 0 ? holders : [mainId], (id) => appendTo(id, data));
     },
   };
 }
 
-function textOf(form: FormData, name: string): string {
+export function textOf(form: FormData, name: string): string {
   return String(form.get(name)).trim();
 }
 
 export function AddNote({ person, onDone }: PersonProps) {
-  const { account } = useSession();
-  const { isAllowed, add } = useEvents(person);
+  const { account, user } = useSession();
+  const { isAllowed, add } = useEvents(person, 'note-added');
   return (
     <Change
       label="Add note"
       question="Add a note"
       isAllowed={isAllowed}
-      run={(form) => add('note-added', { text: textOf(form, 'text'), author: account })}
+      run={(form) => add({ text: textOf(form, 'text'), author: user ?? account })}
       onDone={() => onDone({ text: 'The note was added.' })}
     >
       <label>
@@ -64,14 +66,14 @@ export function AddNote({ person, onDone }: PersonProps) {
 }
 
 export function AddTag({ person, onDone }: PersonProps) {
-  const { isAllowed, add } = useEvents(person);
+  const { isAllowed, add } = useEvents(person, 'tagged');
   return (
     <Change
       label="Add tag"
       short="Add"
       question="Add a tag"
       isAllowed={isAllowed}
-      run={(form) => add('tagged', { tag: textOf(form, 'tag') })}
+      run={(form) => add({ tag: textOf(form, 'tag') })}
       onDone={() => onDone({ text: 'The tag was added.' })}
     >
       <label>
@@ -83,7 +85,7 @@ export function AddTag({ person, onDone }: PersonProps) {
 }
 
 export function RemoveTag({ person, onDone, tag }: PersonProps & { tag: string }) {
-  const { isAllowed, takeBack } = useEvents(person);
+  const { isAllowed, takeBack } = useEvents(person, 'untagged');
   return (
     <Change
       label={`Remove tag ${printable(tag)}`}
@@ -91,8 +93,8 @@ export function RemoveTag({ person, onDone, tag }: PersonProps & { tag: string }
       action="Remove tag"
       question={`Remove the tag “${printable(tag)}”?`}
       isAllowed={isAllowed}
-      run={() => takeBack('untagged', { tag }, ({ tags }) => tags.includes(tag))}
-      onDone={() => onDone({ text: 'The tag was removed.' })}
+      run={() => takeBack({ tag }, ({ tags }) => tags.includes(tag))}
+      onDone={(warning) => onDone(warning ?? { text: 'The tag was removed.' })}
     >
       <p>The timeline keeps a record of it.</p>
     </Change>
@@ -100,10 +102,10 @@ export function RemoveTag({ person, onDone, tag }: PersonProps & { tag: string }
 }
 
 export function RecordConsent({ person, onDone }: PersonProps) {
-  const { isAllowed, add } = useEvents(person);
+  const { isAllowed, addConsent } = useEvents(person, 'consent-given');
   const purposes = new Set([...Object.keys(person.builtIn?.consents ?? {}), ...COMMON_PURPOSES]);
   const record = (form: FormData) =>
-    add('consent-given', { purpose: textOf(form, 'purpose'), source: textOf(form, 'source') || undefined });
+    addConsent({ purpose: textOf(form, 'purpose'), source: textOf(form, 'source') || undefined });
   return (
     <Change
       label="Record consent"
@@ -138,7 +140,7 @@ export function RecordConsent({ person, onDone }: PersonProps) {
 }
 
 export function WithdrawConsent({ person, onDone, purpose }: PersonProps & { purpose: string }) {
-  const { isAllowed, takeBack } = useEvents(person);
+  const { isAllowed, takeBack } = useEvents(person, 'consent-withdrawn');
   const isInForce = ({ consents }: CustomerState) =>
     Object.hasOwn(consents, purpose) && valueAt(consents, purpose, 'withdrawnAtMs') === undefined;
   return (
@@ -148,8 +150,8 @@ export function WithdrawConsent({ person, onDone, purpose }: PersonProps & { pur
       action="Withdraw consent"
       question={`Withdraw the consent to ${purpose}?`}
       isAllowed={isAllowed}
-      run={() => takeBack('consent-withdrawn', { purpose }, isInForce)}
-      onDone={() => onDone({ text: 'The consent was withdrawn.' })}
+      run={() => takeBack({ purpose }, isInForce)}
+      onDone={(warning) => onDone(warning ?? { text: 'The consent was withdrawn.' })}
     >
       <p>This applies at once, and to all linked customers.</p>
     </Change>

@@ -6,7 +6,7 @@ import type { Outcome } from '../../parts/outcome.js';
 import { Card, Failure } from '../../parts/page.js';
 import { useResource } from '../../resource.js';
 import { customerLink, withQuery } from '../../route.js';
-import { may, useSession } from '../../session.js';
+import { mayChange, useSession } from '../../session.js';
 import type { PersonProps } from './forms.js';
 
 const CUSTOMERS_AT_FIRST = 8;
@@ -91,7 +91,7 @@ function LinkedCustomer({
           short="Unlink"
           action="Unlink"
           question={`Unlink ${id}?`}
-          isAllowed={may(session, 'append', 'customer')}
+          isAllowed={mayChange(session, 'links')}
           run={unlink}
           onDone={onDone}
         >
@@ -155,7 +155,7 @@ function Link({ linked, person, onDone }: LinkProps) {
       short="Link"
       action="Link"
       question="Link another customer to this person"
-      isAllowed={may(useSession(), 'append', 'customer')}
+      isAllowed={mayChange(useSession(), 'links')}
       run={link}
       onDone={onDone}
     >
@@ -169,7 +169,7 @@ function Link({ linked, person, onDone }: LinkProps) {
 function CustomerChoice({ without }: { without: readonly string[] }) {
   const [text, setText] = useState('');
   const found = useResource<SearchResult | null>(text, {
-    load: async (q) => (q === '' ? null : await ask(withQuery('search', { q, states: true }))),
+    load: async (q) => (q === '' ? null : await ask(withQuery('search', { q, states: true, persons: true }))),
   });
   const isBuilding = Boolean(found.value?.building.length);
   // The node waits for an index for a while before it answers, so this needs no pause.

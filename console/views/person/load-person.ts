@@ -1,4 +1,4 @@
-import type { CustomerState } from '../../../src/core/shop/customer-state.js';
+import type { CustomerState, Profile } from '../../../src/core/shop/customer-state.js';
 import {
   ApiError,
   ask,
@@ -49,8 +49,29 @@ export async function loadPerson(customerId: string, session: Session): Promise<
   };
 }
 
-export async function loadOwnState(customerId: string): Promise<unknown> {
-  const path = streamPath({ customerId, aggregate: 'customer' }, '');
+/**
+ * Loads the person before a change. The page may be hours old: links may have changed, and an append would bring an erased
+ * customer back.
+ */
+export async function loadAgain({ customerId, state }: LoadedPerson, session: Session) {
+  const now = await loadPerson(customerId, session);
+  if (now === null || (now.linked === undefined && now.state === undefined && state !== undefined))
+    throw new Error('this customer was erased meanwhile, so nothing was saved');
+  const ids = knownIds(now);
+  return { now, ids, mainId: ids.includes(customerId) ? customerId : ids[0]! };
+}
+
+export function profileOf(state: unknown): Profile {
+  return (state as CustomerState | undefined)?.profile ?? {};
+}
+
+export async function loadOwnProfiles(ids: readonly string[]): Promise<Map<string, Profile>> {
+  const states = await Promise.all(ids.map((id) => loadOwnState(id)));
+  return new Map(ids.map((id, at) => [id, profileOf(states[at])]));
+}
+
+export async function loadOwnState(customerId: string, aggregate = 'customer'): Promise<unknown> {
+  const path = streamPath({ customerId, aggregate }, '');
   return (await ask<Customer>(path).catch(unlessMissing))?.state;
 }
 

@@ -8,15 +8,17 @@ import { type Outcome, OutcomeNotice } from '../../parts/outcome.js';
 import { Empty, Heading, Progress } from '../../parts/page.js';
 import { Share, type Shared } from '../../parts/share.js';
 import { useResource } from '../../resource.js';
-import { hasBuiltInCustomer, may, useSession } from '../../session.js';
+import { hasBuiltInCustomer, may, ownAggregates, useSession } from '../../session.js';
 import { AppendEvent } from '../history-changes.js';
 import { Membership } from '../segments/membership.js';
+import { SaveAccessReport } from './access-report.js';
 import { Erase } from './erasure.js';
 import { AddNote, type PersonProps } from './forms.js';
 import { LinkedCustomers } from './links.js';
 import { type LoadedPerson, loadPerson } from './load-person.js';
 import { Orders, useOrders } from './orders.js';
-import { Consents, Contact, OwnState, Spending, Tags } from './summary.js';
+import { AddedFields, AggregateCard, OwnState } from './own-cards.js';
+import { Consents, Contact, Spending, Tags, Traits } from './summary.js';
 import { Timeline, useTimeline } from './timeline.js';
 import { Values } from './values.js';
 
@@ -85,6 +87,7 @@ function Overview({
       >
         {hasBuiltInCustomer(session) && <AddNote {...props} />}
         <Share {...sharing(person)} tables={{ events: timeline.events }} />
+        <SaveAccessReport {...props} />
         <Erase person={person} onDone={onErased} />
       </Heading>
       <CustomerTabs customerId={customerId} />
@@ -94,18 +97,30 @@ function Overview({
           {text}
         </p>
       ))}
-      {builtIn && <Spending person={person} state={builtIn} netSales={orders.newest.value?.netSales} />}
+      {builtIn && <Spending person={person} state={builtIn} sales={orders.newest.value ?? undefined} />}
       <Orders {...orders} />
       <div class="overview">
         <div class="stack">
-          {hasSummary ? (
+          {hasSummary ? <Contact {...props} /> : <OwnState person={person} />}
+          <AddedFields person={person} />
+          {ownAggregates(session).map((aggregate) => (
+            <AggregateCard
+              key={aggregate}
+              person={person}
+              aggregate={aggregate}
+              aside={
+                <button type="button" class="link" onClick={() => timeline.showOnly(aggregate)}>
+                  Show events
+                </button>
+              }
+            />
+          ))}
+          {hasSummary && (
             <>
-              <Contact person={person} />
+              <Traits {...props} />
               <Consents {...props} />
               <Tags {...props} />
             </>
-          ) : (
-            <OwnState person={person} />
           )}
           {may(session, 'read', 'customer') && !person.problem?.needsUpgrade && (
             <Membership person={person} />

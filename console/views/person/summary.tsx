@@ -1,86 +1,28 @@
-import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import type { CustomerState, Spend } from '../../../src/core/shop/customer-state.js';
 import { localMoneyText } from '../../../src/lib/money.js';
-import { type OrderPage, type PersonExplanation, personPath, streamPath } from '../../api.js';
-import { addressText } from '../../event-words.js';
-import {
-  counted,
-  dayText,
-  fieldLabel,
-  fieldText,
-  inWords,
-  leavesOf,
-  pathText,
-  printable,
-  profileText,
-  shorten,
-} from '../../format.js';
-import { Dialog } from '../../parts/dialog.js';
-import { Card, Progress } from '../../parts/page.js';
-import { useResource } from '../../resource.js';
-import { withQuery } from '../../route.js';
-import { may, useSession } from '../../session.js';
-import { Entries } from './entries.js';
+import type { OrderPage } from '../../api.js';
+import { addressText, traitText } from '../../event-words.js';
+import { dayText, inWords, printable, profileText, shorten } from '../../format.js';
+import { Card } from '../../parts/page.js';
+import { useSession } from '../../session.js';
 import { AddTag, type PersonProps, RecordConsent, RemoveTag, WithdrawConsent } from './forms.js';
-import type { LoadedPerson } from './load-person.js';
+import { type LoadedPerson, profileOf } from './load-person.js';
+import { EditContact, EditTrait, RemoveTrait } from './profile-forms.js';
+import { Why } from './why.js';
 
-const CAUSES_MAX = 100;
-const OWN_FIELDS_MAX = 15;
+const TRAITS_AT_FIRST = 8;
 const TEXT_LENGTH_MAX = 200;
-
-interface WhyProps {
-  person: LoadedPerson;
-  /** Names the value in the title of the dialog. */
-  name: string;
-  path: readonly string[];
-}
-
-/** A value of the state. A click shows the events behind it. */
-function Why({ children, ...props }: WhyProps & { children: ComponentChildren }) {
-  const [isOpen, setOpen] = useState(false);
-  return (
-    <>
-      <button type="button" class="value" title="Show why" onClick={() => setOpen(true)}>
-        {children}
-      </button>
-      {isOpen && (
-        <Dialog title={`${props.name}: why?`} onClose={() => setOpen(false)}>
-          <Causes {...props} />
-        </Dialog>
-      )}
-    </>
-  );
-}
-
-function Causes({ person: { customerId, isMerged }, path }: WhyProps) {
-  const query = { path: pathText(path) };
-  const explanation = useResource<PersonExplanation>(
-    isMerged
-      ? withQuery(`${personPath(customerId)}/why`, query)
-      : streamPath({ customerId, aggregate: 'customer' }, '/why', query),
-  );
-  const events = explanation.value?.events;
-  if (events === undefined) return <Progress of={explanation} />;
-  return (
-    <>
-      <p class="muted">
-        {counted(events.length, 'event')} led to this value.
-        {events.length > CAUSES_MAX && ` These are the latest ${CAUSES_MAX}.`}
-      </p>
-      <Entries events={events.slice(-CAUSES_MAX).reverse()} openId={customerId} />
-    </>
-  );
-}
 
 interface SpendingProps {
   person: LoadedPerson;
   state: CustomerState;
   /** Undefined until the orders are loaded. */
-  netSales: OrderPage['netSales'] | undefined;
+  sales: OrderPage | undefined;
 }
 
-export function Spending({ person, state, netSales = [] }: SpendingProps) {
+export function Spending({ person, state, sales }: SpendingProps) {
+  const { netSales = [], copies } = sales ?? {};
   const { orders, spend, points, registeredAtMs } = state;
   const sums = (amountOf: (sums: Spend) => number) =>
     Object.entries(spend)
@@ -95,7 +37,13 @@ export function Spending({ person, state, netSales = [] }: SpendingProps) {
     <div>
       <dt>{name}</dt>
       <dd>
-        {text ? <Why {...{ person, name, path }}>{text}</Why> : <span class="muted">–</span>}
+        {text ? (
+          <Why person={person} name={name} path={path} copies={copies}>
+            {text}
+          </Why>
+        ) : (
+          <span class="muted">–</span>
+        )}
         {remark && <small>{remark}</small>}
       </dd>
     </div>
@@ -128,7 +76,8 @@ export function Spending({ person, state, netSales = [] }: SpendingProps) {
   );
 }
 
-export function Contact({ person }: { person: LoadedPerson }) {
+export function Contact(props: PersonProps) {
+  const { person } = props;
   const { rights } = useSession();
   const parts = Object.entries({
     email: profileText(person.state, 'email'),
@@ -136,7 +85,7 @@ export function Contact({ person }: { person: LoadedPerson }) {
     address: addressText(person.builtIn?.profile.address),
   }).filter(([, text]) => text !== undefined);
   return (
-    <Card title="Contact">
+    <Card title="Contact" aside={<EditContact {...props} />}>
       {parts.length === 0 ? (
         <p class="none">{rights?.masked ? 'Hidden from your account.' : 'No contact details.'}</p>
       ) : (
@@ -153,6 +102,41 @@ export function Contact({ person }: { person: LoadedPerson }) {
           ))}
         </dl>
       )}
+    </Card>
+  );
+}
+
+export function Traits(props: PersonProps) {
+  const { person } = props;
+  const { rights } = useSession();
+  const [showsAll, setShowsAll] = useState(false);
+  const traits = Object.entries(profileOf(person.state).traits ?? {});
+  return (
+    <Card title="Traits" aside={<EditTrait {...props} />}>
+      {traits.length === 0 && (
+        <p class="none">{rights?.masked ? 'Your account cannot see traits.' : 'No traits.'}</p>
+      )}
+      <ul class="lines traits">
+        {traits.slice(0, showsAll ? undefined : TRAITS_AT_FIRST).map(([name, value]) => (
+          <li key={name}>
+            <div>
+              <small>{printable(name)}</small>
+              <Why person={person} name={printable(name)} path={['profile', 'traits', name]}>
+                {shorten(traitText(value), TEXT_LENGTH_MAX)}
+              </Why>
+            </div>
+            <EditTrait {...props} name={name} />
+            <RemoveTrait {...props} name={name} />
+          </li>
+        ))}
+        {traits.length > TRAITS_AT_FIRST && (
+          <li>
+            <button type="button" class="link" onClick={() => setShowsAll(!showsAll)}>
+              {showsAll ? 'Show fewer traits' : `Show all ${traits.length} traits`}
+            </button>
+          </li>
+        )}
+      </ul>
     </Card>
   );
 }
@@ -197,37 +181,6 @@ export function Tags(props: PersonProps) {
           </li>
         ))}
       </ul>
-    </Card>
-  );
-}
-
-/** The summary for a model with its own aggregate `customer`. */
-export function OwnState({ person }: { person: LoadedPerson }) {
-  const isAllowed = may(useSession(), 'read', 'customer');
-  const fields = person.state === undefined ? [] : leavesOf({ path: [], value: person.state });
-  return (
-    <Card title="Summary">
-      {fields.length === 0 && (
-        <p class="none">{isAllowed ? 'No details yet.' : 'Your account may not read customer details.'}</p>
-      )}
-      <dl class="facts">
-        {fields.slice(0, OWN_FIELDS_MAX).map((field) => {
-          const name = inWords([...field.path.slice(0, -1), fieldLabel(field)].join(' '));
-          return (
-            <div key={pathText(field.path)}>
-              <dt>{name}</dt>
-              <dd>
-                <Why person={person} name={name} path={field.path}>
-                  {field.value === null ? '–' : shorten(fieldText(field), TEXT_LENGTH_MAX)}
-                </Why>
-              </dd>
-            </div>
-          );
-        })}
-      </dl>
-      {fields.length > OWN_FIELDS_MAX && (
-        <p class="none">The history has {counted(fields.length - OWN_FIELDS_MAX, 'more value')}.</p>
-      )}
     </Card>
   );
 }

@@ -1,4 +1,4 @@
-import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import {
   ask,
   type EventPage,
@@ -30,9 +30,9 @@ function aggregatesOf(session: Session, { linked }: LoadedPerson): string[] {
   return [...readableAggregates(session), ...reserved];
 }
 
-export function useTimeline(person: LoadedPerson) {
+export function useTimeline(person: LoadedPerson, firstChoice = '') {
   const aggregates = aggregatesOf(useSession(), person);
-  const [chosen, choose] = useState('');
+  const [chosen, choose] = useState(firstChoice);
   const [count, setCount] = useState(EVENTS_PER_STEP);
   const merged = useMemo(() => {
     const streams = (chosen === '' ? aggregates : [chosen]).flatMap((aggregate) =>
@@ -43,7 +43,13 @@ export function useTimeline(person: LoadedPerson) {
   const newest = useResource(String(count), { load: () => merged.newest(count) });
   useLayoutEffect(newest.reload, [merged]);
   const showOlder = () => newest.isCurrent && setCount(count + EVENTS_PER_STEP);
-  return { aggregates, choose, showOlder, newest, events: newest.value?.events };
+  const filter = useRef<HTMLSelectElement>(null);
+  /** The focus also scrolls to the timeline. */
+  const showOnly = (aggregate: string) => {
+    choose(aggregate);
+    filter.current?.focus();
+  };
+  return { aggregates, chosen, filter, showOnly, showOlder, newest, events: newest.value?.events };
 }
 
 async function readPage(
@@ -71,7 +77,7 @@ export function Timeline({
   timeline,
   copies,
 }: PersonProps & { timeline: ReturnType<typeof useTimeline>; copies: OrderPage['copies'] | undefined }) {
-  const { aggregates, choose, showOlder, newest, events } = timeline;
+  const { aggregates, chosen, filter, showOnly, showOlder, newest, events } = timeline;
   return (
     <Card
       title="Timeline"
@@ -80,7 +86,12 @@ export function Timeline({
           <button type="button" class="link" onClick={() => onDone()}>
             Refresh
           </button>
-          <select aria-label="Events to show" onChange={({ currentTarget }) => choose(currentTarget.value)}>
+          <select
+            ref={filter}
+            value={chosen}
+            aria-label="Events to show"
+            onChange={({ currentTarget }) => showOnly(currentTarget.value)}
+          >
             <option value="">All events</option>
             {aggregates.map((name) => (
               <option key={name} value={name}>

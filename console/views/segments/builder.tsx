@@ -1,8 +1,8 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { inWords } from '../../format.js';
-import { type Choices, choiceAt, choicesFor } from './choices.js';
+import { type Choices, choiceAt, choicesFor, TRAITS_PATH } from './choices.js';
 import { groupWord, NET_SALES } from './condition-words.js';
-import { Currency, Input, RemoveButton, Select, TestList } from './controls.js';
+import { Currency, Input, RemoveButton, Select } from './controls.js';
 import {
   type ConsentDraft,
   type Draft,
@@ -13,9 +13,12 @@ import {
   type StateDraft,
 } from './draft.js';
 import { EventCondition, TimeWindow } from './event-condition.js';
+import { TestList } from './test-fields.js';
 
 /** Deeper groups do not fit a page. A condition that has them can still be edited. */
 const OFFERED_DEPTH_MAX = 3;
+/** The beginning of a path, to which the user adds the name. */
+const ANOTHER_TRAIT = `${TRAITS_PATH}.`;
 const GROUPS = (['all', 'any'] as const).flatMap((kind) =>
   [false, true].map((isNegated) => ({ kind, isNegated })),
 );
@@ -125,13 +128,16 @@ function Sentence({ draft, choices, onChange }: DraftProps<Leaf>) {
   const isTyped = useRef(false);
   // A typed name may pass through a listed one, and its field must not vanish then.
   const shown: Subject = isTyped.current && draft.kind !== 'consent' ? [subject[0], subject[1], ''] : subject;
+  const isTrait =
+    draft.kind === 'state' && draft.aggregate === 'customer' && draft.path.startsWith(ANOTHER_TRAIT);
+  const selected = shown[2] === '' && isTrait && choices.hasTraits ? shown.with(2, ANOTHER_TRAIT) : shown;
   const option = (one: Subject, text: string) => (
     <option key={one.join()} value={JSON.stringify(one)}>
       {text}
     </option>
   );
   const choose = (chosen: Subject) => {
-    isTyped.current = chosen[2] === '';
+    isTyped.current = chosen[2] === '' || chosen[2] === ANOTHER_TRAIT;
     onChange(newLeaf(chosen, choices));
   };
   return (
@@ -139,7 +145,7 @@ function Sentence({ draft, choices, onChange }: DraftProps<Leaf>) {
       <select
         class="subject"
         aria-label="Subject"
-        value={JSON.stringify(shown)}
+        value={JSON.stringify(selected)}
         onChange={({ currentTarget }) => choose(JSON.parse(currentTarget.value))}
       >
         {(choices.hasNetSales || draft.kind === 'netSales') && option(['netSales', '', ''], NET_SALES)}
@@ -148,6 +154,9 @@ function Sentence({ draft, choices, onChange }: DraftProps<Leaf>) {
           <>
             <optgroup label={`Values of ${name}`}>
               {values.map(({ path, label }) => option(['state', name, path], label))}
+              {name === 'customer' &&
+                choices.hasTraits &&
+                option(['state', name, ANOTHER_TRAIT], 'Another trait')}
               {option(['state', name, ''], `Another value of ${name}`)}
             </optgroup>
             <optgroup label={`Events of ${name}`}>
@@ -190,13 +199,14 @@ function Sentence({ draft, choices, onChange }: DraftProps<Leaf>) {
 }
 
 function StateCondition({ draft, choices, onChange }: DraftProps<StateDraft>) {
-  const { examples } = choiceAt(choicesFor(choices, draft.aggregate)?.values, draft.path);
+  const choice = choiceAt(choicesFor(choices, draft.aggregate)?.values, draft.path);
   return (
     <>
       <TestList
         tests={draft.tests}
-        examples={examples}
+        choice={choice}
         mayNegate
+        mayBeMissing={draft.path.startsWith(TRAITS_PATH)}
         onChange={(tests) => onChange({ ...draft, tests })}
       />
       {hasCurrency(draft) && (

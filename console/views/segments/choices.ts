@@ -1,14 +1,20 @@
 /** What the builder offers: the values and events of the model, in words. */
+
 import { parsePath } from '../../../src/core/model/path-text.js';
+import { groupBy } from '../../../src/lib/group-by.js';
 import type { ModelField, ModelNames } from '../../../src/server/http/schemas.js';
-import { inWords, leavesOf, pathText, valueAt } from '../../format.js';
-import type { Kind } from './operands.js';
+import { inWords, leavesOf, pathText, printable, valueAt } from '../../format.js';
+import { addedState } from '../person/state-lines.js';
+import { type Kind, typedText } from './operands.js';
+import { ISO_TIME } from './times.js';
 
 export interface Choice {
   /** In the path of a state, `*` stands for a currency. */
   readonly path: string;
   readonly label: string;
   readonly kind: Kind;
+  /** It cannot hold a value of another kind, as a text may hold a date. */
+  readonly hasOneMeaning?: boolean;
   /** Values that customers have. */
   readonly examples?: readonly string[];
 }
@@ -24,6 +30,7 @@ export interface Choices {
   readonly aggregates: readonly AggregateChoices[];
   /** Undefined if the model has no consents. */
   readonly purposes?: readonly string[];
+  readonly hasTraits: boolean;
   readonly hasNetSales: boolean;
   /** The most common first. Never empty. */
   readonly currencies: readonly string[];
@@ -32,6 +39,7 @@ export interface Choices {
 type ModelAggregate = ModelNames['aggregates'][number];
 
 export const COMMON_PURPOSES = ['email-marketing', 'sms-marketing'];
+export const TRAITS_PATH = 'profile.traits';
 const SAMPLED_VALUES_MAX = 100;
 const EXAMPLES_MAX = 30;
 
@@ -58,7 +66,7 @@ const CUSTOMER_VALUES: readonly (readonly [path: string, label: string, kind: Ki
 ];
 const PATHS_WITH_EXAMPLES = ['tags', 'profile.address.country', 'profile.address.city'];
 
-/** @param states a sample of states of `customer`. It shows the currencies, purposes and tags that are in use. */
+/** @param states a sample of states of `customer`. It shows the currencies, purposes, tags and traits that are in use. */
 export function choicesOf(aggregates: readonly ModelAggregate[], states: readonly unknown[]): Choices {
   const isBuiltInCustomer = ({ name, builtIn }: ModelAggregate) => name === 'customer' && builtIn;
   const keysAt = (name: string) => states.flatMap((state) => Object.keys(valueAt(state, name) ?? {}));
@@ -66,12 +74,15 @@ export function choicesOf(aggregates: readonly ModelAggregate[], states: readonl
   return {
     aggregates: aggregates.map((aggregate) => ({
       name: aggregate.name,
-      values: isBuiltInCustomer(aggregate) ? customerValues(states) : ownValues(aggregate, states),
+      values: isBuiltInCustomer(aggregate)
+        ? [...customerValues(states), ...addedValues(aggregate, states), ...traitValues(states)]
+        : ownValues(aggregate, states),
       events: new Map(
         aggregate.eventTypes.map((type) => [type, eventChoices(aggregate.eventFields[type] ?? [])]),
       ),
     })),
     purposes: hasConsents ? byFrequency([...keysAt('consents'), ...COMMON_PURPOSES]) : undefined,
+    hasTraits: hasConsents,
     hasNetSales: aggregates.some(hasOrderTotals),
     currencies: byFrequency([...(hasConsents ? keysAt('spend') : []), 'EUR', 'USD', 'GBP']),
   };
@@ -88,8 +99,47 @@ function customerValues(states: readonly unknown[]): Choice[] {
   return CUSTOMER_VALUES.map(([path, label, kind]) => {
     const sampled = PATHS_WITH_EXAMPLES.includes(path) ? states : [];
     const examples = sampled.flatMap((state) => valueAt(state, ...parsePath(path)) ?? []).map(String);
-    return { path, label, kind, examples: byFrequency(examples) };
+    return { path, label, kind, hasOneMeaning: kind !== 'date', examples: byFrequency(examples) };
   });
+}
+
+/** Returns the most common traits, in the order of their names. A comparison with a list applies to its items. */
+function traitValues(states: readonly unknown[]): Choice[] {
+  const traits = states.flatMap((state) =>
+    Object.entries<unknown>(Object(valueAt(state, 'profile', 'traits'))),
+  );
+  return [...groupBy(traits, ([name]) => name)]
+    .sort(([, one], [, other]) => other.length - one.length)
+    .slice(0, SAMPLED_VALUES_MAX)
+    .sort(([one], [other]) => one.localeCompare(other))
+    .map(([name, entries]) => {
+      const items = entries.flatMap(([, value]) => value);
+      const kind = kindOfAll(items);
+      const examples = byFrequency(items.flatMap((item) => typedText(item, { kind, currency: '' }) ?? []));
+      // `pathText` would write a name of digits as an index, which a condition refuses.
+      const path = name.includes('"') ? `${TRAITS_PATH}${pathText([name])}` : `${TRAITS_PATH}.${name}`;
+      return { path, label: traitLabel(name), kind, examples };
+    });
+}
+
+function kindOfAll(items: readonly unknown[]): Kind {
+  const [type, other] = new Set(items.map((item) => typeof item));
+  if (type === undefined || other !== undefined) return 'any';
+  if (items.every((item) => ISO_TIME.test(String(item)))) return 'time';
+  return type === 'number' || type === 'boolean' ? type : 'text';
+}
+
+function traitLabel(name: string): string {
+  return `Trait “${printable(name)}”`;
+}
+
+function addedValues(aggregate: ModelAggregate, states: readonly unknown[]): Choice[] {
+  const { addedFields = [] } = aggregate;
+  const stateFields = aggregate.stateFields.filter(({ path }) => addedFields.includes(parsePath(path)[0]!));
+  return ownValues(
+    { ...aggregate, stateFields },
+    states.map((state) => addedState(state, addedFields)),
+  );
 }
 
 /** A state has no schema, and the initial state may lack fields. So the sample adds to them. */
@@ -132,7 +182,8 @@ function labelOf(path: string): string {
 
 /** A path that the model does not list stands for itself. */
 export function choiceAt(choices: readonly Choice[] | undefined, path: string): Choice {
-  return choices?.find((choice) => choice.path === path) ?? { path, label: path, kind: 'any' };
+  const label = path.startsWith(`${TRAITS_PATH}.`) ? traitLabel(path.slice(TRAITS_PATH.length + 1)) : path;
+  return choices?.find((choice) => choice.path === path) ?? { path, label, kind: 'any' };
 }
 
 export function choicesFor({ aggregates }: Choices, aggregate: string): AggregateChoices | undefined {

@@ -1,4 +1,5 @@
 /** Conditions in plain words, with money as money. */
+
 import { counted, inWords, printable } from '../../format.js';
 import { type Choices, choiceAt, choicesFor } from './choices.js';
 import {
@@ -10,6 +11,7 @@ import {
   testOperand,
 } from './draft.js';
 import { type Kind, operandWords } from './operands.js';
+import { durationWords, isSpan, TIME_UNITS } from './times.js';
 
 const OPERATOR_WORDS: Record<Operator, string> = {
   gte: 'is at least',
@@ -23,27 +25,22 @@ const OPERATOR_WORDS: Record<Operator, string> = {
   lacks: 'does not contain',
   exists: 'is set',
   missing: 'is not set',
+  last: 'is in the last',
+  next: 'is in the next',
+  ago: 'is more than … ago',
+  ahead: 'is more than … ahead',
 };
-const DATE_WORDS: Partial<typeof OPERATOR_WORDS> = {
-  gte: 'is on or after',
-  lt: 'is before',
-  gt: 'is after the start of',
-  lte: 'is up to the start of',
+const FROM_AND_BEFORE = { gte: 'is on or after', lt: 'is before' };
+const WORDS_BY_KIND: Partial<Record<Kind, Partial<typeof OPERATOR_WORDS>>> = {
+  date: { ...FROM_AND_BEFORE, gt: 'is after the start of', lte: 'is up to the start of' },
+  time: { ...FROM_AND_BEFORE, gt: 'is after', lte: 'is on or before' },
+  list: { contains: 'include', lacks: 'do not include' },
 };
-const LIST_WORDS: Partial<typeof OPERATOR_WORDS> = { contains: 'include', lacks: 'do not include' };
 export const NET_SALES = 'Sum of net sales';
-export const TIME_UNITS: Record<string, string> = {
-  d: 'day',
-  h: 'hour',
-  m: 'minute',
-  s: 'second',
-  ms: 'millisecond',
-};
 
+/** `…` marks the place of the operand, unless it comes last. */
 export function operatorWords(operator: Operator, kind: Kind): string {
-  return (
-    (kind === 'date' ? DATE_WORDS : kind === 'list' ? LIST_WORDS : {})[operator] ?? OPERATOR_WORDS[operator]
-  );
+  return WORDS_BY_KIND[kind]?.[operator] ?? OPERATOR_WORDS[operator];
 }
 
 export function groupWord({ kind, isNegated }: Pick<GroupDraft, 'kind' | 'isNegated'>): string {
@@ -98,6 +95,7 @@ function inAggregate(aggregate: string): string {
 function testsWords(tests: readonly Test[], currency: string): string {
   const words = tests.map((test) => {
     const { operator, kind } = test;
+    if (isSpan(operator)) return OPERATOR_WORDS[operator].replace(/ …|$/, ` ${durationWords(test.text)}`);
     const hasOperand = operator !== 'exists' && operator !== 'missing';
     return `${operatorWords(operator, kind)}${hasOperand ? ` ${operandWords(testOperand(test, currency), { kind, currency })}` : ''}`;
   });

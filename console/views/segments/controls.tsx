@@ -1,22 +1,11 @@
 /** The fields of which the builder makes its sentences. */
+
 import { useId } from 'preact/hooks';
 import { printable } from '../../format.js';
 import type { Choice, Choices } from './choices.js';
-import { operatorWords } from './condition-words.js';
-import type { Operator, Test } from './draft.js';
-import type { Kind } from './operands.js';
+import { TIME_UNITS } from './times.js';
 
-const ORDERED: Operator[] = ['gte', 'gt', 'lte', 'lt', 'eq', 'ne'];
-const PRESENCE: Operator[] = ['exists', 'missing'];
-const OPERATORS_BY_KIND: Record<Kind, Operator[]> = {
-  number: ORDERED,
-  money: ORDERED,
-  date: ['gte', 'lt', ...PRESENCE],
-  text: ['eq', 'ne', 'in', 'contains', 'lacks', ...PRESENCE],
-  boolean: ['eq'],
-  list: ['contains', 'lacks'],
-  any: [...ORDERED, 'in', 'contains', 'lacks', ...PRESENCE],
-};
+const OFFERED_TIME_UNITS = ['d', 'h'];
 
 interface ControlProps<Value> {
   label: string;
@@ -107,77 +96,25 @@ export function FieldChoice({ fields, ...props }: ControlProps<string> & { field
   return <Select {...props} options={fields.map(({ path, label }) => [path, label])} />;
 }
 
-interface TestProps {
-  test: Test;
-  examples?: readonly string[];
-  /** Only a whole condition can be negated, so only its single test can say “does not contain”. */
-  mayNegate?: boolean;
-  onChange(test: Test): void;
-}
-
-export function TestFields({ test, examples, mayNegate, onChange }: TestProps) {
-  const { operator, kind, text } = test;
-  const offered = OPERATORS_BY_KIND[kind].filter((one) => one !== 'lacks' || mayNegate);
-  const operators = offered.includes(operator) ? offered : [...offered, operator];
-  const operand = { value: text, onChange: (typed: string) => onChange({ ...test, text: typed }) };
-  const type =
-    operator === 'in'
-      ? 'text'
-      : kind === 'date'
-        ? 'date'
-        : kind === 'money' || kind === 'number'
-          ? 'number'
-          : 'text';
-  const label = kind === 'money' ? 'Amount' : 'Value';
+export function Duration({ value, onChange }: Omit<ControlProps<{ text: string; unit: string }>, 'label'>) {
   return (
     <>
-      <Select
-        label="Comparison"
-        options={operators.map((one) => [one, operatorWords(one, kind)])}
-        value={operator}
-        onChange={(chosen) => onChange({ ...test, operator: chosen })}
+      <Input
+        label="Length of time"
+        type="number"
+        isShort
+        value={value.text}
+        onChange={(text) => onChange({ ...value, text })}
       />
-      {kind === 'boolean' && operator === 'eq' ? (
-        <Select
-          label={label}
-          options={[
-            ['true', 'yes'],
-            ['false', 'no'],
-          ]}
-          {...operand}
-        />
-      ) : (
-        !PRESENCE.includes(operator) && (
-          <Input
-            {...{ label, type, examples, ...operand }}
-            isShort={type === 'number'}
-            placeholder={operator === 'in' ? 'one, another' : undefined}
-          />
-        )
-      )}
-    </>
-  );
-}
-
-/** Several tests come only from a condition that was written by hand. */
-export function TestList({
-  tests,
-  examples,
-  mayNegate,
-  onChange,
-}: Pick<TestProps, 'examples' | 'mayNegate'> & { tests: readonly Test[]; onChange(tests: Test[]): void }) {
-  return (
-    <>
-      {tests.map((test, at) => (
-        <>
-          {at > 0 && <span>and</span>}
-          <TestFields
-            {...{ test, examples }}
-            mayNegate={mayNegate && tests.length === 1}
-            onChange={(changed) => onChange(tests.with(at, changed))}
-          />
-        </>
-      ))}
+      <Select
+        label="Unit of time"
+        options={[...new Set([...OFFERED_TIME_UNITS, value.unit])].map((unit) => [
+          unit,
+          `${TIME_UNITS[unit]}s`,
+        ])}
+        value={value.unit}
+        onChange={(unit) => onChange({ ...value, unit })}
+      />
     </>
   );
 }

@@ -1,19 +1,30 @@
 /** A condition while it is being edited. Its operands are texts, as they were typed. */
+
 import { decimalsOf } from '../../../src/lib/money.js';
 import { type Choice, type Choices, choiceAt, choicesFor } from './choices.js';
-import { checkedDecimals, Incomplete, type Kind, operandOf, typedText, type Unit } from './operands.js';
+import {
+  checkedDecimals,
+  Incomplete,
+  isTimeKind,
+  type Kind,
+  NEEDS_LENGTH,
+  operandOf,
+  typedText,
+  type Unit,
+} from './operands.js';
+import { DURATION, isSpan, SPANS, type Span, spanComparison, spanIn } from './times.js';
 
 /** As in docs/reference/segments.md. The node has checked it, or will. */
 export type Condition = Readonly<Record<string, unknown>>;
 
 const OPERATORS = ['eq', 'ne', 'gt', 'gte', 'lt', 'lte', 'in', 'contains', 'exists'] as const;
 /** `missing` is `exists: false`, and `lacks` is `not` around `contains`. */
-export type Operator = (typeof OPERATORS)[number] | 'missing' | 'lacks';
+export type Operator = (typeof OPERATORS)[number] | 'missing' | 'lacks' | Span;
 
 export interface Test {
   readonly operator: Operator;
   readonly kind: Kind;
-  /** For `in`, separated by commas. */
+  /** For `in`, separated by commas. For a span, its length, such as `30d`. */
   readonly text: string;
 }
 
@@ -150,15 +161,22 @@ function eventCondition(draft: EventDraft): Condition {
 
 function comparisonOf(tests: readonly Test[], currency: string): Condition {
   const comparison: Record<string, unknown> = {};
-  for (const test of tests) {
-    const name =
-      test.operator === 'missing' ? 'exists' : test.operator === 'lacks' ? 'contains' : test.operator;
-    const operand = testOperand(test, currency);
+  for (const [name, operand] of tests.flatMap((test) => entriesOf(test, currency))) {
     if (name in comparison && comparison[name] !== operand)
       throw new Incomplete('two filters compare one field in the same way: remove one, or use “is one of”');
     comparison[name] = operand;
   }
   return comparison;
+}
+
+function entriesOf(test: Test, currency: string): [operator: string, operand: unknown][] {
+  const { operator, text } = test;
+  if (isSpan(operator)) {
+    if (!DURATION.test(text)) throw new Incomplete(NEEDS_LENGTH);
+    return spanComparison(operator, text);
+  }
+  const name = operator === 'missing' ? 'exists' : operator === 'lacks' ? 'contains' : operator;
+  return [[name, testOperand(test, currency)]];
 }
 
 /** @throws Incomplete */
@@ -261,19 +279,37 @@ function windowOf({ within = '' }: Condition): EventDraft['within'] {
 }
 
 function testsOf(comparison: Condition, unit: Unit): Test[] {
-  return OPERATORS.filter((operator) => operator in comparison).map((operator): Test => {
-    const operand = comparison[operator];
-    if (operator === 'exists') return { operator: operand ? 'exists' : 'missing', kind: unit.kind, text: '' };
-    const operands = operator === 'in' ? (operand as unknown[]) : [operand];
-    const texts = operands.map((one) => typedText(one, unit));
-    const isExact = (text?: string) => text !== undefined && (operator !== 'in' || !/[,[]/.test(text));
-    if (texts.length > 0 && texts.every(isExact))
-      return { operator, kind: unit.kind, text: texts.join(', ') };
-    return { operator, kind: 'any', text: typedText(operand, { ...unit, kind: 'any' })! };
-  });
+  const [span, text = ''] = spanIn(comparison) ?? [];
+  const others = OPERATORS.filter((operator) => operator in comparison && !(span && operator in SPANS[span]));
+  const tests = others.map((operator) => testOf(operator, comparison[operator], unit));
+  return span ? [{ operator: span, kind: 'time', text }, ...tests] : tests;
+}
+
+function testOf(operator: Operator, operand: unknown, unit: Unit): Test {
+  if (operator === 'exists') return { operator: operand ? 'exists' : 'missing', kind: unit.kind, text: '' };
+  const operands = operator === 'in' ? (operand as unknown[]) : [operand];
+  const isExact = (text?: string) => text !== undefined && (operator !== 'in' || !/[,[]/.test(text));
+  const kinds: Kind[] =
+    operator === 'contains' ? [isTimeKind(unit.kind) ? 'text' : unit.kind] : ['time', unit.kind];
+  for (const kind of kinds) {
+    const texts = operands.map((one) => typedText(one, { ...unit, kind }));
+    if (texts.length > 0 && texts.every(isExact)) return { operator, kind, text: texts.join(', ') };
+  }
+  return { operator, kind: 'any', text: typedText(operand, { ...unit, kind: 'any' })! };
+}
+
+/** Returns the test with another operator, and with its operand if that still fits. */
+export function withOperator(test: Test, operator: Operator, fieldKind: Kind | undefined): Test {
+  if (!isTimeKind(test.kind)) return { ...test, operator };
+  if (isSpan(operator)) return { operator, kind: 'time', text: isSpan(test.operator) ? test.text : '30d' };
+  const text = isSpan(test.operator) || test.operator === 'in' ? '' : test.text;
+  // The start of a local day is enough for these two operators. The others need a whole day, which a condition has in UTC.
+  const isLocal = fieldKind === 'date' && (operator === 'gte' || operator === 'lt') && !/^[a-z]/.test(text);
+  return { operator, kind: isLocal ? 'date' : 'time', text };
 }
 
 export function newTest({ kind }: Pick<Choice, 'kind'>): Test {
-  const operator = kind === 'list' ? 'contains' : ['number', 'money', 'date'].includes(kind) ? 'gte' : 'eq';
+  const operator =
+    kind === 'list' ? 'contains' : ['number', 'money', 'date', 'time'].includes(kind) ? 'gte' : 'eq';
   return { operator, kind, text: kind === 'boolean' ? 'true' : '' };
 }

@@ -4,6 +4,7 @@ import { counted, peopleText, sentence } from '../../format.js';
 import { Card, Failure, Heading, Progress } from '../../parts/page.js';
 import { useResource } from '../../resource.js';
 import { linkTo, navigate } from '../../route.js';
+import { mayChange, useSession } from '../../session.js';
 import { Group, newGroup } from './builder.js';
 import type { Choices } from './choices.js';
 import { type Condition, conditionOf, draftOf, type GroupDraft } from './draft.js';
@@ -38,6 +39,7 @@ function Form({ segment, choices }: { segment?: Segment; choices: Choices }) {
   const nameField = useRef<HTMLInputElement>(null);
   useLayoutEffect(() => nameField.current?.focus(), []);
   const name = original?.name ?? nameOf(title);
+  const maySave = mayChange(useSession(), 'segments');
   const save = async (event: Event) => {
     event.preventDefault();
     if (isBusy) return;
@@ -80,9 +82,11 @@ function Form({ segment, choices }: { segment?: Segment; choices: Choices }) {
         <Preview draft={draft} />
         <Failure error={error} />
         <div class="row">
-          <button type="submit" class="primary" aria-busy={isBusy}>
-            Save segment
-          </button>
+          {maySave && (
+            <button type="submit" class="primary" aria-busy={isBusy}>
+              Save segment
+            </button>
+          )}
           <a class="button" href={linkTo('segments', original?.name)}>
             Cancel
           </a>
@@ -109,7 +113,8 @@ async function define(name: string, condition: Condition, original: Segment | un
   if (name === '') throw new Error('the name needs a letter from a to z, or a digit');
   const current = (await ask<SegmentList>('segments')).segments.find((one) => one.name === name);
   // After a lost answer, the segment is already as it should be.
-  if (JSON.stringify(current?.condition) === JSON.stringify(condition)) return;
+  if (current?.status !== 'failed' && JSON.stringify(current?.condition) === JSON.stringify(condition))
+    return;
   if (current !== undefined && original === undefined)
     throw new Error(`there is a segment ${name} already: choose another name`);
   if (current !== undefined && current.version !== original?.version)

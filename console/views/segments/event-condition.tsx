@@ -1,9 +1,7 @@
 import { type Choices, choiceAt, choicesFor } from './choices.js';
-import { TIME_UNITS } from './condition-words.js';
-import { Currency, FieldChoice, Input, RemoveButton, Select, TestFields, TestList } from './controls.js';
+import { Currency, Duration, FieldChoice, RemoveButton, Select } from './controls.js';
 import { currencyPaths, type EventDraft, newTest, type Test } from './draft.js';
-
-const OFFERED_TIME_UNITS = ['d', 'h'];
+import { TestFields, TestList } from './test-fields.js';
 
 interface EventProps {
   draft: EventDraft;
@@ -22,7 +20,9 @@ export function EventCondition(props: EventProps) {
   const fields = fieldsOf(props);
   const filterAt = (path: string, test?: Test) => {
     const choice = choiceAt(fields, path);
-    return { path, test: test?.kind === choice.kind ? test : newTest(choice) };
+    // A path that is being typed keeps its comparison.
+    const isKept = test !== undefined && (test.kind === choice.kind || !fields.includes(choice));
+    return { path, test: isKept ? test : newTest(choice) };
   };
   const setFilters = (changed: EventDraft['filters']) => onChange({ ...draft, filters: changed });
   // An amount of the sum comes first, so the one field for the currency stands beside it.
@@ -53,6 +53,7 @@ export function EventCondition(props: EventProps) {
           />
           <TestFields
             test={test}
+            choice={choiceAt(fields, path)}
             onChange={(changed) => setFilters(filters.with(at, { path, test: changed }))}
           />
           {test.kind === 'money' && (at === firstAmountAt ? currencyField : <span>{currency}</span>)}
@@ -134,26 +135,7 @@ export function TimeWindow<Edited extends Pick<EventDraft, 'within'>>({
         value={within ? 'within' : 'ever'}
         onChange={(when) => setWithin(when === 'ever' ? undefined : { text: '30', unit: 'd' })}
       />
-      {within && (
-        <>
-          <Input
-            label="Length of time"
-            type="number"
-            isShort
-            value={within.text}
-            onChange={(text) => setWithin({ ...within, text })}
-          />
-          <Select
-            label="Unit of time"
-            options={[...new Set([...OFFERED_TIME_UNITS, within.unit])].map((unit) => [
-              unit,
-              `${TIME_UNITS[unit]}s`,
-            ])}
-            value={within.unit}
-            onChange={(unit) => setWithin({ ...within, unit })}
-          />
-        </>
-      )}
+      {within && <Duration value={within} onChange={setWithin} />}
     </>
   );
 }

@@ -28,18 +28,13 @@ const VALUE_LENGTH_MAX = 200;
 
 export function Membership({ person }: { person: LoadedPerson }) {
   const { customerId } = person;
-  const loaded = useResource(customerId, {
-    load: () =>
-      Promise.all([ask<SegmentList>('segments'), ask<SegmentNames>(`${customerPath(customerId)}/segments`)]),
-  });
+  const loaded = useResource(customerId, { load: () => loadSegments(customerId) });
   useLayoutEffect(loaded.reload, [person]);
   const [showsOthers, setShowsOthers] = useState(false);
-  const [{ segments: all }, { segments: own }] = loaded.value ?? [
-    { segments: [] },
-    { segments: [] as string[] },
-  ];
-  const others = all.filter(({ name }) => !own.includes(name));
-  const shown = [...all.filter(({ name }) => own.includes(name)), ...(showsOthers ? others : [])];
+  const { all = [], own = [] } = loaded.value ?? {};
+  // A failed segment cannot say who its members are, so it is never hidden among the others.
+  const others = all.filter(({ name, status }) => !own.includes(name) && status !== 'failed');
+  const shown = [...all.filter((segment) => !others.includes(segment)), ...(showsOthers ? others : [])];
   return (
     <Card
       title="Segments"
@@ -59,17 +54,41 @@ export function Membership({ person }: { person: LoadedPerson }) {
       <Progress of={loaded} />
       {loaded.value && shown.length === 0 && <p class="none">In no segment.</p>}
       <ul class="lines">
-        {shown.map(({ name }) => (
+        {shown.map(({ name, status }) => (
           <li key={name}>
             <a class={own.includes(name) ? undefined : 'muted'} href={linkTo('segments', name)}>
               {name}
             </a>
-            <WhyButton {...{ name, customerId }} label={own.includes(name) ? 'Why?' : 'Why not?'} />
+            {status === 'failed' ? (
+              <span class="badge problem">Failed</span>
+            ) : (
+              <WhyButton
+                name={name}
+                customerId={customerId}
+                label={own.includes(name) ? 'Why?' : 'Why not?'}
+              />
+            )}
           </li>
         ))}
       </ul>
     </Card>
   );
+}
+
+async function loadSegments(
+  customerId: string,
+): Promise<{ all: readonly Segment[]; own: readonly string[] }> {
+  const { segments: all } = await ask<SegmentList>('segments');
+  const working = all.filter(({ status }) => status !== 'failed').map(({ name }) => name);
+  if (working.length === all.length)
+    return { all, own: (await ask<SegmentNames>(`${customerPath(customerId)}/segments`)).segments };
+  // The node refuses to list a person's segments while one has failed, but it still answers for each of the others.
+  const answers = await Promise.all(working.map((name) => askWhy(name, customerId)));
+  return { all, own: working.filter((_, at) => answers[at]!.isMember) };
+}
+
+function askWhy(name: string, customerId: string): Promise<SegmentExplanation> {
+  return ask(`${segmentPath(name)}/why/${encodeURIComponent(customerId)}`);
 }
 
 interface WhyProps {
@@ -111,9 +130,7 @@ function Explanation({ name, customerId }: WhyProps) {
 /** The reasons have the structure of the condition, so both must belong to one version. */
 async function explain(name: string, customerId: string) {
   const before = await ask<Segment>(segmentPath(name));
-  const explanation = await ask<SegmentExplanation>(
-    `${segmentPath(name)}/why/${encodeURIComponent(customerId)}`,
-  );
+  const explanation = await askWhy(name, customerId);
   if ((await ask<Segment>(segmentPath(name))).version !== before.version)
     throw new Error('the segment has just changed');
   return { ...explanation, condition: before.condition as Condition };

@@ -1,9 +1,20 @@
 /** Converts between what a person types and the values in a condition. */
+
 import { decimalsOf, localMoneyText } from '../../../src/lib/money.js';
 import { dayText, printable, rawText, timeText } from '../../format.js';
+import { isOfferedTime, offsetIn, timeWords } from './times.js';
 
-/** `any`: the model does not say, so a text that is valid JSON counts as JSON. `list`: a list of texts. */
-export type Kind = 'text' | 'number' | 'money' | 'date' | 'boolean' | 'list' | 'any';
+/**
+ * - `date`: the start of a day in the reader's time zone, which the condition has in milliseconds.
+ * - `time`: a day in UTC or a relative time, which the condition has as text.
+ * - `list`: a list of texts.
+ * - `any`: the model does not say, so a text that is valid JSON counts as JSON.
+ */
+export type Kind = 'text' | 'number' | 'money' | 'date' | 'time' | 'boolean' | 'list' | 'any';
+
+export function isTimeKind(kind: Kind): boolean {
+  return kind === 'date' || kind === 'time';
+}
 
 export interface Unit {
   readonly kind: Kind;
@@ -13,13 +24,16 @@ export interface Unit {
 /** The draft cannot become a condition yet. The message says what is missing. */
 export class Incomplete extends Error {}
 
+export const NEEDS_LENGTH = 'type the length of time as a whole number';
 const NUMBER = /^-?\d+(\.\d+)?$/;
 
 /** @throws Incomplete */
 export function operandOf(typed: string, { kind, currency }: Unit): unknown {
   const text = typed.trim();
   if (text === '') throw new Incomplete('fill in every field');
-  if (kind === 'text' || kind === 'list') return text;
+  if (kind === 'time' && !isOfferedTime(text))
+    throw new Incomplete(offsetIn(text) ? NEEDS_LENGTH : `“${text}” is not a date`);
+  if (kind === 'text' || kind === 'list' || kind === 'time') return text;
   if (kind === 'money') return minorUnitsOf(text, currency);
   if (kind === 'date') {
     const timeMs = new Date(`${text}T00:00`).getTime();
@@ -70,7 +84,8 @@ function candidates(operand: unknown, { kind, currency }: Unit): string[] {
 
 export function operandWords(operand: unknown, unit: Unit): string {
   if (Array.isArray(operand)) return operand.map((item) => operandWords(item, unit)).join(', ') || 'none';
-  if (typeof operand === 'string') return `“${printable(operand)}”`;
+  if (typeof operand === 'string')
+    return printable((isTimeKind(unit.kind) && timeWords(operand)) || `“${operand}”`);
   if (typeof operand !== 'number') return printable(rawText(operand));
   if (unit.kind === 'money') return localMoneyText(operand, unit.currency);
   return unit.kind === 'date'

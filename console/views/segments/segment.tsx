@@ -1,14 +1,14 @@
 import { ask, type Segment, type SegmentMembers, segmentPath } from '../../api.js';
-import { literal, printingEach } from '../../export-text.js';
+import { literal, printingEach, TRAITS } from '../../export-text.js';
 import { peopleText, printable, sentence, shorten, timeText } from '../../format.js';
 import { rowsOf } from '../../pages.js';
-import { Change, NO_RIGHT } from '../../parts/dialog.js';
-import { Card, Heading, Pager, Progress, Table } from '../../parts/page.js';
+import { Change } from '../../parts/dialog.js';
+import { Card, Heading, Pager, Progress, Table, withCode } from '../../parts/page.js';
 import { SaveAll } from '../../parts/save-all.js';
 import { Share } from '../../parts/share.js';
 import { type Resource, useResource } from '../../resource.js';
 import { customerLink, linkTo, navigate, withQuery } from '../../route.js';
-import { may, useSession } from '../../session.js';
+import { mayChange, useSession } from '../../session.js';
 import type { Choices } from './choices.js';
 import { draftWords } from './condition-words.js';
 import { type Condition, type Draft, draftOf } from './draft.js';
@@ -58,7 +58,7 @@ export function SegmentPage({
           label="Delete"
           question={`Delete the segment ${name}?`}
           isDangerous
-          isAllowed={may(session, 'append', 'customer')}
+          isAllowed={mayChange(session, 'segments')}
           run={() => ask(segmentPath(name), { method: 'DELETE' })}
           onDone={() => navigate(linkTo('segments'))}
         >
@@ -66,7 +66,14 @@ export function SegmentPage({
         </Change>
       </Heading>
       <Progress of={list} />
-      {problem && <p class="notice warning">{sentence(problem)}</p>}
+      {status === 'failed' ? (
+        <div class="notice problem" role="alert">
+          <strong>This segment has failed. Nobody enters or leaves it.</strong>
+          <p>{withCode(sentence(problem ?? ''))}</p>
+        </div>
+      ) : (
+        problem && <p class="notice warning">{sentence(problem)}</p>
+      )}
       <Card title="Conditions" aside={`Saved ${timeText(segment.definedAt)}`}>
         <ul class="reasons">
           <ConditionItem draft={draftOf(segment.condition as Condition, choices)} choices={choices} />
@@ -77,25 +84,21 @@ export function SegmentPage({
   );
 }
 
-/** The same columns in every file, whatever its first rows have. */
+/** Every file begins with the same columns, whatever its first rows have. */
 function csvRows({ members }: SegmentMembers): object[] {
-  return members.map(({ personId, name = '', email = '', customerIds }) => ({
+  return members.map(({ personId, name = '', email = '', customerIds, traits }) => ({
     personId,
     name,
     email,
     customerIds: customerIds.join(' '),
+    [TRAITS]: traits,
   }));
 }
 
 export function EditButton({ label, href }: { label: string; href: string }) {
-  const isAllowed = may(useSession(), 'append', 'customer');
+  if (!mayChange(useSession(), 'segments')) return null;
   return (
-    <button
-      type="button"
-      disabled={!isAllowed}
-      title={isAllowed ? undefined : NO_RIGHT}
-      onClick={() => navigate(href)}
-    >
+    <button type="button" onClick={() => navigate(href)}>
       {label}
     </button>
   );

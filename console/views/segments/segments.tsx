@@ -1,5 +1,5 @@
 import type { Segment, SegmentList } from '../../api.js';
-import { printable, shorten } from '../../format.js';
+import { printable, sentence, shorten } from '../../format.js';
 import { Empty, Heading, Progress, Table } from '../../parts/page.js';
 import { useResource } from '../../resource.js';
 import { linkTo, type Route } from '../../route.js';
@@ -61,7 +61,7 @@ function SegmentTable({ segments }: { segments: readonly Segment[] }) {
         rows={segments}
         keyOf={({ name }) => name}
         columns={{
-          Segment: ({ name, condition }) => (
+          Segment: ({ name, condition, problem }) => (
             <a class="person" href={linkTo('segments', name)}>
               <span>
                 <strong>{name}</strong>
@@ -71,6 +71,7 @@ function SegmentTable({ segments }: { segments: readonly Segment[] }) {
                     SUMMARY_LENGTH_MAX,
                   )}
                 </small>
+                {problem && <small class="danger">{shorten(sentence(problem), SUMMARY_LENGTH_MAX)}</small>}
               </span>
             </a>
           ),

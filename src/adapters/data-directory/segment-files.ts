@@ -39,12 +39,12 @@ export class SegmentFiles implements LogFiles {
     return translated(this.#files[segment].read());
   }
 
-  async write(segment: Segment, position: number, bytes: Uint8Array): Promise<void> {
+  async write(segment: Segment, position: number, bytes: Uint8Array, mustNotBlock = false): Promise<void> {
     const file = this.#files[segment];
     try {
       const neededBytes = position + bytes.length + SPARE_BYTES;
       if (neededBytes > file.sizeBytes) await file.extend(neededBytes);
-      if (bytes.length > SMALL_RECORD_BYTES) return await file.write(position, bytes);
+      if (mustNotBlock || bytes.length > SMALL_RECORD_BYTES) return await file.write(position, bytes);
       const startedAtMs = performance.now();
       if (this.#syncMs < FAST_SYNC_MS) file.writeAtOnce(position, bytes);
       else await file.write(position, bytes);

@@ -31,8 +31,8 @@ export class LinkSlot {
   }
 
   /** @throws RingfoldError */
-  async call(request: Uint8Array, options: PeerCallOptions): Promise<Uint8Array> {
-    return await this.connectingLink().calls.call(request, options);
+  call(request: Uint8Array, options: PeerCallOptions): Promise<Uint8Array> {
+    return this.connectingLink().calls.call(request, options);
   }
 
   /** @throws RingfoldError */

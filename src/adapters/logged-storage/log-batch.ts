@@ -15,6 +15,7 @@ import {
 export class LogBatch implements CountedBatch {
   readonly changes: EntryChange[] = [];
   readonly rows: PackedRows;
+  mustNotBlock = false;
   #changesSizeBytes = 0;
   #isSealed = false;
 

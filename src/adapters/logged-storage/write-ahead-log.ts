@@ -116,7 +116,7 @@ export class WriteAheadLog {
     const segment = segmentOf(generation);
     const end = position + record.length;
     this.#usedSizeBytes[segment] = Math.max(this.#usedSizeBytes[segment], end);
-    await this.#options.files.write(segment, position, record);
+    await this.#options.files.write(segment, position, record, batch.mustNotBlock);
     return end;
   }
 

@@ -1,6 +1,7 @@
 import { Semaphore } from '../../lib/semaphore.js';
 import {
   type DatabaseError,
+  type QueryOptions,
   READ_CONNECTIONS,
   type SqlDatabase,
   type SqlQueries,
@@ -48,7 +49,7 @@ export class PgDatabase implements SqlDatabase {
       snapshots: poolOf(SNAPSHOT_CONNECTIONS_MAX),
     };
     const queriesOf = (pool: SessionPool, timeoutMs: number): SqlQueries => ({
-      query: (text, values) => this.#query(pool, timeoutMs, text, values),
+      query: (text, values, options) => this.#query(pool, timeoutMs, text, values, options),
     });
     this.leases = queriesOf(this.#pools.leases, LEASE_QUERY_MS_MAX);
     this.writes = queriesOf(this.#pools.writes, QUERY_MS_MAX);
@@ -97,6 +98,7 @@ export class PgDatabase implements SqlDatabase {
     timeoutMs: number,
     text: string,
     values: readonly unknown[] | undefined,
+    options: QueryOptions | undefined,
   ): Promise<Row[]> {
     const { reads } = this.#pools;
     // A single process that hangs at the server must not stop all leases or writes.
@@ -104,7 +106,7 @@ export class PgDatabase implements SqlDatabase {
     const session = await pool.acquire();
     for (let attempt = 1; ; attempt++) {
       try {
-        const rows = await this.#send<Row>(session, timeoutMs, text, values);
+        const rows = await this.#send<Row>(session, timeoutMs, text, values, options);
         pool.release(session);
         return rows;
       } catch (thrown) {
@@ -125,10 +127,11 @@ export class PgDatabase implements SqlDatabase {
     timeoutMs: number,
     text: string,
     values: readonly unknown[] | undefined,
+    options?: QueryOptions,
   ): Promise<Row[]> {
     const stopWatching = this.#watchdog.watch(session, SUSPECT_AFTER_MS);
     try {
-      return await answerWithin(timeoutMs, session.query<Row>(text, values));
+      return await answerWithin(timeoutMs, session.query<Row>(text, values, options));
     } catch (thrown) {
       throw databaseError(thrown, this.location, true);
     } finally {

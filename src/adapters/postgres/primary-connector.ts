@@ -123,6 +123,7 @@ export class PrimaryConnector {
       if (checked.has(processId)) break;
       checked.add(processId);
     }
+    session.isDirect = checked.size === 1;
     return true;
   }
 

@@ -1,11 +1,16 @@
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import pg from 'pg';
-import type { DatabaseError, SqlRow } from '../../ports/sql-database.js';
+import type { DatabaseError, QueryOptions, SqlRow } from '../../ports/sql-database.js';
 
 /** The server's function that warns when a commit stops waiting for its standby. The warning's text depends on the locale. */
 const STANDBY_WAIT_ROUTINE = 'SyncRepWaitForLSN';
 const TAG_BYTES = 6;
+/** A plan for a small table is slow on a large one, so plans are renewed after they have run for this long. */
+const PLAN_USE_MS_MAX = 1000;
+/** Without the first setting, the server plans each execution again, because it overestimates the arrays. */
+const RENEW_PLANS = 'set plan_cache_mode = force_generic_plan; set jit = off; discard plans';
+const UNKNOWN_STATEMENT = '26000';
 
 /** A connection, and the process that serves it at the server. The process can outlive the connection. */
 export class Session {
@@ -13,7 +18,12 @@ export class Session {
   readonly tag = `/*${randomBytes(TAG_BYTES).toString('base64url')}*/`;
   /** Called when `isGone` or `problem` changes. */
   onChange: () => void = () => undefined;
+  /** One process of the server runs all statements, so it can keep prepared ones. False behind a pooler. */
+  isDirect = false;
   readonly #client: pg.Client;
+  /** The names of the prepared statements, by text. */
+  readonly #names = new Map<string, string>();
+  #planUseMs = PLAN_USE_MS_MAX;
   #answer: Promise<unknown> = Promise.resolve();
   #mayBeRunning = false;
   #hasSkippedStandby = false;
@@ -64,8 +74,13 @@ export class Session {
   }
 
   /** Returns the rows of the last statement in the text. It has no time limit, and throws the driver's errors. */
-  query<Row extends SqlRow>(text: string, values: readonly unknown[] = []): Promise<Row[]> {
-    const answer = this.#send<Row>(text, values);
+  query<Row extends SqlRow>(
+    text: string,
+    values: readonly unknown[] = [],
+    options?: QueryOptions,
+  ): Promise<Row[]> {
+    const isPrepared = this.isDirect && options?.isReusable;
+    const answer = isPrepared ? this.#sendPrepared<Row>(text, values) : this.#send<Row>(text, values);
     this.#answer = answer;
     return answer;
   }
@@ -98,10 +113,31 @@ export class Session {
     this.#client.connection.stream.destroy(reason);
   }
 
-  async #send<Row extends SqlRow>(text: string, values: readonly unknown[]): Promise<Row[]> {
+  async #sendPrepared<Row extends SqlRow>(text: string, values: readonly unknown[]): Promise<Row[]> {
+    if (this.#planUseMs >= PLAN_USE_MS_MAX) {
+      await this.#send(RENEW_PLANS, []);
+      this.#planUseMs = 0;
+    }
+    const name = this.#names.get(text) ?? this.tag + this.#names.size;
+    this.#names.set(text, name);
+    const startedAtMs = performance.now();
+    try {
+      return await this.#send<Row>(text, values, name);
+    } catch (thrown) {
+      if (!(thrown instanceof pg.DatabaseError && thrown.code === UNKNOWN_STATEMENT)) throw thrown;
+      // A proxy has changed or reset the process, and nothing has run.
+      this.isDirect = false;
+      return await this.#send<Row>(text, values);
+    } finally {
+      this.#planUseMs += performance.now() - startedAtMs;
+    }
+  }
+
+  async #send<Row extends SqlRow>(text: string, values: readonly unknown[], name?: string): Promise<Row[]> {
     this.#mayBeRunning = true;
     try {
       const results = await this.#client.query({
+        name,
         text: this.tag + text,
         values: values as unknown[],
         rowMode: 'array',

@@ -5,9 +5,18 @@ import {
   isExpired,
   LISTED_RIGHTS,
   type ListedRight,
+  PEOPLE_KINDS,
   RIGHT_FLAGS,
+  type Rights,
   rightLists,
+  rightOption,
+  rightSwitches,
+  SWITCH_FLAGS,
+  SWITCHED_RIGHTS,
+  type SwitchedRight,
 } from '../../core/access/account.js';
+import { widerAppendRight } from '../../core/access/narrow-rights.js';
+import { ROLES, type Role } from '../../core/access/roles.js';
 import { RingfoldError } from '../../core/errors.js';
 import { parseDurationMs } from '../../lib/duration.js';
 import { printable } from '../../lib/printable.js';
@@ -18,9 +27,11 @@ import { renderTable } from '../output/table.js';
 import { visibleIdsWarning } from '../output/visible-ids.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
+import { addPeopleOptions, type PeopleOptions, parseNames, peopleIn } from './access-people.js';
 
-interface AccessOptions extends ControlOptions, Partial<Record<(typeof RIGHT_FLAGS)[ListedRight], string[]>> {
-  operate?: boolean;
+/** It also has the options for rights, which `rightsIn` reads. */
+interface AccessOptions extends ControlOptions, PeopleOptions {
+  role?: Role[];
   masked?: boolean;
   unmasked?: boolean;
   commonName?: string;
@@ -36,6 +47,8 @@ type Work = (
   name: string,
   checkIds: () => Promise<string | undefined>,
 ) => Promise<void>;
+
+const ROLE_NAMES = Object.keys(ROLES).join(', ');
 
 /** Adds `access` and its subcommands. */
 export function addAccessCommand(program: Command, parts: ProgramParts): void {
@@ -65,10 +78,11 @@ export function addAccessCommand(program: Command, parts: ProgramParts): void {
   add('list', 'List the accounts.', list);
   addRights(add('grant', 'Create an account and print its token, or add rights to one.', grant))
     .addArgument(account())
+    .option('--role <names>', `grant the rights of these roles: ${ROLE_NAMES}`, parseRoles)
     .option('--masked', 'hide the fields that the model masks')
     .addOption(new Option('--unmasked', 'stop hiding those fields').conflicts('masked'))
     .option('--common-name <name>', 'accept client certificates with this CN instead of a token')
-    .addOption(expires().conflicts('commonName'));
+    .addOption(expires().conflicts(['commonName', ...PEOPLE_KINDS]));
   add('rotate', 'Print a new token, and let the old ones expire.', rotate)
     .addArgument(account())
     .option('--grace <duration>', 'how long the old tokens stay valid (default: 1h)', parseDuration)
@@ -95,7 +109,9 @@ const SUBCOMMAND_EXAMPLES = {
   $ ringfold access list`,
   grant: `
   $ ringfold access grant ops --operate
+  $ ringfold access grant agents --role support
   $ ringfold access grant shop --read '*' --append customer,activity
+  $ ringfold access grant chat --append customer:note-added
   $ ringfold access grant billing --read customer --masked --expires 90d
 
 The first account turns access control on, so it needs --operate.`,
@@ -103,6 +119,7 @@ The first account turns access control on, so it needs --operate.`,
   $ ringfold access rotate shop --grace 1d`,
   revoke: `
   $ ringfold access revoke shop --append activity
+  $ ringfold access revoke support --email ana@example.com
   $ ringfold access revoke billing`,
   off: `
   $ ringfold access off --yes
@@ -110,24 +127,31 @@ The first account turns access control on, so it needs --operate.`,
 Afterwards, anybody who reaches a port can do everything.`,
 };
 
-const RIGHT_MEANINGS: Record<ListedRight, string> = {
+const RIGHT_MEANINGS: Record<ListedRight | SwitchedRight, string> = {
   read: "read these aggregates; '*' means all",
-  append: 'append to these aggregates',
+  append: 'append to these aggregates, or only one event type, like customer:tagged',
   remove: "remove streams of these aggregates; '*' also allows removing customers",
   indexes: 'search these indexes, even if masked',
   projections: 'read these projections, even if masked',
   values: 'read these values, even if masked',
+  writeValues: 'write and delete these values',
   consumers: 'run these consumers',
+  links: 'identify, link and unlink customers',
+  segments: 'define and delete segments',
+  operate: 'manage the cluster, its backups and accounts',
 };
 
 function addRights(command: Command): Command {
-  const names = (text: string, before: string[] = []) => [
-    ...before,
-    ...text.split(',').map((name) => name.trim()),
-  ];
   for (const right of LISTED_RIGHTS)
-    command.option(`--${RIGHT_FLAGS[right]} <names>`, RIGHT_MEANINGS[right], names);
-  return command.option('--operate', 'manage the cluster, its backups and accounts');
+    command.option(`--${RIGHT_FLAGS[right]} <names>`, RIGHT_MEANINGS[right], parseNames);
+  for (const right of SWITCHED_RIGHTS) command.option(`--${SWITCH_FLAGS[right]}`, RIGHT_MEANINGS[right]);
+  return addPeopleOptions(command);
+}
+
+function parseRoles(text: string, before?: string[]): string[] {
+  const names = parseNames(text, before);
+  if (names.every((name) => Object.hasOwn(ROLES, name))) return names;
+  throw new InvalidArgumentError(`The roles are ${ROLE_NAMES}.`);
 }
 
 /** A number alone would be milliseconds, and the token would expire before anybody could use it. */
@@ -137,8 +161,27 @@ function parseDuration(text: string): number {
   throw new InvalidArgumentError('It must be a duration like 10m, 12h or 90d.');
 }
 
-function rightsIn(options: AccessOptions) {
-  return { ...rightLists((right) => options[RIGHT_FLAGS[right]] ?? []), operate: options.operate === true };
+function rightsIn(options: AccessOptions): Omit<Rights, 'masked'> {
+  const roles = (options.role ?? []).map((role): Rights => ROLES[role]);
+  const given = (flag: string) => Reflect.get(options, new Option(`--${flag}`).attributeName());
+  return {
+    ...rightLists((right) => [...roles.flatMap((role) => role[right]), ...(given(RIGHT_FLAGS[right]) ?? [])]),
+    ...rightSwitches((right) => roles.some((role) => role[right]) || given(SWITCH_FLAGS[right]) === true),
+  };
+}
+
+/** Undefined leaves the account as it is. */
+function maskIn({ masked, unmasked, role }: AccessOptions): boolean | undefined {
+  if (unmasked) return false;
+  return role?.some((name) => ROLES[name].masked) || masked;
+}
+
+/** An operator may expect a narrow right to replace a wide one. */
+function widerRightWarning(name: string, had: Rights, granted: Rights): string | undefined {
+  const wider = widerAppendRight(had, granted);
+  if (wider === undefined) return undefined;
+  const option = rightOption('append', wider);
+  return `The account keeps ${option}, which allows more. To narrow it, run \`ringfold access revoke ${name} ${option}\`, then this command again.`;
 }
 
 const list: Work = async (session, access) => {
@@ -150,8 +193,11 @@ const list: Work = async (session, access) => {
   } else {
     const rows = accounts.map((account) => [
       account.name,
-      rightTexts(account).join('\n'),
-      credentialTexts(account).join('\n'),
+      // A list of event types would make the table too wide.
+      rightTexts(account)
+        .map((text) => (text.includes(':') ? text.replaceAll(', ', ',\n  ') : text))
+        .join('\n'),
+      [...credentialTexts(account), ...peopleTexts(account)].join('\n'),
     ]);
     await session.out.line(
       renderTable([{ head: 'account' }, { head: 'rights' }, { head: 'credentials' }], rows, session),
@@ -172,15 +218,23 @@ const grant: Work = async (session, access, options, name, checkIds) => {
       'INVALID_ARGUMENT',
       'create the first account with a token: a wrong --common-name would lock you out',
     );
-  const rights = { ...rightsIn(options), masked: options.unmasked ? false : options.masked };
+  const rights = { ...rightsIn(options), masked: maskIn(options) };
   const had = before.find((account) => account.name === name)?.rights;
   const readsMasked = (rights.masked ?? had?.masked) && [...rights.read, ...(had?.read ?? [])].length > 0;
   // The check comes first, because the first account locks this command out.
-  const warning = readsMasked ? await checkIds() : undefined;
+  const warnings = [
+    readsMasked ? await checkIds() : undefined,
+    had && widerRightWarning(name, had, { ...rights, masked: false }),
+  ].filter((warning) => warning !== undefined);
   await show(
     session,
-    await access.grant(name, rights, { ...session.callOptions, commonName, validMs }),
-    warning,
+    await access.grant(name, rights, {
+      ...session.callOptions,
+      commonName,
+      validMs,
+      people: peopleIn(options),
+    }),
+    warnings,
   );
   if (before.length === 0 && !session.settings.json)
     await session.notes.prose('Access control is now on: commands and programs need RINGFOLD_TOKEN.');
@@ -192,11 +246,23 @@ const rotate: Work = async (session, access, { expires: validMs, grace: graceMs 
 
 const revoke: Work = async (session, access, options, name) => {
   const rights = rightsIn(options);
-  const isWhole = !rights.operate && LISTED_RIGHTS.every((right) => rights[right].length === 0);
-  await access.revoke(name, isWhole ? undefined : rights, session.callOptions);
+  const people = peopleIn(options);
+  const isWhole =
+    people === undefined &&
+    !SWITCHED_RIGHTS.some((right) => rights[right]) &&
+    LISTED_RIGHTS.every((right) => rights[right].length === 0);
+  await access.revoke(name, isWhole ? undefined : rights, { ...session.callOptions, people });
   await session.notes.prose(
-    isWhole ? `account '${name}' is deleted` : `account '${name}' no longer has these rights`,
+    isWhole
+      ? `account '${name}' is deleted`
+      : `account '${name}' no longer has these ${people ? 'entries' : 'rights'}`,
   );
+  if (rights.operate || !people?.some(({ kind }) => kind === 'email')) return;
+  const others = (await access.list(session.callOptions)).flatMap((account) => account.people ?? []);
+  if (others.some(({ kind }) => kind !== 'email'))
+    await session.notes.prose(
+      'A listed domain or group may still let these people in; see `ringfold access list`.',
+    );
 };
 
 const turnOff: Work = async (session, access, { yes }) => {
@@ -213,31 +279,43 @@ const turnOff: Work = async (session, access, { yes }) => {
 async function show(
   { settings, out, notes }: Session,
   { account, token }: { account: Account; token: string | undefined },
-  warning?: string,
+  warnings: readonly string[] = [],
 ): Promise<void> {
   if (settings.json)
-    return await out.line(JSON.stringify({ ...accountJson(account), token, warnings: warning && [warning] }));
+    return await out.line(
+      JSON.stringify({
+        ...accountJson(account),
+        token,
+        warnings: warnings.length > 0 ? warnings : undefined,
+      }),
+    );
   await notes.prose(`account '${account.name}': ${rightTexts(account).join('; ')}`);
-  if (warning !== undefined) await notes.prose(warning);
+  if (account.people !== undefined) await notes.prose(`Sign-in for: ${peopleTexts(account).join(', ')}`);
+  for (const warning of warnings) await notes.prose(warning);
   if (token === undefined) return;
   await out.line(token);
   await notes.prose('Keep the token safe. It cannot be shown again.');
 }
 
-function accountJson({ name, rights, tokens, commonName }: Account): object {
+function accountJson({ name, rights, tokens, commonName, people }: Account): object {
   const expiries = tokens.map(({ expiresAtMs }) => ({
     expiresAt: expiresAtMs === 0 ? null : new Date(expiresAtMs),
   }));
-  return { name, rights, tokens: expiries, commonName: commonName || null };
+  return { name, rights, tokens: expiries, commonName: commonName || null, people };
 }
 
 function rightTexts({ rights }: Account): string[] {
   const listed = LISTED_RIGHTS.filter((right) => rights[right].length > 0);
   const texts = [
     ...listed.map((right) => `${RIGHT_FLAGS[right]} ${printable(rights[right].join(', '))}`),
-    ...(['operate', 'masked'] as const).filter((flag) => rights[flag]),
+    ...SWITCHED_RIGHTS.filter((right) => rights[right]).map((right) => SWITCH_FLAGS[right]),
+    ...(rights.masked ? ['masked'] : []),
   ];
   return texts.length === 0 ? ['metrics only'] : texts;
+}
+
+function peopleTexts({ people = [] }: Account): string[] {
+  return people.map(({ kind, name }) => `${kind} ${printable(name)}`);
 }
 
 function credentialTexts({ tokens, commonName }: Account): string[] {

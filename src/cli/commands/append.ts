@@ -7,6 +7,7 @@ import { parseCount, parseExpected, parseTime, parseUuid } from '../../tools/inp
 import { readEventsFile } from '../../tools/input/events-file.js';
 import { checkArgumentText, readJsonArgument } from '../../tools/input/json-argument.js';
 import type { Session } from '../../tools/terminal/session.js';
+import { looksLikeIdentifier } from '../find-person.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
 
@@ -44,7 +45,7 @@ export function addAppendCommand(program: Command, parts: ProgramParts): void {
     )
     .option('--metadata <json>', 'JSON object stored with the data: JSON, @file, or - for stdin')
     .option('--occurred-at <time>', 'time of the event (default: now)', parseTime)
-    .option('--event-version <number>', 'version of the event type (default: the newest)', parseCount)
+    .option('--event-version <number>', 'version of the event type (default: set by the model)', parseCount)
     .addHelpText('after', EXAMPLES);
   setAction<AppendCommandOptions, [string, string?, string?]>(command, parts, append);
 }
@@ -83,6 +84,11 @@ async function append(
       ? JSON.stringify(resultJson(customerId, aggregate, appendId, result))
       : resultText(session, customerId, appendId, result),
   );
+  if (result.beganStream && looksLikeIdentifier(customerId))
+    await session.notes.prose(
+      'warning: append takes a customer id, not KIND=VALUE, so it has used that text as an id. If you meant a person, ' +
+        '`ringfold remove` this customer, and get the id from `ringfold person`.',
+    );
   return undefined;
 }
 

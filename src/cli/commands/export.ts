@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import type { Client, CustomerHistory } from '../../client/types.js';
+import type { DoubtfulCustomers } from '../../core/doubtful-customers.js';
 import { isReserved } from '../../core/reserved.js';
 import { counted, printable } from '../../lib/printable.js';
 import { AtomicFile } from '../../tools/atomic-file.js';
@@ -9,12 +10,18 @@ import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import { LineWriter } from '../../tools/terminal/line-writer.js';
 import { startProgress } from '../../tools/terminal/progress.js';
 import type { Session } from '../../tools/terminal/session.js';
+import { exportReport } from '../export-report.js';
 import { findPerson } from '../find-person.js';
+import { nameDoubtful } from '../name-doubtful.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
 
+/** Lines are written together, because each write to a pipe or file is a system call. */
+const WRITE_LENGTH_MIN = 32 * 1024;
+
 interface ExportCommandOptions {
   output?: string;
+  format: 'jsonl' | 'html';
   customer?: string;
   person?: string;
   aggregate?: string[];
@@ -30,11 +37,18 @@ export function addExportCommand(program: Command, parts: ProgramParts): void {
       new Option('--person <who>', 'only this customer and all that are linked to it').conflicts('customer'),
     )
     .option('--aggregate <type>', 'only this aggregate; may be repeated', collect)
+    .addOption(
+      new Option('--format <format>', 'html is a report for --person to read')
+        .choices(['jsonl', 'html'])
+        .default('jsonl'),
+    )
     .addHelpText('after', EXAMPLES);
   setAction<ExportCommandOptions>(command, parts, (session, options) =>
-    exportEvents(session, options).catch((thrown) =>
-      thrown instanceof NoSuchPerson ? EXIT.notFound : Promise.reject(thrown),
-    ),
+    options.format === 'html'
+      ? exportReport(session, options)
+      : exportEvents(session, options).catch((thrown) =>
+          thrown instanceof NoSuchPerson ? EXIT.notFound : Promise.reject(thrown),
+        ),
   );
 }
 
@@ -44,10 +58,12 @@ Examples:
   $ ringfold export | gzip > backup.jsonl.gz
   $ ringfold export --customer alice     # all events and values of a customer
   $ ringfold export --person email=alice@example.com
+  $ ringfold export --person alice --format html --output alice.html
 
-\`ringfold import\` restores such a file exactly, with all revisions, times and
+\`ringfold import\` restores JSON lines exactly, with all revisions, times and
 versions of values.
 Removed customers stay removed: the file contains only a digest of their ids.
+A formerly linked customer still names them, except after remove --person.
 An export has no consumer states, totals or accounts; a backup has them.
 To answer an access request, see docs/guides/privacy-requests.md.`;
 
@@ -61,7 +77,7 @@ async function exportEvents(session: Session, options: ExportCommandOptions): Pr
   }
   const file = await AtomicFile.create(options.output);
   try {
-    const { events, values, identityEvents } = await writeAll(
+    const { events, values, identityEvents, doubtful } = await writeAll(
       session,
       options,
       new LineWriter(file.stream, session.stopped),
@@ -79,6 +95,7 @@ async function exportEvents(session: Session, options: ExportCommandOptions): Pr
             events,
             values,
             identityEvents: identityEvents || undefined,
+            ...doubtful,
           })
         : `${written} written to ${options.output}${also}`,
     );
@@ -92,28 +109,37 @@ async function writeAll(
   session: Session,
   options: ExportCommandOptions,
   out: LineWriter,
-): Promise<{ events: number; values: number; identityEvents: number }> {
+): Promise<{ events: number; values: number; identityEvents: number; doubtful: DoubtfulCustomers }> {
   const { customer: customerId, aggregate: aggregates } = options;
   const isShown = out === session.out && session.terminal.stdout.isTTY === true;
   const progress = isShown ? undefined : startProgress(session, 'export');
   let events = 0;
   let values = 0;
   let identityEvents = 0;
+  let doubtful: DoubtfulCustomers = {};
   let isEmpty = true;
   try {
     await session.withClient(async (client) => {
-      for await (const history of historiesOf(session, client, options)) {
+      const chosen = await chooseCustomers(session, client, options);
+      doubtful = chosen.doubtful;
+      let pending = '';
+      for await (const history of historiesOf(session, client, chosen.customerIds)) {
         const wanted = aggregates === undefined ? history : ofAggregates(history, new Set(aggregates));
         for (const line of linesOf(wanted)) {
-          await (isShown ? out.line(line) : out.exactLine(line));
           isEmpty = false;
+          if (isShown) await out.line(line);
+          else pending = pending === '' ? line : `${pending}\n${line}`;
+          if (pending.length < WRITE_LENGTH_MIN) continue;
+          await out.exactLine(pending);
+          pending = '';
+          progress?.update(events, counted(events, 'event'));
         }
         const reserved = wanted.events.filter(({ aggregateType }) => isReserved(aggregateType)).length;
         events += wanted.events.length - reserved;
         identityEvents += reserved;
         values += wanted.values?.length ?? 0;
-        progress?.update(events, counted(events, 'event'));
       }
+      if (pending !== '') await out.exactLine(pending);
     });
   } finally {
     progress?.stop();
@@ -121,15 +147,24 @@ async function writeAll(
   // A misspelt id or aggregate must not pass for an empty result.
   if (isEmpty && (customerId ?? aggregates) !== undefined && !session.settings.json)
     await session.notes.prose(printable(emptyText(options)));
-  return { events, values, identityEvents };
+  return { events, values, identityEvents, doubtful };
 }
 
-async function* historiesOf(session: Session, client: Client, options: ExportCommandOptions) {
-  const { customer, person: who } = options;
-  const person = who === undefined ? undefined : await findPerson(session, client, who);
-  if (who !== undefined && person === undefined) throw new NoSuchPerson();
-  for (const customerId of person?.customers.map((member) => member.customerId) ?? [customer])
-    yield* client.histories({ ...session.callOptions, customerId });
+/** An id of undefined stands for all customers. */
+async function chooseCustomers(
+  session: Session,
+  client: Client,
+  { customer, person: who }: ExportCommandOptions,
+) {
+  if (who === undefined) return { customerIds: [customer], doubtful: {} };
+  const person = await findPerson(session, client, who);
+  const doubtful = await nameDoubtful(session, client, { who, person }, 'export');
+  if (person === undefined) throw new NoSuchPerson();
+  return { customerIds: person.customers.map(({ customerId }) => customerId), doubtful };
+}
+
+async function* historiesOf(session: Session, client: Client, customerIds: readonly (string | undefined)[]) {
+  for (const customerId of customerIds) yield* client.histories({ ...session.callOptions, customerId });
 }
 
 function emptyText({ customer, aggregate }: ExportCommandOptions): string {

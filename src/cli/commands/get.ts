@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import type { GetOptions, Lookup } from '../../client/types.js';
-import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
+import { authorStateVersion, hasAuthorCode } from '../../core/model/built-in-versions.js';
 import { printable } from '../../lib/printable.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import { parseRevision, parseTime } from '../../tools/input/arguments.js';
@@ -76,12 +76,12 @@ function heading(
   aggregate: string,
   lookup: Lookup<unknown> & { status: 'found' },
 ): string {
-  const { revision, stateVersion, recordedAt } = lookup;
+  const { revision, recordedAt } = lookup;
   const name = colours.bold(printable(customerId));
   const facts = [
     ...[aggregate, `revision ${revision}`, `recorded ${recordedAt.toISOString()}`],
     // The state version of a built-in aggregate means nothing to users.
-    ...(stateVersion < BUILT_IN_STATE_VERSIONS_FROM ? [`state version ${stateVersion}`] : []),
+    ...(hasAuthorCode(lookup) ? [`state version ${authorStateVersion(lookup)}`] : []),
   ].join(' · ');
   return `${name}  ${colours.dim(facts)}`;
 }

@@ -17,6 +17,11 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
     .option('--sheet <name>', 'sheet of a workbook (default: detected)')
     .option('--mapping <name|file>', 'meaning of the columns of a table (default: detected)')
     .option('--customer-id <column>', 'column with the customer id (default: from the mapping)')
+    .option(
+      '--traits <columns>',
+      "columns of a customer list to store as traits, like plan,tier, or '*' for all unread ones",
+      parseTraits,
+    )
     .option('--identify', 'find and link persons by their identifiers; new customers get opaque ids')
     .addOption(new Option('--dates <order>', 'how to read dates like 03/04/2025').choices(DATE_ORDERS))
     .addOption(new Option('--decimal <sign>', 'decimal sign, for amounts like 1,049').choices(DECIMAL_SIGNS))
@@ -36,7 +41,7 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
     )
     .option(
       '--as-of <time>',
-      'when the file was exported; the latest report of an order or payment wins',
+      'when the file was exported; the latest report of an order, payment or profile wins',
       parseAsOf,
     )
     .addOption(
@@ -75,6 +80,12 @@ function parseAsOf(text: string): Date {
   return asOf;
 }
 
+function parseTraits(text: string, earlier: readonly string[] = []): string[] {
+  const names = text.split(',').map((name) => name.trim());
+  if (names.includes('')) throw new InvalidArgumentError("It must be columns like plan,tier, or '*'.");
+  return [...new Set([...earlier, ...names])];
+}
+
 function parseTimeZone(name: string): TimeZone {
   const zone = timeZone(name);
   if (zone === undefined)
@@ -88,6 +99,7 @@ Examples:
   $ ringfold import shopify-orders.csv --dry-run
   $ ringfold import shopify-orders.csv --as-of 2026-01-31T18:00:00+01:00
   $ ringfold import shopify-customers.csv --identify
+  $ ringfold import contacts.csv --traits plan,seats --as-of 2026-01-31
   $ ringfold import loans.csv --mapping my-columns.json --on-change correct
   $ ringfold import CDNOW_sample.txt
   $ ringfold generate --customers 100 | ringfold import -

@@ -1,13 +1,21 @@
 import type { Command } from 'commander';
-import type { Person } from '../../client/people-types.js';
+import type { Person, PersonAggregate } from '../../client/people-types.js';
 import { counted, printable } from '../../lib/printable.js';
+import { collect, parseCountOrZero } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { findPerson } from '../find-person.js';
-import { customersTable, linksTable } from '../output/person-text.js';
+import { customersTable, linksTable, ordersText } from '../output/person-text.js';
 import { prettyJson } from '../output/pretty-json.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
+
+interface PersonCommandOptions {
+  aggregate: string;
+  include?: string[];
+  segments?: boolean;
+  orders?: number;
+}
 
 export function addPersonCommand(program: Command, parts: ProgramParts): void {
   const command = program
@@ -15,14 +23,18 @@ export function addPersonCommand(program: Command, parts: ProgramParts): void {
     .description('Show linked customers, and one state for all of them.')
     .argument('<who>', 'a customer id, or an identifier like email=ana@example.com')
     .option('--aggregate <type>', 'the aggregate whose state is shown', 'customer')
+    .option('--include <type>', 'also show this aggregate; may be repeated', collect)
+    .option('--segments', "also show the person's segments")
+    .option('--orders <count>', 'also show the latest orders, and net sales', parseCountOrZero)
     .addHelpText('after', EXAMPLES);
-  setAction<{ aggregate: string }, [string]>(command, parts, showPerson);
+  setAction<PersonCommandOptions, [string]>(command, parts, showPerson);
 }
 
 const EXAMPLES = `
 Examples:
   $ ringfold person alice
   $ ringfold person email=alice@example.com --aggregate activity
+  $ ringfold person alice --include activity --segments --orders 5
   $ ringfold person alice --json | jq .state.spend
 
 \`events\`, \`why\`, \`export\` and \`remove\` take --person.
@@ -30,10 +42,12 @@ Exit code 3: there is no such person.`;
 
 async function showPerson(
   session: Session,
-  { aggregate }: { aggregate: string },
+  { aggregate, include: aggregates, segments, orders }: PersonCommandOptions,
   who: string,
 ): Promise<ExitCode> {
-  const person = await session.withClient((client) => findPerson(session, client, who, aggregate));
+  const include =
+    (aggregates ?? segments ?? orders) === undefined ? undefined : { aggregates, segments, orders };
+  const person = await session.withClient((client) => findPerson(session, client, who, aggregate, include));
   if (session.settings.json)
     await session.out.line(
       JSON.stringify({ status: person === undefined ? 'not_found' : 'found', aggregate, ...person }),
@@ -48,6 +62,13 @@ function personText(session: Session, person: Person, aggregate: string): string
   return [
     `${colours.bold(printable(person.id))}  ${colours.dim(facts)}`,
     ...statesOf(session, person, aggregate),
+    ...Object.entries(person.aggregates ?? {}).flatMap(([name, states]) => [
+      '',
+      colours.bold(printable(name)),
+      ...statesOf(session, states, name),
+    ]),
+    ...(person.segments ? ['', printable(`Segments: ${person.segments.join(', ') || '(none)'}`)] : []),
+    ...(person.orders ? ['', ordersText(session, person.orders)] : []),
     '',
     customersTable(session, person),
     ...(person.links.length === 0 ? [] : ['', linksTable(session, person)]),
@@ -55,7 +76,11 @@ function personText(session: Session, person: Person, aggregate: string): string
   ].join('\n');
 }
 
-function statesOf({ colours }: Session, { state, customers }: Person, aggregate: string): string[] {
+function statesOf(
+  { colours }: Session,
+  { state, customers }: Person | PersonAggregate,
+  aggregate: string,
+): string[] {
   if (state !== undefined) return [prettyJson(state, colours)];
   const own = customers.filter((customer) => customer.state !== undefined);
   if (own.length === 0) return [colours.dim('no events')];

@@ -1,6 +1,14 @@
 import type { Command } from 'commander';
 import { counted } from '../../lib/printable.js';
 import { parseCount } from '../../tools/input/arguments.js';
+import { AppendTrials } from '../../tools/rehearse/append-trials.js';
+import {
+  type Consequences,
+  consequencesText,
+  hasFindings,
+  isHarmful,
+} from '../../tools/rehearse/consequences-report.js';
+import { compareWithNode } from '../../tools/rehearse/model-comparison.js';
 import { Rehearsal, type RehearsalTally } from '../../tools/rehearse/rehearsal.js';
 import {
   changedStateJson,
@@ -8,6 +16,7 @@ import {
   totalsJson,
   totalsText,
 } from '../../tools/rehearse/rehearsal-report.js';
+import { checkSegments } from '../../tools/rehearse/segment-check.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import { startProgress } from '../../tools/terminal/progress.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -21,7 +30,7 @@ interface RehearseCommandOptions {
 export function addRehearseCommand(program: Command, parts: ProgramParts): void {
   const command = program
     .command('rehearse')
-    .description("Compare a new model's states with the current ones.")
+    .description('Check what a new model would change.')
     .argument('<modelFiles...>', 'all files of the new model, as you would pass them to `start --model`')
     .option('--rate <events>', 'maximum events per second', parseCount, RATE)
     .addHelpText('after', EXAMPLES);
@@ -39,40 +48,69 @@ Examples:
   $ ringfold rehearse ./my-model.ts --json
   $ ringfold rehearse ./my-model.ts --rate 100000
 
-This command lists the states that differ and changes nothing. With --json it
-prints one line for each of them, then a line with the totals.
-Exit code 9: some states differ.
-Exit code 1: the new model cannot fold some streams.`;
+This command changes nothing. It lists the states that differ, then what would
+happen to segments, masks, views and appends, and whether the deployment needs
+two steps. With --json it prints one line for each state, then the totals.
+Exit code 9: some states differ, or another change needs a look.
+Exit code 1: a lookup or a segment would fail, or a mask would be lost.`;
 
 async function rehearse(
   session: Session,
   { rate }: RehearseCommandOptions,
   files: readonly string[],
-  { loadModel, lowerPriority }: ProgramParts,
+  { loadModel, loadSegmentCheck, lowerPriority }: ProgramParts,
 ): Promise<ExitCode> {
   const { out, colours, callOptions } = session;
   const { json } = session.settings;
   lowerPriority();
   const model = await loadModel(files);
+  const segmentFailure = await loadSegmentCheck();
   const progress = startProgress(session, 'rehearse');
   try {
     return await session.withClient(async (client) => {
       const onProgress = ({ events, different }: RehearsalTally) =>
         progress.update(events, `${counted(events, 'event')}  ${different} differ`);
-      const rehearsal = new Rehearsal({ client, callOptions, model, eventsPerSecond: rate, onProgress });
+      const comparison = await compareWithNode(client, callOptions, model);
+      const trials = new AppendTrials(model, comparison);
+      const rehearsal = new Rehearsal({
+        client,
+        callOptions,
+        model,
+        trials,
+        eventsPerSecond: rate,
+        onProgress,
+      });
       const { tally } = rehearsal;
       for await (const changed of rehearsal.run()) {
         await out.line(json ? JSON.stringify(changedStateJson(changed)) : changedStateText(changed, colours));
       }
-      await out.line(json ? JSON.stringify(totalsJson(tally)) : totalsText(tally, colours));
-      return exitCodeOf(tally);
+      const { changes, deployment } = comparison;
+      const segments = await checkSegments(client, callOptions, comparison, (segment, earlier) =>
+        segmentFailure(segment, model, earlier),
+      );
+      const consequences: Consequences = {
+        deployment,
+        changes,
+        failingSegments: segments.failing,
+        rebuiltSegments: segments.rebuilt,
+        refusedAppends: trials.refused,
+        unchecked: [...comparison.unchecked, ...segments.unchecked, ...trials.unchecked],
+      };
+      if (json) await out.line(JSON.stringify(totalsJson(tally, consequences)));
+      else await out.prose(`${totalsText(tally, colours)}\n\n${consequencesText(consequences, colours)}`);
+      const exitCode = exitCodeOf(tally, consequences);
+      if (!json && exitCode === EXIT.failed)
+        await out.line(
+          colours.red('The rehearsal has failed. Resolve the problems above before you deploy.'),
+        );
+      return exitCode;
     });
   } finally {
     progress.stop();
   }
 }
 
-function exitCodeOf({ different, failing, gone }: RehearsalTally): ExitCode {
-  if (failing > 0 || gone.size > 0) return EXIT.failed;
-  return different > 0 ? EXIT.differs : EXIT.ok;
+function exitCodeOf({ different, failing, gone }: RehearsalTally, consequences: Consequences): ExitCode {
+  if (failing > 0 || gone.size > 0 || isHarmful(consequences)) return EXIT.failed;
+  return different > 0 || hasFindings(consequences) ? EXIT.differs : EXIT.ok;
 }

@@ -1,14 +1,15 @@
 import { once } from 'node:events';
 import { createInterface } from 'node:readline/promises';
 import { type Command, Option } from 'commander';
-import type { Person } from '../../client/people-types.js';
 import type { Client, RemoveResult } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
+import { personToRemove } from '../../core/person-to-remove.js';
 import { counted, printable } from '../../lib/printable.js';
 import { parseRevision } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { findPerson, looksLikeIdentifier, personNamed } from '../find-person.js';
+import { nameDoubtful } from '../name-doubtful.js';
 import { customersTable } from '../output/person-text.js';
 import { awaitReceipt, receiptText } from '../output/receipt.js';
 import type { ProgramParts } from '../program-parts.js';
@@ -105,17 +106,18 @@ async function removePerson(
   options: RemoveCommandOptions,
   who: string,
 ): Promise<ExitCode> {
-  const person = await findPerson(session, client, who);
+  const person = await personToRemove((aggregate) => findPerson(session, client, who, aggregate));
   if (person === undefined) {
+    const doubtful = await nameDoubtful(session, client, { who, person }, 'remove');
     // This may be a repeat. Nothing says which customers the person had, so the receipt covers every removal so far.
-    const result = { customerIds: [], removedStreams: 0, removedValues: 0 };
+    const result = { customerIds: [], removedStreams: 0, removedValues: 0, ...doubtful };
     const lines = options.receipt ? ['nothing to remove; this receipt covers all earlier removals'] : [];
     return (await reportPerson(session, client, options, { result, ids: [], lines })) ?? EXIT.notFound;
   }
   const customers = counted(person.customers.length, 'customer');
   // The list names the person, so it stays out of the receipt on stdout.
   if (!session.settings.json || !options.yes) await session.notes.line(customersTable(session, person));
-  await warnOfNamesakes(session, client, person);
+  const doubtful = await nameDoubtful(session, client, { who, person }, 'remove');
   if (!options.yes && person.conflicts.length === 0)
     await confirm(session, `${customers} with their identifiers`);
   const { otherIds, ...result } = await client.persons
@@ -131,7 +133,10 @@ async function removePerson(
     resultText(result.customerIds.join(', '), result),
     `released ${identifiers}; older data stays out from now on`,
   ];
-  return (await reportPerson(session, client, options, { result, ids, lines })) ?? EXIT.ok;
+  return (
+    (await reportPerson(session, client, options, { result: { ...result, ...doubtful }, ids, lines })) ??
+    EXIT.ok
+  );
 }
 
 /** After an interrupted removal, a new customer can take the name and hide what that removal has left. */
@@ -147,34 +152,6 @@ async function checkNobodyElse(
     `the person was removed, but ${JSON.stringify(who)} still leads to the customer ${JSON.stringify(other.id)}: ` +
     'repeat the command to remove that one too';
   throw new RingfoldError('REVISION_CONFLICT', message);
-}
-
-/** A customer that was never identified is not linked, although its profile may have the person's address or number. */
-async function warnOfNamesakes(
-  { notes, callOptions }: Session,
-  client: Client,
-  person: Person,
-): Promise<void> {
-  const profile = Object(Object(person.state).profile);
-  const own = ['email', 'phone'].map((kind) => ({ kind, value: profile[kind] }));
-  const keys = [...person.customers.flatMap(({ identifiers }) => identifiers), ...own];
-  const ids = new Set<string>();
-  try {
-    for (const { kind, value } of keys.filter((key) => ['email', 'phone'].includes(key.kind) && key.value)) {
-      const byId = kind === 'email' && (await client.person(value, callOptions))?.id;
-      if (byId) ids.add(byId);
-      for (const { customerId } of await client.find(kind, value, callOptions).toArray()) ids.add(customerId);
-    }
-  } catch (thrown) {
-    const { message } = RingfoldError.from(thrown);
-    await notes.prose(
-      printable(`Other customers with the same address or number could not be looked for: ${message}`),
-    );
-  }
-  for (const { customerId } of person.customers) ids.delete(customerId);
-  if (ids.size === 0) return;
-  const others = `These customers have the same email address or phone number, and are NOT removed: ${[...ids].join(', ')}.`;
-  await notes.prose(printable(`${others} If they are the same person, remove them too.`));
 }
 
 /** Returns an exit code if the receipt is not complete. */

@@ -10,7 +10,7 @@ import { setAction } from '../session.js';
 export function addReportCommand(program: Command, parts: ProgramParts): void {
   const command = program
     .command('report')
-    .description('Report an order, payment or refund; store what is new.')
+    .description('Report an order, payment, refund or profile.')
     .argument('<report>', 'one report or a list: JSON, @file, or - for stdin')
     .addHelpText('after', EXAMPLES);
   setAction<object, [string]>(command, parts, report);
@@ -21,10 +21,11 @@ Examples:
   $ ringfold report @order.json
   $ jq -s . reports.jsonl | ringfold report -
 
-A report has an "order", a "payment" or a "refund":
+A report has an "order", a "payment", a "refund" or a "profile":
   {"source":"shop","customerId":"alice","asOf":"2026-01-31T10:15:00Z",
    "order":{"id":"A-1","placedAt":"2026-01-31T10:00:00Z","currency":"EUR",
             "totalMinor":4990,"paidMinor":4990}}
+  {"source":"crm","customerId":"alice","profile":{"traits":{"plan":"pro"}}}
 
 A list stops at its first failure. It is safe to repeat.`;
 
@@ -46,7 +47,7 @@ async function print({ settings, colours, out, notes }: Session, result: ReportR
   const { status, customerId, events, warnings } = result;
   if (settings.json) return await out.line(JSON.stringify(result));
   if (status === 'suppressed')
-    return await out.line(`${colours.yellow(status)}  the sale belongs to a removed person`);
+    return await out.line(`${colours.yellow(status)}  the report belongs to a removed person`);
   const types = events.map(({ type }) => type).join(', ');
   await out.line(`${colours.green(status)}  ${printable(customerId)}  ${types}`.trimEnd());
   for (const { code, message } of warnings) await notes.prose(`warning (${code}): ${message}`);

@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Command } from 'commander';
+import { type Command, InvalidArgumentError } from 'commander';
 import type { Client, Condition, Segment, SegmentReason } from '../../client/index.js';
+import { csvLine } from '../../lib/csv-line.js';
 import { ageText } from '../../lib/duration.js';
 import { counted, printable } from '../../lib/printable.js';
+import { TRAIT_COLUMNS_MAX, TraitColumns } from '../../lib/trait-columns.js';
 import { readJsonArgument } from '../../tools/input/json-argument.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -14,6 +16,11 @@ const CONDITION = 'a JSON file with the condition, - for stdin, or the JSON itse
 const BUILD_POLL_MS = 250;
 /** A longer build is reported at this interval. */
 const BUILD_NOTE_MS = 5000;
+
+interface MembersOptions {
+  csv?: boolean;
+  traits?: readonly string[];
+}
 
 export function addSegmentsCommand(program: Command, parts: ProgramParts): void {
   const segments = program
@@ -30,8 +37,14 @@ export function addSegmentsCommand(program: Command, parts: ProgramParts): void 
     define,
   );
   setAction(add('list', 'List the segments, with their counts.'), parts, list);
-  setAction<{ csv?: boolean }, [string]>(
-    named('members', 'List the persons in a segment.').option('--csv', 'print CSV'),
+  setAction<MembersOptions, [string]>(
+    named('members', 'List the persons in a segment.')
+      .option('--csv', 'print CSV')
+      .option(
+        '--traits <names>',
+        "add a column for each of these traits, such as plan,tier, or '*' for all",
+        parseTraitNames,
+      ),
     parts,
     members,
   );
@@ -56,7 +69,7 @@ export function addSegmentsCommand(program: Command, parts: ProgramParts): void 
 const EXAMPLES = `
 Examples:
   $ ringfold segments define subscribers '{"consent":"newsletter"}'
-  $ ringfold segments members subscribers --csv
+  $ ringfold segments members subscribers --csv --traits plan,tier
   $ ringfold segments of alice
   $ ringfold segments why subscribers alice
 
@@ -99,25 +112,51 @@ async function list(session: Session): Promise<ExitCode> {
   return EXIT.ok;
 }
 
+function parseTraitNames(text: string, earlier: readonly string[] = []): string[] {
+  const names = [...earlier, ...text.split(',').map((name) => name.trim())];
+  if (!names.includes('') && names.length <= TRAIT_COLUMNS_MAX) return names;
+  throw new InvalidArgumentError(`Give 1 to ${TRAIT_COLUMNS_MAX} names, separated by commas, or '*'.`);
+}
+
 async function members(
   session: Session,
-  { csv = false }: { csv?: boolean },
+  { csv = false, traits: wanted = [] }: MembersOptions,
   segmentName: string,
 ): Promise<ExitCode> {
-  const heads = ['person', 'name', 'email', 'customers'];
-  const rows = new RowList(session, heads, csv);
-  const segment = await session.withClient(async (client) => {
-    const built = await whenBuilt(session, client, segmentName);
-    for await (const member of client.segments.members(segmentName, session.callOptions)) {
-      const { personId, name = '', email = '', customerIds } = member;
-      await rows.add({ cells: [personId, name, email, customerIds.join(' ')], json: member });
+  const { callOptions, settings, out, notes } = session;
+  const unseen = new Set(wanted.filter((name) => name !== '*'));
+  const columns = new TraitColumns();
+  columns.add([...unseen]);
+  await session.withClient(async (client) => {
+    const segment = await whenBuilt(session, client, segmentName);
+    // The header needs all names first, and the members may not fit into memory.
+    if (wanted.includes('*') && !settings.json)
+      for await (const { traits = {} } of client.segments.members(segmentName, callOptions)) {
+        columns.add(Object.keys(traits));
+        if (columns.isFull) break;
+      }
+    const heads = ['person', 'name', 'email', 'customers', ...columns.heads.map(printable)];
+    const rows = new RowList(session, heads, csv);
+    for await (const member of client.segments.members(segmentName, callOptions)) {
+      const { personId, name = '', email = '', customerIds, traits } = member;
+      for (const trait of Object.keys(traits ?? {})) unseen.delete(trait);
+      const cells = [personId, name, email, customerIds.join(' '), ...columns.cellsOf(traits)];
+      await rows.add({ cells, json: member });
     }
-    return built;
+    await rows.end();
+    if (csv && rows.count === 0 && !settings.json) await out.line(csvLine(heads));
+    await notes.prose(`${personsText(rows.count)}, as of ${segment.asOf.toISOString()}`);
+    await reportProblem(session, segment);
   });
-  await rows.end();
-  if (csv && rows.count === 0 && !session.settings.json) await session.out.line(heads.join(','));
-  await session.notes.prose(`${personsText(rows.count)}, as of ${segment.asOf.toISOString()}`);
-  await reportProblem(session, segment);
+  if (unseen.size > 0)
+    await notes.prose(
+      printable(`No member has these traits, or your account is masked: ${[...unseen].join(', ')}`),
+    );
+  if (columns.isFull)
+    await notes.prose(
+      `The traits have more than ${TRAIT_COLUMNS_MAX} names, so one column has them all as JSON. ` +
+        'For a column each, name them with --traits.',
+    );
   return EXIT.ok;
 }
 

@@ -14,6 +14,7 @@ import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import type { InputStream } from '../../tools/terminal/terminal.js';
 import { DEFAULT_CONTROL } from '../control-session.js';
+import { printReload } from '../output/model-reload.js';
 import { nodeJson, nodeText, placeForAnother } from '../output/node-banner.js';
 import { ringfoldWords } from '../output/ringfold-words.js';
 import type { ProgramParts, RunningNode } from '../program-parts.js';
@@ -24,6 +25,7 @@ export function addStartCommand(program: Command, parts: ProgramParts): void {
     .command('start')
     .description('Start a node. Ctrl-C stops it.')
     .addOption(new Option('--config <file>', `JSON file with options (env: ${CONFIG_FILE_ENVIRONMENT})`))
+    .option('--watch', 'restart the node when a model file changes, for development')
     .option('--until-stdin-ends', 'stop when standard input ends, for programs that start nodes')
     .addHelpText('after', EXAMPLES);
   let group = FIRST_GROUP;
@@ -40,6 +42,7 @@ const GROUPS: Partial<Record<ConfigOption['name'], string>> = {
   listen: 'Addresses:',
   join: 'Cluster:',
   gossipKey: 'Keys and certificates:',
+  oidcIssuer: 'Sign-in to the console:',
   heartbeatMs: 'Timing and moves in a cluster:',
   model: 'Model and partitions:',
   foldCacheBytes: 'Memory and concurrency:',
@@ -50,7 +53,7 @@ const EXAMPLES = `
 Examples:
   $ ringfold start
   $ ringfold start --data-dir /var/lib/ringfold --listen 127.0.0.1:7500
-  $ ringfold start --ephemeral --model ./my-model.ts
+  $ ringfold start --ephemeral --model ./my-model.ts --watch
   $ ringfold start --data-dir ./b --listen 127.0.0.1:7410 --join 127.0.0.1:7403
   $ ringfold start --postgres postgres://shop@localhost/shop
 
@@ -91,14 +94,17 @@ async function start(
 
 async function serve(
   session: Session,
-  flags: Readonly<Record<string, unknown>>,
-  { startNode, areFree }: ProgramParts,
+  { watch, ...flags }: Readonly<Record<string, unknown>>,
+  { startNode, startWatchedNode, areFree }: ProgramParts,
   stopped: AbortSignal,
 ): Promise<ExitCode> {
   const { settings, terminal, out } = session;
   const config = loadConfig({ flags, environment: terminal.environment });
   refuseFlagOfOtherEngine(config, flags);
-  const node = await startNode(config);
+  if (watch === true && config.model.length === 0)
+    throw new RingfoldError('INVALID_CONFIGURATION', '--watch needs a file to watch: add --model FILE');
+  const watched = watch === true ? await startWatchedNode(config) : undefined;
+  const node = watched?.node ?? (await startNode(config));
   const announce = async () => {
     await out.line(
       settings.json
@@ -109,16 +115,20 @@ async function serve(
     await warnOfDamage(session, node);
     await reportPendingUpgrade(session, node);
   };
+  const unlessOutputFailed = (error: unknown) => {
+    // The output may go to a full disk. The node should serve anyway.
+    if (!terminal.outputFailed.aborted) throw error;
+  };
   try {
-    await announce().catch((error: unknown) => {
-      // The output may go to a full disk. The node should serve anyway.
-      if (!terminal.outputFailed.aborted) throw error;
-    });
-    const asked = stopped.aborted ? undefined : once(stopped, 'abort');
-    await Promise.race([node.stopped, asked]);
+    await announce().catch(unlessOutputFailed);
+    if (watched === undefined) await Promise.race([node.stopped, stopped.aborted || once(stopped, 'abort')]);
+    else {
+      for await (const reload of watched.reloads(stopped))
+        if (!stopped.aborted) await printReload(session, reload, watched.node).catch(unlessOutputFailed);
+    }
     return EXIT.ok;
   } finally {
-    await node.stop();
+    await (watched?.node ?? node).stop();
   }
 }
 

@@ -138,6 +138,7 @@ function statusJson(status: ClusterStatus, findings: readonly Finding[]): object
         movesInProgress: view.node.movesInProgress,
         replicaStatus: view.node.replicas,
         modelLacks: view.modelLacks ?? null,
+        modelStatus: view.node.modelStatus,
       }),
       ...(view.error !== undefined && { error: { code: view.error.code, message: view.error.message } }),
     })),

@@ -9,7 +9,7 @@ import type {
 } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { printable } from '../../lib/printable.js';
-import { collect, parseCount, parseDeadline, parseRetries } from '../../tools/input/arguments.js';
+import { collect, parseCount, parseCountOrZero, parseDeadline } from '../../tools/input/arguments.js';
 import { AcknowledgedOutput } from '../../tools/tail/acknowledged-output.js';
 import { CheckpointFile } from '../../tools/tail/checkpoint-file.js';
 import { CheckpointSaver } from '../../tools/tail/checkpoint-saver.js';
@@ -66,7 +66,7 @@ export function addTailCommand(program: Command, parts: ProgramParts): void {
     .option(
       '--retries <count>',
       'with --exec: maximum retries for an event (default: no limit)',
-      parseRetries,
+      parseCountOrZero,
     )
     .addOption(new Option('--ack', 'read acknowledgements from stdin').conflicts('exec'))
     .addOption(

@@ -1,11 +1,18 @@
-import { type Command, InvalidArgumentError } from 'commander';
-import type { WriteKey, WriteKeyControl } from '../../client/write-key-types.js';
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { WebhookSettings, WriteKey, WriteKeyControl } from '../../client/write-key-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { MessageNotice } from '../../core/write-keys.js';
 import { printable } from '../../lib/printable.js';
+import { VENDOR_NAMES } from '../../sources/webhook-topics.js';
 import { EXIT } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
+import {
+  printDeletions,
+  printDeliveries,
+  printNewWebhookKey,
+  webhookFields,
+} from '../output/print-webhook-keys.js';
 import { renderTable } from '../output/table.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
@@ -13,6 +20,9 @@ import { setAction } from '../session.js';
 interface KeyOptions extends ControlOptions {
   browser?: boolean;
   rate?: number;
+  from?: string;
+  shop?: string;
+  mapping?: string;
 }
 
 type Work = (session: Session, keys: WriteKeyControl, options: KeyOptions, name: string) => Promise<void>;
@@ -20,9 +30,14 @@ type Work = (session: Session, keys: WriteKeyControl, options: KeyOptions, name:
 const EXAMPLES = {
   create: `
   $ ringfold write-key create shop
-  $ ringfold write-key create website --browser`,
+  $ ringfold write-key create website --browser
+  $ ringfold write-key create payments --from stripe`,
   list: `
-  $ ringfold write-key list`,
+  $ ringfold write-key list
+
+Each node counts its own webhooks. --control chooses the node.`,
+  deletions: `
+  $ ringfold write-key deletions`,
   revoke: `
   $ ringfold write-key revoke shop`,
   rejected: `
@@ -40,7 +55,10 @@ export function addWriteKeyCommand(program: Command, parts: ProgramParts): void 
   const group = program
     .command('write-key')
     .description('Manage the keys of the tracking port.')
-    .addHelpText('after', `\nExamples:${EXAMPLES.create}\n\nSee docs/guides/track-events.md.`);
+    .addHelpText(
+      'after',
+      `\nExamples:${EXAMPLES.create}\n\nSee docs/guides/track-events.md and docs/guides/connect-a-shop.md.`,
+    );
   const add = (name: keyof typeof EXAMPLES, description: string, work: Work) => {
     const command = addControlOption(group.command(name).description(description));
     command.addHelpText('after', `\nExamples:${EXAMPLES[name]}`);
@@ -48,10 +66,17 @@ export function addWriteKeyCommand(program: Command, parts: ProgramParts): void 
       await withAdmin(session, parts, options, (admin) => work(session, admin.writeKeys, options, keyName));
       return EXIT.ok;
     });
-    return name === 'list' ? command : command.argument('<name>', 'name of the key');
+    return name === 'list' || name === 'deletions' ? command : command.argument('<name>', 'name of the key');
   };
   add('create', 'Create a write key and print it.', create)
     .option('--browser', 'a public key, which can only add activity')
+    .addOption(
+      new Option('--from <vendor>', "a key for this vendor's webhooks")
+        .choices(VENDOR_NAMES)
+        .conflicts('browser'),
+    )
+    .option('--shop <name>', 'with --from: the name that imports give as --source')
+    .option('--mapping <file>', 'with --from: turns other topics into events')
     .option(
       '--rate <count>',
       'messages per second and node (default: 50000, or 1000 with --browser)',
@@ -61,6 +86,7 @@ export function addWriteKeyCommand(program: Command, parts: ProgramParts): void 
   add('revoke', 'Revoke a write key.', revoke);
   add('rejected', "Show a key's latest rejected messages, newest first.", rejected);
   add('warnings', "Show the latest warnings about a key's accepted messages.", warnings);
+  add('deletions', "List the persons that vendors' webhooks have asked to delete.", deletions);
 }
 
 function parseRate(text: string): number {
@@ -68,10 +94,24 @@ function parseRate(text: string): number {
   throw new InvalidArgumentError('It must be a whole number of at least 1.');
 }
 
+async function webhookOf({ from: vendor, shop, mapping }: KeyOptions): Promise<WebhookSettings | undefined> {
+  if (vendor === undefined) {
+    if (shop === undefined && mapping === undefined) return undefined;
+    throw new RingfoldError('INVALID_ARGUMENT', '--shop and --mapping are for webhooks: add --from VENDOR');
+  }
+  if (mapping === undefined) return { vendor, shop };
+  const { loadWebhookMapping } = await import('../../tools/import/read/load-mapping.js');
+  return { vendor, shop, mapping: JSON.stringify(await loadWebhookMapping(mapping)) };
+}
+
 /** Only the key goes to stdout, for `KEY=$(…)`. */
-const create: Work = async ({ settings, out, notes, callOptions }, keys, { browser, rate }, name) => {
-  const created = await keys.create(name, { ...callOptions, isBrowser: browser, rate });
+const create: Work = async (session, keys, options, name) => {
+  const { settings, out, notes, callOptions } = session;
+  const { browser, rate } = options;
+  const webhook = await webhookOf(options);
+  const created = await keys.create(name, { ...callOptions, isBrowser: browser, rate, webhook });
   if (settings.json) return await out.line(keyJson(created));
+  if (webhook) return await printNewWebhookKey(session, created);
   await out.line(created.key);
   await notes.prose(
     created.isBrowser
@@ -88,13 +128,18 @@ const list: Work = async (session, keys) => {
     await session.notes.prose('There are no write keys. To create one: `ringfold write-key create shop`');
   } else {
     const columns = ['name', 'for', 'messages/s', 'created'].map((head) => ({ head }));
-    const rows = all.map(({ name, isBrowser, rate, createdAtMs }) => [
+    const rows = all.map(({ name, isBrowser, rate, createdAtMs, webhook }) => [
       printable(name),
-      isBrowser ? 'browser' : 'server',
+      webhook
+        ? printable([webhook.vendor, webhook.shop].filter(Boolean).join(': '))
+        : isBrowser
+          ? 'browser'
+          : 'server',
       String(rate),
       new Date(createdAtMs).toISOString(),
     ]);
     await session.out.line(renderTable(columns, rows, session));
+    await printDeliveries(session, all);
     if (all.some(({ isBrowser }) => isBrowser))
       await session.notes.prose('--json also shows the keys for browsers.');
   }
@@ -121,6 +166,9 @@ const warnings: Work = async (session, keys, _, name) => {
   await printNotices(session, await keys.warnings(name, session.callOptions), none);
 };
 
+const deletions: Work = async (session, keys) =>
+  await printDeletions(session, await keys.deletions(session.callOptions));
+
 async function printNotices(
   { settings, out, notes }: Session,
   notices: readonly MessageNotice<string>[],
@@ -134,6 +182,14 @@ async function printNotices(
   if (notices.length === 0 && !settings.json) await notes.prose(none);
 }
 
-function keyJson({ name, isBrowser, key, rate, createdAtMs }: WriteKey): string {
-  return JSON.stringify({ name, isBrowser, key: key || null, rate, createdAt: new Date(createdAtMs) });
+function keyJson(writeKey: WriteKey): string {
+  const { name, isBrowser, key, rate, createdAtMs } = writeKey;
+  return JSON.stringify({
+    name,
+    isBrowser,
+    key: key || null,
+    rate,
+    createdAt: new Date(createdAtMs),
+    ...webhookFields(writeKey),
+  });
 }

@@ -43,7 +43,7 @@ export function nodeJson(node: RunningNode): string {
 export function nodeText(
   session: Session,
   node: RunningNode,
-  config: Pick<Config, 'join' | 'model' | 'tlsCert' | 'tlsKey' | 'tlsCa'>,
+  config: Pick<Config, 'join' | 'model' | 'previousModel' | 'tlsCert' | 'tlsKey' | 'tlsCa'>,
   another: HostPort | undefined,
 ): string {
   const { bold, yellow } = session.colours;
@@ -102,7 +102,7 @@ function suggestions(
     lines.push(
       '',
       'To add a node on this machine:',
-      `  ${shellCommand(ringfold, anotherNode(node, place, config.model))}`,
+      `  ${shellCommand(ringfold, anotherNode(node, place, config))}`,
     );
   else if (node.database !== undefined)
     lines.push('', 'To add a node, start it with the same database and another --listen address.');
@@ -146,8 +146,15 @@ export async function placeForAnother(
 function anotherNode(
   { gossipAddress, dataDirectory }: RunningNode,
   place: HostPort,
-  model: readonly string[],
+  { model, previousModel }: Pick<Config, 'model' | 'previousModel'>,
 ): string[] {
   const own = ['--data-dir', `${dataDirectory}-${place.port}`, '--listen', formatHostPort(place)];
-  return ['start', ...own, '--join', gossipAddress, ...model.flatMap((file) => ['--model', file])];
+  return [
+    'start',
+    ...own,
+    '--join',
+    gossipAddress,
+    ...model.flatMap((file) => ['--model', file]),
+    ...previousModel.flatMap((file) => ['--previous-model', file]),
+  ];
 }

@@ -1,5 +1,7 @@
-import type { Person, PersonLink, Refusal, RefusalReason } from '../../client/people-types.js';
-import { printable } from '../../lib/printable.js';
+import type { ListedRefusal, Person, PersonLink, PersonOrders } from '../../client/people-types.js';
+import { moneyText } from '../../lib/money.js';
+import { counted, printable } from '../../lib/printable.js';
+import { UNDATED_TEXT } from '../../lib/undated.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { renderTable } from './table.js';
 
@@ -18,8 +20,30 @@ export function linksTable({ colours }: Session, { links }: Person): string {
   return renderTable([{ head: 'link' }, { head: 'made at' }, { head: 'grounds' }], rows, { colours });
 }
 
+export function ordersText(
+  { colours }: Session,
+  { latest, count, netSales, isPartial }: PersonOrders,
+): string {
+  const sums = netSales.map(({ amountMinor, currency }) => moneyText(amountMinor, currency)).join(' + ');
+  const rows = latest.map(({ id, placedAt, totalMinor, netSalesMinor, currency }) =>
+    [
+      id,
+      placedAt?.toISOString() ?? UNDATED_TEXT,
+      moneyText(totalMinor, currency),
+      moneyText(netSalesMinor, currency),
+    ].map(printable),
+  );
+  const columns = ['order', 'placed at', 'total', 'net sales'].map((head) => ({ head }));
+  return [
+    printable(counted(count, 'order') + (sums && `, net sales ${sums}`)),
+    ...(isPartial ? ['Retention has dropped events, so orders or parts of their sums may be missing.'] : []),
+    ...(rows.length === 0 ? [] : [renderTable(columns, rows, { colours })]),
+  ].join('\n');
+}
+
 function groundsOf({ by, evidence, actor }: PersonLink): string {
-  const grounds = by === undefined ? (evidence ?? 'by hand') : `same ${by === 'anonymous' ? 'device' : by}`;
+  const same = by && `same ${by === 'anonymous' ? 'device' : by}`;
+  const grounds = [same, evidence].filter(Boolean).join(': ') || 'by hand';
   return actor === undefined ? grounds : `${grounds} (${actor})`;
 }
 
@@ -28,7 +52,7 @@ export function identifierText({ kind, value }: { kind: string; value: string })
   return `${kind}=${value === '' ? '(hidden)' : value}`;
 }
 
-const REASONS: Readonly<Record<RefusalReason, string>> = {
+const REASONS: Readonly<Record<ListedRefusal['reason'], string>> = {
   junk: 'a placeholder, or malformed',
   blocked: 'on the block list',
   'shared-device': 'the device belongs to another person',
@@ -37,8 +61,10 @@ const REASONS: Readonly<Record<RefusalReason, string>> = {
   'too-many-customers': 'the person has too many customers',
   'too-many-devices': 'the person has too many devices',
   'too-many-identifiers': 'the customer has too many identifiers',
+  'aliased-accounts': 'an alias has linked two accounts',
 };
 
-export function reasonText({ reason }: Refusal): string {
+export function reasonText({ kind, reason }: Pick<ListedRefusal, 'kind' | 'reason'>): string {
+  if (reason === 'shared-identifier' && kind === 'phone') return 'another person has it';
   return REASONS[reason] ?? reason;
 }

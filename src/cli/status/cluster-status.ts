@@ -29,6 +29,8 @@ export interface MemberStatusView extends AskedMember {
    * its model.
    */
   readonly modelLacks: readonly ModelGap[] | undefined;
+  /** What it lacks compared with members in the first step of a rollout. They do not write that yet. */
+  readonly modelAwaits?: readonly ModelGap[] | undefined;
 }
 
 export interface ClusterStatus {
@@ -140,9 +142,31 @@ async function describeAt(
 
 /** Compares only distinct models, because a large cluster usually has just one. */
 function withModelGaps(members: readonly AskedMember[]): MemberStatusView[] {
-  const models = new Map(members.map(({ node }) => [JSON.stringify(node?.model), node?.model ?? []]));
-  const gaps = new Map([...models].map(([key, own]) => [key, gapsAmong(own, [...models.values()])]));
-  return members.map((view) => ({ ...view, modelLacks: gaps.get(JSON.stringify(view.node?.model)) }));
+  const keyOf = ({ node }: AskedMember) => JSON.stringify([node?.model, isInStepOne(node)]);
+  const distinct = new Map(members.map((view) => [keyOf(view), view.node]));
+  const gaps = new Map([...distinct].map(([key, own]) => [key, gapsOf(own, [...distinct.values()])]));
+  return members.map((view) => ({ ...view, ...gaps.get(keyOf(view))! }));
+}
+
+/** A node in the first step of a rollout has the previous model's stages, and the views of both models. */
+function gapsOf(own: NodeView | undefined, nodes: readonly (NodeView | undefined)[]) {
+  const gapsTo = (others: typeof nodes) =>
+    gapsAmong(
+      own?.model ?? [],
+      others.map((node) => node?.model ?? []),
+    );
+  const lacks = gapsTo(nodes.filter((node) => !isInStepOne(node)));
+  const awaits = gapsTo(nodes.filter(isInStepOne));
+  return {
+    modelLacks: lacks?.filter(({ stage }) => stage === undefined || !isInStepOne(own)),
+    modelAwaits: awaits?.filter(
+      ({ stage, index, projection }) => (stage ?? index ?? projection) === undefined,
+    ),
+  };
+}
+
+function isInStepOne(node: NodeView | undefined): boolean {
+  return node?.modelStatus?.hasPrevious === true;
 }
 
 function gapsAmong(own: ModelSummary, models: readonly ModelSummary[]): ModelGap[] | undefined {

@@ -1,50 +1,15 @@
 import type { ConsumerProgress } from '../../core/cluster-admin.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
-import { gapsText } from '../../core/model/model-summary.js';
 import { groupBy } from '../../lib/group-by.js';
 import { counted, printable } from '../../lib/printable.js';
 import type { ClusterStatus, MemberStatusView } from './cluster-status.js';
+import type { Finding, FindingKind } from './finding.js';
+import { modelFindings } from './model-findings.js';
 import { numberRanges } from './number-ranges.js';
 import { otherBackups } from './other-backups.js';
 import { criticalZoneWarnings } from './zone-findings.js';
 
-/** A problem makes the cluster degraded; a warning is worth knowing. */
-export interface Finding {
-  readonly severity: 'problem' | 'warning';
-  /** For programs. */
-  readonly kind: FindingKind;
-  /** For people. */
-  readonly message: string;
-}
-
-export type FindingKind =
-  | 'no_tolerance'
-  | 'too_few_nodes'
-  | 'critical_zone'
-  | 'no_leader'
-  | 'no_majority'
-  | 'too_few_voters'
-  | 'even_voters'
-  | 'member_failed'
-  | 'member_dead'
-  | 'member_suspect'
-  | 'member_silent'
-  | 'replica_problem'
-  | 'being_restored'
-  | 'model_lacks'
-  | 'derived_being_built'
-  | 'derived_failing'
-  | 'derived_changed'
-  | 'derived_slow'
-  | 'derived_clashing'
-  | 'consumer_blocked'
-  | 'consumer_lagging'
-  | 'consumer_parked'
-  | 'backups_left'
-  | 'ports_unprotected'
-  | 'database_unavailable'
-  | 'database_unsafe'
-  | 'upgrade_waits';
+export type { Finding, FindingKind };
 
 /** With fewer members the loss of any one is the loss of a majority. */
 const TOLERANT_MEMBERS_MIN = 3;
@@ -59,7 +24,7 @@ export function findingsOf(status: ClusterStatus, idOf: (nodeId: string) => stri
     ...restoring(status),
     ...members(status, idOf),
     ...damaged(status, idOf),
-    ...models(status, idOf),
+    ...modelFindings(status, idOf),
     ...derived(status),
     ...consumerFindings(status),
     ...(isOnDatabase ? database(status, idOf) : voters(status)),
@@ -247,17 +212,6 @@ function database({ members }: ClusterStatus, idOf: (nodeId: string) => string):
     warnings.push({ severity: 'warning', kind: 'no_tolerance', message });
   }
   return [...problems, ...warnings];
-}
-
-function models({ members }: ClusterStatus, idOf: (nodeId: string) => string): Finding[] {
-  return members.flatMap(({ member, modelLacks = [] }): Finding[] => {
-    const lacking = gapsText(modelLacks);
-    if (lacking === '') return [];
-    const message =
-      `the model of node ${idOf(member.nodeId)} lacks ${lacking}. ` +
-      'Restart it with the same --model files as the others';
-    return [{ severity: 'problem', kind: 'model_lacks', message }];
-  });
 }
 
 /** Checks indexes and projections. Each node reports the partitions that it leads. */

@@ -1,6 +1,17 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { AccessChange, NewToken } from '../../core/access/access-admin.js';
-import { type Account, LISTED_RIGHTS, type Rights, rightLists } from '../../core/access/account.js';
+import {
+  type Account,
+  LISTED_RIGHTS,
+  PEOPLE_KINDS,
+  type PeopleEntry,
+  type Rights,
+  rightLists,
+  rightSwitches,
+  SWITCHED_RIGHTS,
+  type SwitchedRight,
+} from '../../core/access/account.js';
+import { findEntry, normalEntry } from '../../core/access/listed-people.js';
 import { TOKEN_PREFIX } from '../../lib/token-text.js';
 import type { AccessControl } from '../access-types.js';
 import { CALL_OPTIONS } from '../calls/prepared-call.js';
@@ -10,7 +21,7 @@ import type { CallOptions } from '../types.js';
 const TOKEN_BYTES = 32;
 const HASH_HEX_LENGTH = 32;
 const GRACE_MS_DEFAULT = 3_600_000;
-const REVOCABLE = [...LISTED_RIGHTS, 'operate'];
+const REVOCABLE = [...LISTED_RIGHTS, ...SWITCHED_RIGHTS];
 
 export interface AccessCalls {
   list(options: CallOptions): Promise<readonly Account[]>;
@@ -36,17 +47,29 @@ export function accessControl({ list, change }: AccessCalls): AccessControl {
         const { commonName = '', validMs } = options;
         checkText(name, 'name');
         checkText(commonName, 'commonName');
+        const people = checkedPeople(options.people);
         return {
           kind: 'grant',
           name,
           commonName,
           rights: checkedRights(rights, [...REVOCABLE, 'masked']),
           unmasks: rights.masked === false,
-          token: commonName === '' ? announced(token, validMs) : undefined,
+          people,
+          token: commonName === '' && people.length === 0 ? announced(token, validMs) : undefined,
         };
       };
-      const accounts = await change(request, options, [...CALL_OPTIONS, 'commonName', 'validMs'], token);
+      const accounts = await change(
+        request,
+        options,
+        [...CALL_OPTIONS, 'commonName', 'validMs', 'people'],
+        token,
+      );
       const account = named(accounts, name);
+      // A node of an earlier release ignores the field.
+      if (checkedPeople(options.people).some((entry) => findEntry(account.people, entry) === undefined))
+        throw invalid(
+          `account '${name}' has the rights, but does not list the people; upgrade all nodes, and grant again`,
+        );
       return {
         account,
         token: account.tokens.some(({ hash }) => hash === hashOf(token)) ? token : undefined,
@@ -71,10 +94,15 @@ export function accessControl({ list, change }: AccessCalls): AccessControl {
         return {
           kind: 'revoke',
           name,
-          rights: rights === undefined ? undefined : checkedRights(rights, REVOCABLE),
+          // Without rights, a node of an earlier release would delete the account.
+          rights:
+            rights === undefined && options.people === undefined
+              ? undefined
+              : checkedRights(rights === undefined ? {} : rights, REVOCABLE),
+          people: checkedPeople(options.people),
         };
       };
-      await change(request, options, CALL_OPTIONS);
+      await change(request, options, [...CALL_OPTIONS, 'people']);
     },
 
     async turnOff(options = {}) {
@@ -104,16 +132,27 @@ function checkDuration(durationMs: number, what: string, min: number): void {
 
 function checkedRights(rights: Partial<Rights>, known: readonly string[]): Rights {
   checkOptionNames(rights, known);
-  const { operate = false, masked = false } = rights;
-  checkOneOf(operate, [true, false], 'operate');
-  checkOneOf(masked, [true, false], 'masked');
+  const isOn = (name: SwitchedRight | 'masked') => {
+    const { [name]: value = false } = rights;
+    checkOneOf(value, [true, false], name);
+    return value;
+  };
   const lists = rightLists((right) => {
     const names = rights[right] ?? [];
     checkArray(names, right);
     for (const name of names) checkText(name, `a name in ${right}`);
     return names;
   });
-  return { ...lists, operate, masked };
+  return { ...lists, ...rightSwitches(isOn), masked: isOn('masked') };
+}
+
+function checkedPeople(people: readonly PeopleEntry[] = []): PeopleEntry[] {
+  checkArray(people, 'people');
+  return people.map((entry) => {
+    checkOneOf(entry?.kind, PEOPLE_KINDS, 'a kind in people');
+    checkText(entry.name, 'a name in people');
+    return normalEntry(entry);
+  });
 }
 
 function named(accounts: readonly Account[], name: string): Account {

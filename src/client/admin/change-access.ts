@@ -1,6 +1,10 @@
 import type { AccessChange } from '../../core/access/access-admin.js';
-import { type Account, ALL, covers, LISTED_RIGHTS } from '../../core/access/account.js';
+import { type Account, ALL, LISTED_RIGHTS, SWITCHED_RIGHTS } from '../../core/access/account.js';
+import { findEntry } from '../../core/access/listed-people.js';
+import { hasNarrowRights, includesName, widerAppendRight } from '../../core/access/narrow-rights.js';
+import type { ClusterView } from '../../core/cluster-admin.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 
 type Accounts = readonly Account[];
 type Revocation = Extract<AccessChange, { kind: 'revoke' }>;
@@ -10,6 +14,7 @@ export interface ChangeCalls {
   send(): Promise<Accounts>;
   /** @param token replaces the caller's own */
   list(token?: string): Promise<Accounts>;
+  members(): Promise<Pick<ClusterView, 'members' | 'featureLevel'>>;
 }
 
 /**
@@ -22,6 +27,7 @@ export async function changeAccess(
   token: string | undefined,
   calls: ChangeCalls,
 ): Promise<Accounts> {
+  if ('rights' in change && change.rights && hasNarrowRights(change.rights)) await checkNodes(calls);
   if (change.kind === 'revoke') return await revoke(change, calls);
   try {
     return await calls.send();
@@ -36,24 +42,41 @@ export async function changeAccess(
   }
 }
 
+/** A node of an earlier release would ignore rights that it does not know, and report success. */
+async function checkNodes(calls: ChangeCalls): Promise<void> {
+  const { members, featureLevel } = await calls.members();
+  const needed = FEATURE_LEVELS.narrowRights;
+  if (featureLevel >= needed || members.every(({ featureLevelMax }) => featureLevelMax >= needed)) return;
+  throw new RingfoldError(
+    'INVALID_ARGUMENT',
+    'a node of this cluster is too old for these rights: update all nodes, then run `ringfold upgrade`',
+  );
+}
+
 async function revoke(change: Revocation, { send, list }: ChangeCalls): Promise<Accounts> {
   // Afterwards, a mistyped name looks the same as a revoked one.
-  const wasGranted = isGranted(change, await list());
+  const before = await list();
+  const wasGranted = isGranted(change, before) && !areListed(change, before).includes(false);
   try {
     return await send();
   } catch (thrown) {
     if (!wasGranted || RingfoldError.from(thrown).code !== 'INVALID_ARGUMENT') throw thrown;
     const accounts = await list();
-    if (isRevoked(change, accounts)) return accounts;
+    if (isRevoked(change, accounts) && !areListed(change, accounts).includes(true)) return accounts;
     throw thrown;
   }
+}
+
+function areListed({ name, people = [] }: Revocation, accounts: Accounts): boolean[] {
+  const listed = accounts.find((account) => account.name === name)?.people;
+  return people.map((entry) => findEntry(listed, entry) !== undefined);
 }
 
 function isGranted({ name, rights }: Revocation, accounts: Accounts): boolean {
   const held = accounts.find((account) => account.name === name)?.rights;
   if (held === undefined || rights === undefined) return held !== undefined;
   return LISTED_RIGHTS.every((right) =>
-    rights[right].every((one) => one === ALL || held[right].includes(one)),
+    rights[right].every((one) => one === ALL || held[right].some((own) => includesName(right, one, own))),
   );
 }
 
@@ -61,9 +84,13 @@ function isRevoked({ name, rights }: Revocation, accounts: Accounts): boolean {
   const held = accounts.find((account) => account.name === name)?.rights;
   // Without any accounts, everybody has every right.
   if (held === undefined) return accounts.length > 0;
-  if (rights === undefined || (rights.operate && held.operate)) return false;
+  if (rights === undefined || SWITCHED_RIGHTS.some((right) => rights[right] && held[right])) return false;
+  if (widerAppendRight(held, rights) !== undefined) return false;
   return LISTED_RIGHTS.every(
     (right) =>
-      rights[right].length === 0 || !held[right].some((one) => one === ALL || covers(rights[right], one)),
+      rights[right].length === 0 ||
+      !held[right].some(
+        (one) => one === ALL || rights[right].some((revoked) => includesName(right, revoked, one)),
+      ),
   );
 }

@@ -238,9 +238,14 @@ export class GrpcAdminClient implements AdminClient {
     newToken?: string,
   ): Promise<readonly Account[]> {
     const { bounds, attempt } = this.prepare(CONTROL_CALLS.changeAccess, options, change, known);
+    const { listMembers } = CONTROL_CALLS;
     return changeAccess(change(), newToken, {
       send: () => withRetries(this.connection, bounds, attempt),
       list: (token) => this.listAccounts(bounds, token),
+      members: () =>
+        withRetries(this.connection, bounds, () =>
+          this.connection.unary(listMembers, listMembers.requestSerialize(NOTHING), bounds),
+        ),
     });
   }
 

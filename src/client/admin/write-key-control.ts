@@ -6,7 +6,7 @@ import { checkOneOf, checkText, invalid, shown } from '../check-arguments.js';
 import type { CallOptions } from '../types.js';
 import type { WriteKeyControl } from '../write-key-types.js';
 
-const CREATE_OPTIONS = [...CALL_OPTIONS, 'isBrowser', 'rate'];
+const CREATE_OPTIONS = [...CALL_OPTIONS, 'isBrowser', 'rate', 'webhook'];
 const UINT32_MAX = 2 ** 32 - 1;
 
 /** Checks the options, builds the request once, and sends it with retries. */
@@ -26,20 +26,37 @@ export function writeKeyControl(call: Call): WriteKeyControl {
     async create(name, options = {}) {
       let key = '';
       const request = () => {
-        const { isBrowser = false, rate } = options;
+        const { isBrowser = false, rate, webhook } = options;
         checkText(name, 'name');
         checkOneOf(isBrowser, [true, false], 'isBrowser');
         if (rate !== undefined && !(Number.isInteger(rate) && rate >= 1))
           throw invalid(`rate must be a whole number of at least 1, not ${shown(rate)}`);
-        key = newWriteKey(isBrowser);
-        return { name, isBrowser, key, rate: Math.min(rate ?? 0, UINT32_MAX) };
+        // An older node ignores `webhook`. Without a text, it refuses the key instead of creating one for tracking.
+        if (webhook === undefined) key = newWriteKey(isBrowser);
+        else checkWebhook(webhook);
+        return { name, isBrowser, key, rate: Math.min(rate ?? 0, UINT32_MAX), webhook };
       };
-      return { ...(await call(CONTROL_CALLS.createWriteKey, options, request, CREATE_OPTIONS)), key };
+      try {
+        return { ...(await call(CONTROL_CALLS.createWriteKey, options, request, CREATE_OPTIONS)), key };
+      } catch (thrown) {
+        if (key !== '' || !String(Object(thrown).message).startsWith('the key must be')) throw thrown;
+        throw invalid('this node is too old for webhooks: update all nodes, and run `ringfold upgrade`');
+      }
     },
     list: async (options = {}) => call(CONTROL_CALLS.listWriteKeys, options, () => ({})),
     revoke: async (name, options = {}) =>
       (await call(CONTROL_CALLS.revokeWriteKey, options, named(name))).isChanged,
     rejected: async (name, options = {}) => call(CONTROL_CALLS.listRejectedMessages, options, named(name)),
     warnings: async (name, options = {}) => call(CONTROL_CALLS.listMessageWarnings, options, named(name)),
+    deletions: async (options = {}) => call(CONTROL_CALLS.listDeletionRequests, options, () => ({})),
   };
+}
+
+function checkWebhook(webhook: unknown): void {
+  const { vendor, ...optional } = Object(webhook);
+  checkText(vendor, 'webhook.vendor');
+  for (const [field, value] of Object.entries(optional)) {
+    checkOneOf(field, ['shop', 'mapping'], 'an optional field of webhook');
+    if (value !== undefined) checkText(value, `webhook.${field}`);
+  }
 }

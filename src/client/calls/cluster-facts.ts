@@ -1,6 +1,6 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { ReadableModel } from '../../core/readable-model.js';
+import type { ReadableModel, ReadableModelRequest } from '../../core/readable-model.js';
 import type { RouteUpdate } from '../../core/routes.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
@@ -18,9 +18,13 @@ export function askFeatureLevel(nodes: ClusterConnections, bounds: CallBounds): 
   );
 }
 
-export function askReadableModel(nodes: ClusterConnections, bounds: CallBounds): Promise<ReadableModel> {
+export function askReadableModel(
+  nodes: ClusterConnections,
+  bounds: CallBounds,
+  wanted: ReadableModelRequest,
+): Promise<ReadableModel> {
   const { getReadableModel } = CUSTOMER_STORE_SERVICE;
-  const request = getReadableModel.requestSerialize({});
+  const request = getReadableModel.requestSerialize(wanted);
   return withRetries(nodes, bounds, () => callAt(nodes, nodes.any(), getReadableModel, request, bounds));
 }
 

@@ -13,6 +13,7 @@ import {
   timeMs,
 } from '../check-arguments.js';
 import type {
+  AccessReport,
   Identified,
   IdentifierControl,
   Identifiers,
@@ -21,6 +22,7 @@ import type {
   LinkOptions,
   ListedRefusal,
   Person,
+  PersonLookupOptions,
   PersonOptions,
   PersonReadOptions,
   Persons,
@@ -38,6 +40,7 @@ import { aggregateType } from './append-request.js';
 import { explainRequest } from './explain.js';
 import { parsedJson } from './json-bytes.js';
 import { readRequest } from './lookup-request.js';
+import { includedParts, requestedParts } from './person-includes.js';
 import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
 import { callRemoval } from './removal.js';
 import { recordedEvent } from './results.js';
@@ -46,6 +49,7 @@ const CALLS = CUSTOMER_STORE_SERVICE;
 const IDENTIFY_OPTIONS = [...CALL_OPTIONS, 'guest', 'occurredAt', 'passive', 'dryRun', 'imported'];
 const LINK_OPTIONS = [...CALL_OPTIONS, 'evidence'];
 const PERSON_OPTIONS = [...CALL_OPTIONS, 'aggregate'];
+const LOOKUP_OPTIONS = [...PERSON_OPTIONS, 'include'];
 const READ_OPTIONS = [...PERSON_OPTIONS, 'direction', 'limit', 'asStored'];
 
 /**
@@ -113,19 +117,24 @@ export class PeopleClient implements Persons, IdentifierControl {
 
   async person<State>(
     given: string | Identifiers,
-    options: PersonOptions = {},
+    options: PersonLookupOptions = {},
   ): Promise<Person<State> | undefined> {
     const who = checkedArguments(() => whoOf(given));
-    const checked = checkRequest(options, PERSON_OPTIONS, this.deadlineMs, () =>
-      CALLS.getPerson.requestSerialize({ who, aggregateType: aggregateType(options.aggregate) }),
+    const routingKey = typeof who === 'string' ? who : who.value;
+    const request = () => ({ who, aggregateType: aggregateType(options.aggregate) });
+    const include = options?.include;
+    if (include !== undefined) {
+      const overview = await this.ask(CALLS.getPersonOverview, routingKey, options, LOOKUP_OPTIONS, () => ({
+        person: request(),
+        ...requestedParts(include),
+      }));
+      const person = publicPerson<State>(overview.person);
+      return person && { ...person, ...includedParts(overview, include) };
+    }
+    const checked = checkRequest(options, LOOKUP_OPTIONS, this.deadlineMs, () =>
+      CALLS.getPerson.requestSerialize(request()),
     );
-    return await callOwner(
-      this.nodes,
-      typeof who === 'string' ? who : who.value,
-      'getPerson',
-      checked,
-      publicPerson<State>,
-    );
+    return await callOwner(this.nodes, routingKey, 'getPerson', checked, publicPerson<State>);
   }
 
   async *read(customerId: string, options: PersonReadOptions = {}): AsyncIterable<RecordedEvent> {
@@ -147,6 +156,12 @@ export class PeopleClient implements Persons, IdentifierControl {
       value: value.length === 0 ? undefined : (parsedJson(value, 'a value') as Value),
       events: events.map(recordedEvent),
     };
+  }
+
+  async accessReport(customerId: string, options: CallOptions = {}): Promise<AccessReport | undefined> {
+    const request = () => ({ customerId: checkedId(customerId) });
+    const report = await this.ask(CALLS.getAccessReport, customerId, options, CALL_OPTIONS, request);
+    return report.html === '' ? undefined : report;
   }
 
   async remove(

@@ -1,7 +1,6 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import type { ListedOrder } from '../../core/reports.js';
 import { checkedArguments, invalid, shown } from '../check-arguments.js';
 import type { Identifiers } from '../people-types.js';
 import type { Order, Report, ReportCalls, ReportResult } from '../report-types.js';
@@ -11,6 +10,7 @@ import { withRetries } from '../transport/retry.js';
 import type { CallOptions } from '../types.js';
 import { whoOf } from './people.js';
 import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
+import { publicOrder } from './public-order.js';
 
 const CALLS = CUSTOMER_STORE_SERVICE;
 /** The depth of `order.items[0].price.amountMinor`. */
@@ -77,14 +77,6 @@ function checkValues(value: unknown, path: readonly string[]): void {
     );
   if (typeof value !== 'object' || value === null || path.length === FIELD_DEPTH_MAX) return;
   for (const [name, inner] of Object.entries(value)) checkValues(inner, [...path, name]);
-}
-
-function publicOrder({ placedAtMs, cancelledAtMs, ...order }: ListedOrder): Order {
-  return {
-    ...order,
-    ...(placedAtMs !== undefined && { placedAt: new Date(placedAtMs) }),
-    ...(cancelledAtMs !== undefined && { cancelledAt: new Date(cancelledAtMs) }),
-  };
 }
 
 function notRetained(personId: string): RingfoldError {

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CUSTOMER_STORE_SERVICE as CALLS } from '../../api/customer-store-service.js';
 import type { Method } from '../../codec/method.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { checkCustomerId } from '../../core/names.js';
 import type * as domain from '../../core/segments.js';
 import { checkText, invalid } from '../check-arguments.js';
@@ -16,6 +17,7 @@ import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callAt } from '../transport/owner-calls.js';
 import { withRetries } from '../transport/retry.js';
 import type { CallOptions } from '../types.js';
+import { askFeatureLevel } from './cluster-facts.js';
 import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
 
 /** A member is checked when its page is fetched, so pages are small. */
@@ -26,6 +28,7 @@ const BUILD_POLL_MS = 250;
 export class SegmentClient implements SegmentControl {
   private readonly nodes: ClusterConnections;
   private readonly deadlineMs: number;
+  #hasMemberLookups = false;
 
   constructor(nodes: ClusterConnections, deadlineMs: number) {
     this.nodes = nodes;
@@ -59,10 +62,32 @@ export class SegmentClient implements SegmentControl {
         () => ({ name, limit: PAGE_MEMBERS, pageToken }),
         options,
       );
-      for (const { name, email, ...ids } of page.members)
-        yield { ...ids, ...(name && { name }), ...(email && { email }) };
+      yield* page.members.map(publicMember);
       pageToken = page.nextPageToken;
     } while (pageToken !== '');
+  }
+
+  async member(
+    name: string,
+    customerId: string,
+    options: CallOptions = {},
+  ): Promise<SegmentMember | undefined> {
+    const request = () => ({
+      name: checkedName(name),
+      customerId: checkedId(customerId),
+      limit: 1,
+      pageToken: '',
+    });
+    const { bounds } = checkRequest(options, CALL_OPTIONS, this.deadlineMs, () =>
+      CALLS.listSegmentMembers.requestSerialize(request()),
+    );
+    this.#hasMemberLookups ||= (await askFeatureLevel(this.nodes, bounds)) >= FEATURE_LEVELS.memberLookups;
+    if (!this.#hasMemberLookups)
+      throw invalid(
+        'this cluster cannot look up one member of a segment yet: run `ringfold upgrade` once all its nodes have the new software',
+      );
+    const { members } = await this.ask(CALLS.listSegmentMembers, request, options, customerId);
+    return members.map(publicMember)[0];
   }
 
   async why(
@@ -131,6 +156,10 @@ function conditionText(condition: unknown): string {
         : `is not JSON: ${(thrown as Error).message}`;
     throw new RingfoldError('INVALID_ARGUMENT', `the condition ${problem}`);
   }
+}
+
+function publicMember({ name, email, traits, ...others }: domain.SegmentMember): SegmentMember {
+  return { ...others, ...(name && { name }), ...(email && { email }), ...(traits && { traits }) };
 }
 
 function publicSegment({

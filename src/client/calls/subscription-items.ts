@@ -97,11 +97,32 @@ class RemovedItem {
   }
 }
 
+/** An event as the node has sent it, for a tool that copies its JSON. */
+export class EncodedItem {
+  readonly kind = 'encoded';
+  readonly event: domain.RecordedEvent;
+  readonly partition: number;
+  readonly #checkpoints: StepCheckpoints;
+  readonly #at: number;
+
+  constructor({ event, partition }: domain.SubscribedEvent, checkpoints: StepCheckpoints, at: number) {
+    this.event = event;
+    this.partition = partition;
+    this.#checkpoints = checkpoints;
+    this.#at = at;
+  }
+
+  get checkpoint(): string {
+    return this.#checkpoints.after(this.#at);
+  }
+}
+
 /** Yields a step's removals, then its events, then `caughtUp` if it applies. */
 export function* itemsOf(
   step: domain.SubscriptionStep,
   before: string,
-): Generator<SubscriptionItem | RemovalItem | RedactionItem> {
+  isEncoded = false,
+): Generator<SubscriptionItem | RemovalItem | RedactionItem | EncodedItem> {
   const checkpoints = new StepCheckpoints(before, step);
   const removals = step.removals ?? [];
   for (const [at, { removal }] of removals.entries()) {
@@ -109,8 +130,11 @@ export function* itemsOf(
       yield { kind: 'redacted', redaction: redactionOf(removal), checkpoint: checkpoints.after(at) };
     else yield new RemovedItem(streamRemoval(removal), checkpoints, at);
   }
-  for (const [at, { event }] of step.events.entries()) {
-    yield new EventItem(recordedEvent(event), checkpoints, removals.length + at);
+  for (const [at, sent] of step.events.entries()) {
+    const place = removals.length + at;
+    yield isEncoded
+      ? new EncodedItem(sent, checkpoints, place)
+      : new EventItem(recordedEvent(sent.event), checkpoints, place);
   }
   if (step.caughtUp) yield { kind: 'caughtUp', checkpoint: step.checkpoint };
 }

@@ -18,9 +18,10 @@ import type {
   Subscription,
   SubscriptionItem,
 } from '../types.js';
-import { itemsOf } from './subscription-items.js';
+import { type EncodedItem, itemsOf } from './subscription-items.js';
 
 type Item = SubscriptionItem | RemovalItem | RedactionItem;
+type EncodedSubscription = Subscription<Exclude<Item, { kind: 'event' }> | EncodedItem>;
 
 /**
  * Follows events, and resumes after the last received step when the connection breaks. Once started it retries for
@@ -44,6 +45,13 @@ export class GrpcSubscription implements Subscription<Item> {
   private lastTaken: { readonly checkpoint: string } | undefined;
   private hasBegun = false;
   private wasCaughtUp = false;
+  #isEncoded = false;
+
+  /** Makes a client's new subscription yield its events without parsing them. */
+  static encoded(subscription: Subscription<Item>): EncodedSubscription {
+    (subscription as GrpcSubscription).#isEncoded = true;
+    return subscription as EncodedSubscription;
+  }
 
   /** @throws CLOSED, CANCELLED, DEADLINE_EXCEEDED */
   constructor(nodes: ClusterConnections, request: SubscribeRequest, bounds: CallBounds, patienceMs: number) {
@@ -81,7 +89,8 @@ export class GrpcSubscription implements Subscription<Item> {
           this.checkRemovals(step, address);
           this.hasBegun = true;
           this.breaks.progressed();
-          yield* this.take(step);
+          // `yield*` would wrap each item in further promises.
+          for (const item of this.take(step)) yield item;
           if (this.closing.signal.aborted) return;
         }
         // A node only ends a subscription with an error, so treat a clean end as a break.
@@ -92,20 +101,20 @@ export class GrpcSubscription implements Subscription<Item> {
     }
   }
 
-  private async *take(step: SubscriptionStep): AsyncGenerator<Item, void, undefined> {
+  private *take(step: SubscriptionStep): Generator<Item, void, undefined> {
     const before = this.received;
     this.received = step.checkpoint;
     // Steps are taken in order, so everything before this one is done. Without this, a consumer with a narrow filter
     // would start far back after a restart.
     if (step.events.length === 0 && step.removals === undefined) this.lastTaken = step;
-    for (const item of itemsOf(step, before)) {
+    for (const item of itemsOf(step, before, this.#isEncoded)) {
       // Every resumed call catches up again, but `caughtUp` is promised only once.
       if (item.kind === 'caughtUp') {
         if (this.wasCaughtUp) continue;
         this.wasCaughtUp = true;
       }
       this.lastTaken = item;
-      yield item;
+      yield item as Item;
       if (this.closing.signal.aborted) return;
     }
   }

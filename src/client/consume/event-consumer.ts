@@ -32,6 +32,7 @@ import { isTransient } from '../transport/retry.js';
 import type { RecordedEvent } from '../types.js';
 import { outcomeOf } from './effects.js';
 import { EventSource, type Outcome } from './event-source.js';
+import { HandBackEvent, ParkEvent } from './handler-errors.js';
 import { HandlerPool } from './handler-pool.js';
 
 /** How often the consumer checks for new nodes. */
@@ -222,6 +223,7 @@ export class EventConsumer implements Consumer {
       result = this.call(delivery, controller);
       if (isThenable(result)) result = await this.inTime(result, controller);
     } catch (thrown) {
+      if (thrown instanceof HandBackEvent && this.closing.signal.aborted) return;
       return source.finish(delivery, this.failed(thrown, delivery));
     }
     source.finish(delivery, this.succeeded(result, delivery));
@@ -289,7 +291,9 @@ export class EventConsumer implements Consumer {
       kind: 'failed',
       message: String(error.message).slice(0, LIMITS.consumerMessageLengthMax),
       retryAfterMs: Math.min(retryMsMax, retryMs * 2 ** Math.min(attempt - 1, DOUBLINGS_MAX)),
-      isParked: this.options.onFailure === 'park' && (attempt >= attempts || isPoisonous(delivery)),
+      isParked:
+        error instanceof ParkEvent ||
+        (this.options.onFailure === 'park' && (attempt >= attempts || isPoisonous(delivery))),
     };
   }
 

@@ -9,6 +9,7 @@ import {
   type StatusObject,
   status,
 } from '@grpc/grpc-js';
+import { CLUSTER_HEADER } from '../../api/customer-store-service.js';
 import type { ExchangeKind, ExchangeResults } from '../../api/exchange.js';
 import type { Method } from '../../codec/method.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -17,7 +18,7 @@ import { promised, type Reply } from '../../lib/reply.js';
 import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
 import { CallsUnderWay, closedError, type Pauses } from './calls-under-way.js';
 import { CHANNEL_OPTIONS } from './channel-options.js';
-import { errorFromStatus } from './error-mapping.js';
+import { atAnnouncedAddress, errorFromStatus } from './error-mapping.js';
 import { type ExchangeRequest, ExchangeStream } from './exchange-stream.js';
 import { ResponseStream } from './response-stream.js';
 
@@ -333,7 +334,7 @@ export class Connection implements Pauses {
 
   private streamFailureOf(failure: StatusObject): RingfoldError {
     if (this.underWay.closedBy !== undefined) return this.underWay.closedBy;
-    if (failure.code !== status.OK) return errorFromStatus(failure, this.address);
+    if (failure.code !== status.OK) return this.errorOf(failure);
     return new RingfoldError('UNAVAILABLE', `the node at ${this.address} has ended the stream; try again`, {
       details: { address: this.address, grpcStatus: 'OK' },
     });
@@ -342,7 +343,12 @@ export class Connection implements Pauses {
   private failureOf(failure: StatusObject, bounds: CallBounds): RingfoldError {
     if (this.underWay.closedBy !== undefined) return this.underWay.closedBy;
     if (bounds.signal?.aborted === true) return endOf(bounds) as RingfoldError;
-    return errorFromStatus(failure, this.address);
+    return this.errorOf(failure);
+  }
+
+  private errorOf(failure: StatusObject): RingfoldError {
+    const isAnnounced = this.headers().get(CLUSTER_HEADER).length > 0;
+    return errorFromStatus(isAnnounced ? atAnnouncedAddress(failure) : failure, this.address);
   }
 }
 

@@ -53,10 +53,21 @@ const TLS_MISTAKES: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
+const OTHER_SERVER = 'another server has taken the address of this node';
 /** The messages of grpc-js for a call that never had a connection, or that the node never started. */
 const NEVER_SENT = new RegExp(
-  `^(No connection established|Name resolution failed for target|Stream refused by server|Channel closed before call started|${OTHER_CLUSTER})`,
+  `^(No connection established|Name resolution failed for target|Stream refused by server|Channel closed before call started|${OTHER_CLUSTER}|${OTHER_SERVER})`,
 );
+
+/** Every release has these methods, so a server that lacks one is not the client port of a node. */
+const BASIC_METHOD =
+  /\.CustomerStore\/(?:Append|AppendBatch|Get|BatchGet|Read|Remove|Subscribe|Exchange|WatchRoutes)$/;
+
+/** A node may have moved, and another server may have taken the address that the cluster still announces for it. */
+export function atAnnouncedAddress(failure: StatusObject): StatusObject {
+  if (failure.code !== status.UNIMPLEMENTED || !BASIC_METHOD.test(failure.details)) return failure;
+  return { ...failure, code: status.UNAVAILABLE, details: OTHER_SERVER };
+}
 
 /** The error that a failed call stands for. */
 export function errorFromStatus(failure: StatusObject, address: string): RingfoldError {

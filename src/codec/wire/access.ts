@@ -1,5 +1,13 @@
 import type { AccessChange, NewToken } from '../../core/access/access-admin.js';
-import { type Account, type Rights, rightLists } from '../../core/access/account.js';
+import {
+  type Account,
+  type ListedPeople,
+  PEOPLE_KINDS,
+  type PeopleEntry,
+  type Rights,
+  rightLists,
+  rightSwitches,
+} from '../../core/access/account.js';
 import { RingfoldError } from '../../core/errors.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
@@ -7,12 +15,17 @@ import { EMPTY } from './admin-requests.js';
 
 export function accountsToWire(accounts: readonly Account[]): ringfold.v1.IAccountList {
   return {
-    accounts: accounts.map((one) => ({ ...one, rights: copyOfRights(one.rights), tokens: [...one.tokens] })),
+    accounts: accounts.map((one) => ({
+      ...one,
+      rights: copyOfRights(one.rights),
+      tokens: [...one.tokens],
+      people: one.people?.map(entryToWire),
+    })),
   };
 }
 
 export function accountsFromWire({ accounts }: ringfold.v1.IAccountList): readonly Account[] {
-  return (accounts ?? []).map(({ name, rights, tokens, commonName }) => ({
+  return (accounts ?? []).map(({ name, rights, tokens, commonName, people }) => ({
     name: name ?? '',
     rights: copyOfRights(rights ?? {}),
     tokens: (tokens ?? []).map(({ hash, expiresAtMs }) => ({
@@ -20,15 +33,24 @@ export function accountsFromWire({ accounts }: ringfold.v1.IAccountList): readon
       expiresAtMs: expiresAtMs ?? 0,
     })),
     commonName: commonName ?? '',
+    ...peopleFromWire(people),
   }));
 }
 
 export function accessChangeToWire(change: AccessChange): ringfold.v1.IChangeAccessRequest {
   switch (change.kind) {
     case 'grant':
-      return { grant: { ...change, rights: copyOfRights(change.rights) } };
+      return {
+        grant: { ...change, rights: copyOfRights(change.rights), people: change.people?.map(entryToWire) },
+      };
     case 'revoke':
-      return { revoke: { ...change, rights: change.rights && copyOfRights(change.rights) } };
+      return {
+        revoke: {
+          ...change,
+          rights: change.rights && copyOfRights(change.rights),
+          people: change.people?.map(entryToWire),
+        },
+      };
     case 'rotate':
       return { rotate: change };
     case 'turn_off':
@@ -52,10 +74,16 @@ export function accessChangeFromWire({
       unmasks: grant.unmasks ?? false,
       token: grant.token == null ? undefined : tokenFromWire(grant.token),
       commonName: grant.commonName ?? '',
+      ...peopleFromWire(grant.people),
     };
   }
   if (revoke != null)
-    return { kind: 'revoke', name, rights: revoke.rights == null ? undefined : copyOfRights(revoke.rights) };
+    return {
+      kind: 'revoke',
+      name,
+      rights: revoke.rights == null ? undefined : copyOfRights(revoke.rights),
+      ...peopleFromWire(revoke.people),
+    };
   if (rotate != null)
     return { kind: 'rotate', name, token: tokenFromWire(rotate.token ?? {}), graceMs: rotate.graceMs ?? 0 };
   if (turnOff != null) return { kind: 'turn_off' };
@@ -63,6 +91,23 @@ export function accessChangeFromWire({
     'INVALID_ARGUMENT',
     'the request must have one of grant, revoke, rotate and turn_off',
   );
+}
+
+function entryToWire({ kind, name, ...time }: PeopleEntry | ListedPeople): ringfold.v1.IPeopleEntry {
+  return { [kind]: name, ...time };
+}
+
+function peopleFromWire(entries: ringfold.v1.IPeopleEntry[] | null | undefined): Pick<Account, 'people'> {
+  const people = (entries ?? []).map((entry) => {
+    const kind = PEOPLE_KINDS.find((one) => entry[one] != null);
+    if (kind === undefined)
+      throw new RingfoldError(
+        'INVALID_ARGUMENT',
+        'each entry of people must have one of email, group and domain',
+      );
+    return { kind, name: entry[kind]!, grantedAtMs: entry.grantedAtMs ?? 0 };
+  });
+  return people.length === 0 ? {} : { people };
 }
 
 function tokenFromWire({ hash, validMs }: ringfold.v1.INewToken): NewToken {
@@ -73,7 +118,7 @@ function tokenFromWire({ hash, validMs }: ringfold.v1.INewToken): NewToken {
 function copyOfRights(rights: Rights | ringfold.v1.IRights) {
   return {
     ...rightLists((right) => rights[right] ?? []),
-    operate: rights.operate ?? false,
+    ...rightSwitches((right) => rights[right] ?? false),
     masked: rights.masked ?? false,
   };
 }

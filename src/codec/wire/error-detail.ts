@@ -1,4 +1,5 @@
 import { type ErrorCode, type ErrorDetails, isErrorCode, RingfoldError } from '../../core/errors.js';
+import { RULE_CODES } from '../../core/model/rule-errors.js';
 import { ringfold } from '../generated/messages.js';
 
 /**
@@ -36,6 +37,8 @@ function detailsToWire(details: ErrorDetails): Record<string, string> {
 /** @param codeOfStatus the fallback for a newer node's unknown code, derived from its gRPC status */
 export function errorFromWire(message: ringfold.v1.ErrorDetail, codeOfStatus?: ErrorCode): RingfoldError {
   const { code, retryAfterMs, details } = message;
+  const { exactCode = '', ...others } = details;
+  if (isErrorCode(exactCode)) return new RingfoldError(exactCode, message.message, { details: others });
   if (isErrorCode(code)) return new RingfoldError(code, message.message, { retryAfterMs, details });
   const nearest = message.retryable ? 'UNAVAILABLE' : (codeOfStatus ?? 'INTERNAL');
   return new RingfoldError(nearest, `${code}: ${message.message}`, {
@@ -46,6 +49,18 @@ export function errorFromWire(message: ringfold.v1.ErrorDetail, codeOfStatus?: E
 
 export function encodeError(error: RingfoldError): Buffer {
   return ringfold.v1.ErrorDetail.encode(errorToWire(error)).finish() as Buffer;
+}
+
+/**
+ * A node that does not know a code takes it for a bug: it logs the message, answers HTTP with 500, and lets tracking and
+ * consumers try again. So a rule's error travels under a final code that every release knows.
+ */
+export function encodeErrorForPeer(error: RingfoldError): Buffer {
+  const { code, message, details } = error;
+  if (!RULE_CODES.includes(code)) return encodeError(error);
+  return encodeError(
+    new RingfoldError('INVALID_ARGUMENT', message, { details: { exactCode: code, ...details } }),
+  );
 }
 
 /** Returns undefined for invalid bytes. */

@@ -2,6 +2,7 @@ import type {
   ConsumerProgress,
   DatabaseStatus,
   DerivedStatus,
+  ModelStatus,
   NodeView,
   ReplicaStatus,
 } from '../../core/cluster-admin.js';
@@ -31,6 +32,7 @@ function nodeViewToWire(view: NodeView): ringfold.v1.IDescribeNodeResponse {
     replicas: view.replicas.map((replica) => ({ ...replica, role: roles.toWire(replica.role) })),
     model: modelSummaryToWire(view.model),
     derived: view.derived as DerivedStatus[],
+    modelStatus: view.modelStatus && modelStatusToWire(view.modelStatus),
     portsLack: view.portsLack?.slice(),
     consumers: view.consumers?.slice(),
     database: view.database && { ...view.database, warnings: view.database.warnings.slice() },
@@ -50,7 +52,33 @@ function nodeViewFromWire(message: ringfold.v1.DescribeNodeResponse): NodeView {
     derived: message.derived.map(derivedStatusFromWire),
     ...(message.portsLack.length > 0 && { portsLack: message.portsLack }),
     ...(message.consumers.length > 0 && { consumers: message.consumers.map(consumerProgressFromWire) }),
+    ...(message.modelStatus && { modelStatus: modelStatusFromWire(message.modelStatus) }),
     ...(message.database && { database: databaseStatusFromWire(message.database) }),
+  };
+}
+
+function modelStatusToWire({
+  losses,
+  unreadable,
+  failedSegments,
+  ...others
+}: ModelStatus): ringfold.v1.IModelStatus {
+  return { ...others, losses: [...losses], unreadable: [...unreadable], failedSegments: [...failedSegments] };
+}
+
+function modelStatusFromWire(message: ringfold.v1.IModelStatus): ModelStatus {
+  const { fingerprint, hasPrevious, losses, unreadable, failedSegments } = message as ringfold.v1.ModelStatus;
+  return {
+    fingerprint,
+    hasPrevious,
+    losses,
+    unreadable: unreadable.map(({ aggregate, event, version, failedLookups }) => ({
+      aggregate,
+      event,
+      version,
+      failedLookups,
+    })),
+    failedSegments: failedSegments.map(({ name, reason }) => ({ name, reason })),
   };
 }
 

@@ -92,7 +92,7 @@ export const linkCodec = {
   ),
 };
 
-function personRequestToWire({ who, aggregateType }: PersonRequest): ringfold.v1.IGetPersonRequest {
+export function personRequestToWire({ who, aggregateType }: PersonRequest): ringfold.v1.IGetPersonRequest {
   const type = aggregateTypeToWire(aggregateType);
   return typeof who === 'string'
     ? { customerId: who, aggregateType: type }
@@ -108,11 +108,11 @@ export function whoFromWire({
   return customerId!;
 }
 
-function personRequestFromWire(message: ringfold.v1.GetPersonRequest): PersonRequest {
+export function personRequestFromWire(message: ringfold.v1.GetPersonRequest): PersonRequest {
   return { who: whoFromWire(message), aggregateType: aggregateTypeOrDefault(message.aggregateType) };
 }
 
-function personToWire(person: Person): ringfold.v1.IGetPersonResponse {
+export function personToWire(person: Person): ringfold.v1.IGetPersonResponse {
   return {
     personId: person.personId,
     customers: person.customers.map(({ customerId, kind, identifiers, state }) => ({
@@ -128,7 +128,7 @@ function personToWire(person: Person): ringfold.v1.IGetPersonResponse {
   };
 }
 
-function personFromWire(message: ringfold.v1.GetPersonResponse): Person {
+export function personFromWire(message: ringfold.v1.GetPersonResponse): Person {
   return {
     personId: message.personId,
     customers: message.customers.map(({ customerId, kind, identifiers, state }) => ({

@@ -1,7 +1,6 @@
-import type { ReadableAggregate, ReadableModel } from '../../core/readable-model.js';
+import type { ReadableAggregate, ReadableModel, ReadableModelRequest } from '../../core/readable-model.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
-import { EMPTY } from './admin-requests.js';
 
 function aggregateToWire({ type, fingerprint, retain }: ReadableAggregate): ringfold.v1.IReadableAggregate {
   return { type, fingerprint, ...retain };
@@ -14,18 +13,26 @@ function aggregateFromWire(message: ringfold.v1.ReadableAggregate): ReadableAggr
 }
 
 export const getReadableModelCodec = {
-  request: EMPTY,
+  request: coding(
+    ringfold.v1.GetReadableModelRequest,
+    (request: ReadableModelRequest) => request,
+    ({ withOutline, withNames }): ReadableModelRequest => ({ withOutline, withNames }),
+  ),
   response: coding(
     ringfold.v1.GetReadableModelResponse,
-    ({ account, masked, aggregates }: ReadableModel) => ({
+    ({ account, masked, aggregates, outline, names }: ReadableModel) => ({
       account,
       masked,
       aggregates: aggregates.map(aggregateToWire),
+      outline: outline && JSON.stringify(outline),
+      names: names && JSON.stringify(names),
     }),
-    ({ account, masked, aggregates }): ReadableModel => ({
+    ({ account, masked, aggregates, outline, names }): ReadableModel => ({
       account,
       ...(masked && { masked }),
       aggregates: aggregates.map(aggregateFromWire),
+      ...(outline !== '' && { outline: JSON.parse(outline) }),
+      ...(names !== '' && { names: JSON.parse(names) }),
     }),
   ),
 };

@@ -68,28 +68,33 @@ export const listOrdersCodec = {
       pageToken: message.pageToken,
     }),
   ),
-  response: coding(
-    v1.ListOrdersResponse,
-    (page: OrdersPage): ringfold.v1.IListOrdersResponse => ({
-      ...page,
-      orders: page.orders.map((order) => ({ ...order, sources: [...order.sources] })),
-      netSales: [...page.netSales],
-      copies: [...page.copies],
-    }),
-    ({ personId, orders, orderCount, netSales, copies, isPartial, nextPageToken }) => ({
-      personId,
-      orders: (orders as ringfold.v1.Order[]).map(orderFromWire),
-      orderCount,
-      netSales: netSales.map(({ currency, amountMinor }) => ({
-        currency: currency!,
-        amountMinor: amountMinor!,
-      })),
-      copies: copies.map(({ customerId, revision }) => ({ customerId: customerId!, revision: revision! })),
-      isPartial,
-      nextPageToken,
-    }),
-  ),
+  response: coding(v1.ListOrdersResponse, ordersPageToWire, ordersPageFromWire),
 };
+
+export function ordersPageToWire(page: OrdersPage): ringfold.v1.IListOrdersResponse {
+  return {
+    ...page,
+    orders: page.orders.map((order) => ({ ...order, sources: [...order.sources] })),
+    netSales: [...page.netSales],
+    copies: [...page.copies],
+  };
+}
+
+export function ordersPageFromWire(message: ringfold.v1.ListOrdersResponse): OrdersPage {
+  const { personId, orders, orderCount, netSales, copies, isPartial, nextPageToken } = message;
+  return {
+    personId,
+    orders: (orders as ringfold.v1.Order[]).map(orderFromWire),
+    orderCount,
+    netSales: netSales.map(({ currency, amountMinor }) => ({
+      currency: currency!,
+      amountMinor: amountMinor!,
+    })),
+    copies: copies.map(({ customerId, revision }) => ({ customerId: customerId!, revision: revision! })),
+    isPartial,
+    nextPageToken,
+  };
+}
 
 function orderFromWire(order: ringfold.v1.Order): ListedOrder {
   return {

@@ -1,6 +1,7 @@
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { checkCustomerId } from '../../core/names.js';
+import type { Trigger } from '../../core/segment-trigger.js';
 import type {
   ConditionRequest,
   MembersPage,
@@ -85,9 +86,11 @@ export const listSegmentsCodec = {
 export const listSegmentMembersCodec = {
   request: coding(
     v1.ListSegmentMembersRequest,
-    ({ name, limit, pageToken }: MembersRequest) => ({ name, limit, pageToken }),
-    ({ name, limit, pageToken }) => {
-      if (limit <= LIMITS.pageItemsMax) return { name, limit: limit || LIMIT_DEFAULT, pageToken };
+    ({ name, limit, pageToken, customerId }: MembersRequest) => ({ name, limit, pageToken, customerId }),
+    ({ name, limit, pageToken, customerId }): MembersRequest => {
+      if (customerId !== '') checkCustomerId(customerId);
+      if (limit <= LIMITS.pageItemsMax)
+        return { name, limit: limit || LIMIT_DEFAULT, pageToken, ...(customerId && { customerId }) };
       throw new RingfoldError(
         'INVALID_ARGUMENT',
         `a page has at most ${LIMITS.pageItemsMax} members, not ${limit}`,
@@ -97,16 +100,22 @@ export const listSegmentMembersCodec = {
   response: coding(
     v1.ListSegmentMembersResponse,
     ({ members, nextPageToken }: MembersPage) => ({
-      members: members.map((member) => ({ ...member, customerIds: [...member.customerIds] })),
+      members: members.map((member) => ({
+        ...member,
+        customerIds: [...member.customerIds],
+        traits: JSON.stringify(member.traits),
+      })),
       nextPageToken,
     }),
     ({ members, nextPageToken }) => ({
       members: (members as ringfold.v1.ListSegmentMembersResponse.Member[]).map(
-        ({ personId, customerIds, name, email }) => ({
+        ({ personId, customerIds, name, email, phone, traits }) => ({
           personId,
           customerIds,
+          ...(phone && { phone }),
           name,
           email,
+          ...(traits && { traits: JSON.parse(traits) }),
         }),
       ),
       nextPageToken,
@@ -212,3 +221,28 @@ export const segmentProgressCoding = coding(
     counts: counts as ringfold.internal.SegmentProgress.Count[],
   }),
 );
+
+export const evaluationCodec = {
+  request: coding(
+    internal.EvaluatePersonRequest,
+    ({ customerId, trigger }: { customerId: string; trigger: Trigger }) => ({
+      ...trigger,
+      customerId,
+      leavings: [...(trigger.leavings ?? [])],
+    }),
+    ({ customerId, sinceMs, eventAtMs, backfill, leavings }) => ({
+      customerId,
+      trigger: {
+        sinceMs,
+        eventAtMs: eventAtMs || undefined,
+        backfill: backfill ?? undefined,
+        leavings,
+      } as Trigger,
+    }),
+  ),
+  response: coding(
+    internal.EvaluatePersonResponse,
+    (readEvents: number) => ({ readEvents }),
+    ({ readEvents }) => readEvents,
+  ),
+};

@@ -1,5 +1,5 @@
 import type { CallContext } from '../customer-store.js';
-import type { Account, Rights } from './account.js';
+import type { Account, PeopleEntry, Rights } from './account.js';
 
 /** The caller makes the token and sends only its hash. So a change can be repeated, and no node has a token to lose. */
 export interface NewToken {
@@ -19,9 +19,15 @@ export type AccessChange =
       readonly token: NewToken | undefined;
       /** Empty: as before. */
       readonly commonName: string;
+      readonly people?: readonly PeopleEntry[];
     }
-  /** Without rights: deletes the account. */
-  | { readonly kind: 'revoke'; readonly name: string; readonly rights: Rights | undefined }
+  /** Without rights and people: deletes the account. */
+  | {
+      readonly kind: 'revoke';
+      readonly name: string;
+      readonly rights: Rights | undefined;
+      readonly people?: readonly PeopleEntry[];
+    }
   /** The account's other tokens expire within `graceMs`. */
   | { readonly kind: 'rotate'; readonly name: string; readonly token: NewToken; readonly graceMs: number }
   /** Deletes all accounts. */

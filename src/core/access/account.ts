@@ -21,6 +21,7 @@ export const ACCESS_LIMITS = {
 export interface Rights {
   /** Aggregates whose states and events it may read. */
   readonly read: readonly string[];
+  /** Aggregates, or single event types as `AGGREGATE:TYPE`. `customer` includes `writeValues`, `links` and `segments`. */
   readonly append: readonly string[];
   readonly remove: readonly string[];
   /** It may use the control plane, and so grant itself everything else. */
@@ -33,6 +34,12 @@ export interface Rights {
   readonly values: readonly string[];
   /** Consumers whose events it may take. Reading is not enough: what one process takes, no other gets. */
   readonly consumers: readonly string[];
+  /** Values that it may write and delete. */
+  readonly writeValues: readonly string[];
+  /** It may identify, link and unlink customers, and release and block identifiers. */
+  readonly links: boolean;
+  /** It may define and delete segments. */
+  readonly segments: boolean;
 }
 
 /** The rights that list names, with the option of `ringfold access grant` for each. */
@@ -43,6 +50,7 @@ export const RIGHT_FLAGS = {
   indexes: 'index',
   projections: 'projection',
   values: 'value',
+  writeValues: 'write-value',
   consumers: 'consumer',
 } as const;
 
@@ -55,6 +63,25 @@ export function rightLists(
 ): Record<ListedRight, string[]> {
   const lists = LISTED_RIGHTS.map((right) => [right, [...namesOf(right)]]);
   return Object.fromEntries(lists);
+}
+
+/** The rights that are on or off, with their options. `masked` is not among them, because it allows nothing. */
+export const SWITCH_FLAGS = { links: 'link', segments: 'define-segments', operate: 'operate' } as const;
+
+export type SwitchedRight = keyof typeof SWITCH_FLAGS;
+export const SWITCHED_RIGHTS = Object.keys(SWITCH_FLAGS) as readonly SwitchedRight[];
+
+export function rightSwitches(isOn: (right: SwitchedRight) => boolean): Record<SwitchedRight, boolean> {
+  const switches = SWITCHED_RIGHTS.map((right) => [right, isOn(right)]);
+  return Object.fromEntries(switches);
+}
+
+export const NO_RIGHTS: Rights = { ...rightLists(() => []), ...rightSwitches(() => false), masked: false };
+
+/** Writes a right as an option of `ringfold access grant`, for pasting into a shell. */
+export function rightOption(right: ListedRight, names: string): string {
+  const word = /^[\w./:@,-]+$/.test(names) ? names : `'${names.replaceAll("'", "'\\''")}'`;
+  return `--${RIGHT_FLAGS[right]} ${word}`;
 }
 
 export function covers(names: readonly string[], name: string): boolean {
@@ -72,6 +99,20 @@ export function isExpired({ expiresAtMs }: Pick<StoredToken, 'expiresAtMs'>, now
   return expiresAtMs !== 0 && expiresAtMs <= nowMs;
 }
 
+/** Narrowest first. Each is also an option of `ringfold access grant`. */
+export const PEOPLE_KINDS = ['email', 'group', 'domain'] as const;
+
+/** One address, the members of a group, or all addresses of a domain. */
+export interface PeopleEntry {
+  readonly kind: (typeof PEOPLE_KINDS)[number];
+  readonly name: string;
+}
+
+export interface ListedPeople extends PeopleEntry {
+  /** Distinguishes the entry from an earlier one of the same name, whose sessions must stay ended. */
+  readonly grantedAtMs: number;
+}
+
 export interface Account {
   readonly name: string;
   readonly rights: Rights;
@@ -79,4 +120,6 @@ export interface Account {
   readonly tokens: readonly StoredToken[];
   /** The common name of the client certificates that authenticate as the account. Empty for none. */
   readonly commonName: string;
+  /** The people who may sign in to the console as the account. Absent for none. */
+  readonly people?: readonly ListedPeople[];
 }

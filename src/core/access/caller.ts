@@ -2,13 +2,28 @@ import type { WriteRequest } from '../customer-store.js';
 import { RingfoldError } from '../errors.js';
 import type { Model } from '../model/model.js';
 import { SEGMENTS_AGGREGATE } from '../reserved.js';
-import { ALL, covers, type ListedRight, RIGHT_FLAGS, type Rights } from './account.js';
+import {
+  ALL,
+  covers,
+  type ListedRight,
+  RIGHT_FLAGS,
+  type Rights,
+  rightOption,
+  SWITCH_FLAGS,
+} from './account.js';
+import {
+  allowsChanging,
+  allowsEvent,
+  allowsSomeEvent,
+  allowsValue,
+  CUSTOMER,
+  eventRight,
+} from './narrow-rights.js';
 
-/** Values and the list of customers belong to no aggregate. The rights for this aggregate apply to them. */
-export const CUSTOMER = 'customer';
+export { CUSTOMER };
 
-/** A shell would expand `*`, and the `$` of a reserved aggregate. */
-const NEEDS_QUOTES = /^[*$]/;
+/** An error names this many missing event types, which is enough for the report of an order. */
+const NAMED_TYPES_MAX = 12;
 
 export type ViewKind = 'indexes' | 'projections';
 
@@ -42,8 +57,7 @@ export class Caller {
   }
 
   need(right: ListedRight, name: string): void {
-    if (!this.has(right, name))
-      throw this.lacks(`--${RIGHT_FLAGS[right]} ${NEEDS_QUOTES.test(name) ? `'${name}'` : name}`);
+    if (!this.has(right, name)) throw this.lacks(rightOption(right, name));
     // Even the times of these events show who matches a condition on a masked field.
     if (this.rights.masked && right === 'read' && name === SEGMENTS_AGGREGATE) throw this.lacks('--unmasked');
   }
@@ -68,9 +82,33 @@ export class Caller {
     if (!this.rights.operate) throw this.lacks('--operate');
   }
 
+  /** Without events, the right for any type of the aggregate is enough. */
+  needToAppend(aggregateType: string, events: readonly { readonly type: string }[] = []): void {
+    if (this.has('append', aggregateType)) return;
+    if (!allowsSomeEvent(this.rights, aggregateType)) throw this.lacks(rightOption('append', aggregateType));
+    const refused = events.filter(({ type }) => !allowsEvent(this.rights, aggregateType, type));
+    if (refused.length === 0) return;
+    const names = new Set(refused.map(({ type }) => eventRight(aggregateType, type)));
+    throw this.lacks(rightOption('append', [...names].slice(0, NAMED_TYPES_MAX).join(',')));
+  }
+
   needToWrite({ streams, values }: WriteRequest): void {
-    for (const { aggregateType } of streams) this.need('append', aggregateType);
-    if (values.length > 0 || streams.length === 0) this.need('append', CUSTOMER);
+    for (const { aggregateType, events } of streams) this.needToAppend(aggregateType, events);
+    for (const { name } of values) this.needToWriteValue(name);
+    if (streams.length === 0 && values.length === 0) this.need('append', CUSTOMER);
+  }
+
+  /** As `needAny`, for events or values. */
+  needAnyWrite(): void {
+    if (this.rights.writeValues.length === 0) this.needAny('append');
+  }
+
+  needToWriteValue(name: string): void {
+    if (!allowsValue(this.rights, name)) throw this.lacks(rightOption('writeValues', name));
+  }
+
+  needToChange(what: 'links' | 'segments'): void {
+    if (!allowsChanging(this.rights, what)) throw this.lacks(`--${SWITCH_FLAGS[what]}`);
   }
 
   /** @param right as options of `ringfold access grant` */

@@ -7,14 +7,19 @@ import {
   ACCESS_LIMITS,
   type Account,
   ALL,
+  covers,
   isExpired,
   LISTED_RIGHTS,
   RIGHT_FLAGS,
   type Rights,
   rightLists,
+  rightOption,
+  rightSwitches,
   type StoredToken,
 } from './account.js';
 import { ANONYMOUS } from './gate.js';
+import { checkPeople, withoutPeople, withPeople } from './listed-people.js';
+import { includesName, parseAppendRight, widerAppendRight } from './narrow-rights.js';
 
 type Change<Kind> = Extract<AccessChange, { kind: Kind }>;
 
@@ -39,7 +44,11 @@ export function changedAccounts(accounts: readonly Account[], command: AccessCom
   const after = changedAccount(before, change, atMs);
   if (after !== undefined) checkAccount(after, others);
   const all = after === undefined ? others : [...others, after];
-  if (all.some(({ rights }) => rights.operate)) return all.sort((a, b) => (a.name < b.name ? -1 : 1));
+  if (all.some(canManageAccounts)) return all.sort((a, b) => (a.name < b.name ? -1 : 1));
+  if (all.some(({ rights }) => rights.operate))
+    throw invalid(
+      'one account with --operate needs a token or a certificate, because the console cannot manage accounts',
+    );
   throw invalid(
     accounts.length === 0
       ? 'the first account needs --operate, to manage the others: `ringfold access grant ops --operate`'
@@ -61,8 +70,16 @@ export function restoredAccounts(given: readonly Account[]): readonly Account[] 
     checkAccount(account, accounts);
     accounts.push(account);
   }
-  if (!accounts.some(({ rights }) => rights.operate)) throw invalid('none of the accounts has --operate');
+  if (!accounts.some(canManageAccounts)) throw invalid('none of the accounts has --operate');
   return accounts.sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+function canManageAccounts(account: Account): boolean {
+  return account.rights.operate && hasOwnCredentials(account);
+}
+
+function hasOwnCredentials({ tokens, commonName }: Account): boolean {
+  return tokens.length > 0 || commonName !== '';
 }
 
 function changedAccount(
@@ -74,31 +91,52 @@ function changedAccount(
   if (before === undefined)
     throw invalid(`there is no account '${change.name}'; see \`ringfold access list\``);
   if (change.kind === 'rotate') return rotated(before, change, atMs);
-  return change.rights && { ...before, rights: withoutRights(before, change.rights) };
+  const { rights, people = [] } = change;
+  if (rights === undefined && people.length === 0) return undefined;
+  return { ...withoutPeople(before, people), rights: rights ? withoutRights(before, rights) : before.rights };
 }
 
 function granted(before: Account | undefined, change: Change<'grant'>, atMs: number): Account {
   const { name, rights, token, commonName, unmasks } = change;
   const lists = rightLists((right) => {
     const names = new Set([...(before?.rights[right] ?? []), ...rights[right]]);
-    return names.has(ALL) ? [ALL] : [...names].sort();
+    if (names.has(ALL)) return [ALL];
+    const isIncluded = (one: string) => {
+      const { aggregateType, eventType } = parseAppendRight(one);
+      return right === 'append' && eventType !== undefined && names.has(aggregateType);
+    };
+    return [...names].filter((one) => !isIncluded(one)).sort();
   });
-  const operate = rights.operate || before?.rights.operate === true;
+  const switches = rightSwitches((right) => rights[right] || before?.rights[right] === true);
   const masked = rights.masked || (before?.rights.masked === true && !unmasks);
-  return {
+  const account: Account = {
+    ...before,
     name,
-    rights: { ...lists, operate, masked },
+    rights: { ...lists, ...switches, masked },
     tokens: before?.tokens ?? (token === undefined ? [] : [stored(token, atMs)]),
     commonName: commonName || (before?.commonName ?? ''),
   };
+  const { people = [] } = change;
+  if (before === undefined && !hasOwnCredentials(account) && people.length === 0)
+    throw invalid(`account '${name}' needs a token or a certificate, or must list people`);
+  return withPeople(account, people, atMs);
 }
 
 /** A revocation that changes nothing is refused: a mistyped name must not look like success. */
 function withoutRights({ name, rights }: Account, revoked: Rights): Rights {
+  const append = rights.append.filter((held) => !covers(revoked.append, held));
+  const wider = widerAppendRight({ ...rights, append }, revoked);
+  if (wider !== undefined)
+    throw invalid(
+      `account '${name}' has ${rightOption('append', wider)}, which includes this right. Revoke that, then grant what it should keep`,
+    );
   const lists = rightLists((right) => {
     if (revoked[right].includes(ALL)) return [];
-    const missing = revoked[right].find((one) => !rights[right].includes(one));
-    if (missing === undefined) return rights[right].filter((one) => !revoked[right].includes(one));
+    const missing = revoked[right].find(
+      (one) => !rights[right].some((held) => includesName(right, one, held)),
+    );
+    if (missing === undefined)
+      return rights[right].filter((held) => !revoked[right].some((one) => includesName(right, one, held)));
     const flag = `--${RIGHT_FLAGS[right]}`;
     throw invalid(
       rights[right].includes(ALL)
@@ -106,7 +144,7 @@ function withoutRights({ name, rights }: Account, revoked: Rights): Rights {
         : `account '${name}' does not have ${flag} ${shorten(missing, 80)}`,
     );
   });
-  return { ...lists, operate: rights.operate && !revoked.operate, masked: rights.masked };
+  return { ...lists, ...rightSwitches((right) => rights[right] && !revoked[right]), masked: rights.masked };
 }
 
 function rotated(before: Account, { token, graceMs }: Change<'rotate'>, atMs: number): Account {
@@ -144,7 +182,10 @@ function checkName(name: string): void {
     );
 }
 
-function checkAccount({ name, rights, tokens, commonName }: Account, others: readonly Account[]): void {
+function checkAccount(
+  { name, rights, tokens, commonName, people }: Account,
+  others: readonly Account[],
+): void {
   const { accountsMax, rightsBytesMax, tokensMax, commonNameBytesMax } = ACCESS_LIMITS;
   const names = LISTED_RIGHTS.flatMap((right) => rights[right]);
   if (others.length >= accountsMax)
@@ -160,8 +201,7 @@ function checkAccount({ name, rights, tokens, commonName }: Account, others: rea
     throw invalid(
       `an account has at most ${tokensMax} valid tokens; wait for one to expire, or use --grace 0`,
     );
-  if (tokens.length === 0 && commonName === '')
-    throw invalid(`account '${name}' needs a token or a certificate`);
+  checkPeople({ name, people }, others);
   if (utf8Bytes(commonName).length > commonNameBytesMax)
     throw invalid(`a common name has at most ${commonNameBytesMax} bytes`);
   const isOwn = ({ hash }: StoredToken) => tokens.some((own) => own.hash === hash);

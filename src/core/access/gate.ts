@@ -6,10 +6,12 @@ import type { Caller } from './caller.js';
 /** The principal of every caller while there are no accounts. */
 export const ANONYMOUS = 'anonymous';
 
-/** A token takes precedence over a certificate. */
+/** A token takes precedence over a session, and a valid session over a certificate. */
 export interface Credentials {
   /** The `authorization` header as it came: `Bearer TOKEN`. */
   readonly authorization?: string;
+  /** The value of the console's cookie. */
+  readonly session?: string;
   /** The common name in the subject of a client certificate that TLS has verified. */
   readonly commonName?: string;
 }

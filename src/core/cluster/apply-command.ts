@@ -1,5 +1,6 @@
 import type { AccessCommand } from '../access/access-admin.js';
 import { changedAccounts, restoredAccounts } from '../access/change-accounts.js';
+import { changedSessions, endsAllSessions, type SessionCommand } from '../access/session-record.js';
 import { RingfoldError } from '../errors.js';
 import { equalKeyRanges } from '../key-range.js';
 import { withReplicaMoved, withSplitBegun, withSplitFinished } from './change-partitions.js';
@@ -64,6 +65,9 @@ function changeOf(record: ClusterRecord | undefined, command: ClusterCommand, in
       return { ...record, index, lastBackup: command.backup };
     case 'change_access':
       return withAccess(record, command, index);
+    case 'set_session_key':
+    case 'sign_out':
+      return withSessions(record, command, index);
     default:
       return withStatus(record, command, index);
   }
@@ -125,11 +129,19 @@ function withFeatureLevel(record: ClusterRecord, featureLevel: number, index: nu
 
 function withAccess(record: ClusterRecord, command: AccessCommand, index: number): Change {
   try {
-    return { ...record, index, accounts: changedAccounts(record.accounts, command) };
+    const accounts = changedAccounts(record.accounts, command);
+    const { sessions: _, ...withoutKey } = record;
+    return { ...(endsAllSessions(command.change, accounts) ? withoutKey : record), index, accounts };
   } catch (thrown) {
     if (thrown instanceof RingfoldError) return thrown;
     throw thrown;
   }
+}
+
+function withSessions(record: ClusterRecord, command: SessionCommand, index: number): Change {
+  const sessions = changedSessions(record.sessions, command);
+  if (sessions instanceof RingfoldError) return sessions;
+  return sessions === record.sessions ? record : { ...record, index, sessions };
 }
 
 function withRestore(
@@ -141,7 +153,9 @@ function withRestore(
   const hasTakenAccounts = record.accounts.length === 0 && given.length > 0;
   try {
     const accounts = hasTakenAccounts ? restoredAccounts(given) : record.accounts;
-    return { ...record, index, accounts, origins, restore: { restoreId, atMs, hasTakenAccounts } };
+    // Restored accounts must not revive sessions. The next sign-in creates a new key.
+    const { sessions: _, ...kept } = record;
+    return { ...kept, index, accounts, origins, restore: { restoreId, atMs, hasTakenAccounts } };
   } catch (thrown) {
     if (thrown instanceof RingfoldError) return thrown;
     throw thrown;

@@ -54,6 +54,8 @@ function wrongIn(command: ClusterCommand): string | undefined {
     case 'record_backup':
       return wrongBackup(command.backup);
     case 'change_access':
+    case 'set_session_key':
+    case 'sign_out':
       return undefined;
     default:
       return wrongNodeId(command.nodeId);

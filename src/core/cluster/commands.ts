@@ -1,5 +1,6 @@
 import type { AccessCommand } from '../access/access-admin.js';
 import type { Account } from '../access/account.js';
+import type { SessionCommand } from '../access/session-record.js';
 import type { Origin } from './origin.js';
 import type { MemberAddresses, RecordedBackup, ReplicaMove } from './record.js';
 
@@ -79,4 +80,5 @@ export type ClusterCommand =
     }
   /** Replaces the last one whatever their times, so that a clock that was once ahead cannot hide later backups. */
   | { readonly kind: 'record_backup'; readonly backup: RecordedBackup }
-  | ({ readonly kind: 'change_access' } & AccessCommand);
+  | ({ readonly kind: 'change_access' } & AccessCommand)
+  | SessionCommand;

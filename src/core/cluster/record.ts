@@ -1,4 +1,5 @@
 import type { Account } from '../access/account.js';
+import type { SessionRecord } from '../access/session-record.js';
 import type { KeyRange } from '../key-range.js';
 import type { Origin } from './origin.js';
 
@@ -83,6 +84,8 @@ export interface ClusterRecord {
   readonly members: readonly Member[];
   /** Sorted by name. Without accounts, access control is off. */
   readonly accounts: readonly Account[];
+  /** Absent until somebody signs in to the console, and again after a restore. */
+  readonly sessions?: SessionRecord;
   /** Absent until a backup is recorded. */
   readonly lastBackup?: RecordedBackup;
   /** The clusters that this one was restored from, the newest first. Absent: it was never restored. */

@@ -1,4 +1,5 @@
 import { RingfoldError } from '../errors.js';
+import { customer } from '../shop/customer.js';
 import type { Aggregate } from './aggregate.js';
 import { isDefinedAggregate } from './define-aggregate.js';
 import type { Index, Projection } from './derived.js';
@@ -7,11 +8,14 @@ const METHODS = ['check', 'fold', 'isNewest', 'newest'] as const;
 
 /**
  * Returns a result of `defineAggregate` ready for use, or undefined for any other value. An aggregate from another copy
- * of Ringfold, such as `ringfold-client`, throws that copy's error class, so its errors are converted.
+ * of Ringfold, such as `ringfold-client`, throws that copy's error class, so its errors are converted. An extension
+ * is applied to this copy's built-in customer, which may be of another version.
+ * @throws INVALID_MODEL if an extension does not fit that version
  */
 export function adoptAggregate(value: unknown): Aggregate | undefined {
   if (isDefinedAggregate(value)) return value;
   if (!isLikeAggregate(value)) return undefined;
+  if (value.extension !== undefined) return customer.extend(value.extension as never);
   const { upgradeState } = value;
   return {
     ...value,

@@ -4,8 +4,10 @@ import type { Masks } from './mask.js';
 /** An aggregate as the node uses it: what `defineAggregate` makes, with the user's types erased. */
 export interface Aggregate {
   readonly type: string;
-  /** Declared by the author. A change invalidates the stored folded states. */
+  /** A change invalidates the stored folded states. `authorStateVersion` returns the number that the author declared. */
   readonly stateVersion: number;
+  /** What `extend` was given, so that another copy of Ringfold can apply it to its own built-in aggregate. */
+  readonly extension?: unknown;
   /** The most events between two stored folded states. */
   readonly snapshotEvery: number;
   /** Undefined if masked accounts see everything. */
@@ -26,6 +28,10 @@ export interface Aggregate {
   readonly eventTypes: readonly string[];
   /** The current version of each listed event. */
   readonly eventVersions: ReadonlyMap<string, number>;
+  /** The version that an append without one means, for each event where that is not the current version. */
+  readonly defaultVersions?: ReadonlyMap<string, number> | undefined;
+  /** The events' `allow` functions by event type, with `*` for all unlisted types. Absent if there are none. */
+  readonly rules?: ReadonlyMap<string, EventRule> | undefined;
   /** The schema of an event's newest version. An aggregate that an earlier release has defined lacks this function. */
   readonly schemaOf?: (type: string) => ZodType | undefined;
   /**
@@ -50,6 +56,9 @@ export interface Aggregate {
    */
   newest(type: string, version: number, data: unknown): { version: number; data: unknown };
 }
+
+/** An `allow` function as its author wrote it. It may throw, return anything, or try to change its arguments. */
+export type EventRule = (state: unknown, event: FoldedEvent) => unknown;
 
 /** How many of a stream's latest events are kept, or for how long each is kept. */
 export type Retain = { readonly maxCount: number } | { readonly maxAgeMs: number };

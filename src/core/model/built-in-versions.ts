@@ -4,9 +4,44 @@
  */
 export const BUILT_IN_STATE_VERSIONS_FROM = 1_000_000_000;
 
-/** Whether an aggregate comes with Ringfold, and not from a model file. */
-export function isBuiltIn({ stateVersion }: { readonly stateVersion: number }): boolean {
-  return stateVersion >= BUILT_IN_STATE_VERSIONS_FROM;
+/** The last three digits of a stored state version are the built-in version. An extension's version precedes them. */
+const EXTENSION_VERSION_STEP = 1000;
+
+/** @limit model Highest `stateVersion` of an extension. `INVALID_MODEL`. */
+export const EXTENSION_VERSION_MAX = 99_999;
+
+const BUILT_IN_STATE_VERSIONS_END =
+  BUILT_IN_STATE_VERSIONS_FROM + (EXTENSION_VERSION_MAX + 1) * EXTENSION_VERSION_STEP;
+
+/** An aggregate, its summary or one of its states. */
+interface Versioned {
+  readonly stateVersion: number;
+}
+
+/** Returns an extension's stored state version: 1,000,007,002 for version 7 on version 2 of the built-in aggregate. */
+export function extendedStateVersion(builtIn: Versioned, extensionVersion: number): number {
+  return builtIn.stateVersion + extensionVersion * EXTENSION_VERSION_STEP;
+}
+
+/** Whether an aggregate has the built-in fields and events: it comes with Ringfold, or extends one that does. */
+export function hasBuiltInFields({ stateVersion }: Versioned): boolean {
+  return stateVersion >= BUILT_IN_STATE_VERSIONS_FROM && stateVersion < BUILT_IN_STATE_VERSIONS_END;
+}
+
+/** Whether a model file defines or extends an aggregate. */
+export function hasAuthorCode(aggregate: Versioned): boolean {
+  return authorStateVersion(aggregate) > 0;
+}
+
+/** Whether a model file extends a built-in aggregate. */
+export function isExtension(aggregate: Versioned): boolean {
+  return hasBuiltInFields(aggregate) && hasAuthorCode(aggregate);
+}
+
+/** Returns the `stateVersion` that the model file states, or 0 for a built-in aggregate without an extension. */
+export function authorStateVersion(aggregate: Versioned): number {
+  if (!hasBuiltInFields(aggregate)) return aggregate.stateVersion;
+  return Math.floor((aggregate.stateVersion - BUILT_IN_STATE_VERSIONS_FROM) / EXTENSION_VERSION_STEP);
 }
 
 /** Whether a cluster of this feature level keeps an index or projection. */

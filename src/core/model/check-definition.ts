@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.js';
-import type { Retain } from './aggregate.js';
+import type { EventRule, Retain } from './aggregate.js';
 import {
   frozenJson,
   integer,
@@ -104,7 +104,7 @@ function knownEvents(where: string, events: unknown): Pick<KnownEvents, 'byType'
   const listed = entries.filter(([type]) => type !== UNLISTED);
   const unlisted = entries.find(([type]) => type === UNLISTED);
   return {
-    byType: new Map(listed.map(([type, event]) => [type, knownEvent(where, type, event)])),
+    byType: new Map(listed.map(([type, event]) => [type, checkEventDefinition(where, type, event)])),
     unlisted: unlisted && unlistedEvents(where, unlisted[1]),
   };
 }
@@ -113,15 +113,16 @@ function knownEvents(where: string, events: unknown): Pick<KnownEvents, 'byType'
 function unlistedEvents(aggregate: string, event: unknown): KnownEvents['unlisted'] {
   const where = `${aggregate}, event '${UNLISTED}'`;
   const fields = object(where, event);
-  onlyFields(where, fields, ['schema', 'fold']);
+  onlyFields(where, fields, ['schema', 'fold', 'allow']);
   return {
     schema: fields.schema === undefined ? z.unknown() : zodSchema(where, fields.schema),
     upcasters: [],
+    allow: ruleOf(where, fields),
     fold: foldOf(where, fields),
   };
 }
 
-function knownEvent(aggregate: string, type: string, event: unknown): KnownEvent {
+export function checkEventDefinition(aggregate: string, type: string, event: unknown): KnownEvent {
   if (!isEventType(type)) {
     throw invalidModel(
       aggregate,
@@ -130,20 +131,32 @@ function knownEvent(aggregate: string, type: string, event: unknown): KnownEvent
   }
   const where = `${aggregate}, event '${type}'`;
   const fields = object(where, event);
-  onlyFields(where, fields, ['version', 'schema', 'upcast', 'fold', 'mask']);
+  onlyFields(where, fields, ['version', 'defaultVersion', 'schema', 'upcast', 'fold', 'allow', 'mask']);
   const version = integer(where, 'version', fields.version ?? 1, EVENT_VERSION_MAX);
+  const defaultVersion = integer(where, 'defaultVersion', fields.defaultVersion ?? version, version);
   return {
     type,
     version,
+    defaultVersion: defaultVersion === version ? undefined : defaultVersion,
+    allow: ruleOf(where, fields),
     schema: zodSchema(where, fields.schema),
     upcasters: upcasters(where, version, fields.upcast ?? {}),
     fold: foldOf(where, fields),
   };
 }
 
-function foldOf(where: string, { fold }: Record<string, unknown>): KnownEvent['fold'] {
+export function foldOf(where: string, { fold }: Record<string, unknown>): KnownEvent['fold'] {
   if (typeof fold === 'function') return fold as KnownEvent['fold'];
   throw invalidModel(where, 'fold must be a function (state, event) => state');
+}
+
+export function ruleOf(where: string, { allow }: Record<string, unknown>): EventRule | undefined {
+  if (allow === undefined) return undefined;
+  if (typeof allow !== 'function')
+    throw invalidModel(where, 'allow must be a function (state, event) => true or the reason for a refusal');
+  if (Object(allow)[Symbol.toStringTag] === 'AsyncFunction')
+    throw invalidModel(where, 'allow is an async function, but rules are synchronous');
+  return allow as EventRule;
 }
 
 function isEventType(type: string): boolean {

@@ -38,8 +38,20 @@ export function checkEvent(
   const known = knownEvent(events, type, version);
   if (!known) throw unknownEvent(events, type);
   if (!events.byType.has(type)) checkUnlisted(events, known);
-  const current = upcastChecked(events, known, version ?? known.version, data);
-  return { version: known.version, data: parse(events, known, current) };
+  const sentVersion = version ?? known.defaultVersion ?? known.version;
+  try {
+    const current = upcastChecked(events, known, sentVersion, data);
+    return { version: known.version, data: parse(events, known, current) };
+  } catch (thrown) {
+    throw version === undefined && known.version > 1 ? withAssumedVersion(thrown, sentVersion) : thrown;
+  }
+}
+
+/** A program that names no version may have been written for another one. */
+function withAssumedVersion(thrown: unknown, version: number): RingfoldError {
+  const { code, message, details, cause } = RingfoldError.from(thrown);
+  const note = `read as version ${version}; for another, send a version or set defaultVersion in the model`;
+  return new RingfoldError(code, `${message} (${note})`, { details, cause });
 }
 
 /** Checks the name and version. For a listed event they were checked with its definition. */

@@ -34,7 +34,7 @@ export function checkEventsKnown(aggregates: readonly Aggregate[], types: readon
 }
 
 /** `check` looks up the type before it reads the data, so any data will do. */
-function refusalOfType(aggregate: Aggregate, type: string): RingfoldError | undefined {
+export function refusalOfType(aggregate: Aggregate, type: string): RingfoldError | undefined {
   try {
     aggregate.check(type, undefined, undefined);
     return undefined;

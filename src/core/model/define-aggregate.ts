@@ -4,14 +4,14 @@ import { shorten } from '../../lib/shorten.js';
 import { RingfoldError } from '../errors.js';
 import type { Aggregate } from './aggregate.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from './built-in-versions.js';
-import { checkDefinition } from './check-definition.js';
+import { type CheckedDefinition, checkDefinition } from './check-definition.js';
 import { checkEvent } from './check-event.js';
 import type { AggregateDefinition, AppendableEvent, DefinedAggregate, ReadableEvent } from './definition.js';
 import { foldEvent } from './fold-event.js';
 import { FoldGuard } from './fold-guard.js';
 import { NotJsonError, toJson } from './json.js';
 import type { KnownEvents } from './known-events.js';
-import { isNewest, knownEvent, newestShape } from './known-events.js';
+import { defaultVersionsOf, isNewest, knownEvent, newestShape, rulesOf } from './known-events.js';
 
 /**
  * Defines a kind of aggregate: which events it has, and how they fold into its state. The types of states
@@ -35,7 +35,7 @@ import { isNewest, knownEvent, newestShape } from './known-events.js';
 export function defineAggregate<const Type extends string, State, Schemas extends Record<string, unknown>>(
   definition: AggregateDefinition<Type, State, Schemas>,
 ): DefinedAggregate<Type, State, AppendableEvent<Schemas>, ReadableEvent<Schemas>> {
-  return define(definition, new FoldGuard());
+  return aggregateOf(checkDefinition(definition), new FoldGuard());
 }
 
 /**
@@ -45,8 +45,7 @@ export function defineAggregate<const Type extends string, State, Schemas extend
 export function defineBuiltIn<const Type extends string, State, Schemas extends Record<string, unknown>>(
   definition: AggregateDefinition<Type, State, Schemas>,
 ): DefinedAggregate<Type, State, AppendableEvent<Schemas>, ReadableEvent<Schemas>> {
-  const stateVersion = BUILT_IN_STATE_VERSIONS_FROM + definition.stateVersion;
-  return define({ ...definition, stateVersion }, undefined);
+  return aggregateOf(checkBuiltIn(definition), undefined);
 }
 
 /** Like `defineBuiltIn`, for Ringfold's own streams. The aggregate's type is `$` and the definition's type. */
@@ -56,27 +55,35 @@ export function defineReserved<State, Schemas extends Record<string, unknown>>(
   return { ...defineBuiltIn(definition), type: `$${definition.type}` };
 }
 
-function define<const Type extends string, State, Schemas extends Record<string, unknown>>(
-  definition: AggregateDefinition<Type, State, Schemas>,
+export function checkBuiltIn(definition: { readonly stateVersion: number }): CheckedDefinition {
+  const stateVersion = BUILT_IN_STATE_VERSIONS_FROM + definition.stateVersion;
+  return checkDefinition({ ...definition, stateVersion });
+}
+
+/** @typeParam Defined restores the types that the check has erased */
+export function aggregateOf<Defined extends Aggregate>(
+  definition: CheckedDefinition,
   guard: KnownEvents['guard'],
-): DefinedAggregate<Type, State, AppendableEvent<Schemas>, ReadableEvent<Schemas>> {
-  const checkedDefinition = checkDefinition(definition);
-  const { stateVersion, snapshotEvery, retain, upgradeState, initial, events: checked } = checkedDefinition;
+): Defined {
+  const { stateVersion, snapshotEvery, retain, upgradeState, initial, events: checked } = definition;
   const events = { ...checked, guard };
-  const defined: DefinedAggregate<Type, State, AppendableEvent<Schemas>, ReadableEvent<Schemas>> = {
+  const rules = rulesOf(events);
+  const defined: Aggregate = {
     type: definition.type,
     stateVersion,
     snapshotEvery,
-    masks: checkedDefinition.masks,
-    ...(checkedDefinition.merge && { merge: true }),
+    masks: definition.masks,
+    ...(definition.merge && { merge: true }),
     ...(retain && { retain }),
     ...(upgradeState && {
       upgradeState: (state: unknown, fromVersion: number) =>
         upgradedState(definition.type, upgradeState, state, fromVersion),
     }),
-    initial: initial as State,
+    initial,
     eventTypes: [...events.byType.keys()],
     eventVersions: new Map([...events.byType].map(([type, { version }]) => [type, version])),
+    defaultVersions: defaultVersionsOf(events),
+    ...(rules.size > 0 && { rules }),
     schemaOf: (type) => knownEvent(events, type)?.schema,
     check: (type, version, data) => checkEvent(events, type, version, data),
     fold: (state, event) => foldEvent(events, state, event),
@@ -84,7 +91,7 @@ function define<const Type extends string, State, Schemas extends Record<string,
     newest: (type, version, data) => newestShape(events, type, version, data),
   };
   definedAggregates.add(defined);
-  return defined;
+  return defined as Defined;
 }
 
 /** Implements `Aggregate.upgradeState`. The error names the function if it throws or does not return JSON. */

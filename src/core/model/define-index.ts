@@ -2,7 +2,7 @@ import { RingfoldError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { adoptAggregate } from './adopt.js';
 import type { Aggregate, FoldedEvent } from './aggregate.js';
-import { BUILT_IN_STATE_VERSIONS_FROM } from './built-in-versions.js';
+import { BUILT_IN_STATE_VERSIONS_FROM, isExtension } from './built-in-versions.js';
 import { integer, invalidModel, name, object, onlyFields, show, VERSION_MAX } from './check-fields.js';
 import { chosenEvents } from './chosen-events.js';
 import type { EventTypeOf, StateOf, StoredEventOf } from './definition.js';
@@ -132,6 +132,7 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
     ...identity,
     version,
     aggregateType,
+    needsExtension: isExtension(aggregate),
     isUnique: unique,
     eventTypes: chosenEvents(where, 'events', aggregate, events),
     // Built-in functions are left out, because their source text depends on how a release is built.

@@ -2,6 +2,7 @@ import { RingfoldError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { adoptAggregate } from './adopt.js';
 import type { Aggregate } from './aggregate.js';
+import { isExtension } from './built-in-versions.js';
 import {
   frozenJson,
   integer,
@@ -130,6 +131,7 @@ function define(definition: unknown): DefinedProjection<unknown> {
     ...identity,
     version,
     aggregateType: aggregate.type,
+    needsExtension: isExtension(aggregate),
     aggregate,
     eventTypes,
     expiresAfterMs,

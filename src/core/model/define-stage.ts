@@ -1,6 +1,7 @@
 import { LIMITS } from '../limits.js';
 import { adoptAggregate } from './adopt.js';
 import type { Aggregate } from './aggregate.js';
+import { isExtension } from './built-in-versions.js';
 import { integer, invalidModel, name, object, onlyFields, show } from './check-fields.js';
 import { chosenEvents } from './chosen-events.js';
 import type { EventOf, EventTypeOf } from './definition.js';
@@ -118,6 +119,7 @@ function checked(kind: Stage['kind'], definition: unknown, ownFields: readonly s
   const base: StageBase = {
     name: stageName,
     aggregateType: aggregate.type,
+    needsExtension: isExtension(aggregate),
     eventTypes: chosenEvents(where, 'events', aggregate, events),
     timeoutMs: integer(where, 'timeoutMs', timeoutMs, LIMITS.stageTimeoutMsMax),
     fingerprint: fingerprintOf(events, keep, remove, mask, add),

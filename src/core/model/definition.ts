@@ -52,11 +52,13 @@ export type EventDefinitions<State, Schemas extends Record<string, unknown>> = {
 };
 
 /** An event without a schema accepts any data. */
-type SchemaOf<Inferred> = Inferred extends ZodType ? Inferred : ZodType;
+export type SchemaOf<Inferred> = Inferred extends ZodType ? Inferred : ZodType;
 
-export interface EventDefinition<State, Name extends string, Schema extends ZodType> {
+export interface EventDefinition<State, Name extends string, Schema extends ZodType, Folded = State> {
   /** Raise it when the shape of the data changes, with an upcaster from each older version. Default 1. */
   version?: number;
+  /** The version that an append without `version` means. Default: the newest. Set it while older programs append. */
+  defaultVersion?: number;
   /** Checks data before it is appended. Its output is stored as JSON. Use a strict object. */
   schema: Schema;
   /** Paths in the data that are hidden from masked accounts. `[]` hides nothing. */
@@ -65,10 +67,18 @@ export interface EventDefinition<State, Name extends string, Schema extends ZodT
   upcast?: Readonly<Record<number, Upcaster>>;
   /**
    * Returns the state after the event. It must be pure and synchronous, and must not change the given state. It should
-   * not throw, because the event has already happened.
+   * not throw, because the event has already happened. In an extension, it need only return the fields that change.
    */
-  fold: (state: State, event: EventOfType<Name, z.output<Schema>>) => State;
+  fold: (state: State, event: EventOfType<Name, z.output<Schema>>) => Folded;
+  /** Decides whether the event may be appended. */
+  allow?: Allow<State, EventOfType<Name, z.output<Schema>>>;
 }
+
+/**
+ * A rule. It gets the state before the event, and returns `true` or the reason for a refusal. It must be pure and
+ * synchronous, like a fold. Stored events are never checked again.
+ */
+export type Allow<State, Event> = (state: State, event: Event) => true | string;
 
 /** Defines the events that are not listed. They keep the version that they were appended with, by default 1. */
 export interface UnlistedEventsDefinition<State, Schema extends ZodType> {
@@ -76,6 +86,8 @@ export interface UnlistedEventsDefinition<State, Schema extends ZodType> {
   schema?: Schema;
   /** Like the fold of a listed event. `event.type` is the event's name. */
   fold: (state: State, event: EventOfType<string, z.output<Schema>>) => State;
+  /** Decides whether an unlisted event may be appended. */
+  allow?: Allow<State, EventOfType<string, z.output<Schema>>>;
 }
 
 /** Converts data to the next version. It is typed as a method so that authors can annotate the argument. */

@@ -98,7 +98,7 @@ export class FoldGuard {
 }
 
 /** V8's messages for a change to a frozen object. */
-const FROZEN = /read only property|not extensible|^Cannot (delete|redefine) property/;
+export const FROZEN = /read only property|not extensible|^Cannot (delete|redefine) property/;
 
 function isFrozenJson(next: unknown, state: unknown): boolean {
   try {

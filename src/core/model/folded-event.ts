@@ -6,6 +6,14 @@ import { metadataOf } from './stored-json.js';
 
 /** Parses an event that may be folded many times. It is frozen, because a fold that changed it would change the history. */
 export function foldedEvent(event: RecordedEvent): FoldedEvent {
+  const parsed = parsedEvent(event);
+  deepFreeze(parsed.data);
+  deepFreeze(parsed.metadata);
+  return parsed;
+}
+
+/** Parses an event for a single fold. */
+export function parsedEvent(event: RecordedEvent): FoldedEvent {
   const { type, version, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs } = event;
   return {
     type,
@@ -15,7 +23,7 @@ export function foldedEvent(event: RecordedEvent): FoldedEvent {
     occurredAtMs,
     isTimeGiven,
     recordedAtMs,
-    data: deepFreeze(parseJsonBytes(event.data)),
-    metadata: deepFreeze(metadataOf(event)),
+    data: parseJsonBytes(event.data),
+    metadata: metadataOf(event),
   };
 }

@@ -7,6 +7,7 @@ import type { Aggregate } from './aggregate.js';
 import type { EventOf, StateOf } from './definition.js';
 import { NotJsonError, toJson } from './json.js';
 import { fieldOf, isJsonObject } from './json-value.js';
+import { rulesOf } from './rules.js';
 import {
   occurredAtMsOf,
   SimulatedStream,
@@ -15,6 +16,7 @@ import {
   testTimeMs,
   throughJson,
 } from './simulated-stream.js';
+import { isStage, type Stage } from './stage.js';
 import { stateDifferences } from './state-differences.js';
 
 /** An event of this aggregate. Its data can have any type if it names a `version`, since old schemas are not kept. */
@@ -23,6 +25,8 @@ export type TestEventOf<Defined extends Aggregate> = Pick<TestEvent, 'metadata' 
     | (EventOf<Defined> & { version?: undefined })
     | { type: Extract<EventOf<Defined>, { type: string }>['type']; version: number; data: unknown }
   );
+
+type StageList = readonly (Stage | StageList)[];
 
 export interface Given<Defined extends Aggregate> {
   /** Appends events. It leaves this object unchanged, so tests can share it. One assertion must follow at once. */
@@ -47,22 +51,34 @@ export interface Outcome<State> {
  *       .then({ items: 3 });
  *
  * @param history the events that are stored already. The upcasters convert an event of an older `version`, but the
- *   schema does not check it, as on a node.
+ *   schema does not check it, as on a node. They pass no stages and no rules.
+ * @param options.intake the stages that the events of `when` pass, as the model file exports them
  */
 export function given<Defined extends Aggregate>(
   aggregate: Defined,
   history: NoInfer<TestEventOf<Defined> | readonly TestEventOf<Defined>[]> = [],
+  options: { readonly intake?: StageList } = {},
 ): Given<Defined> {
   const adopted = adoptAggregate(aggregate);
   if (adopted === undefined) throw misuse('given() takes an aggregate first: given(aggregate, [event, …])');
   const stored = eventList(history, 'given');
+  const intake = intakeOf(options);
   return {
     when: (events) => {
       const appended = eventList(events, 'when');
       if (appended.length === 0) throw misuse('when() needs at least one event');
-      return outcomeOf(adopted, run(adopted, stored, appended));
+      return outcomeOf(adopted, run(adopted, intake, stored, appended));
     },
   };
+}
+
+function intakeOf(options: unknown): Stage[] {
+  const { intake = [], ...others } = Object(options);
+  const stages: unknown[] = [intake].flat(Number.POSITIVE_INFINITY);
+  if (isJsonObject(options) && Object.keys(others).length === 0 && stages.every(isStage)) return stages;
+  throw misuse(
+    'the third argument of given() must be { intake }, with stages from filter, sanitize or enrich',
+  );
 }
 
 const EVENT_FIELDS = ['type', 'data', 'version', 'metadata', 'occurredAt'];
@@ -82,9 +98,14 @@ function eventList(events: unknown, step: string): TestEvent[] {
 type Result = { readonly state: unknown } | { readonly refusal: RingfoldError };
 
 /** The errors with which a model refuses an event. Any other error is a mistake in the test. */
-const REFUSALS: readonly ErrorCode[] = ['UNKNOWN_EVENT', 'INVALID_EVENT', 'MODEL_OUTDATED'];
+const REFUSALS: readonly ErrorCode[] = ['UNKNOWN_EVENT', 'INVALID_EVENT', 'MODEL_OUTDATED', 'RULE_REFUSED'];
 
-function run(aggregate: Aggregate, history: readonly TestEvent[], appended: readonly TestEvent[]): Result {
+function run(
+  aggregate: Aggregate,
+  intake: readonly Stage[],
+  history: readonly TestEvent[],
+  appended: readonly TestEvent[],
+): Result {
   const stream = new SimulatedStream(aggregate, TEST_CUSTOMER_ID);
   const timesOf = (event: TestEvent, place: string) => ({
     occurredAtMs: occurredAtMsOf(event, place),
@@ -95,14 +116,24 @@ function run(aggregate: Aggregate, history: readonly TestEvent[], appended: read
     if (isOlderVersion(aggregate, event)) stream.store(event, timesOf(event, place), place);
     else stream.append(event, timesOf(event, place), place);
   }
+  const storedCount = stream.length;
   try {
     for (const [at, event] of appended.entries())
-      stream.append(event, timesOf(event, `when[${at}]`), `when[${at}]`);
+      stream.appendThrough(intake, event, timesOf(event, `when[${at}]`), `when[${at}]`);
+    checkRules(aggregate, stream, storedCount);
   } catch (thrown) {
     if (thrown instanceof RingfoldError && REFUSALS.includes(thrown.code)) return { refusal: thrown };
     throw thrown;
   }
-  return { state: stateOf(aggregate, stream) };
+  return { state: stateOf(aggregate, stream, stream.length) };
+}
+
+function checkRules(aggregate: Aggregate, stream: SimulatedStream, storedCount: number): void {
+  const events = Array.from({ length: stream.length - storedCount }, (_, at) => {
+    const read = () => stream.read(storedCount + at);
+    return { type: read().type, read };
+  });
+  rulesOf(aggregate)?.check(stateOf(aggregate, stream, storedCount), events);
 }
 
 function isOlderVersion(aggregate: Aggregate, event: TestEvent): event is TestEvent & { version: number } {
@@ -111,10 +142,10 @@ function isOlderVersion(aggregate: Aggregate, event: TestEvent): event is TestEv
 }
 
 /** A node continues either from a state in memory or from its stored JSON, so both must give the same result. */
-function stateOf(aggregate: Aggregate, stream: SimulatedStream): unknown {
+function stateOf(aggregate: Aggregate, stream: SimulatedStream, eventCount: number): unknown {
   let inMemory = aggregate.initial;
   let reloaded = aggregate.initial;
-  for (let revision = 0; revision < stream.length; revision++) {
+  for (let revision = 0; revision < eventCount; revision++) {
     inMemory = aggregate.fold(inMemory, stream.read(revision));
     reloaded = throughJson(aggregate.fold(reloaded, stream.read(revision)));
     const differences = differenceLines(inMemory, reloaded, ['first', 'then']);

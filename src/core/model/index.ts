@@ -29,6 +29,7 @@ export {
 } from './define-stage.js';
 export type {
   AggregateDefinition,
+  Allow,
   DefinedAggregate,
   EventDefinition,
   EventOf,
@@ -39,6 +40,7 @@ export type {
   Upcaster,
 } from './definition.js';
 export type { Key } from './derived.js';
+export type { ExtensibleAggregate, ExtensionDefinition } from './extension.js';
 export { type Given, given, type Outcome, type TestEventOf } from './given.js';
 export { isOutdated } from './is-outdated.js';
 export { createModel, type Model } from './model.js';

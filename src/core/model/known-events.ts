@@ -1,5 +1,5 @@
 import type { ZodType } from 'zod';
-import type { FoldedEvent } from './aggregate.js';
+import type { EventRule, FoldedEvent } from './aggregate.js';
 import type { Upcaster } from './definition.js';
 import type { FoldGuard } from './fold-guard.js';
 import { toJson } from './json.js';
@@ -22,7 +22,7 @@ export interface KnownEvents {
   /** The listed events. */
   readonly byType: ReadonlyMap<string, KnownEvent>;
   /** Undefined if unlisted events are refused. */
-  readonly unlisted: Pick<KnownEvent, 'schema' | 'upcasters' | 'fold'> | undefined;
+  readonly unlisted: Pick<KnownEvent, 'schema' | 'upcasters' | 'fold' | 'allow'> | undefined;
   /** Undefined for built-in folds, which tests have proven pure. */
   readonly guard: FoldGuard | undefined;
 }
@@ -31,6 +31,9 @@ export interface KnownEvent {
   readonly type: string;
   /** The current version, the only one that the schema and the fold know. */
   readonly version: number;
+  /** The version that an append without one means. Undefined for the current version. */
+  readonly defaultVersion?: number | undefined;
+  readonly allow?: EventRule | undefined;
   readonly schema: ZodType;
   /** `version - 1` upcasters. The one from version n is at index n - 1. */
   readonly upcasters: readonly Upcaster[];
@@ -43,6 +46,21 @@ export function knownEvent(events: KnownEvents, type: string, version = 1): Know
   if (listed !== undefined || events.unlisted === undefined) return listed;
   const { schema, upcasters, fold } = events.unlisted;
   return { type, version, schema, upcasters, fold };
+}
+
+/** Implements `Aggregate.defaultVersions`. */
+export function defaultVersionsOf({ byType }: KnownEvents): Map<string, number> {
+  const versions = new Map<string, number>();
+  for (const [type, { defaultVersion }] of byType) if (defaultVersion) versions.set(type, defaultVersion);
+  return versions;
+}
+
+/** Implements `Aggregate.rules`. */
+export function rulesOf({ byType, unlisted }: KnownEvents): Map<string, EventRule> {
+  const rules = new Map<string, EventRule>();
+  for (const [type, { allow }] of byType) if (allow) rules.set(type, allow);
+  if (unlisted?.allow) rules.set(UNLISTED, unlisted.allow);
+  return rules;
 }
 
 /** Converts data to the current version. `version` is between 1 and the current one. */

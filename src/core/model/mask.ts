@@ -6,11 +6,15 @@ export type MaskPath = readonly string[];
 /** The parts of an aggregate that are hidden from masked accounts (docs/reference/access.md). */
 export interface Masks {
   readonly state: readonly MaskPath[];
-  /** By event type: paths in the data of the current version. The data of any other event is hidden entirely. */
+  /** By event type: paths in the data of the current version. */
   readonly events: ReadonlyMap<string, readonly MaskPath[]>;
+  /** Paths in the data of all other events. Absent: their data is hidden entirely. */
+  readonly otherEvents?: readonly MaskPath[];
+  /** Paths in the metadata of every event. Absent: it is hidden entirely. */
+  readonly metadata?: readonly MaskPath[];
 }
 
-const ANY_FIELD = '*';
+export const ANY_FIELD = '*';
 
 /** Undefined if neither the state nor an event has a mask. @throws INVALID_MODEL */
 export function checkedMasks(where: string, stateMask: unknown, definitions: object): Masks | undefined {

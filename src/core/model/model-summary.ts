@@ -1,4 +1,10 @@
-import { BUILT_IN_STATE_VERSIONS_FROM, isBuiltIn } from './built-in-versions.js';
+import type { Aggregate } from './aggregate.js';
+import {
+  authorStateVersion,
+  BUILT_IN_STATE_VERSIONS_FROM,
+  hasAuthorCode,
+  isExtension,
+} from './built-in-versions.js';
 import type { Index, Projection } from './derived.js';
 import type { Model } from './model.js';
 
@@ -8,7 +14,7 @@ export type ModelSummary = readonly AggregateSummary[];
 export interface AggregateSummary {
   readonly type: string;
   readonly stateVersion: number;
-  /** The listed events, with their current versions. */
+  /** The listed events, with their current versions. An extension lists only its own events. */
   readonly events: readonly { readonly type: string; readonly version: number }[];
   readonly indexes: readonly DerivedSummary[];
   readonly projections: readonly DerivedSummary[];
@@ -27,6 +33,8 @@ interface DerivedSummary {
  */
 export interface ModelGap {
   readonly aggregate: string;
+  /** The other model extends this built-in aggregate. */
+  readonly extension?: boolean;
   readonly stateVersion?: number;
   readonly event?: string;
   readonly eventVersion?: number;
@@ -40,7 +48,8 @@ export interface ModelGap {
 }
 
 export function summaryOf({ aggregates, indexes, projections, intake }: Model): ModelSummary {
-  return aggregates.map(({ type, stateVersion, eventVersions }) => {
+  return aggregates.map((aggregate) => {
+    const { type, stateVersion } = aggregate;
     const derived = (all: readonly (Index | Projection)[]) =>
       all
         .filter(({ aggregateType }) => aggregateType === type)
@@ -53,9 +62,16 @@ export function summaryOf({ aggregates, indexes, projections, intake }: Model): 
       stages: intake
         .filter(({ aggregateType }) => aggregateType === type)
         .map(({ name, fingerprint }) => ({ name, fingerprint })),
-      events: [...eventVersions].map(([event, version]) => ({ type: event, version })),
+      events: listedEvents(aggregate),
     };
   });
+}
+
+/** Leaves out an extension's built-in events, which may differ between versions of Ringfold. */
+export function listedEvents({ eventVersions, extension }: Aggregate): AggregateSummary['events'] {
+  const isListed = (type: string) =>
+    extension === undefined || Object(extension).events?.[type]?.schema !== undefined;
+  return [...eventVersions].flatMap(([type, version]) => (isListed(type) ? { type, version } : []));
 }
 
 /** Returns what `other` has and `own` lacks. Built-in parts are ignored: they change only with the Ringfold version. */
@@ -63,8 +79,9 @@ export function modelGaps(own: ModelSummary, other: ModelSummary): ModelGap[] {
   return other.flatMap((theirs) => {
     const ours = own.find(({ type }) => type === theirs.type);
     const derived = [...derivedGaps(ours, theirs), ...stageGaps(ours?.stages ?? [], theirs)];
-    if (isBuiltIn(theirs)) return derived;
-    if (ours === undefined || isBuiltIn(ours)) return [{ aggregate: theirs.type }, ...derived];
+    if (!hasAuthorCode(theirs)) return derived;
+    if (ours === undefined || !hasAuthorCode(ours) || isExtension(ours) !== isExtension(theirs))
+      return [{ aggregate: theirs.type, ...(isExtension(theirs) && { extension: true }) }, ...derived];
     return [...aggregateGaps(ours, theirs), ...derived];
   });
 }
@@ -115,8 +132,8 @@ function aggregateGaps(ours: AggregateSummary, theirs: AggregateSummary): ModelG
     if (own === undefined) return [{ aggregate, event }];
     return own < eventVersion ? [{ aggregate, event, eventVersion }] : [];
   });
-  const { stateVersion } = theirs;
-  return ours.stateVersion < stateVersion ? [{ aggregate, stateVersion }, ...gaps] : gaps;
+  const stateVersion = authorStateVersion(theirs);
+  return authorStateVersion(ours) < stateVersion ? [{ aggregate, stateVersion }, ...gaps] : gaps;
 }
 
 const NAMED_MAX = 5;
@@ -134,6 +151,7 @@ function gapText({
   eventVersion,
   stage,
   differs,
+  extension,
   ...derived
 }: ModelGap): string {
   if (stage !== undefined) return `${differs ? 'another definition or position of ' : ''}stage '${stage}'`;
@@ -141,7 +159,12 @@ function gapText({
   if (derived.projection !== undefined)
     return `version ${derived.version} of projection '${derived.projection}'`;
   if (stateVersion !== undefined) return `state version ${stateVersion} of aggregate '${aggregate}'`;
-  if (event === undefined) return `aggregate '${aggregate}'`;
+  if (event === undefined) return `${extension ? 'the extension of' : 'aggregate'} '${aggregate}'`;
   const version = eventVersion === undefined ? '' : `version ${eventVersion} of `;
   return `${version}event '${event}' of aggregate '${aggregate}'`;
+}
+
+/** Completes a sentence that begins with "the model". */
+export function lossesText(losses: readonly string[]): string {
+  return `replaces the built-in customer, and so loses ${losses.join(', ')}. To keep them, use \`customer.extend\``;
 }

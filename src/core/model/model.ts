@@ -1,6 +1,7 @@
 import { similarName } from '../../lib/similar-name.js';
 import { RingfoldError } from '../errors.js';
 import type { Aggregate } from './aggregate.js';
+import { hasBuiltInFields, isExtension } from './built-in-versions.js';
 import type { Index, Projection } from './derived.js';
 import type { Stage } from './stage.js';
 
@@ -15,12 +16,14 @@ export interface Model<Defined extends Aggregate = Aggregate> {
   readonly projections: readonly Projection[];
   /** The stages that events pass before they are stored, in order. */
   readonly intake: readonly Stage[];
+  /** Set in the first step of a rollout. `intake` is then the previous model's, and its views are listed too. */
+  readonly previous?: PreviousModel | undefined;
   /** @throws UNKNOWN_AGGREGATE naming the known ones */
   aggregate(type: string): Aggregate;
   /**
    * Returns a model with these aggregates added. Each replaces an aggregate of the same type, whose indexes and
-   * projections are then dropped. Given indexes and projections replace any of the same name. Given stages run after
-   * the existing ones.
+   * projections are then dropped, unless it is an extension. Given indexes and projections replace any of the same
+   * name. Given stages run after the existing ones.
    * @throws INVALID_MODEL like `createModel`
    */
   withAggregates<Other extends Aggregate>(
@@ -28,6 +31,14 @@ export interface Model<Defined extends Aggregate = Aggregate> {
     derived?: readonly (Index | Projection)[],
     intake?: readonly Stage[],
   ): Model<Exclude<Defined, { readonly type: Other['type'] }> | Other>;
+}
+
+/** The model that a rollout replaces. */
+export interface PreviousModel extends Model {
+  /** The new model as it runs in the second step. */
+  readonly next: Model;
+  /** Its indexes and projections that the new model lacks, or has only in another version. */
+  readonly outgoingViews: ReadonlySet<Index | Projection>;
 }
 
 /**
@@ -44,6 +55,7 @@ export function createModel<Defined extends Aggregate>(
   const byType = indexByType(aggregates);
   checkDerived(derived, byType);
   checkIntake(intake, byType);
+  for (const part of [...derived, ...intake]) checkHasExtension(part, byType.get(part.aggregateType)!);
   return {
     intake,
     aggregates: [...byType.values()],
@@ -58,7 +70,7 @@ export function createModel<Defined extends Aggregate>(
       type Kept = Exclude<Defined, { readonly type: Other['type'] }>;
       const othersByType = indexByType(others);
       const isKept = ({ name, aggregateType: type }: Index | Projection) =>
-        (othersByType.get(type) ?? byType.get(type)) === byType.get(type) &&
+        keepsViews(byType.get(type)!, othersByType.get(type)) &&
         !otherDerived.some((other) => other.name === name);
       const kept = derived.filter(isKept);
       const all = new Map<string, Defined | Other>([...byType, ...othersByType]);
@@ -69,6 +81,12 @@ export function createModel<Defined extends Aggregate>(
       );
     },
   };
+}
+
+function keepsViews(aggregate: Aggregate, successor = aggregate): boolean {
+  if (!hasBuiltInFields(aggregate)) return successor === aggregate;
+  // Another copy of Ringfold has an equal built-in aggregate.
+  return isExtension(successor) || successor.stateVersion === aggregate.stateVersion;
 }
 
 function checkDerived(
@@ -105,6 +123,13 @@ function checkIntake(intake: readonly Stage[], byType: ReadonlyMap<string, Aggre
     if (intake.findIndex((one) => one.name === name) !== at)
       throw invalidDefinition(name, `two stages have the name '${name}': rename one of them`);
   }
+}
+
+/** Without this check, a forgotten `export` would leave an index empty and the extension's rules off. */
+function checkHasExtension({ name, needsExtension }: Index | Projection | Stage, aggregate: Aggregate): void {
+  if (!needsExtension || isExtension(aggregate)) return;
+  const message = `'${name}' is defined on an extension of '${aggregate.type}', which the model does not have: export the extension`;
+  throw invalidDefinition(name, message);
 }
 
 function invalidDefinition(name: string, message: string): RingfoldError {

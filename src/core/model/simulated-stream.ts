@@ -6,12 +6,14 @@ import { checkEventType } from '../names.js';
 import type { Aggregate, FoldedEvent } from './aggregate.js';
 import { NotJsonError, toJson } from './json.js';
 import { isJsonObject } from './json-value.js';
+import { throughStages } from './simulated-intake.js';
+import { type Stage, shapeForStages, stagesFor } from './stage.js';
 
 /** An event in a test, with the fields that a client appends. */
 export interface TestEvent {
   readonly type: string;
   readonly data: unknown;
-  /** Schema version; default: the newest. */
+  /** Schema version; default: the event's `defaultVersion`, or else the newest. */
   readonly version?: number | undefined;
   readonly metadata?: Readonly<Record<string, unknown>> | undefined;
   /** A Date, or a text like `2026-01-31T10:15:00Z`. Default: a test's events are a second apart, from 2026-01-01 on. */
@@ -61,6 +63,27 @@ export class SimulatedStream {
     return this.stored.length;
   }
 
+  /** As `append`, after the event's stages. @throws also as `throughStages` */
+  appendThrough(intake: readonly Stage[], event: TestEvent, times: EventTimes, place: string): void {
+    const { aggregate, customerId } = this;
+    const { type } = event;
+    const stages = stagesFor(intake, aggregate.type, type);
+    if (stages.length === 0) {
+      this.append(event, times, place);
+      return;
+    }
+    const { version, data } = shapeForStages(aggregate, event, sentJson(event.data, place, 'data'), place);
+    const metadata = sentMetadata(event, place);
+    const passed = throughStages(stages, {
+      customerId,
+      type,
+      data,
+      metadata,
+      occurredAtMs: times.occurredAtMs,
+    });
+    if (passed !== undefined) this.append({ ...passed, version }, times, place);
+  }
+
   /**
    * Upcasts an event, checks it against its schema and stores the result.
    * @param place names the event in errors
@@ -74,14 +97,12 @@ export class SimulatedStream {
 
   /** Stores an event unchecked, as a model that knew no later version of it did. @throws INVALID_EVENT */
   store(event: TestEvent & { readonly version: number }, times: EventTimes, place: string): void {
-    const { type, version, data, metadata = {} } = event;
-    if (!isJsonObject(metadata))
-      throw new RingfoldError('INVALID_ARGUMENT', `${place}.metadata must be an object`);
+    const { type, version, data } = event;
     this.stored.push({
       type,
       version,
       data: sentJson(data, place, 'data'),
-      metadata: sentJson(metadata, place, 'metadata') as FoldedEvent['metadata'],
+      metadata: sentMetadata(event, place),
       customerId: this.customerId,
       revision: this.stored.length,
       occurredAtMs: times.occurredAtMs ?? times.recordedAtMs,
@@ -99,6 +120,12 @@ export class SimulatedStream {
 /** Returns the value as it reads after it was stored or sent. */
 export function throughJson<Value>(value: Value): Value {
   return JSON.parse(JSON.stringify(value));
+}
+
+function sentMetadata({ metadata = {} }: TestEvent, place: string): FoldedEvent['metadata'] {
+  if (!isJsonObject(metadata))
+    throw new RingfoldError('INVALID_ARGUMENT', `${place}.metadata must be an object`);
+  return sentJson(metadata, place, 'metadata') as FoldedEvent['metadata'];
 }
 
 /** @throws INVALID_EVENT for a value that JSON would change, which clients refuse to send */

@@ -1,6 +1,7 @@
 import { deepFreeze } from '../../lib/deep-freeze.js';
 import { RingfoldError } from '../errors.js';
 import { LIMITS } from '../limits.js';
+import type { Aggregate } from './aggregate.js';
 import { type JsonValue, toJson } from './json.js';
 import { isJsonObject } from './json-value.js';
 
@@ -20,6 +21,8 @@ export type Stage = FilterStage | SanitizeStage | EnrichStage;
 export interface StageBase {
   readonly name: string;
   readonly aggregateType: string;
+  /** It was defined on an extension, so the built-in aggregate alone does not have what it reads. */
+  readonly needsExtension?: boolean;
   /** Empty means all events. */
   readonly eventTypes: ReadonlySet<string>;
   readonly timeoutMs: number;
@@ -62,6 +65,25 @@ export function stagesFor(intake: readonly Stage[], aggregateType: string, event
     ({ aggregateType: type, eventTypes }) =>
       type === aggregateType && (eventTypes.size === 0 || eventTypes.has(eventType)),
   );
+}
+
+/**
+ * Upcasts an event. Stages name the fields of the newest version: a secret in an older shape would slip past them.
+ * @throws INVALID_EVENT, MODEL_OUTDATED
+ */
+export function shapeForStages(
+  aggregate: Aggregate,
+  { type, version = aggregate.defaultVersions?.get(type) }: { type: string; version?: number | undefined },
+  data: unknown,
+  what: string,
+): { version: number | undefined; data: unknown } {
+  const current = aggregate.eventVersions.get(type);
+  if (version === undefined || current === undefined) return { version, data };
+  // The model refuses a newer version before it reads the data.
+  if (version > current) aggregate.check(type, version, undefined);
+  const shape = aggregate.newest(type, version, data);
+  if (shape.version === current) return shape;
+  throw new RingfoldError('INVALID_EVENT', `${what} cannot be brought up from version ${version}`);
 }
 
 /** Returns undefined if the stage drops the event, and the same object if it changes nothing. @throws STAGE_FAILED */

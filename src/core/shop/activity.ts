@@ -3,6 +3,7 @@ import { ownField } from '../model/by-label.js';
 import { ACTIVITY } from '../model/check-event.js';
 import { defineBuiltIn } from '../model/define-aggregate.js';
 import { isOutdated } from '../model/is-outdated.js';
+import type { Masks } from '../model/mask.js';
 
 /** Counts of a customer's events. Times say when events occurred, in milliseconds since 1970. */
 export interface ActivityState {
@@ -31,16 +32,27 @@ export const ACTIVITY_STATE_LIMITS = {
 
 const nothing: ActivityState = { events: 0, firstAtMs: null, lastAtMs: null, types: {} };
 
-/**
- * Accepts any event with any data, so the first append needs no model. A model file may define an aggregate of this
- * type with schemas and folds, which then folds the events that are already stored.
- */
-export const activity = defineBuiltIn({
+const counts = defineBuiltIn({
   type: ACTIVITY,
   stateVersion: 1,
   initial: nothing,
   events: { '*': { fold: counted } },
 });
+
+/** Tracked messages have traits in these events, and in their context. All other activity stays visible. */
+const TRAIT_EVENTS = ['identify', 'group'];
+const masks: Masks = {
+  state: TRAIT_EVENTS.map((type) => ['types', type, 'lastData']),
+  events: new Map(TRAIT_EVENTS.map((type) => [type, [['*']]])),
+  otherEvents: [],
+  metadata: [['context']],
+};
+
+/**
+ * Accepts any event with any data, so the first append needs no model. A model file may define an aggregate of this
+ * type with schemas and folds, which then folds the events that are already stored.
+ */
+export const activity: typeof counts = { ...counts, masks };
 
 function counted(state: ActivityState, event: FoldedEvent): ActivityState {
   const { type, occurredAtMs: atMs } = event;
@@ -57,12 +69,16 @@ function counted(state: ActivityState, event: FoldedEvent): ActivityState {
 function countedOfType(known: EventTypeActivity | undefined, event: FoldedEvent): EventTypeActivity {
   const { data, occurredAtMs: atMs } = event;
   const isLast = !isOutdated(event, known?.lastAtMs);
-  const isShort = JSON.stringify(data).length <= ACTIVITY_STATE_LIMITS.lastDataLengthMax;
-  const lastData = isLast ? (isShort ? data : undefined) : known?.lastData;
+  const lastData = isLast ? keptData(data) : known?.lastData;
   return {
     events: (known?.events ?? 0) + 1,
     firstAtMs: Math.min(known?.firstAtMs ?? atMs, atMs),
     lastAtMs: Math.max(known?.lastAtMs ?? atMs, atMs),
     ...(lastData !== undefined && { lastData }),
   };
+}
+
+/** Returns an event's data as `lastData`: undefined if it is too long. */
+export function keptData(data: unknown): unknown {
+  return JSON.stringify(data).length <= ACTIVITY_STATE_LIMITS.lastDataLengthMax ? data : undefined;
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { traitChanges } from './profile/traits.js';
 
 /**
  * Schemas of the built-in customer's events. The objects are strict, so an unknown field is an error instead of being
@@ -97,11 +98,14 @@ export const customerEvents = {
     /** Where the customer registered: `web`, `store-berlin`, … */
     channel: label.optional(),
   }),
+  /** The customer registered earlier than was known: at this event's time. */
+  registrationCorrected: z.strictObject({ reason }),
   nameChanged: z.strictObject({ name }),
   emailChanged: z.strictObject({ email }),
   /** Null removes the value. */
   phoneChanged: z.strictObject({ phone: phone.nullable() }),
   addressChanged: z.strictObject({ address: address.nullable() }),
+  traitsChanged: z.strictObject({ traits: traitChanges }),
   /** `source`: the form or the text that was agreed to, as evidence. */
   consentGiven: z.strictObject({ purpose: label, source: text(200).optional() }),
   consentWithdrawn: z.strictObject({ purpose: label }),

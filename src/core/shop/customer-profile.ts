@@ -2,6 +2,7 @@ import type { FoldedEvent } from '../model/aggregate.js';
 import { isOutdated } from '../model/is-outdated.js';
 import type { Address, CustomerEventData } from './customer-events.js';
 import { type ChangeTimes, type CustomerState, changed, type Profile } from './customer-state.js';
+import { DELETED_TRAITS_MAX, withTraits } from './profile/traits.js';
 
 interface ProfileEvent extends FoldedEvent {
   /** Null removes a value. */
@@ -18,6 +19,24 @@ export function profileChanged(state: CustomerState, event: ProfileEvent): Custo
   return changed(state, profileAfter(state, event, state.registeredAtMs));
 }
 
+export function traitsChanged(
+  state: CustomerState,
+  event: FoldedEvent & { readonly data: CustomerEventData<'traitsChanged'> },
+): CustomerState {
+  const { traits: known, ...contact } = state.profile;
+  const times = new Map(Object.entries(state.changedAtMs.traits ?? {}));
+  const changes = Object.entries(event.data.traits).filter(([name]) => !isOutdated(event, times.get(name)));
+  if (changes.length === 0) return state;
+  const traits = withTraits(known, changes);
+  for (const [name] of changes) times.set(name, event.occurredAtMs);
+  const deleted = [...times].filter(([name]) => !traits.has(name)).sort(([, one], [, other]) => other - one);
+  for (const [name] of deleted.slice(DELETED_TRAITS_MAX)) times.delete(name);
+  return changed(state, {
+    profile: traits.size === 0 ? contact : { ...contact, traits: Object.fromEntries(traits) },
+    changedAtMs: { ...state.changedAtMs, traits: Object.fromEntries(times) },
+  });
+}
+
 /** Registering again reopens a closed customer. */
 export function registered(
   state: CustomerState,
@@ -30,7 +49,13 @@ export function registered(
   return changed(state, { profile, changedAtMs, registeredAtMs, closed });
 }
 
-const PARTS = ['name', 'email', 'phone', 'address'] as const satisfies (keyof Profile)[];
+export function registrationCorrected(state: CustomerState, event: FoldedEvent): CustomerState {
+  const registeredAtMs = event.occurredAtMs;
+  if (state.registeredAtMs === null || state.registeredAtMs <= registeredAtMs) return state;
+  return changed(state, { ...profileAfter(state, { ...event, data: {} }, registeredAtMs), registeredAtMs });
+}
+
+export const CONTACT_FIELDS = ['name', 'email', 'phone', 'address'] as const satisfies (keyof Profile)[];
 
 /** Handles each field separately, because an event may be older than one field and newer than another. */
 function profileAfter(
@@ -40,7 +65,7 @@ function profileAfter(
 ): Pick<CustomerState, 'profile' | 'changedAtMs'> {
   const profile: Record<string, unknown> = {};
   const times: Record<string, unknown> = {};
-  for (const part of PARTS) {
+  for (const part of CONTACT_FIELDS) {
     const given = event.data[part];
     const knownAtMs = changedAtMs[part] ?? (known[part] === undefined ? null : knownRegisteredAtMs);
     const isNew = given !== undefined && !isOutdated(event, knownAtMs);
@@ -51,7 +76,9 @@ function profileAfter(
     // Most parts never change after the registration, whose time the state has anyway.
     if (atMs !== null && !(isThere && atMs === registeredAtMs)) times[part] = atMs;
   }
-  const { tags, untagged } = changedAtMs;
+  if (known.traits !== undefined) profile.traits = known.traits;
+  const { traits, tags, untagged } = changedAtMs;
+  if (traits !== undefined) times.traits = traits;
   if (tags !== undefined) times.tags = tags;
   if (untagged !== undefined) times.untagged = untagged;
   return { profile, changedAtMs: times as ChangeTimes };

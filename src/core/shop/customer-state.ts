@@ -1,4 +1,5 @@
 import type { Address } from './customer-events.js';
+import type { Traits } from './profile/traits.js';
 
 /**
  * A customer's current state. It stays small however long the history is, because lookups return all of it and caches
@@ -28,6 +29,8 @@ export interface Profile {
   readonly email?: string;
   readonly phone?: string;
   readonly address?: Address;
+  /** The fields that the user has named. Absent while there is none. */
+  readonly traits?: Traits;
 }
 
 /** When the facts without a time of their own occurred. Older facts that are imported later then change nothing. */
@@ -37,6 +40,8 @@ export interface ChangeTimes {
   readonly email?: number;
   readonly phone?: number;
   readonly address?: number;
+  /** By name, for the current traits and the latest deleted ones. */
+  readonly traits?: Readonly<Record<string, number>>;
   /** For each of the customer's `tags`, in the same order: the times at which it was set. */
   readonly tags?: readonly (readonly number[])[];
   /** By tag: when it was last removed. */

@@ -1,24 +1,33 @@
-import { defineBuiltIn } from '../model/define-aggregate.js';
+import { defineExtensible } from '../model/extend-aggregate.js';
 import { createModel } from '../model/model.js';
 import { customerEvents as data } from './customer-events.js';
 import * as folds from './customer-folds.js';
-import { profileChanged, registered } from './customer-profile.js';
+import { profileChanged, registered, registrationCorrected, traitsChanged } from './customer-profile.js';
 import { type CustomerState, changed, noCustomer } from './customer-state.js';
 import { tagged, untagged } from './customer-tags.js';
 
-/** The built-in aggregate: a shop's customer. A model file may replace it with its own aggregate of type `customer`. */
-export const customer = defineBuiltIn({
+/**
+ * The built-in aggregate: a shop's customer. A model file may add to it with `customer.extend`, or replace it with its
+ * own aggregate of type `customer`. Event names with a dot are left to extensions.
+ */
+export const customer = defineExtensible({
   type: 'customer',
   stateVersion: 2,
   initial: noCustomer as CustomerState,
   // Personal details, and free text that may contain them.
-  mask: ['profile.*', 'notes.last.text', 'closed.reason'],
+  mask: ['profile.*', 'changedAtMs.traits', 'notes.last.text', 'closed.reason'],
   events: {
     registered: { schema: data.registered, mask: ['name', 'email', 'phone', 'address'], fold: registered },
+    'registration-corrected': {
+      schema: data.registrationCorrected,
+      mask: ['reason'],
+      fold: registrationCorrected,
+    },
     'name-changed': { schema: data.nameChanged, mask: ['name'], fold: profileChanged },
     'email-changed': { schema: data.emailChanged, mask: ['email'], fold: profileChanged },
     'phone-changed': { schema: data.phoneChanged, mask: ['phone'], fold: profileChanged },
     'address-changed': { schema: data.addressChanged, mask: ['address'], fold: profileChanged },
+    'traits-changed': { schema: data.traitsChanged, mask: ['traits'], fold: traitsChanged },
     'consent-given': { schema: data.consentGiven, mask: ['source'], fold: folds.consentGiven },
     'consent-withdrawn': { schema: data.consentWithdrawn, mask: [], fold: folds.consentWithdrawn },
     'order-placed': { schema: data.orderPlaced, mask: [], fold: folds.orderPlaced },

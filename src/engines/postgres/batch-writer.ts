@@ -7,13 +7,14 @@ import { DatabaseError, type SqlDatabase } from '../../ports/sql-database.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { CommitMeter } from '../engine-metrics.js';
 import type { PostgresStorage } from './postgres-storage.js';
+import type { SchemaLayout } from './schema.js';
 import { slotOf } from './stored-rows.js';
 import { type Tenure, type TenureHost, tenureEnded } from './tenure.js';
 import { type PartitionBatch, writeStatement } from './write-statement.js';
 
 export interface BatchWriterOptions extends Pick<TenureHost, 'onLost'> {
   database: SqlDatabase;
-  schema: string;
+  layout: SchemaLayout;
   storage: PostgresStorage;
   clock: Clock;
   batchBytesMax: number;
@@ -191,11 +192,13 @@ export class BatchWriter implements BackgroundWrites {
     batches: readonly PartitionBatch[],
     sizeBytes: number,
   ): Promise<ReadonlySet<number> | DatabaseError> {
-    const { database, schema, clock } = this.options;
-    const { text, values } = writeStatement(schema, batches);
+    const { database, layout, clock } = this.options;
+    const { text, values } = writeStatement(layout.schema, batches);
     const startedAtMs = clock.monotonicMs();
     try {
-      const fenced = await database.writes.query<[number]>(text, values);
+      const fenced = await database.writes.query<[number]>(text, values, {
+        isReusable: !layout.isDistributed,
+      });
       const rowCount = batches.reduce((sum, { rows }) => sum + rows.size, 0);
       this.meter?.(clock.monotonicMs() - startedAtMs, sizeBytes, rowCount);
       return new Set(fenced.map(([partition]) => partition));

@@ -113,7 +113,6 @@ export class PostgresEngine implements Engine<LocalPartitions> {
   ) {
     const { database, clock, random } = parts;
     const { clusterId, partitions, foundedPartitionCount } = stored.record;
-    const { schema } = layout;
     const nodeId = uuidText(random.uuid());
     const transport = parts.peers({ nodeId, clusterId: () => clusterId }, peerKey);
     const members = new Members(nodeId, transport, clock, () => this.coordinator?.pollSoon());
@@ -128,7 +127,7 @@ export class PostgresEngine implements Engine<LocalPartitions> {
     this.storage = storage;
     this.writes = new BatchWriter({
       database,
-      schema,
+      layout,
       storage,
       clock,
       batchBytesMax: settings.batchBytesMax,

@@ -5,6 +5,7 @@
 import { ROW_KINDS } from '../../partition/rows/row-kinds.js';
 import type { SqlQueries } from '../../ports/sql-database.js';
 import type { ByteRange, Row } from '../../ports/storage.js';
+import type { SchemaLayout } from './schema.js';
 import { SqlRows } from './sql-arrays.js';
 import { keyInSlot, type RowTable, storedKey, tableOf } from './stored-rows.js';
 
@@ -33,7 +34,7 @@ function partitionSql(reads: readonly { partition: number }[]): string {
 /** Returns each key's value, and the fences by partition. A value is undefined without a row, and null if it did not fit. */
 export async function readKeys(
   queries: SqlQueries,
-  schema: string,
+  { schema, isDistributed }: SchemaLayout,
   reads: readonly KeyRead[],
 ): Promise<{ values: (Uint8Array | undefined | null)[]; fences: Map<number, Fence> }> {
   const given = new SqlRows({ partition: 'integer', key: 'bytea' });
@@ -41,7 +42,7 @@ export async function readKeys(
     given.columns.partition.addNumber(partition);
     given.columns.key.addLatin1(storedKey(keyText));
   }
-  const partition = partitionSql(reads);
+  const partition = isDistributed ? partitionSql(reads) : GIVEN_PARTITION;
   const valueIn = (table: RowTable) =>
     `(select value from ${schema}.${table} where partition = ${partition} and key = given.key)`;
   const fenced = partition === GIVEN_PARTITION ? 'any ($1::integer[])' : partition;
@@ -59,6 +60,7 @@ export async function readKeys(
      union all
      select partition, null, mark, batch from ${schema}.partitions where partition = ${fenced}`,
     parameters,
+    { isReusable: !isDistributed },
   );
   const values = new Array<Uint8Array | undefined | null>(reads.length).fill(undefined);
   const fences = new Map<number, Fence>();

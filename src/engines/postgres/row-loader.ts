@@ -60,7 +60,8 @@ export class RowLoader {
   private async loadKeys(requests: readonly KeyRequest[]): Promise<KeyRequest[]> {
     const sentAt = batchCountsOf(requests);
     const reads = requests.map(({ tenure, keyText }) => ({ partition: tenure.number, keyText }));
-    const { values, fences } = await readKeys(this.queries, this.schema, reads);
+    const { schema, isDistributed } = this;
+    const { values, fences } = await readKeys(this.queries, { schema, isDistributed }, reads);
     await Promise.all([...sentAt].map(([tenure, count]) => tenure.verify(fences.get(tenure.number), count)));
     const left: KeyRequest[] = [];
     for (const [at, request] of requests.entries()) {

@@ -7,7 +7,7 @@ export type ElementType = keyof typeof ELEMENT_TYPES;
 const HEADER_BYTES = 20;
 const LENGTH_BYTES = 4;
 const NULL_LENGTH = -1;
-const FIRST_BYTES = 1024;
+const FIRST_BYTES = 128;
 
 /** An array in PostgreSQL's binary form (`array_recv`). As text, bytes would be twice as long and parsed twice. */
 export class SqlArray {

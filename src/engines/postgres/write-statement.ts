@@ -102,7 +102,7 @@ class TableChanges {
     keys.columns.key.addLatin1(storedKey(keyText));
   }
 
-  /** Leaves out unchanged tables, because the statement is planned anew each time. */
+  /** Leaves out unchanged tables, because each step costs time even without rows. */
   toSql(schema: string, values: unknown[]): string[] {
     const steps: string[] = [];
     for (const [table, rows] of Object.entries<SqlRows<string>>(this.puts)) {

@@ -139,7 +139,8 @@ export class RaftEngine implements Engine<LocalPartitions> {
     const proposals = new ClusterProposals(common);
     const catalog = new RaftCatalog({ ...common, proposals });
     const commands = new PartitionCommands({ clock, groups, proposals, catalog, ownership });
-    const model = summaryOf(parts.model);
+    // Models are meant to differ during a rollout, so a node in its first step takes no part in the comparison.
+    const model = parts.model.previous === undefined ? summaryOf(parts.model) : [];
     const member = new ClusterMembership({ ...common, parts, settings, model, opening, proposals });
     const { replaceAfterMs, concurrentMoves, splitSizeBytes } = settings;
     const reconciler = new Reconciler({ ...common, groups, placement, concurrentMovesMax: concurrentMoves });

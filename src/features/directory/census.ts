@@ -1,15 +1,14 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { batchesOf } from '../../lib/batches.js';
-import { HEAP_SHARE_BYTES } from '../../lib/heap-share.js';
 import { counted } from '../../lib/printable.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import { sleep } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { withNetSales } from './net-sales.js';
-import { comparePlaces, figuresOf, type Order, type Place, placeOf } from './order.js';
+import { comparePlaces, type Figures, figuresOf, type Order, type Place, placeOf } from './order.js';
 import { PackedFigures, PackedIdSet, PackedTexts } from './packed.js';
-import type { DirectoryParts } from './parts.js';
+import type { DirectoryParts, IdSource } from './parts.js';
 import { readRow } from './person-row.js';
 
 /** Enough to hide the time that calls to other nodes take, and few enough to leave room for lookups. */
@@ -19,12 +18,8 @@ const ATTEMPTS_MAX = 10;
 const RETRY_MS = 500;
 /** The console opens with the list, and most visitors go on to search. Their visit must not cost a whole count. */
 const UNWATCHED_MS_MAX = 5000;
-
-/** Returns a page of the ids to count. An empty `nextPageToken` ends them. */
-export type IdSource = (
-  pageToken: string,
-  context: CallContext,
-) => Promise<{ ids: readonly string[]; nextPageToken: string }>;
+/** A pass for a later page selects this many further places, or an export would pass over everybody for each page. */
+const PLACES_AHEAD = 8000;
 
 /**
  * One pass over all persons, or over a segment's, which keeps the figures that the list is sorted by. An index cannot
@@ -50,6 +45,7 @@ export class Census {
   private readonly personsByCurrency = new Map<string, number>();
   private readonly parts: DirectoryParts;
   private readonly stopping = new AbortController();
+  #ahead: { order: string; places: readonly Place[]; isToEnd: boolean } | undefined;
 
   constructor(parts: DirectoryParts, source: IdSource) {
     const { clock } = parts;
@@ -96,13 +92,27 @@ export class Census {
     this.watched.ring();
   }
 
-  /** The first places after `after`. It selects them in one pass, because sorting all would block the node. */
+  /** The first places after `after`. */
   async placesAfter(
     after: Place | undefined,
     order: Order,
     limit: number,
     slice: TimeSlice,
   ): Promise<Place[]> {
+    if (after === undefined || this.end === undefined) return await this.#select(after, order, limit, slice);
+    const orderText = JSON.stringify([order.sort, order.descending, order.currency]);
+    if (this.#ahead?.order === orderText) {
+      const { places, isToEnd } = this.#ahead;
+      const start = places.findIndex((place) => comparePlaces(place, after, order) === 0) + 1;
+      if (start > 0 && (isToEnd || start + limit <= places.length)) return places.slice(start, start + limit);
+    }
+    const places = await this.#select(after, order, limit + PLACES_AHEAD, slice);
+    this.#ahead = { order: orderText, places, isToEnd: places.length < limit + PLACES_AHEAD };
+    return places.slice(0, limit);
+  }
+
+  /** It takes one pass, because sorting all would block the node. */
+  async #select(after: Place | undefined, order: Order, limit: number, slice: TimeSlice): Promise<Place[]> {
     const compare = (one: Place, other: Place) => comparePlaces(one, other, order);
     let best: Place[] = [];
     let worst: Place | undefined;
@@ -125,7 +135,7 @@ export class Census {
       deadlineMs: Number.POSITIVE_INFINITY,
     });
     const idCount = await this.listIds(source, slice);
-    let readCount = 0;
+    let readCount = this.persons.length;
     while (this.pending.length > 0) {
       const ids = this.pending.shift()!.unpack();
       for (const wave of batchesOf(ids, READS_AT_ONCE)) {
@@ -151,23 +161,31 @@ export class Census {
     for (const row of await Promise.all(ids.filter((id) => !seen.has(id)).map(read))) {
       if (row === undefined || seen.has(row.id)) continue;
       for (const id of row.customerIds) seen.add(id);
-      this.persons.push(figuresOf(row));
-      for (const { currency } of row.spend ?? [])
-        this.personsByCurrency.set(currency, (this.personsByCurrency.get(currency) ?? 0) + 1);
+      this.add(figuresOf(row));
     }
   }
 
-  /** Returns their number. Ids are cheap to list, so a cluster with too many is refused before any state is read. */
+  private add(figures: Figures): void {
+    this.persons.push(figures);
+    for (const { currency } of figures.spend ?? [])
+      this.personsByCurrency.set(currency, (this.personsByCurrency.get(currency) ?? 0) + 1);
+  }
+
+  /** Counts the persons whose figures the source gives, and keeps the other ids. Returns the number of both. */
   private async listIds(source: IdSource, slice: TimeSlice): Promise<number> {
-    const { listedCustomersMax } = this.parts.limits;
     let idCount = 0;
     let pageToken = '';
     do {
       const page = await this.retried((context) => source(pageToken, context));
-      idCount += page.ids.length;
-      if (idCount > listedCustomersMax)
-        throw tooLarge(`more than ${counted(listedCustomersMax, 'customer')}`);
-      this.pending.push(new PackedTexts(page.ids));
+      const { ids, figures = [], coveredShare = 0 } = page;
+      for (const person of figures) {
+        // A link may join it to a customer that is read later.
+        this.seen.add(person.id);
+        this.add(person);
+      }
+      if (ids.length > 0) this.pending.push(new PackedTexts(ids));
+      idCount += ids.length + figures.length;
+      this.percent = Math.min(99, Math.floor((100 * coveredShare * this.persons.length) / (idCount || 1)));
       this.checkSize();
       pageToken = page.nextPageToken;
       await this.nextTurn(slice);
@@ -176,8 +194,9 @@ export class Census {
   }
 
   private checkSize(): void {
-    if (this.sizeBytes > HEAP_SHARE_BYTES)
-      throw tooLarge(`a list of more than ${counted(HEAP_SHARE_BYTES, 'byte')}`);
+    const { personListBytesMax } = this.parts.limits;
+    if (this.sizeBytes > personListBytesMax)
+      throw tooLarge(`a list of more than ${counted(personListBytesMax, 'byte')}`);
   }
 
   private get isUnwatched(): boolean {
@@ -222,6 +241,6 @@ export class Census {
 }
 
 function tooLarge(what: string): RingfoldError {
-  const message = `${what} cannot be counted and sorted here: choose a smaller segment, or use \`ringfold sql\``;
+  const message = `${what} cannot be counted and sorted here: give the node more memory, choose a smaller segment, or use \`ringfold sql\``;
   return new RingfoldError('REQUEST_TOO_LARGE', message);
 }

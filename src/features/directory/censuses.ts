@@ -1,8 +1,7 @@
 import { RingfoldError } from '../../core/errors.js';
-import { HEAP_SHARE_BYTES } from '../../lib/heap-share.js';
 import { type Cancel, within } from '../../ports/clock.js';
-import { Census, type IdSource } from './census.js';
-import type { DirectoryParts } from './parts.js';
+import { Census } from './census.js';
+import type { DirectoryParts, IdSource } from './parts.js';
 
 /** A count that is this quick is repeated for every first page, so a small cluster's list is always current. */
 const QUICK_MS = 200;
@@ -103,14 +102,13 @@ export class Censuses {
   }
 
   private makeRoom(): void {
-    const { personListsMax, listedCustomersMax } = this.parts.limits;
-    let [personCount, sizeBytes] = [0, 0];
+    const { personListsMax, personListBytesMax } = this.parts.limits;
+    let sizeBytes = 0;
     for (const [at, [key, { done, running }]] of [...this.lists].reverse().entries()) {
-      personCount += (done ?? running)?.persons.length ?? 0;
       sizeBytes += (done?.sizeBytes ?? 0) + (running?.sizeBytes ?? 0);
       // A list that is being counted again has two counts, and each checks its own size.
-      const isTooLarge = at > 0 && sizeBytes > 2 * HEAP_SHARE_BYTES;
-      if (at >= personListsMax || isTooLarge || personCount > listedCustomersMax) this.drop(key);
+      const isTooLarge = at > 0 && sizeBytes > 2 * personListBytesMax;
+      if (at >= personListsMax || isTooLarge) this.drop(key);
     }
   }
 

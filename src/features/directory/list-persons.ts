@@ -89,7 +89,7 @@ async function readRows(
   const listOrders = (request: OrdersRequest) =>
     within(parts.clock, ORDERS_MS_MAX, parts.uncheckedCalls().listOrders(request, context));
   const read = async ({ id }: Place) => {
-    const row = (await audience.has(id)) ? await readRow(parts, id, context) : undefined;
+    const row = (await audience.has(id)) ? await readRow(parts, id, context, audience.rule) : undefined;
     return row && withNetSales(row, listOrders);
   };
   let [readCount, sizeBytes] = [0, 0];

@@ -8,6 +8,10 @@ export function netSalesInState({ placedMinor, cancelledMinor, refundedMinor }: 
   return refundedMinor === 0 && cancelledMinor >= 0 ? placedMinor - cancelledMinor : undefined;
 }
 
+export function lacksNetSales({ spend = [] }: ListedPerson): boolean {
+  return spend.some(({ netSalesMinor }) => netSalesMinor === undefined);
+}
+
 /**
  * Adds the net sales that the state could not give. They stay absent if the orders cannot be read in full, because one
  * person must not fail the list.
@@ -16,11 +20,11 @@ export async function withNetSales(
   row: ListedPerson,
   listOrders: (request: OrdersRequest) => Promise<OrdersPage | undefined>,
 ): Promise<ListedPerson> {
-  if (!row.spend?.some(({ netSalesMinor }) => netSalesMinor === undefined)) return row;
+  if (!lacksNetSales(row)) return row;
   const page = await listOrders({ who: row.id, limit: 1, pageToken: '' }).catch(() => undefined);
   // The person may have been linked or removed since the row was read.
   if (page?.personId !== row.id || page.isPartial) return row;
-  const spend = row.spend.map((sums) => ({
+  const spend = row.spend?.map((sums) => ({
     ...sums,
     netSalesMinor: page.netSales.find(({ currency }) => currency === sums.currency)?.amountMinor ?? 0,
   }));

@@ -27,7 +27,7 @@ export interface Place {
   readonly value: number | undefined;
 }
 
-export function figuresOf({ id, orders = 0, lastOrderAt, spend }: ListedPerson): Figures {
+export function figuresOf({ id, orders = 0, lastOrderAt, spend }: Omit<ListedPerson, 'traits'>): Figures {
   const lastOrderAtMs = lastOrderAt === undefined ? undefined : Date.parse(lastOrderAt);
   return { id, orders, lastOrderAtMs, spend: spend?.length ? spend : undefined };
 }

@@ -1,14 +1,23 @@
 /** Compact forms of what a count keeps for each person. As objects, 500,000 persons would fill a small heap. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
+import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import type { Figures } from './order.js';
 
 const CHUNK_PERSONS = 1024;
+/** A set grows one table at a time, which keeps each pause short. */
+const ID_TABLES = 256;
+
+/** The result is copied, because zlib returns a part of a larger buffer. */
+function compressed(content: string | Float64Array): Uint8Array {
+  return new Uint8Array(deflateRawSync(content, { level: 1 }));
+}
 
 export class PackedTexts {
-  readonly #json: Buffer;
+  readonly #json: Uint8Array;
 
   constructor(texts: readonly string[]) {
-    this.#json = Buffer.from(JSON.stringify(texts));
+    this.#json = compressed(JSON.stringify(texts));
   }
 
   get sizeBytes(): number {
@@ -16,7 +25,7 @@ export class PackedTexts {
   }
 
   unpack(): string[] {
-    return JSON.parse(this.#json.toString());
+    return parseJsonBytes<string[]>(inflateRawSync(this.#json));
   }
 }
 
@@ -24,7 +33,7 @@ interface Chunk {
   /** For each person: the id and the currencies. */
   readonly texts: PackedTexts;
   /** For each person: orders, the last order's time, the number of currencies, and three sums for each. NaN is absent. */
-  readonly numbers: Float64Array;
+  readonly numbers: Uint8Array;
 }
 
 export class PackedFigures {
@@ -59,14 +68,15 @@ function pack(persons: readonly Figures[]): Chunk {
       numbers.push(orderedMinor, paidMinor, netSalesMinor);
     }
   }
-  return { texts: new PackedTexts(texts), numbers: Float64Array.from(numbers) };
+  return { texts: new PackedTexts(texts), numbers: compressed(Float64Array.from(numbers)) };
 }
 
 function unpack(chunk: Chunk): Figures[] {
   const texts = chunk.texts.unpack();
+  const numbers = new Float64Array(new Uint8Array(inflateRawSync(chunk.numbers)).buffer);
   let [atText, atNumber] = [0, 0];
   const text = () => texts[atText++]!;
-  const number = () => chunk.numbers[atNumber++]!;
+  const number = () => numbers[atNumber++]!;
   const optional = () => {
     const value = number();
     return Number.isNaN(value) ? undefined : value;
@@ -87,9 +97,36 @@ function unpack(chunk: Chunk): Figures[] {
   return persons;
 }
 
-/** A hash table of 64-bit digests. Two of 500,000 ids have the same digest with a probability below 1 in 100 million. */
+/** A set of 72-bit digests. Two of 10 million ids have the same digest with a probability of 1 in 100 million. */
 export class PackedIdSet {
-  /** Zero marks a free slot. At least half of the slots are free. */
+  /** The last byte of a digest chooses the table. */
+  readonly #tables = Array.from({ length: ID_TABLES }, () => new DigestTable());
+
+  get sizeBytes(): number {
+    return this.#tables.reduce((sum, table) => sum + table.sizeBytes, 0);
+  }
+
+  has(id: string): boolean {
+    const { table, digest } = this.#placeOf(id);
+    return table.has(digest);
+  }
+
+  add(id: string): void {
+    const { table, digest } = this.#placeOf(id);
+    table.add(digest);
+  }
+
+  #placeOf(id: string) {
+    const hex = hash('sha256', id);
+    return {
+      table: this.#tables[Number.parseInt(hex.slice(16, 18), 16)]!,
+      digest: BigInt(`0x${hex.slice(0, 16)}`) || 1n,
+    };
+  }
+}
+
+class DigestTable {
+  /** Zero marks a free slot. At least a quarter of the slots are free. */
   #slots = new BigUint64Array(16);
   #size = 0;
 
@@ -97,16 +134,16 @@ export class PackedIdSet {
     return this.#slots.byteLength;
   }
 
-  has(id: string): boolean {
-    return this.#slots[this.#slotOf(digestOf(id))] !== 0n;
+  has(digest: bigint): boolean {
+    return this.#slots[this.#slotOf(digest)] !== 0n;
   }
 
-  add(id: string): void {
-    this.#put(digestOf(id));
-    if (2 * ++this.#size <= this.#slots.length) return;
+  add(digest: bigint): void {
+    this.#put(digest);
+    if (++this.#size <= 0.75 * this.#slots.length) return;
     const digests = this.#slots;
     this.#slots = new BigUint64Array(2 * digests.length);
-    for (const digest of digests) if (digest !== 0n) this.#put(digest);
+    for (const known of digests) if (known !== 0n) this.#put(known);
   }
 
   #put(digest: bigint): void {
@@ -119,8 +156,4 @@ export class PackedIdSet {
     while (slots[at] !== 0n && slots[at] !== digest) at = (at + 1) % slots.length;
     return at;
   }
-}
-
-function digestOf(id: string): bigint {
-  return createHash('sha256').update(id).digest().readBigUInt64BE() || 1n;
 }

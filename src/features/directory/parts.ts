@@ -1,10 +1,24 @@
 import type { Calls } from '../../api/calls.js';
+import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
 import type { DirectoryLimits } from './limits.js';
+import type { Figures } from './order.js';
+
+/** Returns a page of the ids to count. An empty `nextPageToken` ends them. */
+export type IdSource = (pageToken: string, context: CallContext) => Promise<IdPage>;
+
+interface IdPage {
+  readonly ids: readonly string[];
+  /** Further persons, who have one customer each and need not be read. */
+  readonly figures?: readonly Figures[];
+  /** The share of all customers that the pages so far have covered, from 0 to 1. */
+  readonly coveredShare?: number;
+  readonly nextPageToken: string;
+}
 
 export interface DirectoryParts {
   /** Returns calls without rights, masks and the read log, for the counts and figures that all callers share. */
@@ -15,6 +29,8 @@ export interface DirectoryParts {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits: DirectoryLimits;
+  /** The scan at the owners. Without its source, all customers are listed and read one by one. */
+  readonly scan?: { readonly source: IdSource | undefined };
 }
 
 /** The parts for one request. */

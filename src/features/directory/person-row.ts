@@ -2,11 +2,13 @@ import type { Calls } from '../../api/calls.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { ListedPerson } from '../../core/directory.js';
 import { RingfoldError } from '../../core/errors.js';
-import { isBuiltIn } from '../../core/model/built-in-versions.js';
+import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { Person } from '../../core/people.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { NO_BYTES, parseJsonBytes } from '../../lib/bytes.js';
 import { momentText } from '../../lib/moment.js';
+import { consentedContact, purposesBehind } from '../segments/consented-contact.js';
+import type { Rule } from '../segments/rule.js';
 import { netSalesInState } from './net-sales.js';
 import { type CallerParts, hasPersons } from './parts.js';
 
@@ -16,17 +18,28 @@ const CONTACT_LENGTH_MAX = 320;
 /**
  * Reads the person of a customer, as a row of the list. Returns undefined if the customer has no events any more. A person
  * whose state cannot be computed is still listed, so that somebody can open it.
+ * @param rule the condition of the segment that is listed
  */
 export async function readRow(
   { calls, catalog }: Pick<CallerParts, 'calls' | 'catalog'>,
   customerId: string,
   context: CallContext,
+  rule?: Rule,
 ): Promise<ListedPerson | undefined> {
   try {
     const person = hasPersons(catalog)
       ? await calls.getPerson({ who: customerId, aggregateType: 'customer' }, context)
       : await readAlone(calls, customerId, context);
-    return person.personId === '' ? undefined : rowOf(person);
+    if (person.personId === '') return undefined;
+    const row = rowOf(person);
+    const purposes = rule && person.customers.length > 1 ? purposesBehind(rule, stateOf(person)) : [];
+    if (purposes.length === 0) return row;
+    const customers = person.customers.map(async (customer) => ({
+      ...customer,
+      state: stateOf(await readAlone(calls, customer.customerId, context)),
+    }));
+    const linked = { ...person, customers: await Promise.all(customers) };
+    return { ...row, ...consentedContact(row, linked, purposes) };
   } catch (thrown) {
     const { code } = RingfoldError.from(thrown);
     if (code !== 'FOLD_FAILED' && code !== 'REQUEST_TOO_LARGE' && code !== 'MODEL_OUTDATED') throw thrown;
@@ -34,9 +47,9 @@ export async function readRow(
   }
 }
 
-type ReadPerson = Pick<Person, 'personId' | 'customers' | 'state' | 'stateVersion'>;
+type ReadPerson = Pick<Person, 'personId' | 'customers' | 'links' | 'state' | 'stateVersion'>;
 
-/** Reads a customer as a person of its own, in a cluster that has no persons yet. */
+/** Reads a customer as a person of its own. */
 async function readAlone(
   calls: Pick<Calls, 'get'>,
   customerId: string,
@@ -49,9 +62,14 @@ async function readAlone(
   return {
     personId: found.status === 'removed' ? '' : customerId,
     customers: [{ customerId, kind: 'account', identifiers: [], state: NO_BYTES }],
+    links: [],
     state: found.status === 'found' ? found.state : NO_BYTES,
     stateVersion: found.status === 'found' ? found.stateVersion : 0,
   };
+}
+
+function stateOf({ state }: ReadPerson): unknown {
+  return state.length > 0 ? parseJsonBytes(state) : undefined;
 }
 
 function rowOf(person: ReadPerson): ListedPerson {
@@ -73,10 +91,14 @@ function rowOf(person: ReadPerson): ListedPerson {
     email: contact('email'),
     phone: contact('phone'),
   };
-  return stored !== undefined && isBuiltIn(person) ? Object.assign(row, figuresOf(state)) : row;
+  if (stored === undefined || !hasBuiltInFields(person)) return row;
+  return Object.assign(row, figuresInState(state), { traits: state.profile?.traits });
 }
 
-function figuresOf({ orders, spend }: CustomerState): Pick<ListedPerson, 'orders' | 'lastOrderAt' | 'spend'> {
+export function figuresInState({
+  orders,
+  spend,
+}: CustomerState): Pick<ListedPerson, 'orders' | 'lastOrderAt' | 'spend'> {
   return {
     orders: orders.placed,
     lastOrderAt: orders.lastAtMs === null ? undefined : momentText(orders.lastAtMs),

@@ -3,15 +3,18 @@ import { RingfoldError } from '../../core/errors.js';
 import type { Identifier } from '../../core/people.js';
 import { uuidBytes, uuidText } from '../../lib/uuid.js';
 import type { Random } from '../../ports/random.js';
+import { ANY, type OwnStreams, STREAM_EXISTS, unchanged, untilDecided } from '../own-streams.js';
 import {
-  ANY,
-  type OwnStreams,
-  type Revised,
-  STREAM_EXISTS,
-  unchanged,
-  untilDecided,
-} from '../own-streams.js';
-import { type Beginning, type Claim, claim, identity, NO_RULE, type Rule, rule } from './aggregates.js';
+  type Beginning,
+  type Claim,
+  claim,
+  identity,
+  type LinkHalf,
+  NO_RULE,
+  type Rule,
+  rule,
+} from './aggregates.js';
+import { ClaimLookup, type StoredClaim } from './claim-lookup.js';
 import type { HiddenIds } from './hidden-ids.js';
 import type { Member, Members } from './members.js';
 
@@ -22,10 +25,6 @@ export type Claimant = { customerId: string; beginning?: Beginning };
 export interface CheckedRule extends Required<Rule> {
   /** The revision of the stream that a suppression would be appended to. */
   readonly revision: number | undefined;
-}
-
-interface StoredClaim extends Revised<Claim> {
-  readonly hiddenId: string;
 }
 
 /**
@@ -47,9 +46,15 @@ export class Claims {
   }
 
   /** Only reads, so an unfinished claim does not count. */
-  async holder(identifier: Identifier, context: CallContext): Promise<Member | undefined> {
-    const stored = await this.first(identifier, context);
-    return stored && (await this.holderOf(stored.state, context));
+  holder(identifier: Identifier, context: CallContext): Promise<Member | undefined> {
+    return this.lookUp(identifier, context).holder();
+  }
+
+  lookUp(identifier: Identifier, context: CallContext): ClaimLookup {
+    return new ClaimLookup(
+      async () => (await this.all(identifier, context))[0],
+      (staked) => this.holderOf(staked, context),
+    );
   }
 
   /**
@@ -62,17 +67,21 @@ export class Claims {
     checked: CheckedRule,
     claimant: Claimant,
     context: CallContext,
+    lookup = this.lookUp(identifier, context),
   ): Promise<Member> {
     return untilDecided('the identifier', async () => {
-      const earlier = await this.first(identifier, context);
+      const earlier = await lookup.claim();
+      const current = await lookup.holder();
+      if (current !== undefined) return current;
+      lookup.invalidate();
       const stored = earlier ?? (await this.stake(identifier, checked, claimant, context));
       if (stored === undefined) {
         if ((await this.ruleOf(identifier, context)).revision !== checked.revision) throw overtaken();
         return undefined;
       }
-      const holder =
-        (earlier && (await this.holderOf(earlier.state, context))) ??
-        (await this.complete(identifier, stored.state, context));
+      const holder = earlier
+        ? await this.complete(identifier, stored.state, context)
+        : await this.completeOwn(identifier, stored.state, context);
       if (holder !== undefined) return holder;
       await this.streams.remove(stored.hiddenId, claim, stored.revision, context);
       if (earlier === undefined) throw overtaken();
@@ -155,10 +164,6 @@ export class Claims {
     }
   }
 
-  private async first(identifier: Identifier, context: CallContext): Promise<StoredClaim | undefined> {
-    return (await this.all(identifier, context))[0];
-  }
-
   private async all(identifier: Identifier, context: CallContext): Promise<StoredClaim[]> {
     const claims: StoredClaim[] = [];
     for (const hiddenId of this.hiddenIds.of(identifier)) {
@@ -173,13 +178,8 @@ export class Claims {
     return member.identifiers.some((identifier) => identifier.claimId === claimId) ? member : undefined;
   }
 
-  /** Undefined if another caller was first, or the rule has changed. */
-  private async stake(
-    identifier: Identifier,
-    checked: CheckedRule,
-    claimant: Claimant,
-    context: CallContext,
-  ) {
+  /** Makes the first write of a claim. Returns undefined if another caller was first, or the rule has changed. */
+  async stake(identifier: Identifier, checked: CheckedRule, claimant: Claimant, context: CallContext) {
     const hiddenId = this.hiddenIds.of(identifier)[0]!;
     const state: Claim = { ...claimant, claimId: uuidText(this.random.uuid()) };
     const change = {
@@ -191,18 +191,70 @@ export class Claims {
     return revision === undefined ? undefined : { hiddenId, state, revision };
   }
 
+  /** Completes a claim whose new customer also gets its half of a link. Returns false if another caller was first. */
+  async completeLinked(
+    identifier: Identifier,
+    staked: Claim,
+    half: LinkHalf,
+    context: CallContext,
+  ): Promise<boolean> {
+    return (await this.addIdentifier(identifier, staked, [half], context)) !== undefined;
+  }
+
+  /** As `complete`, for a claim of this call. A customer that it creates needs no read. */
+  private async completeOwn(
+    identifier: Identifier,
+    staked: Claim,
+    context: CallContext,
+  ): Promise<Member | undefined> {
+    const { customerId, claimId, beginning } = staked;
+    const revision = await this.addIdentifier(identifier, staked, [], context);
+    if (beginning === undefined || revision === undefined) return await this.holderOf(staked, context);
+    return {
+      ...identity.initial,
+      ...beginning,
+      identifiers: [{ ...identifier, claimId }],
+      customerId,
+      revision,
+    };
+  }
+
   /**
    * Adds the identifier to the claim's customer. Any caller may do that, because the claim's id is the append id. For
    * the same reason it does nothing after a release or a removal, and the result is then undefined.
    */
-  private async complete({ kind, value }: Identifier, staked: Claim, context: CallContext) {
+  private async complete(identifier: Identifier, staked: Claim, context: CallContext) {
+    await this.addIdentifier(identifier, staked, [], context);
+    return await this.holderOf(staked, context);
+  }
+
+  private async addIdentifier(
+    { kind, value }: Identifier,
+    staked: Claim,
+    links: readonly LinkHalf[],
+    context: CallContext,
+  ): Promise<number | undefined> {
     const { customerId, claimId, beginning } = staked;
     const added = { type: 'identifier-added', data: { kind, value, claimId } } as const;
+    const linked = links.map((data) => ({ type: 'linked', data }) as const);
     const change = beginning
-      ? { events: [{ type: 'began', data: inStoredOrder(beginning) } as const, added], expected: ANY }
+      ? {
+          events: [{ type: 'began', data: inStoredOrder(beginning) } as const, added, ...linked],
+          expected: ANY,
+        }
       : { events: [added], expected: STREAM_EXISTS };
-    await this.streams.append(customerId, identity, { ...change, appendId: uuidBytes(claimId)! }, context);
-    return await this.holderOf(staked, context);
+    try {
+      return await this.streams.append(
+        customerId,
+        identity,
+        { ...change, appendId: uuidBytes(claimId)! },
+        context,
+      );
+    } catch (thrown) {
+      // Two callers have completed the claim, one of them with a link.
+      if (RingfoldError.from(thrown).code !== 'APPEND_ID_REUSED') throw thrown;
+      return undefined;
+    }
   }
 
   private async redactValue({ customerId, claimId }: Claim, context: CallContext): Promise<void> {

@@ -3,7 +3,7 @@ import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import type { SaleEvent } from '../../core/shop/sales/report.js';
 import type { SalesView } from '../../core/shop/sales/sales-view.js';
 import { utf8Bytes } from '../../lib/bytes.js';
-import { type CustomerRules, outlineOf, uncountedEvents } from './merge-events.js';
+import { type CustomerRules, isUnconfirmedProfile, outlineOf, uncountedEvents } from './merge-events.js';
 import type { MergedHistory } from './merged-history.js';
 import { visitSales } from './person-sales.js';
 
@@ -40,10 +40,11 @@ export class CountedHistory {
     const counted = new CountedHistory(history);
     const outlines: FoldedEvent[] = [];
     const addOutline = (event: RecordedEvent) => {
+      if (isUnconfirmedProfile(event, rules)) counted.#skipped.set(event, true);
       const outline = outlineOf(event);
       if (outline !== undefined) outlines.push(outline);
     };
-    await visitSales(history, (view) => counted.#addSale(view, aggregate), addOutline);
+    await visitSales(history, (view) => counted.#addSale(view, aggregate), addOutline, 'exceptions');
     for (const event of uncountedEvents(outlines, rules)) counted.#skipped.set(event, true);
     return counted;
   }

@@ -1,7 +1,7 @@
 import type { Submitter } from '../../api/call.js';
-import type { CustomerStore, RemoveRequest, RemoveResult } from '../../core/customer-store.js';
+import type { Consistency, CustomerStore, RemoveRequest, RemoveResult } from '../../core/customer-store.js';
 import { stateOf } from '../../core/model/stored-json.js';
-import { type IdentityState, identity } from './aggregates.js';
+import { identity } from './aggregates.js';
 import type { NodePeople } from './node-people.js';
 
 /**
@@ -18,25 +18,28 @@ export function forgettingRemoval(
       const { customerId } = request;
       if (request.aggregateType !== undefined || !people.hasLevel)
         return local.remove.submit(request, context, reply);
-      const lookUp = async (): Promise<IdentityState | undefined> => {
-        const lookup = {
-          customerId,
-          aggregateType: identity.type,
-          consistency: 'eventual',
-          sessionToken: '',
-        } as const;
-        const found = await local.get(lookup, {
-          principal: context.principal,
-          deadlineMs: context.deadlineMs,
-        });
-        return found.status === 'found' ? stateOf(identity, found) : undefined;
+      const inner = { principal: context.principal, deadlineMs: context.deadlineMs };
+      const lookUp = async (consistency: Consistency) => {
+        const lookup = { customerId, aggregateType: identity.type, consistency, sessionToken: '' };
+        const found = await local.get(lookup, inner);
+        return found.status === 'found' ? found : undefined;
       };
-      const before = lookUp().catch(() => undefined);
+      // The first may miss a write that was just acknowledged. The second may wait until after the removal.
+      const lookups = Promise.all([
+        lookUp('eventual').catch(() => undefined),
+        lookUp('linearizable').catch(() => undefined),
+      ]);
+      const forget = async () => {
+        const [early, late] = await lookups;
+        if (early !== undefined) await people.forget(customerId, stateOf(identity, early), context);
+        if (late === undefined || late.revision === early?.revision) return;
+        // If the customer has begun anew, the claims and links may be its new ones.
+        if ((await people.parts.members.read(customerId, inner)).revision === undefined)
+          await people.forget(customerId, stateOf(identity, late), context);
+      };
       const finish = async (result: RemoveResult) => {
-        const state = await before;
-        if (state === undefined) return result;
         // The removal has succeeded either way. What a failure leaves is ignored by readers, and cleared by the next claim.
-        await people.forget(customerId, state, context).catch(() => undefined);
+        await forget().catch(() => undefined);
         return result;
       };
       local.remove.submit(request, context, {

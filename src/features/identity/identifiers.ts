@@ -1,4 +1,5 @@
 /** The kinds of identifiers, their normal forms, and the values that identify nobody. */
+import { isJunkEmail } from '../../core/email-address.js';
 import { RingfoldError } from '../../core/errors.js';
 import { normalEmail, normalPhone, trimmed } from '../../core/model/normal-forms.js';
 import type { Identifier } from '../../core/people.js';
@@ -6,9 +7,13 @@ import { shorten } from '../../lib/shorten.js';
 import { similarName } from '../../lib/similar-name.js';
 import { IDENTITY_LIMITS } from './limits.js';
 
+export const EMAIL = 'email';
+export const PHONE = 'phone';
 export const ANONYMOUS = 'anonymous';
 /** Customer ids have no claims, but they can be blocked and suppressed under this kind. */
 export const CUSTOMER_ID = 'customer';
+/** Marks a customer that a vendor has asked to delete. */
+export const DELETION_REQUEST = 'deletion-request';
 
 /** Lower case only, so that `userId` or `customerID` is refused instead of becoming a kind. */
 const KIND = /^[a-z][a-z0-9_-]{0,31}$/;
@@ -35,10 +40,7 @@ const JUNK = new Set([
   ...['anonymous', 'guest', 'unknown', 'not_authenticated', '00000000-0000-0000-0000-000000000000'],
   ...['id', 'userid', 'user_id', 'anonymousid', 'anonymous_id', 'customerid', 'customer_id', 'email'],
 ]);
-/** What clerks type when a form demands an address. */
-const JUNK_EMAIL = /^(?:no-?reply|no-?e?mail|none|null|undefined|unknown)@|^test@test\./;
-const EMAIL = /^[^\s@]+@[^\s@]+$/;
-const PHONE = /^\+?(\d)(?!\1+$)\d{4,}$/;
+const PHONE_FORM = /^\+?(\d)(?!\1+$)\d{4,}$/;
 
 /** @throws INVALID_ARGUMENT for a malformed kind */
 export function normalized({ kind, value }: Identifier): Identifier {
@@ -73,14 +75,15 @@ function meantKind(kind: string): string | undefined {
 /** @param identifier in its normal form */
 export function isJunk({ kind, value }: Identifier): boolean {
   if (value.length > IDENTITY_LIMITS.identifierLengthMax) return true;
-  if (kind === 'email') return !EMAIL.test(value) || JUNK_EMAIL.test(value);
-  if (kind === 'phone') return !PHONE.test(value);
+  if (kind === 'email') return isJunkEmail(value);
+  if (kind === 'phone') return !PHONE_FORM.test(value);
   return JUNK.has(value.toLowerCase().replace(/^["'\s]+|["'\s]+$/g, ''));
 }
 
 /** A kind of the user's own names an account in another system. People share addresses, numbers and devices. */
 export function isAccountKind(kind: string): boolean {
-  return strengthOf(kind) === 0;
+  // Stripe creates a customer for each checkout unless it is given one, so one person has several.
+  return strengthOf(kind) === 0 && kind !== 'stripe' && kind !== DELETION_REQUEST;
 }
 
 /** Sorts the identifier that proves most to the front. */

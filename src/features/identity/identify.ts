@@ -9,32 +9,45 @@ import type {
   RefusalReason,
 } from '../../core/people.js';
 import { checkOrdinary } from '../../core/reserved.js';
+import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
 import { asBuffer } from '../../lib/bytes.js';
 import { shorten } from '../../lib/shorten.js';
 import { unchanged, untilDecided } from '../own-streams.js';
-import { identity } from './aggregates.js';
-import type { CheckedRule } from './claims.js';
+import { type Beginning, type Claim, identity } from './aggregates.js';
+import type { ClaimLookup } from './claim-lookup.js';
+import type { CheckedRule, Claimant } from './claims.js';
 import {
   ANONYMOUS,
   byStrength,
   CUSTOMER_ID,
+  EMAIL,
   isJunk,
   isSameIdentifier,
   nameOf,
   normalized,
 } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import { areLinked, type Member } from './members.js';
+import { areLinked, halfOf, type Member } from './members.js';
 import { redactMentions } from './mentions.js';
+import { createCustomer } from './new-customer.js';
 import type { IdentityParts } from './parts.js';
 import { isKnown } from './person-graph.js';
 import type { RemovalGuards } from './removal-guards.js';
+import {
+  BROWSER_EVIDENCE,
+  CONTEXT_EVIDENCE,
+  confirms,
+  isByBrowser,
+  isByContext,
+} from './unconfirmed-links.js';
 
 /** An identifier that no guard has refused, with its rule. */
 type Usable = Identifier & CheckedRule;
 
 /** One attempt of `identify`. Every step can be repeated, so a retry finishes what a failure has left. */
 export class Identification {
+  /** A customer of each person in which a link of this call, or of an earlier try, may have brought profiles together. */
+  readonly joinedIds = new Set<string>();
   private readonly parts: IdentityParts;
   private readonly guards: RemovalGuards;
   private readonly request: IdentifyRequest;
@@ -47,6 +60,9 @@ export class Identification {
   private refusedId: string | undefined;
   private usable: readonly Usable[] = [];
   private hasKeys = true;
+  /** By kind of identifier. */
+  private readonly lookups = new Map<string, ClaimLookup>();
+  private named: Promise<Member> | undefined;
 
   constructor(parts: IdentityParts, request: IdentifyRequest, guards: RemovalGuards, context: CallContext) {
     this.guards = guards;
@@ -103,6 +119,7 @@ export class Identification {
     const given = givenIdentifiers(request);
     if (request.isDryRun) this.hasKeys = await parts.hiddenIds.load(context);
     else await parts.hiddenIds.loadOrCreate(context);
+    this.prefetch(request.isDryRun ? given.slice(0, 1) : given);
     let usable = await this.screen(given);
     this.usable = usable;
     let found = await this.find(usable[0]!);
@@ -113,6 +130,11 @@ export class Identification {
       found = await this.find(usable[0]!);
     }
     const [naming, ...others] = usable as [Usable, ...Usable[]];
+    if (found !== undefined && this.mayBeNew(found)) {
+      const created = await this.create(found.customerId, others);
+      if (created !== undefined) return created;
+      found = await parts.members.read(found.customerId, context);
+    }
     const isNew = found === undefined || (await parts.members.presence(found, context)) !== 'found';
     // A stranger who shares a removed person's address or device is not that person. A new customer may be.
     const shared = others.filter((one) => one.kind !== ANONYMOUS && one.removedAtMs > 0);
@@ -128,7 +150,7 @@ export class Identification {
     const { subject, isCreated } = await this.establish(naming, found, removedAtMs, isNew);
     if (subject === undefined) return undefined;
     if (isKnown(subject)) {
-      for (const identifier of others) await this.attach(subject, identifier);
+      await this.attachAll(subject, others);
       if (visitor !== undefined) await this.join(subject, visitor, visitor.identifiers[0] ?? given[0]!);
     }
     if (given.length === 1 && naming.kind === CUSTOMER_ID && !request.isPassive)
@@ -137,11 +159,83 @@ export class Identification {
     return this.result(isNew && isCreated ? 'created' : 'found', subject.customerId, removedAtMs);
   }
 
+  /** These reads travel together with those of the rules. A failure counts only in a step that needs the answer. */
+  private prefetch(given: readonly Identifier[]): void {
+    for (const one of given.filter((identifier) => !isJunk(identifier)))
+      (one.kind === CUSTOMER_ID ? this.find(one) : this.lookUp(one).claim()).catch(() => undefined);
+  }
+
+  private lookUp(identifier: Identifier): ClaimLookup {
+    const lookup = this.lookups.get(identifier.kind) ?? this.parts.claims.lookUp(identifier, this.context);
+    this.lookups.set(identifier.kind, lookup);
+    return lookup;
+  }
+
+  /** Whether to try `create`. Imports often name customers that have events, and must mark their links. */
+  private mayBeNew({ customerId, revision }: Member): boolean {
+    const { isDryRun, isImported } = this.request;
+    if (revision !== undefined || isDryRun || isImported) return false;
+    return (
+      this.guards.of(customerId) === NEVER_REMOVED &&
+      this.usable[0]!.kind === CUSTOMER_ID &&
+      this.usable.every((one) => one.removedAtMs === 0)
+    );
+  }
+
+  /**
+   * Begins a customer, and links a new device with one entry for each of the two. Returns undefined if the customer is not
+   * new. The order of the writes is that of any claim and any link: docs/internals/decisions/0043-links-have-two-halves.md.
+   */
+  private async create(customerId: string, others: readonly Usable[]): Promise<IdentifyResult | undefined> {
+    const { parts, context } = this;
+    const device = others.length === 1 ? await this.stakeDevice(others[0]!) : undefined;
+    const record = parts.links.recordOf({ by: ANONYMOUS, evidence: this.markOf({ links: [] }) }, context);
+    const links = device ? [{ customerId: device.customerId, isAnonymous: true, ...record }] : [];
+    const beginning = this.beginningOf(this.request.isGuest ? 'guest' : 'account', 0);
+    let subject = await createCustomer(parts, { customerId, beginning, links }, context);
+    if (subject === undefined) {
+      // If the attempt ends early, `takeBack` finds only a finished claim.
+      if (device !== undefined) await this.holderOrNew(others[0]!);
+      return undefined;
+    }
+    this.begunIds.push(customerId);
+    const half = { customerId, isAnonymous: false, ...record };
+    if (device && (await parts.claims.completeLinked(others[0]!, device, half, context))) {
+      this.linked.push(device.customerId);
+      // The device was never without its link, so a removal that has suppressed it has suppressed the customer too.
+      this.usable = this.usable.slice(0, 1);
+    } else {
+      if (device !== undefined) await parts.links.withdraw(subject, device.customerId, context);
+      subject = { ...subject, links: [] };
+      await this.attachAll(subject, others);
+    }
+    await this.recordRefusals(subject);
+    return this.result('created', customerId, 0);
+  }
+
+  /** Returns an unfinished claim if the identifier is a device that nobody has claimed. */
+  private async stakeDevice(identifier: Usable): Promise<Claim | undefined> {
+    const lookup = this.lookUp(identifier);
+    if (identifier.kind !== ANONYMOUS || (await lookup.claim()) !== undefined) return undefined;
+    lookup.invalidate();
+    const staked = await this.parts.claims.stake(
+      identifier,
+      identifier,
+      this.newClaimant(identifier),
+      this.context,
+    );
+    if (staked !== undefined) this.begunIds.push(staked.state.customerId);
+    return staked?.state;
+  }
+
   /** Returns the identifiers that are neither junk nor blocked. @throws INVALID_ARGUMENT if there is none */
   private async screen(given: readonly Identifier[]): Promise<Usable[]> {
     const usable: Usable[] = [];
-    for (const identifier of given) {
-      const rule = isJunk(identifier) ? undefined : await this.parts.claims.ruleOf(identifier, this.context);
+    const rules = await Promise.all(
+      given.map((one) => (isJunk(one) ? undefined : this.parts.claims.ruleOf(one, this.context))),
+    );
+    for (const [at, identifier] of given.entries()) {
+      const rule = rules[at];
       if (rule === undefined || rule.isBlocked)
         this.refuse(identifier, rule === undefined ? 'junk' : 'blocked');
       else usable.push({ kind: identifier.kind, value: identifier.value, ...rule });
@@ -158,10 +252,11 @@ export class Identification {
   }
 
   private find(identifier: Identifier): Promise<Member | undefined> {
-    const { members, claims } = this.parts;
-    return identifier.kind === CUSTOMER_ID
-      ? members.read(identifier.value, this.context)
-      : claims.holder(identifier, this.context);
+    const { members, addresses } = this.parts;
+    if (identifier.kind !== CUSTOMER_ID)
+      return addresses.holder(identifier, this.context, this.lookUp(identifier));
+    this.named ??= members.read(identifier.value, this.context);
+    return this.named;
   }
 
   /** Whether the customer has nothing but its name, as after a call that failed before it could link the customer. */
@@ -181,7 +276,8 @@ export class Identification {
     if (found.isIdentified && found.removedAtMs === removedAtMs) return { subject: found, isCreated: false };
     const { isGuest, isPassive } = this.request;
     // Anybody can send a page view, so that must not turn an imported guest into an account.
-    const kind = isGuest ? 'guest' : isPassive && !isNew ? found.kind : 'account';
+    const keepsKind = naming.kind !== CUSTOMER_ID || (isPassive && !isNew);
+    const kind = isGuest ? 'guest' : keepsKind ? found.kind : 'account';
     const subject = await this.parts.members.begin(
       found,
       { kind, removedAtMs, isIdentified: true, sinceMs: isNew ? this.parts.clock.nowMs() : undefined },
@@ -193,52 +289,110 @@ export class Identification {
   }
 
   private async holderOrNew(identifier: Usable) {
-    const { kind, value, removedAtMs } = identifier;
-    const { claims, clock, random } = this.parts;
+    const holder = await this.lookUp(identifier).holder();
+    if (holder !== undefined) return { subject: holder, isCreated: false };
+    const claimant = this.newClaimant(identifier);
+    const subject = await this.take(identifier, claimant);
+    const isCreated = subject.customerId === claimant.customerId;
+    if (isCreated) this.begunIds.push(subject.customerId);
+    return { subject, isCreated };
+  }
+
+  private newClaimant({ kind, removedAtMs }: Usable): Claimant {
     const isDevice = kind === ANONYMOUS;
-    const customerId = `${isDevice ? 'anon' : 'cus'}_${asBuffer(random.uuid()).toString('hex')}`;
-    const sinceMs = Math.max(1, clock.nowMs());
-    const beginning = {
-      kind: isDevice ? 'anonymous' : 'guest',
-      sinceMs,
-      removedAtMs,
-      isIdentified: true,
-    } as const;
-    const subject = await claims.take({ kind, value }, identifier, { customerId, beginning }, this.context);
-    if (subject.customerId === customerId) this.begunIds.push(customerId);
-    return { subject, isCreated: subject.customerId === customerId };
+    const customerId = `${isDevice ? 'anon' : 'cus'}_${asBuffer(this.parts.random.uuid()).toString('hex')}`;
+    return { customerId, beginning: this.beginningOf(isDevice ? 'anonymous' : 'guest', removedAtMs) };
+  }
+
+  private beginningOf(kind: Beginning['kind'], removedAtMs: number): Beginning {
+    return { kind, sinceMs: Math.max(1, this.parts.clock.nowMs()), removedAtMs, isIdentified: true };
+  }
+
+  private take(identifier: Usable, claimant: Claimant): Promise<Member> {
+    const { kind, value } = identifier;
+    return this.parts.claims.take(
+      { kind, value },
+      identifier,
+      claimant,
+      this.context,
+      this.lookUp(identifier),
+    );
+  }
+
+  private async attachAll(subject: Member, identifiers: readonly Usable[]): Promise<void> {
+    await this.settleAddress(subject);
+    for (const identifier of identifiers) await this.attach(subject, identifier);
+  }
+
+  /** The customer whose id is the address gets it before any link, so that it keeps the address after an unlink. */
+  private async settleAddress(subject: Member): Promise<void> {
+    const { customerId } = subject;
+    const address = this.usable.find(({ kind }) => kind === EMAIL);
+    if (address === undefined || !this.isAfter(address.removedAtMs)) return;
+    const pair = await this.parts.addresses.settle(address, this.guards, this.context, this.lookUp(address));
+    if (pair.length > 0) this.joinedIds.add(pair[0]!);
+    else if (halfOf(subject, address.value) !== undefined) this.joinedIds.add(customerId);
+    if (pair.includes(customerId)) this.linked.push(...pair.filter((id) => id !== customerId));
   }
 
   /** Gives an identifier to the subject, or links the subject to the identifier's holder. */
   private async attach(subject: Member, identifier: Usable): Promise<void> {
-    const { claims } = this.parts;
-    const { kind, value, removedAtMs } = identifier;
+    const { kind, removedAtMs } = identifier;
     if (!this.isAfter(removedAtMs)) return;
     const staysFree = removedAtMs > subject.removedAtMs && this.request.isPassive;
     // A device always has a customer of its own, so that unlinking it takes its events along.
     if (kind === ANONYMOUS && !staysFree)
       return await this.join(subject, (await this.holderOrNew(identifier)).subject, identifier);
-    let holder = await claims.holder(identifier, this.context);
+    let holder = await this.lookUp(identifier).holder();
     if (holder === undefined) {
       if (staysFree) return;
       if (subject.identifiers.length >= IDENTITY_LIMITS.identifiersMax)
         return this.refuse(identifier, 'too-many-identifiers');
-      holder = await claims.take(
-        { kind, value },
-        identifier,
-        { customerId: subject.customerId },
-        this.context,
-      );
+      holder = await this.take(identifier, { customerId: subject.customerId });
     }
     if (holder.customerId !== subject.customerId) await this.join(subject, holder, identifier);
   }
 
   private async join(subject: Member, other: Member, evidence: Identifier): Promise<void> {
-    if (areLinked(subject, other)) return;
-    const grounds = { by: evidence.kind, evidence: '', isImported: this.request.isImported };
-    const outcome = await this.parts.links.join(subject.customerId, other.customerId, grounds, this.context);
+    const { isImported } = this.request;
+    const grounds = { by: evidence.kind, evidence: this.markOf(other), isImported };
+    const isSettled = areLinked(subject, other) && !confirms(grounds, halfOf(other, subject.customerId)!);
+    const outcome = isSettled
+      ? 'unchanged'
+      : await this.parts.links.join(subject.customerId, other.customerId, grounds, this.context);
+    const guest = outcome === 'shared-device' ? await this.guestBehind(other, subject) : undefined;
+    if (guest !== undefined) return await this.join(subject, guest, evidence);
     if (outcome === 'linked') this.linked.push(other.customerId);
-    else if (outcome !== 'unchanged') this.refuse(evidence, outcome);
+    // An earlier try may have failed after the link. Devices are named too often to check for that.
+    const mayBeRetry = outcome === 'unchanged' && isKnown(other);
+    if (outcome === 'linked' || outcome === 'confirmed' || mayBeRetry) {
+      if (await this.mayHaveProfile(other)) this.joinedIds.add(subject.customerId);
+    } else if (outcome !== 'unchanged') this.refuse(evidence, outcome);
+  }
+
+  private markOf(other: Pick<Member, 'links'>): string {
+    if (this.request.isFromBrowser) return BROWSER_EVIDENCE;
+    // Whoever was logged in on the device before the guest came is somebody else.
+    return this.request.isFromContext && !other.links.some(isByBrowser) ? CONTEXT_EVIDENCE : '';
+  }
+
+  /** Returns the guest who was the first to use the device, if nothing says that the account is somebody else. */
+  private async guestBehind(device: Member, account: Member): Promise<Member | undefined> {
+    const { members, addresses } = this.parts;
+    if (account.kind !== 'account' || this.request.isFromBrowser || !device.links.some(isByContext))
+      return undefined;
+    if (this.usable.some(({ kind }) => kind === EMAIL)) return undefined;
+    const [, ...owners] = await members.walkKnown(device, this.context);
+    if (owners.some(({ kind }) => kind === 'account')) return undefined;
+    const person = await members.walkKnown(account, this.context);
+    return (await addresses.isAnyKnown(person, this.context)) ? undefined : owners[0];
+  }
+
+  /** Few devices have a profile, and restating a person's reads all of its devices. */
+  private async mayHaveProfile(member: Member): Promise<boolean> {
+    if (isKnown(member)) return true;
+    if (this.request.isFromBrowser) return false;
+    return (await this.parts.members.statusOf(member.customerId, 'customer', this.context)) === 'found';
   }
 
   private isAfter(removedAtMs: number): boolean {

@@ -1,18 +1,19 @@
 import { isActor } from '../../core/access/actor.js';
 import type { CallContext, ExpectedRevision } from '../../core/customer-store.js';
-import { RingfoldError } from '../../core/errors.js';
 import type { EventOf } from '../../core/model/definition.js';
 import type { RefusalReason } from '../../core/people.js';
 import { type Clock, sleep } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
 import { type OwnStreams, STREAM_EXISTS, unchanged, untilDecided } from '../own-streams.js';
 import { identity, type LinkHalf } from './aggregates.js';
-import { areLinked, halfOf, type Member, type Members } from './members.js';
-import { areKeptApart, haveRivalAccounts, isKnown, passedLimit } from './person-graph.js';
+import { PHONE } from './identifiers.js';
+import { areLinked, halfOf, type Member, type Members, wasRemoved } from './members.js';
+import { areKeptApart, haveRivalAccounts, isKnown, mayJoinByPhone, passedLimit } from './person-graph.js';
+import { confirms, isByBrowser } from './unconfirmed-links.js';
 
 const BACKOFF_MS_MAX = 128;
 
-export type JoinOutcome = 'linked' | 'unchanged' | RefusalReason;
+export type JoinOutcome = 'linked' | 'confirmed' | 'unchanged' | RefusalReason;
 
 /** Why a link is made: by a kind of identifier, or with an empty `by` on a caller's word. */
 interface Grounds extends Pick<LinkHalf, 'by' | 'evidence'> {
@@ -77,7 +78,7 @@ export class Links {
     return areLinked(one, other);
   }
 
-  /** Drops the halves that lead to a removed customer, so that they no longer count against a limit. */
+  /** Drops the halves that lead to a removed customer or a lost device, so that they no longer count against a limit. */
   async dropHalves(
     { customerId, links }: Pick<Member, 'customerId' | 'links'>,
     context: CallContext,
@@ -89,6 +90,16 @@ export class Links {
         await this.drop(other, customerId, unchanged(other), context);
     };
     await Promise.all(links.map(drop));
+  }
+
+  /** Returns what both halves of a new link have in common. */
+  recordOf({ by, evidence }: Grounds, context: CallContext) {
+    return { by, evidence, atMs: this.clock.nowMs(), actor: actorOf(context) };
+  }
+
+  /** Drops a half that was never completed. A concurrent link writes that half again first, and so keeps it. */
+  async withdraw(member: Member, otherId: string, context: CallContext): Promise<void> {
+    await this.drop(member, otherId, unchanged(member), context);
   }
 
   private joinNow(
@@ -103,28 +114,32 @@ export class Links {
         this.existing(firstId, context),
         this.existing(secondId, context),
       ]);
-      if (areLinked(first, second)) return 'unchanged';
+      if (areLinked(first, second)) return await this.confirm(first, second, grounds, context);
       const sides = await Promise.all([
         this.members.walkKnown(first, context),
         this.members.walkKnown(second, context),
       ]);
-      const verdict = verdictOf(withoutHalf(sides[0], secondId), sides[1], grounds);
+      const owner = isKnown(second) ? undefined : sides[1][1];
+      if (owner !== undefined && sides[1].some(({ customerId }) => customerId === firstId))
+        return await this.confirm(owner, second, grounds, context);
+      const ownerYields =
+        owner !== undefined && isByBrowser(halfOf(second, owner.customerId)!) && !isByBrowser(grounds);
+      const verdict = verdictOf(withoutHalf(sides[0], secondId), ownerYields ? [second] : sides[1], grounds);
       if (verdict !== undefined) {
         if (offeredAt !== undefined)
-          await this.drop(first, secondId, unchanged({ revision: offeredAt }), context);
+          await this.withdraw({ ...first, revision: offeredAt }, secondId, context);
         return verdict;
+      }
+      if (ownerYields) {
+        if ((await this.drop(second, owner.customerId, unchanged(second), context)) !== undefined)
+          await this.dropHalves(second, context);
+        return undefined;
       }
       if (!isKnown(second) && halfOf(second, firstId) !== undefined) {
         await this.dropStaleHalf(second, firstId, context);
         return undefined;
       }
-      const record = {
-        isImported: grounds.isImported,
-        by: grounds.by,
-        evidence: grounds.evidence,
-        atMs: this.clock.nowMs(),
-        actor: isActor(context.principal) ? context.principal : '',
-      };
+      const record = { isImported: grounds.isImported, ...this.recordOf(grounds, context) };
       offeredAt = await this.addHalf(first, second, record, context);
       if (offeredAt === undefined || (await this.addHalf(second, first, record, context)) === undefined)
         return undefined;
@@ -132,6 +147,23 @@ export class Links {
         ? 'linked'
         : undefined;
     });
+  }
+
+  /** Gives an unconfirmed link its better grounds. Returns undefined if a customer has changed meanwhile. */
+  private async confirm(first: Member, second: Member, grounds: Grounds, context: CallContext) {
+    let outcome: JoinOutcome = 'unchanged';
+    for (const [member, other] of [
+      [first, second],
+      [second, first],
+    ] as const) {
+      const half = halfOf(member, other.customerId)!;
+      if (!confirms(grounds, half)) continue;
+      const { evidence, isImported } = grounds;
+      const record = { by: half.by, atMs: half.atMs, actor: actorOf(context), evidence, isImported };
+      if ((await this.addHalf(member, other, record, context)) === undefined) return undefined;
+      outcome = 'confirmed';
+    }
+    return outcome;
   }
 
   /**
@@ -200,11 +232,8 @@ export class Links {
   }
 }
 
-export function wasRemoved(customerId: string): RingfoldError {
-  return new RingfoldError(
-    'CUSTOMER_REMOVED',
-    `customer ${JSON.stringify(customerId)} was removed, so it cannot be linked`,
-  );
+function actorOf({ principal }: CallContext): string {
+  return isActor(principal) ? principal : '';
 }
 
 /** The half of an earlier attempt must not count against a limit. */
@@ -213,7 +242,7 @@ function withoutHalf([first, ...others]: readonly Member[], otherId: string): Me
 }
 
 /** Undefined if the link may be made. Each side begins with the customer to link. */
-function verdictOf(
+export function verdictOf(
   one: readonly Member[],
   other: readonly Member[],
   { by, yieldsToUnlink }: Grounds,
@@ -226,5 +255,6 @@ function verdictOf(
   if (isDevice && other.length > 1) return 'shared-device';
   if (meetsUnlink) return 'unlinked';
   if (by !== '' && haveRivalAccounts(one, other)) return 'shared-identifier';
+  if (by === PHONE && !mayJoinByPhone(one, other)) return 'shared-identifier';
   return passedLimit(one, other);
 }

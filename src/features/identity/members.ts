@@ -4,7 +4,7 @@ import type { Model } from '../../core/model/model.js';
 import type { CustomerKind } from '../../core/people.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import type { Clock } from '../../ports/clock.js';
-import { ANY, type OwnStreams } from '../own-streams.js';
+import { ANY, type OwnStreams, untilDecided } from '../own-streams.js';
 import { type Beginning, type IdentityState, identity, type LinkHalf } from './aggregates.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import type { RemovalGuards } from './removal-guards.js';
@@ -14,6 +14,8 @@ export interface Member extends IdentityState {
   readonly customerId: string;
   /** Undefined if the customer has no such stream. */
   readonly revision: number | undefined;
+  /** The state as it was looked up, if it was. */
+  readonly json?: Uint8Array | undefined;
 }
 
 /** Reads customers' identities, and follows their links. */
@@ -35,6 +37,7 @@ export class Members {
     return {
       customerId,
       revision: found?.revision,
+      json: found?.json,
       kind: found === undefined ? presumedKind(customerId) : kind,
       sinceMs,
       removedAtMs,
@@ -92,6 +95,26 @@ export class Members {
     return await this.read(customerId, context);
   }
 
+  /**
+   * Gives a customer with events an identity, whose revision then protects a link or a claim against a removal. A removal
+   * that came just before must not be undone by the new stream. A cluster without guards relies on the check afterwards.
+   * @throws CUSTOMER_REMOVED
+   */
+  async adopt(member: Member, guards: RemovalGuards, context: CallContext): Promise<Member> {
+    if (member.revision !== undefined) return member;
+    const beginning = { kind: member.kind, removedAtMs: 0, isIdentified: false };
+    const adopted = await untilDecided('the customer', async () => {
+      const begun = await this.begin(member, beginning, guards, context);
+      if (begun === undefined && (await this.presence(member, context)) !== 'found')
+        throw wasRemoved(member.customerId);
+      return begun;
+    });
+    if ((await this.presence(adopted, context)) === 'found') return adopted;
+    if (adopted.revision !== undefined)
+      await this.streams.remove(member.customerId, identity, adopted.revision, context);
+    throw wasRemoved(member.customerId);
+  }
+
   private async follow(
     start: Member,
     isWanted: (half: LinkHalf) => boolean,
@@ -112,7 +135,7 @@ export class Members {
   }
 
   /** A customer whose fold fails still exists, and must stay removable. */
-  private async statusOf(customerId: string, aggregateType: string, context: CallContext): Promise<string> {
+  async statusOf(customerId: string, aggregateType: string, context: CallContext): Promise<string> {
     try {
       return (await this.streams.lookUp(customerId, aggregateType, context)).status;
     } catch (thrown) {
@@ -121,7 +144,7 @@ export class Members {
     }
   }
 
-  private async firstSeenMs(customerId: string, context: CallContext): Promise<number> {
+  async firstSeenMs(customerId: string, context: CallContext): Promise<number> {
     const first = { customerId, aggregateType: 'customer', direction: 'forwards', limit: 1 } as const;
     const nowMs = this.clock.nowMs();
     const batches = this.streams.calls.read(
@@ -141,6 +164,13 @@ export class Members {
 /** Imports without `--identify` name guests by their email addresses. */
 export function presumedKind(customerId: string): CustomerKind {
   return customerId.includes('@') ? 'guest' : 'account';
+}
+
+export function wasRemoved(customerId: string): RingfoldError {
+  return new RingfoldError(
+    'CUSTOMER_REMOVED',
+    `customer ${JSON.stringify(customerId)} was removed, so it cannot be linked`,
+  );
 }
 
 function tooLarge({ customerId }: Member): RingfoldError {

@@ -2,6 +2,7 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
+import { factOf } from '../../core/shop/sales/report.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 
 /** Raise it when the same events give a person another state or other orders. Segments are then built again. */
@@ -40,30 +41,62 @@ interface MergedEvent extends FoldedEvent {
 /**
  * A fold takes an event without a given time for the newest fact. That holds within its stream only: behind a later event
  * of another customer, its time must count. The returned function takes the events of one history in order.
+ * @param earlier each customer's latest event, if a fold continues
  */
-export function comparableTimes(): (event: FoldedEvent) => FoldedEvent {
-  let latest: FoldedEvent | undefined;
+export function comparableTimes(earlier: readonly Occurrence[] = []): (event: FoldedEvent) => FoldedEvent {
+  let latest: Occurrence | undefined;
   let latestOfOthersMs = Number.NEGATIVE_INFINITY;
-  return (event) => {
+  const isBehindOthers = (event: Occurrence) => {
     const { customerId, occurredAtMs } = event;
     const isSameCustomer = latest === undefined || latest.customerId === customerId;
     const othersMs = isSameCustomer ? latestOfOthersMs : latest!.occurredAtMs;
     if (!isSameCustomer) latestOfOthersMs = Math.max(latestOfOthersMs, Math.min(occurredAtMs, othersMs));
     if (latest === undefined || occurredAtMs > latest.occurredAtMs) latest = event;
-    return occurredAtMs < othersMs && !event.isTimeGiven ? { ...event, isTimeGiven: true } : event;
+    return occurredAtMs < othersMs;
   };
+  for (const event of earlier) isBehindOthers(event);
+  return (event) => (isBehindOthers(event) && !event.isTimeGiven ? { ...event, isTimeGiven: true } : event);
+}
+
+type Occurrence = Pick<FoldedEvent, 'customerId' | 'occurredAtMs'>;
+
+/** Events of one topic decide together which of them count. If only one customer has any, they all count. */
+export type SharedTopic = 'sales' | 'consents';
+
+const CONSENT_EVENTS = ['consent-given', 'consent-withdrawn'];
+
+export function sharedTopicOf({ aggregateType, type }: RecordedEvent): SharedTopic | undefined {
+  if (aggregateType !== 'customer') return undefined;
+  if (factOf(type) !== undefined) return 'sales';
+  return CONSENT_EVENTS.includes(type) ? 'consents' : undefined;
 }
 
 export interface CustomerRules {
   readonly customerIds: ReadonlySet<string>;
   /** All known customers are closed. */
   readonly isClosed: boolean;
+  /** The devices that only a browser has linked. */
+  readonly unconfirmedIds: ReadonlySet<string>;
+}
+
+const PROFILE_EVENTS = [
+  'registered',
+  'name-changed',
+  'email-changed',
+  'phone-changed',
+  'address-changed',
+  'traits-changed',
+];
+
+/** Whether the event is a change of a profile that may be a stranger's. */
+export function isUnconfirmedProfile({ customerId, type }: RecordedEvent, rules: CustomerRules): boolean {
+  return rules.unconfirmedIds.has(customerId) && PROFILE_EVENTS.includes(type);
 }
 
 /** Returns what `uncountedEvents` needs of an event, or undefined for a type that always counts and affects no other. */
 export function outlineOf(recorded: RecordedEvent): MergedEvent | undefined {
   const { type, isImported } = recorded;
-  if (!['closed', 'merged-into', 'consent-given', 'consent-withdrawn'].includes(type)) return undefined;
+  if (!['closed', 'merged-into', ...CONSENT_EVENTS].includes(type)) return undefined;
   const event = foldedEvent(recorded);
   const { purpose, customerId } = Object(event.data);
   const metadata = event.metadata.list === undefined ? {} : { list: true };

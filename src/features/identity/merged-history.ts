@@ -1,5 +1,6 @@
 import type { CallContext, ReadRequest, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { newestShape } from '../../core/model/newest-shape.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { IDENTITY_LIMITS } from './limits.js';
@@ -17,14 +18,18 @@ const STREAMS_AT_ONCE_MAX = 16;
 const EVENT_BYTES = 100;
 
 export interface HistoryRequest {
-  readonly customers: readonly { readonly customerId: string; readonly toRevision?: number }[];
+  readonly customers: readonly StreamRange[];
   readonly aggregateType: string;
   readonly asStored?: boolean;
 }
 
-interface Stream {
+interface StreamRange {
   readonly customerId: string;
+  readonly fromRevision?: number;
   readonly toRevision?: number;
+}
+
+interface Stream extends StreamRange {
   firstRevision: number;
   eventCount: number;
   /** All its events, if the whole history fits one page. */
@@ -52,7 +57,13 @@ export class MergedHistory {
     this.#context = context;
     this.slices = new TimeSlice(parts.clock, context);
     this.streams = request.customers
-      .map(({ customerId, toRevision }) => ({ customerId, toRevision, firstRevision: 0, eventCount: 0 }))
+      .map(({ customerId, fromRevision, toRevision }) => ({
+        customerId,
+        fromRevision,
+        toRevision,
+        firstRevision: 0,
+        eventCount: 0,
+      }))
       .sort((one, other) => (one.customerId < other.customerId ? -1 : 1));
   }
 
@@ -110,7 +121,7 @@ export class MergedHistory {
     const sizes = this.streams.map((): number[] => []);
     await this.#forEachStream(async (stream, at) => {
       if (!fits()) return;
-      for await (const { events } of this.#read(stream, undefined, stream.toRevision)) {
+      for await (const { events } of this.#read(stream, stream.fromRevision, stream.toRevision)) {
         for (const event of events) {
           if (stream.eventCount++ === 0) stream.firstRevision = event.revision;
           stream.kept?.push(event);
@@ -147,13 +158,15 @@ export class MergedHistory {
     throw new RingfoldError('CUSTOMER_REMOVED', `${name} was removed while it was being read`);
   }
 
-  #read({ customerId }: Stream, fromRevision: number | undefined, toRevision: number | undefined) {
+  /** This node upcasts the events, because the owner's newest shape may be one that its model cannot fold. */
+  async *#read({ customerId }: Stream, fromRevision: number | undefined, toRevision: number | undefined) {
     const { aggregateType, asStored } = this.#request;
-    return this.#parts.streams.calls.read(
+    const newest = newestShape(this.#parts.model);
+    const batches = this.#parts.streams.calls.read(
       {
         customerId,
         aggregateType,
-        asStored,
+        asStored: true,
         fromRevision,
         toRevision,
         limit: Number.POSITIVE_INFINITY,
@@ -163,6 +176,7 @@ export class MergedHistory {
       },
       this.#context,
     );
+    for await (const { events } of batches) yield { events: asStored ? events : events.map(newest) };
   }
 
   #forEachStream<Result>(read: (stream: Stream, at: number) => Promise<Result>): Promise<Result[]> {

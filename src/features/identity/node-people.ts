@@ -7,6 +7,7 @@ import type {
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import type { Aggregate } from '../../core/model/aggregate.js';
 import { checkCustomerId } from '../../core/names.js';
 import type {
   Identifier,
@@ -27,20 +28,29 @@ import { checkOrdinary } from '../../core/reserved.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
 import { InnerContext, untilDecided } from '../own-streams.js';
-import { type IdentityState, identity } from './aggregates.js';
+import { ProfileWriter } from '../profiles/profile-writer.js';
+import type { IdentityState } from './aggregates.js';
+import { CachedWalks, type Walk } from './cached-walks.js';
 import { CUSTOMER_ID, nameOf, normalized } from './identifiers.js';
 import { Identification } from './identify.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import { type JoinOutcome, wasRemoved } from './links.js';
-import type { Member } from './members.js';
+import type { JoinOutcome } from './links.js';
+import { type Member, wasRemoved } from './members.js';
 import { findMentions, redactMentions } from './mentions.js';
 import { type IdentityEnvironment, type IdentityParts, identityParts } from './parts.js';
-import { conflictsOf, inOrder, isKnown, linksOf, pathBetween } from './person-graph.js';
-import { PersonHistories } from './person-histories.js';
+import { inOrder, isKnown, linksOf, outlineOf, type PersonOutline, pathBetween } from './person-graph.js';
+import { PersonHistories, type PersonState } from './person-histories.js';
+import {
+  presumedPerson,
+  storePresumedLinkOf,
+  storePresumedLinks,
+  withPresumedLinks,
+} from './presumed-links.js';
 import { RemovalGuards } from './removal-guards.js';
 import { unfinishedRemovalOf } from './removal-record.js';
 import { removePerson } from './remove-person.js';
 import { listRefusals } from './review.js';
+import { unconfirmedDeviceIds } from './unconfirmed-links.js';
 
 /** About the size of a message. */
 const BATCH_BYTES_MAX = 256 * 1024;
@@ -50,20 +60,38 @@ const EVENT_BYTES = 400;
 export class NodePeople implements People {
   readonly parts: IdentityParts;
   readonly histories: PersonHistories;
+  readonly profiles: ProfileWriter;
   private readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
+  readonly #walks: CachedWalks;
 
   constructor(environment: IdentityEnvironment, catalog: NodePeople['catalog']) {
     this.parts = identityParts(environment);
     this.catalog = catalog;
+    this.#walks = new CachedWalks(this.parts.streams);
     this.histories = new PersonHistories(this.parts);
+    const customerIdsOf = async (id: string, context: CallContext) => {
+      const person = await this.membersOf(id, context);
+      const unconfirmedIds = new Set(unconfirmedDeviceIds(person));
+      return person.map(({ customerId }) => customerId).filter((one) => !unconfirmedIds.has(one));
+    };
+    const settleLinks = async (id: string, context: CallContext) => {
+      const person = await presumedPerson(this.parts, (await this.find(id, context))!, context);
+      await storePresumedLinks(this.parts, person, this.newGuards(), context).catch((thrown) => {
+        if (RingfoldError.from(thrown).code !== 'CUSTOMER_REMOVED') throw thrown;
+      });
+    };
+    this.profiles = new ProfileWriter({ ...environment, catalog, customerIdsOf, settleLinks });
   }
 
   async identify(request: IdentifyRequest, caller: CallContext): Promise<IdentifyResult> {
     const context = await this.writing(caller);
     const guards = this.newGuards();
-    return await untilDecided('the customer', () =>
-      new Identification(this.parts, request, guards, context).run(),
-    );
+    return await untilDecided('the customer', async () => {
+      const identification = new Identification(this.parts, request, guards, context);
+      const result = await identification.run();
+      for (const id of identification.joinedIds) await this.profiles.restate(id, context, request.isImported);
+      return result;
+    });
   }
 
   async link(request: LinkRequest, caller: CallContext): Promise<LinkResult> {
@@ -73,7 +101,8 @@ export class NodePeople implements People {
     if (!pair.some(isKnown))
       throw invalid('both customers are anonymous: link each of them to a known customer');
     for (const member of pair) await this.checkPresent(member, context);
-    const [one, other] = [await this.adopt(pair[0], context), await this.adopt(pair[1], context)];
+    const one = await members.adopt(pair[0], this.newGuards(), context);
+    const other = await members.adopt(pair[1], this.newGuards(), context);
     const [ofOne, ofOther] = await Promise.all([
       members.walkKnown(one, context),
       members.walkKnown(other, context),
@@ -90,13 +119,16 @@ export class NodePeople implements People {
       { by: '', evidence: request.evidence, yieldsToUnlink: request.yieldsToUnlink },
       context,
     );
-    if (outcome !== 'linked' && outcome !== 'unchanged') throw refusedLink(outcome, second);
+    if (!['linked', 'confirmed', 'unchanged'].includes(outcome)) throw refusedLink(outcome, second);
+    await this.profiles.restate(first.customerId, context);
     const { personId } = await this.around(request, context);
     return { isChanged: outcome === 'linked', personId, sharedOrders, remainingPath: [] };
   }
 
   async unlink(request: LinkRequest, caller: CallContext): Promise<LinkResult> {
     const context = await this.writing(caller);
+    // Only a stored link can be cut.
+    await storePresumedLinkOf(this.parts, await this.pairOf(request, context), this.newGuards(), context);
     const pair = await this.pairOf(request, context);
     const isChanged = await this.parts.links.cut(...pair, request.evidence, context);
     // A misspelt id must not look like two customers that are apart.
@@ -122,23 +154,39 @@ export class NodePeople implements People {
   private async lookUp({ who, aggregateType }: PersonRequest, caller: CallContext): Promise<Person> {
     const context = new InnerContext(caller);
     const aggregate = this.parts.model.aggregate(aggregateType);
+    const walk = typeof who === 'string' ? this.#walks.get(who) : undefined;
+    const person =
+      (walk && (await this.#fromCachedWalk(walk, aggregate, context))) ??
+      (await this.#fromNewWalk(who, aggregate, context));
+    caller.room?.claim(person.customers.reduce((sum, { state }) => sum + state.length, person.state.length));
+    return person;
+  }
+
+  /** Undefined if the walk no longer gives the person. */
+  async #fromCachedWalk(walk: Walk, aggregate: Aggregate, context: CallContext): Promise<Person | undefined> {
+    const readState = () => this.histories.state(walk.ordered, aggregate, context);
+    // Identities that prove unchanged were so when this call began. So the state need not wait for the proof.
+    const early = this.histories.isCached(walk.ordered, aggregate) ? readState() : undefined;
+    early?.catch(() => undefined);
+    const isWhole =
+      (await this.#walks.isCurrent(walk, context)) &&
+      (await withPresumedLinks(this.parts, walk.members, context)).addresses.length === 0;
+    if (isWhole) return withState(walk.outline, await (early ?? readState()));
+    this.#walks.drop(walk);
+    return undefined;
+  }
+
+  async #fromNewWalk(who: PersonRequest['who'], aggregate: Aggregate, context: CallContext): Promise<Person> {
     const start = await this.find(who, context);
     if (start === undefined) return NOBODY;
-    const members =
-      start.links.length === 0 ? [start] : inOrder(await this.parts.members.walk(start, context));
-    const { state, stateVersion, ownStates } = await this.histories.state(members, aggregate, context);
-    const isEmpty = members.length === 1 && state.length === 0;
+    const { members, addresses } = await presumedPerson(this.parts, start, context);
+    const ordered = inOrder(members);
+    const outline = outlineOf(ordered);
+    if (typeof who === 'string' && addresses.length === 0) this.#walks.keep({ members, ordered, outline });
+    const found = await this.histories.state(ordered, aggregate, context);
+    const isEmpty = members.length === 1 && found.state.length === 0;
     if (isEmpty && (await this.parts.members.presence(start, context)) !== 'found') return NOBODY;
-    const customers = members.map(({ customerId, kind, identifiers }) => ({
-      customerId,
-      kind,
-      identifiers: identifiers.map(({ kind, value }) => ({ kind, value })),
-      state: ownStates?.get(customerId) ?? NO_BYTES,
-    }));
-    caller.room?.claim(customers.reduce((sum, customer) => sum + customer.state.length, state.length));
-    const links = members.length === 1 ? [] : linksOf(members);
-    const conflicts = members.length === 1 ? [] : conflictsOf(members, links);
-    return { personId: members[0]!.customerId, customers, links, conflicts, state, stateVersion };
+    return withState(outline, found);
   }
 
   async *readPerson(request: ReadRequest, caller: CallContext): AsyncIterable<ReadBatch> {
@@ -173,7 +221,7 @@ export class NodePeople implements People {
     { action, identifier: given }: IdentifierChange,
     caller: CallContext,
   ): Promise<IdentifierChangeResult> {
-    const { hiddenIds, claims } = this.parts;
+    const { hiddenIds, claims, addresses } = this.parts;
     const identifier = normalized(given);
     if (identifier.value === '') throw invalid(`the ${identifier.kind} identifier is empty`);
     const context = await this.writing(caller);
@@ -184,7 +232,9 @@ export class NodePeople implements People {
       for (const customerId of await findMentions(this.parts, [identifier], context))
         await redactMentions(this.parts, customerId, new Set([nameOf(identifier)]), context);
     return {
-      releasedFrom: (action === 'unblock' ? undefined : await claims.release(identifier, context)) ?? '',
+      releasedFrom:
+        (action === 'unblock' ? undefined : await addresses.release(identifier, this.newGuards(), context)) ??
+        '',
     };
   }
 
@@ -195,7 +245,7 @@ export class NodePeople implements People {
   async removePerson(request: RemovePersonRequest, caller: CallContext): Promise<RemovePersonResult> {
     checkOrdinary(request.customerId);
     const isRecorded = this.catalog.featureLevel >= FEATURE_LEVELS.removalRecords;
-    return await removePerson(this.parts, request, isRecorded, await this.writing(caller));
+    return await removePerson(this.parts, request, isRecorded, this.newGuards(), await this.writing(caller));
   }
 
   /** Returns the ids of a person's customers, the person's own id first. It is empty if there is nobody. */
@@ -203,9 +253,16 @@ export class NodePeople implements People {
     const { members } = this.parts;
     const start = await this.find(who, context);
     if (start === undefined) return [];
-    const person = inOrder(await members.walk(start, context));
+    const person = await this.personOf(start, context);
     if (person.length === 1 && (await members.presence(start, context)) !== 'found') return [];
     return person.map(({ customerId }) => customerId);
+  }
+
+  /** Returns the id of the one customer that has this id or identifier, whatever it is linked to. */
+  async holderOf(who: PersonRequest['who'], context: CallContext): Promise<string | undefined> {
+    const holder = await this.find(who, context);
+    const exists = holder !== undefined && (await this.customersOf(holder.customerId, context)).length > 0;
+    return exists ? holder.customerId : undefined;
   }
 
   /** Returns the guards for the writes of one call. */
@@ -246,17 +303,22 @@ export class NodePeople implements People {
   }
 
   private async find(who: PersonRequest['who'], context: CallContext): Promise<Member | undefined> {
-    const { members, hiddenIds, claims } = this.parts;
+    const { members, hiddenIds, addresses } = this.parts;
     if (!this.hasLevel) await this.writing(context);
     if (typeof who === 'string') return await members.read(who, context);
     const identifier = normalized(who);
     if (identifier.kind === CUSTOMER_ID)
       throw invalid("a customer's id is given by itself, not as an identifier");
-    return (await hiddenIds.load(context)) ? await claims.holder(identifier, context) : undefined;
+    await hiddenIds.load(context);
+    return await addresses.holder(identifier, context);
   }
 
   private async membersOf(customerId: string, context: CallContext): Promise<Member[]> {
-    return inOrder(await this.parts.members.walk((await this.find(customerId, context))!, context));
+    return await this.personOf((await this.find(customerId, context))!, context);
+  }
+
+  private async personOf(start: Member, context: CallContext): Promise<Member[]> {
+    return inOrder((await presumedPerson(this.parts, start, context)).members);
   }
 
   private pairOf(
@@ -282,26 +344,6 @@ export class NodePeople implements People {
     if (presence !== 'found') throw presence === 'removed' ? wasRemoved(member.customerId) : nobody(member);
   }
 
-  /**
-   * Gives a customer an identity, whose revision then protects a link against a removal. A removal that came just before
-   * must not be undone by the new stream. A cluster without guards relies on the check afterwards.
-   */
-  private async adopt(member: Member, context: CallContext): Promise<Member> {
-    if (member.revision !== undefined) return member;
-    const { members, streams } = this.parts;
-    const guards = this.newGuards();
-    const beginning = { kind: member.kind, removedAtMs: 0, isIdentified: false };
-    const adopted = await untilDecided('the customer', async () => {
-      const begun = await members.begin(member, beginning, guards, context);
-      if (begun === undefined) await this.checkPresent(member, context);
-      return begun;
-    });
-    if ((await members.presence(adopted, context)) === 'found') return adopted;
-    if (adopted.revision !== undefined)
-      await streams.remove(member.customerId, identity, adopted.revision, context);
-    throw wasRemoved(member.customerId);
-  }
-
   private async around({ customerId, otherId }: LinkRequest, context: CallContext) {
     const members = await this.membersOf(customerId, context);
     return {
@@ -319,6 +361,14 @@ const NOBODY: Person = {
   state: NO_BYTES,
   stateVersion: 0,
 };
+
+function withState(outline: PersonOutline, { state, stateVersion, ownStates }: PersonState): Person {
+  const { personId, links, conflicts } = outline;
+  const customers = ownStates
+    ? outline.customers.map((one) => ({ ...one, state: ownStates.get(one.customerId) ?? NO_BYTES }))
+    : outline.customers;
+  return { personId, customers, links, conflicts, state, stateVersion };
+}
 
 async function* nothing(): AsyncIterable<never> {}
 

@@ -2,6 +2,7 @@ import type { Model } from '../../core/model/model.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
 import { type FeatureCalls, OwnStreams, type ReadCopies } from '../own-streams.js';
+import { Addresses } from './addresses.js';
 import { Claims } from './claims.js';
 import { HiddenIds } from './hidden-ids.js';
 import { Links } from './links.js';
@@ -24,6 +25,7 @@ export function identityParts({ calls, readCopies, model, clock, random }: Ident
   const hiddenIds = new HiddenIds(streams, clock, random, readCopies);
   const members = new Members(streams, model, clock);
   const claims = new Claims(streams, hiddenIds, members, random);
+  const links = new Links(streams, members, clock, random);
   return {
     model,
     clock,
@@ -32,6 +34,7 @@ export function identityParts({ calls, readCopies, model, clock, random }: Ident
     hiddenIds,
     members,
     claims,
-    links: new Links(streams, members, clock, random),
+    links,
+    addresses: new Addresses({ calls, model, streams, members, claims, links }),
   };
 }

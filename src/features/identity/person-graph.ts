@@ -1,6 +1,7 @@
 /** What follows from a person's customers and their links. */
-import type { Link, RefusalReason } from '../../core/people.js';
-import { CUSTOMER_ID, isAccountKind } from './identifiers.js';
+import type { Link, Person, RefusalReason } from '../../core/people.js';
+import { NO_BYTES } from '../../lib/bytes.js';
+import { CUSTOMER_ID, EMAIL, isAccountKind, PHONE } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { halfOf, type Member } from './members.js';
 
@@ -16,6 +17,22 @@ export function inOrder(members: readonly Member[]): Member[] {
       one.sinceMs - other.sinceMs ||
       (one.customerId < other.customerId ? -1 : 1),
   );
+}
+
+/** A person without any state. */
+export type PersonOutline = Omit<Person, 'state' | 'stateVersion'>;
+
+/** @param members as `inOrder` sorts them */
+export function outlineOf(members: readonly Member[]): PersonOutline {
+  const customers = members.map(({ customerId, kind, identifiers }) => ({
+    customerId,
+    kind,
+    identifiers: identifiers.map(({ kind, value }) => ({ kind, value })),
+    state: NO_BYTES,
+  }));
+  const links = members.length === 1 ? [] : linksOf(members);
+  const conflicts = members.length === 1 ? [] : conflictsOf(members, links);
+  return { personId: members[0]!.customerId, customers, links, conflicts };
 }
 
 /** Each link once, as the earlier of its two customers has it. */
@@ -68,6 +85,24 @@ function accountKindsOf({ kind, identifiers }: Member): string[] {
   return kind === 'account' ? [CUSTOMER_ID, ...kinds] : kinds;
 }
 
+/**
+ * A family shares its phone number. So a number joins a person with an email address only to a guest who has nothing else,
+ * and not to an account, whose own address may arrive later.
+ */
+export function mayJoinByPhone(one: readonly Member[], other: readonly Member[]): boolean {
+  return ![...one, ...other].some(hasAddress) || one.every(isOnlyPhone) || other.every(isOnlyPhone);
+}
+
+export function hasAddress({ customerId, identifiers }: Member): boolean {
+  return customerId.includes('@') || identifiers.some(({ kind }) => kind === EMAIL);
+}
+
+function isOnlyPhone(member: Member): boolean {
+  return (
+    member.kind !== 'account' && !hasAddress(member) && member.identifiers.every(({ kind }) => kind === PHONE)
+  );
+}
+
 /** Whether somebody has unlinked a customer of one person from a customer of the other. */
 export function areKeptApart(one: readonly Member[], other: readonly Member[]): boolean {
   const isApart = (from: readonly Member[], to: readonly Member[]) => {
@@ -105,7 +140,7 @@ export function conflictsOf(members: readonly Member[], links: readonly Link[]):
 }
 
 /** Returns a function that gives all customers that the links connect the same name. */
-function groupsOf(links: readonly Link[]): (customerId: string) => string {
+export function groupsOf(links: readonly Link[]): (customerId: string) => string {
   const parents = new Map<string, string>();
   const rootOf = (id: string): string => (parents.has(id) ? rootOf(parents.get(id)!) : id);
   for (const { customerId, otherId } of links)

@@ -1,4 +1,3 @@
-import { LRUCache } from 'lru-cache';
 import type {
   CallContext,
   ExplainRequest,
@@ -10,33 +9,40 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
+import { hasAuthorCode } from '../../core/model/built-in-versions.js';
+import { ACTIVITY } from '../../core/model/check-event.js';
 import { eventsBehind } from '../../core/model/events-behind.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { PartialFold } from '../../core/model/partial-fold.js';
+import type { ActivityState } from '../../core/shop/activity.js';
 import type { SalesView } from '../../core/shop/sales/sales-view.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import { HEAP_SHARE_BYTES } from '../../lib/heap-share.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
+import { checkedCache } from '../checked-cache.js';
+import { StreamGrowth, type Version, versionOf } from '../stream-growth.js';
+import { combinedActivity } from './combined-activity.js';
 import { CountedHistory } from './counted-history.js';
 import type { Member } from './members.js';
 import { comparableTimes, isMerged } from './merge-events.js';
 import { type HistoryRequest, MergedHistory, sizeOf } from './merged-history.js';
 import type { IdentityParts } from './parts.js';
+import { canContinue, foldPerson, type PersonFold } from './person-fold.js';
 import { isKnown } from './person-graph.js';
 import { sharedOrderIds, visitSales } from './person-sales.js';
+import { unconfirmedDeviceIds } from './unconfirmed-links.js';
 
 /** @limit people Cached states of persons with several customers, per node. The least recently used are folded again. */
 const CACHE_BYTES_MAX = 32 * 1024 * 1024;
 /** Roughly the memory of one customer's entry in a cached state. */
-const VERSION_BYTES = 250;
+const VERSION_BYTES = 450;
 /** @limit people Histories that fit into one page and that a node merges at the same time. Further calls wait. */
 const HISTORIES_AT_ONCE_MAX = 4;
 /** Roughly the memory that an explanation takes for each event, for each stored byte, and for each object or list. */
 const EXPLAINED_BYTES = { event: 400, byte: 2, container: 64 };
 
 type Found = Extract<GetResult, { status: 'found' }>;
-type Version = NonNullable<GetRequest['notModifiedSince']>;
 
 export interface PersonState {
   /** Empty if the streams are not merged. */
@@ -46,9 +52,12 @@ export interface PersonState {
   readonly ownStates?: ReadonlyMap<string, Uint8Array>;
 }
 
-interface CachedState extends PersonState {
+interface CachedState extends PersonState, PersonFold {
   /** For each customer: the state that it had, or undefined if it had no events. */
   readonly versions: ReadonlyMap<string, Version | undefined>;
+  readonly closedIds: readonly string[];
+  /** From `rulesText`. */
+  readonly rules: string;
 }
 
 /** Reads and folds the events of a person's customers together. The customers are given as `inOrder` sorts them. */
@@ -57,10 +66,10 @@ export class PersonHistories {
   private readonly permits = new Semaphore(HISTORIES_AT_ONCE_MAX);
   /** Long histories have their own queue, so that they do not delay other persons. */
   private readonly longPermit = new Semaphore(1);
-  private readonly cache = new LRUCache<string, CachedState>({
-    maxSize: CACHE_BYTES_MAX,
-    sizeCalculation: ({ state, versions }) => state.length + versions.size * VERSION_BYTES,
-  });
+  private readonly cache = checkedCache<CachedState>(
+    CACHE_BYTES_MAX,
+    ({ state, versions, rules }) => state.length + versions.size * VERSION_BYTES + 2 * rules.length,
+  );
 
   constructor(parts: IdentityParts) {
     this.parts = parts;
@@ -72,30 +81,49 @@ export class PersonHistories {
     context: CallContext,
     asOf?: GetRequest['asOf'],
   ): Promise<PersonState> {
-    const key = `${aggregate.type}\0${members[0]!.customerId}`;
+    const key = cacheKeyOf(members, aggregate);
     const fromCache = async () => {
-      const state = asOf === undefined ? this.cache.get(key) : undefined;
-      return state && (await this.isCurrent(state, members, aggregate, context)) ? state : undefined;
+      const earlier = asOf === undefined ? this.cache.get(key) : undefined;
+      if (earlier === undefined) return undefined;
+      const state = await this.continued(earlier, members, aggregate, context);
+      if (state === undefined) this.cache.delete(key);
+      else if (state !== earlier) this.cache.set(key, state);
+      return state;
     };
-    const cached = members.length > 1 ? await fromCache() : undefined;
+    const cached = await fromCache();
     if (cached !== undefined) return cached;
     const found = await this.lookUp(members, aggregate, context, asOf);
     const [first] = found.values();
     if (first === undefined) return { state: NO_BYTES, stateVersion: aggregate.stateVersion };
     if (members.length === 1 || (isMerged(aggregate) && isOneHistory(members, found))) return first;
     if (!isMerged(aggregate)) return unmerged(found);
+    const combined = combinedState(found, aggregate);
+    if (combined !== undefined) return combined;
     const fold = async (history: MergedHistory) => {
       const counted = await this.count(history, members, found, aggregate, context);
       if (counted === undefined) return unmerged(found);
-      const state = await this.fold(counted, aggregate);
-      const versions = new Map(
-        members.map(({ customerId }) => [customerId, versionOf(found.get(customerId))]),
+      const versions = new Map<string, Version | undefined>(
+        members.map(({ customerId }) => [customerId, undefined]),
       );
-      const folded = { state, stateVersion: aggregate.stateVersion, versions };
+      for (const [customerId, lookup] of found) versions.set(customerId, versionOf(lookup));
+      const closedIds = closedIdsOf(found, aggregate);
+      const folded = {
+        ...(await foldPerson(counted, aggregate)),
+        stateVersion: aggregate.stateVersion,
+        versions,
+        closedIds,
+        rules: rulesText(members, closedIds),
+      };
       if (asOf === undefined) this.cache.set(key, folded);
       return folded;
     };
     return await this.withHistory(upTo(found, aggregate), context, fold, fromCache);
+  }
+
+  /** Whether `state` can start from a cached state. */
+  isCached(members: readonly Member[], aggregate: Aggregate): boolean {
+    const cached = this.cache.get(cacheKeyOf(members, aggregate));
+    return cached !== undefined && cached.rules === rulesText(members, cached.closedIds);
   }
 
   /** The events that the person's state is folded from. Undefined if the streams are not merged, or only one has events. */
@@ -187,26 +215,73 @@ export class PersonHistories {
     return this.withHistory(request, context, (history) => sharedOrderIds(history, idsOfOne));
   }
 
-  private async isCurrent(
-    { versions }: CachedState,
+  /** Brings a cached state up to date. Undefined if that takes a fold from the start. */
+  private async continued(
+    earlier: CachedState,
     members: readonly Member[],
-    { type }: Aggregate,
+    aggregate: Aggregate,
     context: CallContext,
-  ) {
-    if (versions.size !== members.length || !members.every(({ customerId }) => versions.has(customerId)))
-      return false;
-    const checks = members.map(async ({ customerId }) => {
-      const notModifiedSince = versions.get(customerId);
-      const { status } = await this.parts.streams.calls.get(
-        { customerId, aggregateType: type, notModifiedSince, consistency: 'linearizable', sessionToken: '' },
+  ): Promise<CachedState | undefined> {
+    if (rulesText(members, earlier.closedIds) !== earlier.rules) return undefined;
+    const grown = await this.grownStreams(earlier, aggregate, context);
+    if (grown === undefined) return undefined;
+    if (grown.size === 0) return earlier;
+    const closedIds = [...earlier.closedIds.filter((id) => !grown.has(id)), ...closedIdsOf(grown, aggregate)];
+    if (rulesText(members, closedIds) !== earlier.rules) return undefined;
+    const versions = new Map(earlier.versions);
+    const customers = [...grown].map(([customerId, { revision }]) => {
+      const version = versions.get(customerId);
+      return { customerId, fromRevision: version && version.revision + 1, toRevision: revision };
+    });
+    for (const [customerId, lookup] of grown) versions.set(customerId, versionOf(lookup));
+    return await this.permits.run(async () => {
+      const added = await MergedHistory.ifShort(
+        this.parts,
+        { customers, aggregateType: aggregate.type },
         context,
       );
-      return notModifiedSince === undefined ? status !== 'found' : status === 'not_modified';
+      // A removal or a truncation leaves a gap.
+      const eventCount = customers.reduce(
+        (sum, one) => sum + one.toRevision + 1 - (one.fromRevision ?? 0),
+        0,
+      );
+      if (added?.eventCount !== eventCount || !(await canContinue(earlier, added))) return undefined;
+      const counted = await countedOf(added, members, closedIds, aggregate);
+      return { ...earlier, ...(await foldPerson(counted, aggregate, earlier)), versions, closedIds };
     });
-    return (await Promise.all(checks)).every(Boolean);
   }
 
-  /** The states of the customers that have events. */
+  /** The states of the customers that have new events. Undefined if a stream has changed in another way. */
+  private async grownStreams(
+    { versions, streams }: CachedState,
+    { type, stateVersion }: Aggregate,
+    context: CallContext,
+  ) {
+    const { calls } = this.parts.streams;
+    const grown = new Map<string, Found>();
+    const checks = [...versions].map(async ([customerId, version]) => {
+      const now = await calls.get(
+        {
+          customerId,
+          aggregateType: type,
+          notModifiedSince: version,
+          consistency: 'linearizable',
+          sessionToken: '',
+        },
+        context,
+      );
+      if (now.status !== 'found') return version === undefined || now.status === 'not_modified';
+      if (now.stateVersion !== stateVersion) return false;
+      grown.set(customerId, now);
+      if (version === undefined) return true;
+      const mark = { version, firstRevision: streams.get(customerId)?.firstRevision };
+      const growth = new StreamGrowth(calls, customerId, type, context);
+      return now.revision > version.revision && (await growth.hasOnlyGrown(mark, versionOf(now)));
+    });
+    return (await Promise.all(checks)).every(Boolean) ? grown : undefined;
+  }
+
+  /** The states of the customers that have events. This node folds a state again if its owner has another version. */
   private async lookUp(
     members: readonly Member[],
     { type }: Aggregate,
@@ -214,8 +289,15 @@ export class PersonHistories {
     asOf?: GetRequest['asOf'],
   ) {
     const { streams } = this.parts;
+    const request = {
+      aggregateType: type,
+      asOf,
+      consistency: 'linearizable',
+      sessionToken: '',
+      needsOwnModel: true,
+    } as const;
     const lookups = await Promise.all(
-      members.map(async ({ customerId }) => streams.lookUp(customerId, type, context, asOf)),
+      members.map(async ({ customerId }) => streams.calls.get({ customerId, ...request }, context)),
     );
     const found = new Map<string, Found>();
     for (const [at, lookup] of lookups.entries())
@@ -240,18 +322,6 @@ export class PersonHistories {
     );
   }
 
-  private async fold(counted: CountedHistory, aggregate: Aggregate) {
-    const comparable = comparableTimes();
-    let state = aggregate.initial;
-    await counted.visit((event) => {
-      state = aggregate.fold(state, comparable(foldedEvent(event)));
-    });
-    const bytes = utf8Bytes(JSON.stringify(state));
-    if (bytes.length <= LIMITS.stateBytesMax) return bytes;
-    const message = `the person's state of '${aggregate.type}' has more than ${LIMITS.stateBytesMax} bytes: let the model keep less`;
-    throw new RingfoldError('FOLD_FAILED', message);
-  }
-
   /** Decides which events count. Undefined if a stream was truncated under an earlier model. */
   private async count(
     history: MergedHistory,
@@ -263,10 +333,7 @@ export class PersonHistories {
     const { type } = aggregate;
     for (const { customerId, firstRevision } of history.streams)
       if (await this.isTruncatedAt(customerId, type, firstRevision, context)) return undefined;
-    if (type !== 'customer') return new CountedHistory(history);
-    const customerIds = new Set(members.map(({ customerId }) => customerId));
-    const isClosed = members.filter(isKnown).every(({ customerId }) => isClosedState(found.get(customerId)));
-    return await CountedHistory.ofCustomers(history, aggregate, { customerIds, isClosed });
+    return await countedOf(history, members, closedIdsOf(found, aggregate), aggregate);
   }
 
   private async isTruncatedAt(
@@ -288,6 +355,10 @@ export class PersonHistories {
   }
 }
 
+function cacheKeyOf(members: readonly Member[], { type }: Aggregate): string {
+  return `${type}\0${members[0]!.customerId}`;
+}
+
 function upTo(found: ReadonlyMap<string, Found>, { type }: Aggregate): HistoryRequest {
   const customers = [...found].map(([customerId, { revision }]) => ({ customerId, toRevision: revision }));
   return { customers, aggregateType: type };
@@ -298,17 +369,45 @@ function isOneHistory(members: readonly Member[], found: ReadonlyMap<string, Fou
   return found.size === 1 && members.filter(isKnown).every(({ customerId }) => found.has(customerId));
 }
 
-function versionOf(found: Found | undefined): Version | undefined {
-  return (
-    found && { revision: found.revision, stateVersion: found.stateVersion, sessionToken: found.sessionToken }
-  );
+function combinedState(found: ReadonlyMap<string, Found>, aggregate: Aggregate): PersonState | undefined {
+  const { type, stateVersion } = aggregate;
+  if (type !== ACTIVITY || hasAuthorCode(aggregate)) return undefined;
+  const lookups = [...found.values()];
+  if (lookups.some((lookup) => lookup.stateVersion !== stateVersion)) return undefined;
+  const combined = combinedActivity(lookups.map(({ state }) => parseJsonBytes(state) as ActivityState));
+  return combined && { state: utf8Bytes(JSON.stringify(combined)), stateVersion };
 }
 
-function isClosedState(found: Found | undefined): boolean {
-  return found !== undefined && Boolean(Object(parseJsonBytes(found.state)).closed);
+async function countedOf(
+  history: MergedHistory,
+  members: readonly Member[],
+  closedIds: readonly string[],
+  aggregate: Aggregate,
+) {
+  if (aggregate.type !== 'customer') return new CountedHistory(history);
+  return await CountedHistory.ofCustomers(history, aggregate, {
+    customerIds: new Set(members.map(({ customerId }) => customerId)),
+    isClosed: isClosed(members, closedIds),
+    unconfirmedIds: new Set(unconfirmedDeviceIds(members)),
+  });
 }
 
-/** @throws MODEL_OUTDATED while nodes differ in their models, because one answer names one version */
+/** Everything besides the events that a person's state depends on. */
+function rulesText(members: readonly Member[], closedIds: readonly string[]): string {
+  const customers = members.map((member) => [member.customerId, isKnown(member)]);
+  return JSON.stringify([customers, unconfirmedDeviceIds(members), isClosed(members, closedIds)]);
+}
+
+function isClosed(members: readonly Member[], closedIds: readonly string[]): boolean {
+  return members.filter(isKnown).every(({ customerId }) => closedIds.includes(customerId));
+}
+
+function closedIdsOf(found: ReadonlyMap<string, Found>, { type }: Aggregate): string[] {
+  if (type !== 'customer') return [];
+  return [...found].filter(([, { state }]) => Object(parseJsonBytes(state)).closed).map(([id]) => id);
+}
+
+/** @throws MODEL_OUTDATED if the versions differ, because one answer names one version. From feature level 8 on, they do not. */
 function unmerged(found: ReadonlyMap<string, Found>): PersonState {
   const [stateVersion, other] = new Set([...found.values()].map((lookup) => lookup.stateVersion));
   if (other !== undefined)

@@ -4,7 +4,7 @@ import { orderKey, textOf } from '../../core/shop/sales/evidence.js';
 import { Ledger } from '../../core/shop/sales/ledger.js';
 import { itemsIn } from '../../core/shop/sales/order-value.js';
 import type { SaleEvent } from '../../core/shop/sales/report.js';
-import { type SalesView, viewsOf } from '../../core/shop/sales/sales-view.js';
+import { type SalesView, viewsOf, type WantedSales } from '../../core/shop/sales/sales-view.js';
 import { LEDGER_BYTES_MAX } from '../../lib/heap-share.js';
 import { shortSha256 } from '../../lib/sha256.js';
 import { saleEventOf } from '../sale-event.js';
@@ -12,7 +12,7 @@ import type { MergedHistory } from './merged-history.js';
 import { saleOutline } from './sale-outline.js';
 
 /** Roughly the memory that a ledger of outlines takes. */
-const LEDGER_BYTES = { event: 1400, item: 125, metadataByte: 3 };
+const LEDGER_BYTES = { event: 975, item: 125, metadataByte: 3 };
 
 /**
  * Visits the sales of a history, and lets other calls run in between. The events of a view are outlines.
@@ -23,14 +23,16 @@ export async function visitSales(
   history: MergedHistory,
   onView: (view: SalesView) => void,
   onEvent?: (event: RecordedEvent, sale: SaleEvent | undefined) => void,
+  wanted?: WantedSales,
 ): Promise<void> {
   const ledger = new Ledger(shortSha256);
   let memoryBytes = 0;
+  let outline: SaleEvent | undefined;
   await history.visit((event) => {
     const sale = saleEventOf(event);
     onEvent?.(event, sale);
     if (sale === undefined) return;
-    const outline = saleOutline(sale);
+    outline = saleOutline(sale, outline);
     memoryBytes +=
       LEDGER_BYTES.event +
       (itemsIn(outline)?.length ?? 0) * LEDGER_BYTES.item +
@@ -41,7 +43,7 @@ export async function visitSales(
     }
     ledger.add(outline);
   });
-  for (const view of viewsOf(ledger)) {
+  for (const view of viewsOf(ledger, wanted)) {
     onView(view);
     if (history.slices.isOver) await history.slices.next();
   }

@@ -1,15 +1,21 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { metadataOf } from '../../core/model/stored-json.js';
 import type { Identifier, RemovePersonRequest, RemovePersonResult } from '../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
 import { customer } from '../../core/shop/customer.js';
+import { numberKindOf, storedNumber } from '../../core/shop/profile/lists/shopify-ids.js';
+import { SHOPIFY } from '../../core/shop/sales/vendors.js';
 import { Semaphore } from '../../lib/semaphore.js';
+import { shortSha256 } from '../../lib/sha256.js';
 import { identity } from './aggregates.js';
 import { CUSTOMER_ID, isJunk, nameOf, normalized } from './identifiers.js';
 import type { Member } from './members.js';
 import { findMentions, redactMentions } from './mentions.js';
 import type { IdentityParts } from './parts.js';
 import { conflictsOf, inOrder, isKnown, linksOf } from './person-graph.js';
+import { presumedPerson, storePresumedLinks } from './presumed-links.js';
+import type { RemovalGuards } from './removal-guards.js';
 import { RemovalRecord } from './removal-record.js';
 
 const STEPS_AT_ONCE_MAX = 64;
@@ -24,16 +30,20 @@ export async function removePerson(
   parts: IdentityParts,
   request: RemovePersonRequest,
   isRecorded: boolean,
+  guards: RemovalGuards,
   context: CallContext,
 ): Promise<RemovePersonResult> {
   const { claims, members, hiddenIds, clock } = parts;
   const list = async (customerId: string) => members.walk(await members.read(customerId, context), context);
   await hiddenIds.loadOrCreate(context);
-  const listed = await list(request.customerId);
+  const presumed = await presumedPerson(parts, await members.read(request.customerId, context), context);
+  const listed = presumed.members;
   const lastId = isRecorded ? inOrder(listed)[0]!.customerId : request.customerId;
   const record = new RemovalRecord(parts, lastId, isRecorded, context);
   const isRepeat = await record.load();
   checkExpected(listed, request, isRepeat);
+  // Suppression ends a presumed link, and a repeat must still find every customer.
+  await storePresumedLinks(parts, presumed, guards, context);
 
   const names = (await forEach(listed, (member) => namesOf(parts, member, listed, context))).flat();
   const suppression = { atMs: clock.nowMs(), recordId: record.id };
@@ -165,7 +175,7 @@ async function namesOf(
   const names: Identifier[] = [{ kind: CUSTOMER_ID, value: customerId }, ...identifiers];
   if (!isKnown(member)) return names;
   for (const identifier of await profileIdentifiers(parts, customerId, context)) {
-    const holder = await parts.claims.holder(identifier, context);
+    const holder = await parts.addresses.holder(identifier, context);
     if (holder === undefined || person.some((one) => one.customerId === holder.customerId))
       names.push(identifier);
   }
@@ -180,12 +190,16 @@ async function profileIdentifiers(parts: IdentityParts, customerId: string, cont
     if (identifier !== undefined && !isJunk(identifier)) found.set(nameOf(identifier), identifier);
   };
   add(customerId.startsWith('+') ? 'phone' : 'email', customerId);
-  for await (const { type, data } of parts.streams.events(customerId, customer, context)) {
-    if (!PROFILE_EVENTS.includes(type)) continue;
+  for await (const event of parts.streams.events(customerId, customer, context)) {
+    if (!PROFILE_EVENTS.includes(event.type)) continue;
     // A model file may have replaced the aggregate, so the data can be anything.
-    const { email, phone } = Object(data);
+    const { email, phone } = Object(event.data);
     add('email', email);
     add('phone', phone);
+    const metadata = metadataOf(event);
+    // Only the events of a list name the shop that their customer number belongs to.
+    if (metadata.source === SHOPIFY && metadata.list)
+      add(numberKindOf(String(Object(metadata.list).source ?? ''), shortSha256), storedNumber(metadata));
   }
   return [...found.values()];
 }

@@ -9,6 +9,7 @@ const METADATA_FIELDS = [
   'source',
   'paymentReference',
   'orderReference',
+  'sumWithDispute',
   'description',
   'productIds',
   SAME_AS,
@@ -17,14 +18,25 @@ const METADATA_FIELDS = [
   CORRECTED_TO_FIELD,
 ];
 
-/** Keeps only what the ledger reads for its sums, so that the sales of a long history fit in memory. */
-export function saleOutline(event: SaleEvent): SaleEvent {
+/**
+ * Keeps only what the ledger reads for its sums, so that the sales of a long history fit in memory.
+ * @param previous the outline before it, whose strings it shares if they are equal
+ */
+export function saleOutline(event: SaleEvent, previous?: SaleEvent): SaleEvent {
   const data = pick(event.data, DATA_FIELDS);
   const { items } = Object(event.data);
   if (Array.isArray(items))
     data.items = items.filter((item) => item?.sku && item.price).map((item) => pick(item, ITEM_FIELDS));
   const hasMetadata = Object.keys(event.metadata).length > 0;
-  return { ...event, data, metadata: hasMetadata ? pick(event.metadata, METADATA_FIELDS) : event.metadata };
+  const { appendId } = previous?.appendId === event.appendId ? previous : event;
+  const { type } = previous?.type === event.type ? previous : event;
+  return {
+    ...event,
+    type,
+    appendId,
+    data,
+    metadata: hasMetadata ? pick(event.metadata, METADATA_FIELDS) : event.metadata,
+  };
 }
 
 function pick(value: unknown, fields: readonly string[]): Record<string, unknown> {

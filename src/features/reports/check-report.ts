@@ -2,7 +2,9 @@ import type { z } from 'zod';
 import { RingfoldError } from '../../core/errors.js';
 import { compiledSchema } from '../../core/model/compiled-schema.js';
 import type { IdentifyRequest } from '../../core/people.js';
+import { checkOrdinary } from '../../core/reserved.js';
 import { ORDER_ITEMS_MAX } from '../../core/shop/customer-events.js';
+import type { ProfileStatement } from '../../core/shop/profile/decide.js';
 import { itemCountOf, type SaleReport } from '../../core/shop/sales/sale-report.js';
 import { checkWholeCharacters, InexactJsonError } from '../../lib/exact-json.js';
 import { jsonPath } from '../../lib/json-path.js';
@@ -11,61 +13,102 @@ import { shorten } from '../../lib/shorten.js';
 import { similarName } from '../../lib/similar-name.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import { presumedKind } from '../identity/members.js';
-import { orderSchema, paymentSchema, refundSchema, reportSchema } from './report-schema.js';
+import { orderSchema, paymentSchema, profileSchema, refundSchema, reportSchema } from './report-schema.js';
+import { withUsableSideFields } from './side-fields.js';
 
 /**
  * A report from the future would outrank every report until then.
  * @limit write Time by which a report's times may be ahead of the node's clock. `INVALID_ARGUMENT`.
  */
-const CLOCK_SKEW_MS_MAX = 300_000;
+export const CLOCK_SKEW_MS_MAX = 300_000;
 const SHOWN_LENGTH_MAX = 100;
 const SCHEMAS: Record<string, z.ZodObject> = {
   '': reportSchema,
   order: orderSchema,
   payment: paymentSchema,
   refund: refundSchema,
+  profile: profileSchema,
+  import: reportSchema.shape.import.unwrap(),
 };
 
-export interface CheckedReport {
-  readonly sale: SaleReport;
-  readonly customer: IdentifyRequest;
+type ParsedReport = z.output<typeof reportSchema>;
+
+export interface CheckedProfile extends Pick<ParsedReport, 'source' | 'import'> {
+  readonly statement: ProfileStatement;
 }
+
+export type CheckedReport = ({ readonly sale: SaleReport } | CheckedProfile) & {
+  readonly customer: IdentifyRequest;
+  /** The paths of unusable side fields. */
+  readonly leftOut: readonly string[];
+};
 
 /** @throws INVALID_ARGUMENT that names the field (details: `path`) */
 export function checkReport(json: unknown, nowMs: number): CheckedReport {
   // The schema would make an error object for each wrong item.
   if (Object(json).order?.items?.length > ORDER_ITEMS_MAX)
     throw invalid('order.items', `must have at most ${ORDER_ITEMS_MAX} items`);
-  const { data, error } = (compiledSchema(reportSchema) as typeof reportSchema).safeParse(json);
+  const { report, leftOut } = withUsableSideFields(json);
+  const { data, error } = (compiledSchema(reportSchema) as typeof reportSchema).safeParse(report);
   if (data === undefined) throw schemaError(error.issues);
   checkCharacters(data);
-  const { customerId, email, order, payment, refund } = data;
+  const { source, customerId, order, payment, refund, profile } = data;
+  const email = data.email || profile?.email;
   if (!customerId && !email) throw invalid('', 'needs a customerId or an email');
-  if ([order, payment, refund].filter(Boolean).length !== 1)
-    throw invalid('', 'needs exactly one of order, payment and refund');
+  if ([order, payment, refund, profile].filter(Boolean).length !== 1)
+    throw invalid('', 'needs exactly one of order, payment, refund and profile');
+  if (data.import && !(profile && customerId)) throw invalid('import', 'needs a profile and a customerId');
+  if (customerId) checkOrdinary(customerId);
   if (
     order?.items &&
     !orderSchema.shape.itemCount.safeParse(order.itemCount ?? itemCountOf(order.items)).success
   )
     throw invalid('order.items', 'add up to more than an order can count: give order.itemCount');
-  const { sale, atMs } = saleOf(data, nowMs);
-  const customer = {
+  const named = {
     customerId: customerId || undefined,
     identifiers: email ? [{ kind: 'email', value: email }] : [],
     isGuest: presumedKind(customerId ?? '') === 'guest',
-    // Never `asOf`: a shop that touches an old order must not bring a removed person back.
-    occurredAtMs: atMs ?? UNDATED_AT_MS,
-    isPassive: !order || atMs === undefined,
   };
-  return { sale, customer };
+  // Only an order or a registration brings a removed person back. A source that touches an old record must not.
+  if (profile) {
+    const statement = statementOf(profile, data.asOf, nowMs);
+    const { registeredAtMs, asOfMs } = statement;
+    const customer = {
+      ...named,
+      occurredAtMs: registeredAtMs ?? asOfMs,
+      isPassive: registeredAtMs === undefined,
+    };
+    return { source, import: data.import, statement, customer, leftOut };
+  }
+  const { sale, atMs } = saleOf(data, nowMs);
+  const customer = { ...named, occurredAtMs: atMs ?? UNDATED_AT_MS, isPassive: !order || atMs === undefined };
+  return { sale, customer, leftOut };
+}
+
+function statementOf(
+  { registeredAt, consents, ...profile }: NonNullable<ParsedReport['profile']>,
+  asOf: ParsedReport['asOf'],
+  nowMs: number,
+): ProfileStatement {
+  return {
+    profile,
+    consents: Object.entries(consents ?? {}).map(([purpose, consent]) => {
+      if (typeof consent === 'boolean') return { purpose, isGiven: consent };
+      const atMs = optionalTime(consent.at, `profile.consents.${purpose}.at`, nowMs);
+      return { purpose, isGiven: consent.given, atMs, evidence: consent.source ?? undefined };
+    }),
+    asOfMs: optionalTime(asOf, 'asOf', nowMs) ?? nowMs,
+    isDated: asOf != null,
+    registeredAtMs: optionalTime(registeredAt, 'profile.registeredAt', nowMs),
+  };
 }
 
 function saleOf(
-  { source, shop, asOf, order, payment, refund }: z.output<typeof reportSchema>,
+  { source, shop, asOf, order, payment, refund }: ParsedReport,
   nowMs: number,
 ): { sale: SaleReport; atMs: number | undefined } {
-  const timeOf = (text: string | null | undefined, path: string) =>
-    text == null ? undefined : checkedTime(text, path, nowMs);
+  if (asOf == null) throw invalid('asOf', 'is missing');
+  const timeOf = (text: string | null | undefined, path: string) => optionalTime(text, path, nowMs);
   const origin = { source, shop: shop ?? undefined, asOfMs: checkedTime(asOf, 'asOf', nowMs) };
   if (order) {
     const placedAtMs = timeOf(order.placedAt, 'order.placedAt');
@@ -96,6 +139,10 @@ function checkCharacters(report: object): void {
   }
 }
 
+function optionalTime(text: string | null | undefined, path: string, nowMs: number): number | undefined {
+  return text == null ? undefined : checkedTime(text, path, nowMs);
+}
+
 function checkedTime(text: string, path: string, nowMs: number): number {
   let atMs: number;
   try {
@@ -120,8 +167,8 @@ function schemaError(issues: readonly z.core.$ZodIssue[]): RingfoldError {
       SCHEMAS[path]?.shape ?? orderSchema.shape.items.unwrap().unwrap().element.shape,
     );
     const meant = similarName(name, known);
-    const advice = path.endsWith('price')
-      ? 'it has amountMinor, currency'
+    const advice = path.startsWith('profile.consents')
+      ? 'it has given, at, source'
       : meant === undefined
         ? `it has ${known.join(', ')}`
         : `did you mean ${meant}?`;

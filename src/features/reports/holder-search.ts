@@ -1,11 +1,15 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
+import type { Identifier } from '../../core/people.js';
+import { paymentKeys } from '../../core/shop/sales/evidence.js';
 import { searchKeysOf } from '../../core/shop/sales/placement.js';
 import type { Report } from '../../core/shop/sales/report.js';
 import type { SalesParts } from './parts.js';
 
 /** @limit write Other customers with a report's order number or payment id that are compared with it. The answer has the warning `common-id`. */
 const HOLDERS_PER_KEY_MAX = 32;
+
+type SearchParts = Pick<SalesParts, 'calls' | 'model' | 'catalog'>;
 
 export interface HolderSearch {
   readonly customerIds: readonly string[];
@@ -17,15 +21,36 @@ export const NO_SEARCH: HolderSearch = { customerIds: [], lacksIndex: false, has
 
 /** Finds the customers who may have a part of the report's sale. @throws UNAVAILABLE while an index is being built */
 export async function searchHolders(
-  parts: SalesParts,
+  parts: SearchParts,
   report: Report,
   context: CallContext,
 ): Promise<HolderSearch> {
   const { orders, payments } = searchKeysOf(report);
-  const wanted = [
-    ...orders.map((equals) => ({ index: 'order', equals })),
-    ...payments.map((equals) => ({ index: 'payment', equals })),
-  ];
+  return await search(
+    parts,
+    [
+      ...orders.map((equals) => ({ index: 'order', equals })),
+      ...payments.map((equals) => ({ index: 'payment', equals })),
+    ],
+    context,
+  );
+}
+
+/** Finds the customers who have a provider's payment. @throws as `searchHolders` */
+export function searchPayers(
+  parts: SearchParts,
+  paymentId: string,
+  context: CallContext,
+): Promise<HolderSearch> {
+  const wanted = paymentKeys([paymentId], [], undefined).map((equals) => ({ index: 'payment', equals }));
+  return search(parts, wanted, context);
+}
+
+async function search(
+  parts: SearchParts,
+  wanted: readonly { index: string; equals: string }[],
+  context: CallContext,
+): Promise<HolderSearch> {
   const pages = await Promise.all(
     wanted
       .filter(({ index }) => hasBuiltInIndex(parts, index))
@@ -43,8 +68,32 @@ export async function searchHolders(
   };
 }
 
+/** Finds the customers whose profiles have an email address or a phone number. @throws as `searchHolders` */
+export async function searchProfiles(
+  parts: SalesParts,
+  { kind, value }: Identifier,
+  context: CallContext,
+): Promise<HolderSearch> {
+  if (!hasBuiltInIndex(parts, kind)) return { ...NO_SEARCH, lacksIndex: true };
+  const { customers, nextPageToken } = await parts.calls.find(
+    {
+      index: kind,
+      keys: { equals: value },
+      limit: HOLDERS_PER_KEY_MAX,
+      pageToken: '',
+      isDescending: false,
+    },
+    context,
+  );
+  return {
+    customerIds: customers.map(({ customerId }) => customerId),
+    lacksIndex: false,
+    hasMore: nextPageToken !== '',
+  };
+}
+
 /** A model's own index of that name may have any keys. */
-function hasBuiltInIndex({ model, catalog }: SalesParts, name: string): boolean {
+function hasBuiltInIndex({ model, catalog }: SearchParts, name: string): boolean {
   return model.indexes.some(
     (index) =>
       index.name === name &&

@@ -27,7 +27,7 @@ export function* orderListOf(ledger: Ledger): Steps<OrderList> {
       orders.push(listed(order));
       if (currency !== undefined) netSales.set(currency, (netSales.get(currency) ?? 0) + netSalesMinor);
     }
-    for (const event of [...view.surplus, ...view.voided]) copies.add(event);
+    for (const event of [...view.surplus, ...view.voided, ...view.correctedCopies()]) copies.add(event);
     yield;
   }
   return {

@@ -6,16 +6,10 @@ import { Semaphore } from '../../lib/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { InnerContext, untilDecided } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
+import type { ReadMark, Version } from '../stream-growth.js';
 import { type OrderList, orderListOf, pageOf } from './order-list.js';
 import type { SalesParts } from './parts.js';
-import {
-  memoryWith,
-  type ReadMark,
-  SaleStream,
-  SHORT_READ_EVENTS_MAX,
-  unlessOvertaken,
-  type Version,
-} from './sale-stream.js';
+import { memoryWith, SaleStream, SHORT_READ_EVENTS_MAX, unlessOvertaken } from './sale-stream.js';
 
 /** @limit people Orders that a node caches for the later pages of long lists. The least recently used lists are built again. */
 const CACHED_ORDERS_MAX = 250_000;
@@ -51,10 +45,10 @@ export class PersonOrders {
   }
 
   async #page(request: OrdersRequest, context: CallContext): Promise<OrdersPage> {
-    const { people, calls } = this.#parts;
+    const { people } = this.#parts;
     const customerIds = await people.customersOf(request.who, context);
     const [personId = ''] = customerIds;
-    const streams = customerIds.map((customerId) => new SaleStream(calls, customerId, context));
+    const streams = customerIds.map((customerId) => new SaleStream(this.#parts, customerId, context));
     const versions = await Promise.all(streams.map((stream) => stream.version()));
     const sources = versions.flatMap((version, at) => (version ? { stream: streams[at]!, version } : []));
     const eventCount = sources.reduce((sum, { version }) => sum + version.revision + 1, 0);

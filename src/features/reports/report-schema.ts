@@ -1,6 +1,8 @@
 /** The JSON of a report, on every entrance. Null counts as absent, because shops write `"cancelled_at": null`. */
 import { z } from 'zod';
 import { customerEvents } from '../../core/shop/customer-events.js';
+import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
+import { traitValue } from '../../core/shop/profile/traits.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
 
 const { orderId: anyId, itemCount, total, items } = customerEvents.orderPlaced.shape;
@@ -45,6 +47,42 @@ export const refundSchema = z.strictObject({
   orderId: orderId.nullish(),
 });
 
+const contact = customerEvents.registered.shape;
+const { purpose, source: evidence } = customerEvents.consentGiven.shape;
+const { consentsMax } = CUSTOMER_STATE_LIMITS;
+const datedConsent = z.strictObject({
+  given: z.boolean(),
+  at: time.nullish().describe('When the customer decided. Default: `asOf`.'),
+  source: evidence.unwrap().nullish().describe('The form or text that was agreed to.'),
+});
+const consent = z.union(
+  [z.boolean(), datedConsent],
+  'must be true, false, or an object with given, at and source',
+);
+
+export const profileSchema = z.strictObject({
+  name: contact.name,
+  email: contact.email,
+  phone: contact.phone.unwrap().nullish().describe('Null deletes it.'),
+  address: contact.address.unwrap().nullish().describe('Null deletes it.'),
+  registeredAt: time.nullish(),
+  traits: z.record(z.string(), traitValue.nullable()).optional().describe('By name. Null deletes a trait.'),
+  consents: z
+    .record(purpose, consent, 'must have purposes such as email-marketing as its keys')
+    .refine(
+      (consents) => Object.keys(consents).length <= consentsMax,
+      `must have at most ${consentsMax} purposes`,
+    )
+    .nullish()
+    .describe('By purpose. False withdraws a consent.'),
+});
+
+const importSchema = z.strictObject({
+  metadata: z.record(z.string(), z.unknown()),
+  notRemovedAfter: z.int().min(0).optional(),
+  isDryRun: z.boolean().optional(),
+});
+
 export const reportSchema = z
   .strictObject({
     source: method
@@ -56,9 +94,15 @@ export const reportSchema = z
     shop: anyId.nullish().describe('Different shops never share an order.'),
     customerId: z.string().nullish(),
     email: z.string().nullish(),
-    asOf: time.describe('When the source last changed this record.'),
+    asOf: time.nullish().describe('When the source last changed this record. Only a profile may omit it.'),
     order: orderSchema.nullish(),
     payment: paymentSchema.nullish(),
     refund: refundSchema.nullish(),
+    profile: profileSchema.nullish(),
+    import: importSchema
+      .optional()
+      .describe('For `ringfold import`, which finds the customer of a profile itself.'),
   })
-  .describe('It has `customerId`, `email` or both, and exactly one of `order`, `payment` and `refund`.');
+  .describe(
+    'It has `customerId`, `email` or both, and exactly one of `order`, `payment`, `refund` and `profile`.',
+  );

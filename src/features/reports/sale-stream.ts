@@ -1,7 +1,10 @@
 import type { CallContext, GetRequest, ReadRequest, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { Model } from '../../core/model/model.js';
+import { isExtensionFailure } from '../../core/shop/built-in-part.js';
 import { HEAP_SHARE_BYTES } from '../../lib/heap-share.js';
-import type { FeatureCalls } from '../own-streams.js';
+import type { CustomerParts } from '../current-customer.js';
+import { type ReadMark, StreamGrowth, type Version } from '../stream-growth.js';
 
 export const CUSTOMER = 'customer';
 
@@ -10,63 +13,61 @@ export const SHORT_READ_EVENTS_MAX = 2000;
 /** Roughly the memory that a ledger takes for each event, and for each stored byte. */
 const LEDGER_BYTES = { event: 1200, byte: 2 };
 
-/** A state of a stream. The token shows later whether an event was redacted since. */
-export type Version = NonNullable<GetRequest['notModifiedSince']>;
-
-/** Identifies the events that a reader has cached. */
-export interface ReadMark {
-  /** It was taken before the events were read. */
-  version: Version | undefined;
-  firstRevision: number | undefined;
-}
+/** Sales need no state. If an extension cannot fold one, no token shows redactions, and cached events are read again. */
+const NOT_FOLDED = 0;
 
 /** One call's linearizable reads of the stream that has a customer's sales. */
 export class SaleStream {
   readonly customerId: string;
-  readonly #calls: FeatureCalls;
+  readonly #calls: CustomerParts['calls'];
+  readonly #model: Model;
+  readonly #growth: StreamGrowth;
   readonly #context: CallContext;
 
-  constructor(calls: FeatureCalls, customerId: string, context: CallContext) {
+  constructor({ calls, model }: CustomerParts, customerId: string, context: CallContext) {
     this.customerId = customerId;
     this.#calls = calls;
+    this.#model = model;
+    this.#growth = new StreamGrowth(calls, customerId, CUSTOMER, context);
     this.#context = context;
   }
 
   /** Undefined if the stream has no events. */
   async version(): Promise<Version | undefined> {
-    const found = await this.#get(undefined, undefined);
-    if (found.status !== 'found') return undefined;
-    return { revision: found.revision, stateVersion: found.stateVersion, sessionToken: found.sessionToken };
+    try {
+      return await this.#growth.version();
+    } catch (thrown) {
+      if (!isExtensionFailure(thrown, this.#model.aggregate(CUSTOMER))) throw thrown;
+    }
+    for await (const { events } of this.read({ direction: 'backwards', limit: 1 }))
+      return events[0] && { revision: events[0].revision, stateVersion: NOT_FOLDED };
+    return undefined;
   }
 
   /** Whether the events that were read are still the start of the stream. */
-  async hasOnlyGrown({ version, firstRevision }: ReadMark, now: Version): Promise<boolean> {
-    // With the present revision and the earlier token, only a redaction or a restore counts as a modification.
-    const since = { ...now, sessionToken: version?.sessionToken };
-    const { status } = await this.#get({ kind: 'revision', revision: now.revision }, since);
-    if (status !== 'not_modified') return false;
-    // The first revision rises with a removal or a truncation.
-    for await (const { events } of this.read({ limit: 1 })) return events[0]?.revision === firstRevision;
-    return false;
+  async hasOnlyGrown(mark: ReadMark, now: Version): Promise<boolean> {
+    if (now.stateVersion === NOT_FOLDED || mark.version?.stateVersion === NOT_FOLDED) return false;
+    return await this.#growth.hasOnlyGrown(mark, now);
   }
 
   /** Whether retention, and not a removal, has dropped the events before the first one. */
   async isTruncatedAt(firstRevision: number): Promise<boolean> {
     if (firstRevision === 0) return false;
-    return (await this.#get({ kind: 'revision', revision: firstRevision - 1 }, undefined)).status === 'found';
+    return (await this.#get({ kind: 'revision', revision: firstRevision - 1 })).status === 'found';
   }
 
   read({
+    direction = 'forwards',
     fromRevision,
     toRevision,
     limit = Number.POSITIVE_INFINITY,
-  }: Partial<Pick<ReadRequest, 'fromRevision' | 'toRevision' | 'limit'>>) {
+  }: Partial<Pick<ReadRequest, 'direction' | 'fromRevision' | 'toRevision' | 'limit'>>) {
     const { customerId } = this;
     return this.#calls.read(
       {
         customerId,
         aggregateType: CUSTOMER,
-        direction: 'forwards',
+        direction,
         fromRevision,
         toRevision,
         limit,
@@ -77,14 +78,13 @@ export class SaleStream {
     );
   }
 
-  #get(asOf: GetRequest['asOf'], notModifiedSince: Version | undefined) {
+  #get(asOf: GetRequest['asOf']) {
     const { customerId } = this;
     return this.#calls.get(
       {
         customerId,
         aggregateType: CUSTOMER,
         asOf,
-        notModifiedSince,
         consistency: 'linearizable',
         sessionToken: '',
       },

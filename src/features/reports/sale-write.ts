@@ -1,9 +1,11 @@
 import type { AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { writingModel } from '../../core/model/rollout.js';
+import { isRuleError } from '../../core/model/rule-errors.js';
 import { canStore } from '../../core/shop/event-levels.js';
 import { decide } from '../../core/shop/sales/decide.js';
 import { asOneAppend, type Decision, type Refusal } from '../../core/shop/sales/decision.js';
-import { type Placement, placementOf, type Step } from '../../core/shop/sales/placement.js';
+import { hasOrderOf, type Placement, placementOf, type Step } from '../../core/shop/sales/placement.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import type { RemovalGuarded } from '../../core/stream/removal-guard.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
@@ -26,6 +28,8 @@ export interface SaleRequest extends RemovalGuarded {
   readonly report: Report;
   /** Default: a new one. */
   readonly appendId?: Uint8Array | undefined;
+  /** Called if the person lacks the order. Returns other customers, who get the report if they have the order. */
+  readonly otherBuyers?: (() => Promise<readonly string[]>) | undefined;
 }
 
 export interface SaleOutcome {
@@ -100,6 +104,10 @@ export class SaleWrite {
     const { report, appendId } = this.#request;
     const linkedIds = await this.#linkedIds();
     const streams = await Promise.all([...new Set([...linkedIds, ...foundIds])].map((id) => this.#read(id)));
+    for (const buyer of await this.#otherBuyers(streams)) {
+      streams.push(buyer);
+      linkedIds.add(buyer.customerId);
+    }
     const [own, ...others] = streams.map(({ customerId, ledger }) => ({
       customerId,
       ledger,
@@ -114,6 +122,15 @@ export class SaleWrite {
     this.#holderId = holder.customerId;
     const stored = await this.#store(holder, placement.report, appendId);
     return stored && { placement, stored };
+  }
+
+  async #otherBuyers(known: readonly StreamLedger[]): Promise<StreamLedger[]> {
+    const { report, otherBuyers } = this.#request;
+    if (otherBuyers === undefined || known.some((stream) => hasOrderOf(report, stream))) return [];
+    const ids = new Set(await otherBuyers());
+    for (const { customerId } of known) ids.delete(customerId);
+    const streams = await Promise.all([...ids].map((id) => this.#read(id)));
+    return streams.filter((stream) => hasOrderOf(report, stream));
   }
 
   /** The request's customer comes first. */
@@ -134,14 +151,18 @@ export class SaleWrite {
     }
     const given = await this.#step(gift);
     const isMoved = isWhole(given) && isWhole(await this.#step(withdrawal));
-    return { events: given === 'removed' ? [] : given.events, isMoved };
+    return { events: given === 'blocked' ? [] : given.events, isMoved };
   }
 
-  #step({ customerId, report }: Step): Promise<Stored | 'removed'> {
+  #step({ customerId, report }: Step): Promise<Stored | 'blocked'> {
     this.#holderId = customerId;
     return this.#untilStored(async () => {
       const stream = await this.#read(customerId);
-      return stream.revision === undefined ? 'removed' : await this.#store(stream, report, undefined);
+      return stream.revision === undefined ? 'blocked' : await this.#store(stream, report, undefined);
+    }).catch((thrown) => {
+      // The report itself is stored already.
+      if (isRuleError(thrown)) return 'blocked';
+      throw thrown;
     });
   }
 
@@ -154,7 +175,7 @@ export class SaleWrite {
     return decide(ledger, report, {
       customerId,
       nowMs: clock.nowMs(),
-      supports: (type) => canStore(model.aggregate(CUSTOMER), catalog.featureLevel, type),
+      supports: (type) => canStore(writingModel(model).aggregate(CUSTOMER), catalog.featureLevel, type),
       isPartial: isTruncated,
     });
   }
@@ -207,7 +228,7 @@ export class SaleWrite {
     { firstRevision, lastRevision }: AppendResult,
   ): Promise<NewSaleEvent[]> {
     if (lastRevision < firstRevision) return [];
-    const stream = new SaleStream(this.#parts.calls, customerId, this.#context);
+    const stream = new SaleStream(this.#parts, customerId, this.#context);
     const kept: NewSaleEvent[] = [];
     for await (const { events } of stream.read({ fromRevision: firstRevision, toRevision: lastRevision }))
       kept.push(...events.flatMap((event) => saleEventOf(event) ?? []));
@@ -215,8 +236,8 @@ export class SaleWrite {
   }
 }
 
-function isWhole(stored: Stored | 'removed'): boolean {
-  return stored !== 'removed' && stored.refusal === undefined && !stored.warnings.includes('filtered');
+function isWhole(stored: Stored | 'blocked'): boolean {
+  return stored !== 'blocked' && stored.refusal === undefined && !stored.warnings.includes('filtered');
 }
 
 /** Whether the report adds money with a provider's id, which no other source in the stream confirms. */
@@ -228,7 +249,7 @@ function mayBeElsewhere({ lines: [head] }: Report, { lines }: Decision): boolean
   );
 }
 
-function proposed({ type, data, metadata, occurredAtMs }: NewSaleEvent): ProposedEvent {
+export function proposed({ type, data, metadata, occurredAtMs }: NewSaleEvent): ProposedEvent {
   return {
     type,
     data: utf8Bytes(JSON.stringify(data)),

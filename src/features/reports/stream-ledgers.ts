@@ -8,14 +8,9 @@ import { Semaphore } from '../../lib/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { untilDecided } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
+import type { ReadMark } from '../stream-growth.js';
 import type { SalesParts } from './parts.js';
-import {
-  memoryWith,
-  type ReadMark,
-  SaleStream,
-  SHORT_READ_EVENTS_MAX,
-  unlessOvertaken,
-} from './sale-stream.js';
+import { memoryWith, SaleStream, SHORT_READ_EVENTS_MAX, unlessOvertaken } from './sale-stream.js';
 
 /** A shorter stream is read again for each report. */
 const CACHED_EVENTS_MIN = 64;
@@ -51,7 +46,7 @@ export class StreamLedgers {
 
   /** @throws REQUEST_TOO_LARGE if the ledger does not fit into memory */
   read(customerId: string, context: CallContext): Promise<StreamLedger> {
-    const stream = new SaleStream(this.#parts.calls, customerId, context);
+    const stream = new SaleStream(this.#parts, customerId, context);
     return this.#reads.run(customerId, () =>
       untilDecided('the customer', () => this.#read(stream, context).catch(unlessOvertaken)),
     );

@@ -4,14 +4,20 @@ import { WARNINGS } from '../../core/shop/sales/warnings.js';
 export const SALE_WARNINGS = {
   ...WARNINGS,
   'not-searched':
-    'The cluster lacks the built-in index `order` or `payment`, so the money counts twice if another customer has it too. Name the same customer in each report of a sale, or link the customers.',
+    'The built-in index `order` or `payment` is missing or did not answer, so the money counts twice if another customer has it too. Name the same customer in each report of a sale, or link the customers.',
   'common-id':
     'Too many customers have this order number or payment id, so only some were compared. Name the same customer in each report of a sale, or link the customers.',
   'not-moved':
     'A part of this sale is stored for another customer, and cannot move because of retention, a stage, the model or the feature level. It may count twice. If the customers are one person, link them.',
-  filtered: 'A stage of the model has dropped events of this report, so the sums may differ from it.',
+  filtered: 'A stage of the model has dropped events of this report, so the state may differ from it.',
   'identifier-refused':
-    'The email address or customer id was not used, because it is a placeholder, is blocked, or belongs to another person. `identify` gives the reason.',
+    'The email address, phone number or customer id was not used as an identifier, because it is a placeholder, is blocked, or belongs to another person. `identify` gives the reason.',
+  'shared-address':
+    'Other customers have this email address in their profiles, so the withdrawal also applies to them. If they are one person, link them.',
+  'address-not-searched':
+    'Other customers may have this email address and keep their consent, because the built-in index `email` is missing or lists too many. Withdraw it by customerId.',
+  'before-removal':
+    'The person was removed, and has come back since. What the report dates before the removal is left out, except for withdrawals.',
   'was-removed':
     'This customer was removed before, and the report has brought it back. To keep old orders out, remove the person instead of the customer.',
 } as const;

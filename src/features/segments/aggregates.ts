@@ -8,6 +8,11 @@ import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
 /** The hidden customer that has the definitions. */
 export const DEFINITIONS_ID = `${HIDDEN_ID_PREFIX}segments`;
 
+const initialPath = z.strictObject({ aggregate: z.string(), path: z.array(z.string()) });
+const initialPaths = z.array(initialPath);
+
+export type InitialPath = z.output<typeof initialPath>;
+
 export interface StoredDefinition {
   readonly name: string;
   readonly version: number;
@@ -18,6 +23,8 @@ export interface StoredDefinition {
   readonly definedAtMs: number;
   /** The revision of version 1. What customers have stored under this name before is of a deleted segment. */
   readonly createdRevision: number;
+  /** The condition's paths that `initial` had. They are recorded from `FEATURE_LEVELS.segmentModels` on. */
+  readonly initialPaths?: readonly InitialPath[] | undefined;
 }
 
 export const segmentDefinitions = defineReserved({
@@ -26,7 +33,11 @@ export const segmentDefinitions = defineReserved({
   initial: { segments: [] as readonly StoredDefinition[] },
   events: {
     defined: {
-      schema: z.strictObject({ name: z.string(), condition: z.string() }),
+      schema: z.strictObject({
+        name: z.string(),
+        condition: z.string(),
+        initialPaths: initialPaths.optional(),
+      }),
       fold: ({ segments }, { data, revision, recordedAtMs: definedAtMs }) => {
         const { version = 0, createdRevision = revision } =
           segments.find(({ name }) => name === data.name) ?? {};
@@ -35,6 +46,13 @@ export const segmentDefinitions = defineReserved({
           segments: [...others, { ...data, version: version + 1, revision, createdRevision, definedAtMs }],
         };
       },
+    },
+    /** Completes a definition from before the cluster's upgrade. */
+    upgraded: {
+      schema: z.strictObject({ name: z.string(), initialPaths }),
+      fold: ({ segments }, { data }) => ({
+        segments: segments.map((one) => (one.name === data.name ? { ...data, ...one } : one)),
+      }),
     },
     deleted: {
       schema: z.strictObject({ name: z.string() }),

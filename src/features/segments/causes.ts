@@ -3,40 +3,11 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { BackfillCause } from '../../core/model/segment-events.js';
 import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved.js';
+import type { Backfill, Trigger } from '../../core/segment-trigger.js';
 import type { Definition } from './definitions.js';
 import { evaluate } from './evaluate.js';
 import type { PersonFacts } from './person-facts.js';
 import { leavesOf, type Rule } from './rule.js';
-
-/** What was already true at `untilMs` has this cause. */
-export interface Backfill {
-  readonly cause: BackfillCause;
-  readonly untilMs: number;
-}
-
-/** A `backfill-left` that another evaluation was about to write at `atMs`. */
-export interface Leaving {
-  readonly segment: string;
-  readonly cause: BackfillCause;
-  readonly atMs: number;
-}
-
-/** Why a person is evaluated. */
-export interface Trigger {
-  /** The events from this time on may not have been evaluated yet. */
-  readonly sinceMs: number;
-  readonly backfill: Backfill | undefined;
-  readonly leavings?: readonly Leaving[];
-  /** Returns the backfill of a segment that is still being built in the customer's partition. */
-  buildOf(segment: Definition): Backfill | undefined;
-}
-
-/** One evaluation for two triggers. */
-export function joinTriggers(earlier: Trigger, later: Trigger): Trigger {
-  const sinceMs = Math.min(earlier.sinceMs, later.sinceMs);
-  const leavings = [...(earlier.leavings ?? []), ...(later.leavings ?? [])];
-  return { sinceMs, backfill: later.backfill ?? earlier.backfill, leavings, buildOf: earlier.buildOf };
-}
 
 export interface Change {
   readonly segment: Definition;
@@ -44,6 +15,8 @@ export interface Change {
   readonly isIn: boolean;
   /** When the person last entered or left the segment. */
   readonly lastChangeMs: number;
+  /** Set if the stored membership may be the answer of another condition or model. */
+  readonly build: Backfill | undefined;
 }
 
 /** The latest events of each stream that are searched for imported ones. */
@@ -60,15 +33,14 @@ export async function causeOf(
   trigger: Trigger,
   facts: PersonFacts,
 ): Promise<BackfillCause | undefined> {
-  const { segment, rule, isIn, lastChangeMs } = change;
+  const { segment, rule, isIn, lastChangeMs, build } = change;
   const leaving = trigger.leavings?.find((one) => one.segment === segment.name && one.atMs > lastChangeMs);
   if (!isIn && leaving !== undefined) return leaving.cause;
 
-  const wasDoneAt = async (timeMs: number) => (await heldAt(rule, facts.at(timeMs))) !== !isIn;
-  const build = trigger.buildOf(segment);
-  const isFirst = build !== undefined && lastChangeMs <= build.untilMs;
-  for (const backfill of [isFirst ? build : undefined, trigger.backfill])
-    if (backfill !== undefined && (await wasDoneAt(backfill.untilMs))) return backfill.cause;
+  const wasDone = async (persons: readonly PersonFacts[]) => (await heldAt(rule, ...persons)) !== !isIn;
+  const wasDoneAt = (timeMs: number) => wasDone([facts.at(timeMs)]);
+  if (build && (await wasDone(facts.personsAt(build.untilMs)))) return build.cause;
+  if (trigger.backfill && (await wasDoneAt(trigger.backfill.untilMs))) return trigger.backfill.cause;
 
   const sinceMs = Math.min(trigger.sinceMs, build?.untilMs ?? trigger.sinceMs);
   if (facts.members.length > 1 && (await hasOvertakenImport(change, sinceMs, facts))) return 'import';
@@ -79,10 +51,14 @@ export async function causeOf(
   const runEnds = recent.filter(
     (event, at) => at === recent.length - 1 || !event.isImported !== !recent[at + 1]!.isImported,
   );
+  // A segment that catches up has missed links too, so the customers may have been several persons at that time.
+  const lastLink = build && recent.findLast(({ aggregateType }) => aggregateType === IDENTITY_AGGREGATE);
+  const personsAt = (timeMs: number) =>
+    lastLink && timeMs < lastLink.recordedAtMs ? facts.personsAt(timeMs) : [facts.at(timeMs)];
   let [low, high] = [0, runEnds.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (await wasDoneAt(runEnds[middle]!.recordedAtMs)) high = middle;
+    if (await wasDone(personsAt(runEnds[middle]!.recordedAtMs))) high = middle;
     else low = middle + 1;
   }
   return runEnds[low]?.isImported ? 'import' : undefined;
@@ -123,10 +99,12 @@ async function lastLinkEventMs(facts: PersonFacts): Promise<number> {
   return lastMs;
 }
 
-/** Undefined if that cannot be known, for example because the events were not retained. */
-async function heldAt(rule: Rule, facts: PersonFacts): Promise<boolean | undefined> {
+/** Whether the rule held for one of them. Undefined if that cannot be known, for example because of retention. */
+async function heldAt(rule: Rule, ...persons: PersonFacts[]): Promise<boolean | undefined> {
   try {
-    return (await facts.firstStream()) !== undefined && (await evaluate(rule, facts)).holds;
+    for (const facts of persons)
+      if ((await facts.firstStream()) !== undefined && (await evaluate(rule, facts)).holds) return true;
+    return false;
   } catch (thrown) {
     if (RingfoldError.from(thrown).retryable) throw thrown;
     return undefined;

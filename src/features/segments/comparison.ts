@@ -1,32 +1,42 @@
 /** Compares the values at a path of a state or of an event's data. */
 import { fieldOf, type ValuePath } from '../../core/model/json-value.js';
-import type { Comparison, Scalar } from '../../core/segments.js';
+import type { Comparison } from '../../core/segments.js';
 import { groupBy } from '../../lib/group-by.js';
-
-export const OPERATORS = {
-  eq: 'is',
-  ne: 'is not',
-  gt: 'is more than',
-  gte: 'is at least',
-  lt: 'is less than',
-  lte: 'is at most',
-  in: 'is one of',
-  contains: 'contains',
-  exists: 'exists',
-} as const satisfies Record<keyof Comparison, string>;
+import { momentText } from '../../lib/moment.js';
+import { UNDATED_AT_MS, UNDATED_TEXT } from '../../lib/undated.js';
+import {
+  type FieldKind,
+  fieldKindOf,
+  isEqual,
+  type Operand,
+  orderOf,
+  readOperand,
+  readValue,
+  type Value,
+} from './meanings.js';
+import { crossingsOf, isRelative, type RelativeTime } from './times.js';
 
 export interface Filter {
   readonly path: ValuePath;
   readonly comparison: Comparison;
+  readonly matcher: Matcher;
 }
 
-export function comparisonText(comparison: Comparison): string {
-  const texts = Object.entries(comparison).map(([operator, operand]) => {
-    if (operator === 'exists') return operand ? 'exists' : 'does not exist';
-    const operands = [operand].flat().map((one) => JSON.stringify(one));
-    return `${OPERATORS[operator as keyof Comparison]} ${operands.join(', ')}`;
-  });
-  return texts.join(' and ');
+export interface Clause {
+  readonly operator: keyof Comparison;
+  /** Only `in` has several. */
+  readonly operands: readonly Operand[];
+}
+
+const BOUNDS = {
+  gt: (order: number) => order > 0,
+  gte: (order: number) => order >= 0,
+  lt: (order: number) => order < 0,
+  lte: (order: number) => order <= 0,
+};
+
+export function isBound(operator: string): operator is keyof typeof BOUNDS {
+  return Object.hasOwn(BOUNDS, operator);
 }
 
 /** A path that passes through a list leads to a value in each item. Null counts as absent. */
@@ -37,37 +47,98 @@ export function valuesAt(value: unknown, path: ValuePath, depth = 0): unknown[] 
   return valuesAt(fieldOf(value, path[depth]!), path, depth + 1);
 }
 
-/** Of several values, or the items of a list, one must match, and none may equal `ne`. */
-export function compare(
-  values: readonly unknown[],
-  { ne, exists, contains, ...bounds }: Comparison,
-): boolean {
-  const items = values.flat();
-  if (exists !== undefined && exists !== items.length > 0) return false;
-  if (ne !== undefined && items.includes(ne)) return false;
-  if (contains !== undefined && !values.some((value) => hasPart(value, contains))) return false;
-  return Object.keys(bounds).length === 0 || items.some((item) => isWithin(item, bounds));
+/** A comparison whose operands have been read for one kind of field. */
+export class Matcher {
+  readonly kind: FieldKind;
+  readonly clauses: readonly Clause[];
+  /** One item must pass all of these. */
+  readonly #itemClauses: readonly Clause[];
+  readonly #relativeTimes: readonly RelativeTime[];
+  readonly #needsTimes: boolean;
+
+  constructor(comparison: Comparison, kind: FieldKind) {
+    this.kind = kind;
+    this.clauses = Object.entries(comparison).map(([operator, given]) => ({
+      operator: operator as keyof Comparison,
+      operands: [given].flat().map((raw) => {
+        const operand = readOperand(raw, kind, isBound(operator));
+        return operator === 'contains' ? { ...operand, time: undefined } : operand;
+      }),
+    }));
+    this.#itemClauses = this.clauses.filter(
+      ({ operator }) => !['exists', 'ne', 'contains'].includes(operator),
+    );
+    const times = this.clauses.flatMap(({ operands }) =>
+      operands.flatMap(({ time, year }) => time ?? year ?? []),
+    );
+    this.#relativeTimes = times.filter(isRelative);
+    this.#needsTimes = times.length > 0;
+  }
+
+  /** Whether it compares as the releases before feature level 8 do. */
+  get isLiteral(): boolean {
+    return this.kind === 'literal';
+  }
+
+  get dependsOnNow(): boolean {
+    return this.#relativeTimes.length > 0;
+  }
+
+  /** Among several values, or the items of a list, one must match, and none may equal `ne`. */
+  holds(values: readonly unknown[], nowMs: number): boolean {
+    const items = values.flat().map((item) => this.#read(item));
+    for (const { operator, operands } of this.clauses) {
+      const operand = operands[0]!;
+      if (operator === 'exists' && operand.raw !== items.length > 0) return false;
+      if (operator === 'ne' && items.some((item) => isEqual(item, operand, this.kind, nowMs))) return false;
+      if (operator === 'contains' && !values.some((value) => this.#hasPart(value, operand, nowMs)))
+        return false;
+    }
+    const clauses = this.#itemClauses;
+    return (
+      clauses.length === 0 ||
+      items.some((item) => clauses.every((clause) => this.#passes(item, clause, nowMs)))
+    );
+  }
+
+  /** Returns all times, past ones too, at which the result for these values can change. */
+  crossings(values: readonly unknown[]): number[] {
+    if (!this.dependsOnNow) return [];
+    const spans = values.flat().flatMap((item) => this.#read(item).time ?? []);
+    return spans.flatMap((span) => this.#relativeTimes.flatMap((time) => crossingsOf(span, time)));
+  }
+
+  /** Returns the value for an explanation. A number that was compared with a time is written as one. */
+  shown(value: unknown): unknown {
+    if (!this.clauses.some(({ operands }) => operands.some(({ time }) => time))) return value;
+    if (Array.isArray(value)) return value.map((item) => this.shown(item));
+    if (value === UNDATED_AT_MS && this.kind === 'milliseconds') return UNDATED_TEXT;
+    const { time, number } = this.#read(value);
+    return time === undefined || number === undefined ? value : momentText(time.startMs);
+  }
+
+  #read(item: unknown): Value {
+    return readValue(item, this.kind, this.#needsTimes);
+  }
+
+  #passes(item: Value, { operator, operands }: Clause, nowMs: number): boolean {
+    if (isBound(operator)) return BOUNDS[operator](orderOf(item, operands[0]!, this.kind, nowMs));
+    return operands.some((operand) => isEqual(item, operand, this.kind, nowMs));
+  }
+
+  #hasPart(value: unknown, part: Operand, nowMs: number): boolean {
+    const folded = (one: unknown) => (typeof one === 'string' ? one.normalize().toLowerCase() : one);
+    const wanted = folded(part.raw);
+    if (Array.isArray(value))
+      return value.some(
+        (item) => folded(item) === wanted || isEqual(this.#read(item), part, this.kind, nowMs),
+      );
+    return typeof value === 'string' && typeof wanted === 'string' && String(folded(value)).includes(wanted);
+  }
 }
 
-function hasPart(value: unknown, part: Scalar): boolean {
-  const folded = (one: unknown) => (typeof one === 'string' ? one.normalize().toLowerCase() : one);
-  const wanted = folded(part);
-  if (Array.isArray(value)) return value.some((item) => folded(item) === wanted);
-  return typeof value === 'string' && typeof wanted === 'string' && String(folded(value)).includes(wanted);
-}
-
-/** A text is never compared with a number. */
-function isWithin(item: unknown, { eq, gt, gte, lt, lte, in: allowed }: Comparison): boolean {
-  if (eq !== undefined && item !== eq) return false;
-  if (allowed !== undefined && !allowed.includes(item as Scalar)) return false;
-  const value = item as number | string;
-  const isLike = (bound: unknown) => typeof bound === typeof item;
-  return (
-    (gt === undefined || (isLike(gt) && value > gt)) &&
-    (gte === undefined || (isLike(gte) && value >= gte)) &&
-    (lt === undefined || (isLike(lt) && value < lt)) &&
-    (lte === undefined || (isLike(lte) && value <= lte))
-  );
+export function matcherByMeaning({ path, comparison }: Pick<Filter, 'path' | 'comparison'>): Matcher {
+  return new Matcher(comparison, fieldKindOf(path));
 }
 
 export const NO_MATCH = Symbol('no match');
@@ -76,17 +147,19 @@ export const NO_MATCH = Symbol('no match');
  * Returns the data with only the list items that pass the filters, or NO_MATCH. Filters on the same list thus concern
  * the same item, and a sum adds only the matching items.
  */
-export function matchingPart(value: unknown, filters: readonly Filter[], depth = 0): unknown {
+export function matchingPart(value: unknown, filters: readonly Filter[], nowMs: number, depth = 0): unknown {
   const deeper = filters.filter(({ path }) => path.length > depth);
-  for (const { path, comparison } of filters)
-    if (path.length === depth && !compare(valuesAt(value, []), comparison)) return NO_MATCH;
+  for (const { path, matcher } of filters)
+    if (path.length === depth && !matcher.holds(valuesAt(value, []), nowMs)) return NO_MATCH;
   if (deeper.length === 0) return value;
   if (Array.isArray(value)) {
-    const items = value.map((item) => matchingPart(item, deeper, depth)).filter((item) => item !== NO_MATCH);
+    const items = value
+      .map((item) => matchingPart(item, deeper, nowMs, depth))
+      .filter((item) => item !== NO_MATCH);
     return items.length > 0 ? items : NO_MATCH;
   }
   const fields = [...groupBy(deeper, ({ path }) => path[depth]!)].map(
-    ([field, own]) => [field, matchingPart(fieldOf(value, field), own, depth + 1)] as const,
+    ([field, own]) => [field, matchingPart(fieldOf(value, field), own, nowMs, depth + 1)] as const,
   );
   if (fields.some(([, part]) => part === NO_MATCH)) return NO_MATCH;
   return { ...Object(value), ...Object.fromEntries(fields) };

@@ -1,22 +1,30 @@
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import type { EventOf } from '../../core/model/definition.js';
+import { fingerprintOf } from '../../core/model/fingerprint.js';
 import type { Model } from '../../core/model/model.js';
+import { foldingFingerprint, outlineOf } from '../../core/model/model-outline.js';
 import { stateOf } from '../../core/model/stored-json.js';
 import { shorten } from '../../lib/shorten.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
+import type { Catalog } from '../../ports/engine.js';
+import { MERGE_RULES_VERSION } from '../identity/merge-events.js';
 import { type OwnStreams, unchanged, untilDecided } from '../own-streams.js';
 import { DEFINITIONS_ID, type StoredDefinition, segmentDefinitions } from './aggregates.js';
 import { evaluate, type Facts } from './evaluate.js';
 import { SEGMENT_LIMITS } from './limits.js';
-import { leavesOf, parseRule, type Rule } from './rule.js';
+import { type Fit, fitOf, initialPathsOf } from './model-fit.js';
+import { leavesOf, type Rule } from './rule.js';
 
 const NAME = /^[a-z0-9][a-z0-9-]*$/;
 const READ_MS_MAX = 5000;
+/** Each attempt completes one definition, because all of them may not fit into one append. */
+const UPGRADE_ATTEMPTS_MAX = 2 * SEGMENT_LIMITS.segmentsMax;
 
-export interface Definition extends StoredDefinition {
-  /** An error if the condition no longer fits this node's model. */
-  readonly rule: Rule | RingfoldError;
-}
+type DefinitionEvent = EventOf<typeof segmentDefinitions>;
+
+export interface Definition extends StoredDefinition, Fit {}
 
 /** All segments, as of one revision of their stream. */
 export interface Definitions {
@@ -24,6 +32,8 @@ export interface Definitions {
   readonly revision: number;
   /** Sorted by name. */
   readonly segments: readonly Definition[];
+  /** Changes when the same events and conditions may give other answers. */
+  readonly modelFingerprint: string;
   /** Whether an event of an ordinary aggregate can change some membership. */
   isRelevant(event: Pick<RecordedEvent, 'aggregateType' | 'type'>): boolean;
 }
@@ -31,16 +41,24 @@ export interface Definitions {
 /** The definitions of the cluster, and this node's copy of them. */
 export class DefinitionStore {
   /** As of the last read. */
-  latest: Definitions = { revision: -1, segments: [], isRelevant: () => false };
+  latest: Definitions = { revision: -1, segments: [], modelFingerprint: '', isRelevant: () => false };
   private readonly streams: OwnStreams;
   private readonly model: Model;
   private readonly clock: Clock;
+  private readonly catalog: Pick<Catalog, 'featureLevel'>;
+  /** The feature level that `latest` was read at. */
+  private featureLevel = 0;
+  private upgrading: Promise<Definitions> | undefined;
   private readonly listeners = new Set<() => void>();
   private version: { revision: number; stateVersion: number; sessionToken: string } | undefined;
   private lastRead: Promise<unknown> = Promise.resolve();
   private nextRead: Promise<Definitions> | undefined;
 
-  constructor({ streams, model, clock }: { streams: OwnStreams; model: Model; clock: Clock }) {
+  constructor(
+    { streams, model, clock }: { streams: OwnStreams; model: Model; clock: Clock },
+    catalog: Pick<Catalog, 'featureLevel'>,
+  ) {
+    this.catalog = catalog;
     this.streams = streams;
     this.model = model;
     this.clock = clock;
@@ -58,6 +76,29 @@ export class DefinitionStore {
     return next;
   }
 
+  /**
+   * As `current`, but first completes the definitions from before the cluster's upgrade. That also fences a node that
+   * has not heard of the upgrade yet, because an evaluation reads the definitions again before it writes.
+   */
+  async upgraded(): Promise<Definitions> {
+    const definitions = await this.current();
+    if (this.upgradesOf(definitions).length === 0) return definitions;
+    this.upgrading ??= untilDecided(
+      'the segments',
+      async () => {
+        const current = await this.current();
+        const [upgrade] = this.upgradesOf(current);
+        if (upgrade === undefined) return current;
+        await this.append(upgrade, current, this.ownContext());
+        return undefined;
+      },
+      UPGRADE_ATTEMPTS_MAX,
+    ).finally(() => {
+      this.upgrading = undefined;
+    });
+    return await this.upgrading;
+  }
+
   /** Calls `listener` when a read has found a change. */
   follow(listener: () => void): Cancel {
     this.listeners.add(listener);
@@ -70,52 +111,89 @@ export class DefinitionStore {
    */
   change(
     name: string,
-    condition: string | undefined,
+    wanted: { condition: string; rule: Rule } | undefined,
     checkEarlier: (earlier: Definition) => void,
     context: CallContext,
   ) {
     checkName(name);
     return untilDecided('the segments', async () => {
-      const { revision, segments } = await this.current();
+      const current = await this.current();
+      const { segments } = current;
       const earlier = segments.find((segment) => segment.name === name);
       if (earlier !== undefined) checkEarlier(earlier);
-      if (earlier?.condition === condition) return false;
+      if (wanted === undefined ? earlier === undefined : isInEffect(earlier, wanted.condition)) return false;
       if (earlier === undefined && segments.length >= SEGMENT_LIMITS.segmentsMax) {
         const message = `a cluster has at most ${SEGMENT_LIMITS.segmentsMax} segments: delete one first`;
         throw new RingfoldError('INVALID_ARGUMENT', message);
       }
-      const event =
-        condition === undefined
-          ? ({ type: 'deleted', data: { name } } as const)
-          : ({ type: 'defined', data: { name, condition } } as const);
-      const expected = unchanged({ revision: revision === -1 ? undefined : revision });
-      const stored = await this.streams.append(
-        DEFINITIONS_ID,
-        segmentDefinitions,
-        { events: [event], expected },
-        context,
-      );
-      return stored === undefined ? undefined : true;
+      if (wanted === undefined)
+        return await this.append({ type: 'deleted', data: { name } }, current, context);
+      const initialPaths = this.recordsPaths ? initialPathsOf(wanted.rule, this.model) : undefined;
+      const data = { name, condition: wanted.condition, initialPaths };
+      return await this.append({ type: 'defined', data }, current, context);
     });
   }
 
+  private get recordsPaths(): boolean {
+    return this.catalog.featureLevel >= FEATURE_LEVELS.segmentModels;
+  }
+
+  private upgradesOf({ segments }: Definitions): DefinitionEvent[] {
+    if (!this.recordsPaths) return [];
+    return segments.flatMap(({ name, parsed, initialPaths }) =>
+      initialPaths !== undefined || parsed instanceof RingfoldError
+        ? []
+        : {
+            type: 'upgraded',
+            data: { name, initialPaths: initialPathsOf(parsed, this.model.previous ?? this.model) },
+          },
+    );
+  }
+
+  /** Undefined if the definitions have changed since they were read. */
+  private async append(event: DefinitionEvent, { revision }: Definitions, context: CallContext) {
+    const change = { events: [event], expected: unchanged(revision === -1 ? undefined : { revision }) };
+    const stored = await this.streams.append(DEFINITIONS_ID, segmentDefinitions, change, context);
+    return stored === undefined ? undefined : true;
+  }
+
+  private ownContext(): CallContext {
+    return { principal: '', deadlineMs: this.clock.monotonicMs() + READ_MS_MAX };
+  }
+
   private async read(): Promise<Definitions> {
+    const { model, catalog } = this;
     const stream = { customerId: DEFINITIONS_ID, aggregateType: segmentDefinitions.type };
+    const notModifiedSince = catalog.featureLevel > this.featureLevel ? undefined : this.version;
     const found = await this.streams.calls.get(
-      { ...stream, notModifiedSince: this.version, consistency: 'linearizable', sessionToken: '' },
-      { principal: '', deadlineMs: this.clock.monotonicMs() + READ_MS_MAX },
+      { ...stream, notModifiedSince, consistency: 'linearizable', sessionToken: '' },
+      this.ownContext(),
     );
     if (found.status !== 'found') return this.latest;
     const { revision, stateVersion, sessionToken } = found;
     const stored = stateOf(segmentDefinitions, found).segments;
+    const isUpgraded = stored.some(({ initialPaths }) => initialPaths !== undefined);
+    const featureLevel = Math.max(catalog.featureLevel, isUpgraded ? FEATURE_LEVELS.segmentModels : 0);
     const segments = stored
-      .map((one) => ({ ...one, rule: ruleOrError(one, this.model) }))
+      .map((one) => ({ ...one, ...fitOf(one, model, model.previous, featureLevel) }))
       .sort((one, other) => (one.name < other.name ? -1 : 1));
-    this.latest = { revision, segments, isRelevant: await relevanceOf(segments) };
+    const modelFingerprint = modelFingerprintOf(model, featureLevel);
+    this.latest = { revision, segments, modelFingerprint, isRelevant: await relevanceOf(segments) };
     this.version = { revision, stateVersion, sessionToken };
+    this.featureLevel = featureLevel;
     for (const listener of this.listeners) listener();
     return this.latest;
   }
+}
+
+/** Whether the segment has this condition, and has not failed. */
+export function isInEffect(segment: Definition | undefined, condition: string): boolean {
+  return segment?.condition === condition && !(segment.rule instanceof RingfoldError);
+}
+
+function modelFingerprintOf(model: Model, featureLevel: number): string {
+  const comparesByMeaning = featureLevel >= FEATURE_LEVELS.meanings;
+  return fingerprintOf(MERGE_RULES_VERSION, foldingFingerprint(outlineOf(model)), comparesByMeaning);
 }
 
 function checkName(name: string): void {
@@ -127,17 +205,6 @@ function checkName(name: string): void {
   throw new RingfoldError('INVALID_ARGUMENT', message);
 }
 
-function ruleOrError({ name, condition }: StoredDefinition, model: Model): Rule | RingfoldError {
-  try {
-    return parseRule(condition, model);
-  } catch (thrown) {
-    const message =
-      `the segment '${name}' does not fit this node's model, so define it again or delete it. ` +
-      RingfoldError.from(thrown).message;
-    return new RingfoldError('MODEL_OUTDATED', message, { details: { segment: name } });
-  }
-}
-
 const NO_FACTS: Facts = {
   nowMs: 0,
   states: async ({ initial }) => [initial],
@@ -147,8 +214,11 @@ const NO_FACTS: Facts = {
 
 async function relevanceOf(segments: readonly Definition[]): Promise<Definitions['isRelevant']> {
   const rules = segments.flatMap(({ rule }) => (rule instanceof RingfoldError ? [] : rule));
-  // Any first event makes a new person a member of such a segment.
-  for (const rule of rules) if ((await evaluate(rule, NO_FACTS)).holds) return () => true;
+  for (const rule of rules) {
+    const { holds, untilMs } = await evaluate(rule, NO_FACTS);
+    // Any first event makes a new person a member of such a segment, at once or in time.
+    if (holds || Number.isFinite(untilMs)) return () => true;
+  }
   const leaves = rules.flatMap(leavesOf);
   const states = new Set(leaves.flatMap((leaf) => (leaf.kind === 'did' ? [] : leaf.aggregate.type)));
   const events = new Set(

@@ -1,11 +1,18 @@
 import type { Aggregate } from '../../core/model/aggregate.js';
-import { isJsonObject, type ValuePath } from '../../core/model/json-value.js';
+import type { ValuePath } from '../../core/model/json-value.js';
 import type { EventReference, Reason } from '../../core/segments.js';
+import { nearestNumber } from '../../lib/decimal.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
-import { compare, matchingPart, NO_MATCH, valuesAt } from './comparison.js';
+import { valuesAt } from './comparison.js';
+import { isInForce } from './consented-contact.js';
+import { EventMatches, type FactEvent, type Matches, type OnMatches } from './event-matches.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import type { EventRule, GroupRule, Rule, SalesRule, StateRule } from './rule.js';
 import { isZeroIfAbsent } from './shapes.js';
+import { compareTotal, upcoming } from './timeline.js';
+import { entryOf, uncountedTypeOf } from './uncounted-activity.js';
+
+export type { FactEvent };
 
 /** What is known of a person at one moment. */
 export interface Facts {
@@ -14,16 +21,12 @@ export interface Facts {
   states(aggregate: Aggregate): Promise<readonly unknown[]>;
   /** Batches that have at least the events that were recorded after `afterMs`. The newest tend to come first. */
   events(aggregate: Aggregate, afterMs: number): AsyncIterable<readonly FactEvent[]>;
+  /** A cheaper way than `events`. Returns false, without any visit, if it does not serve the rule. */
+  visitMatches?(rule: EventRule, onMatches: OnMatches): Promise<boolean>;
   /** The orders of the person's ledger. */
   orders(): Promise<readonly FactOrder[]>;
   /** Present if the verdict must be explained. No condition is then skipped. */
   eventsBehind?(aggregate: Aggregate, path: ValuePath): Promise<readonly EventReference[]>;
-}
-
-export interface FactEvent extends EventReference {
-  readonly recordedAtMs: number;
-  /** Parsed on demand, because most events are of other types. */
-  parsedData(): unknown;
 }
 
 export interface FactOrder {
@@ -39,7 +42,6 @@ export interface Verdict extends Reason {
   readonly untilMs: number;
 }
 
-const NEVER = Number.POSITIVE_INFINITY;
 const NONE: readonly never[] = [];
 
 /** @throws what the facts throw */
@@ -82,84 +84,64 @@ function readsEvents(rule: Rule): boolean {
 }
 
 async function evaluateState(rule: StateRule, facts: Facts): Promise<Verdict> {
-  const { kind, text, aggregate, path, comparison } = rule;
-  let values = (await facts.states(aggregate)).flatMap((state) => valuesAt(state, path));
+  const { kind, text, aggregate, path, comparison, matcher } = rule;
+  let values = (await statesFor(rule, facts)).flatMap((state) => valuesAt(state, path));
   if (values.length === 0 && comparison.exists === undefined && isZeroIfAbsent(rule)) values = [0];
-  const holds = kind === 'consent' ? values.some(isInForce) : compare(values, comparison);
+  const holds = kind === 'consent' ? values.some(isInForce) : matcher.holds(values, facts.nowMs);
+  const { timesMs, horizonMs } = upcoming(matcher.crossings(values), facts.nowMs);
+  const untilMs = timesMs.find((timeMs) => matcher.holds(values, timeMs) !== holds) ?? horizonMs;
   const events = values.length > 0 && facts.eventsBehind ? await facts.eventsBehind(aggregate, path) : NONE;
-  const value = values.length > 1 ? values : values[0];
-  return { kind, text, holds, untilMs: NEVER, value, events: latest(events), parts: NONE };
+  const value = matcher.shown(values.length > 1 ? values : values[0]);
+  return { kind, text, holds, untilMs, value, events: latest(events), parts: NONE };
 }
 
-function isInForce(consent: unknown): boolean {
-  return isJsonObject(consent) && consent.withdrawnAtMs === undefined;
-}
-
-interface Match {
-  readonly atMs: number;
-  readonly amount: number;
-}
-
-async function evaluateEvents(rule: EventRule, facts: Facts): Promise<Verdict> {
-  const { matches, events } = await findMatches(rule, facts);
-  return verdictOn(rule, matches, events);
+/** Returns the person's states, or a stand-in with the entry that they lack. */
+async function statesFor(rule: StateRule, facts: Facts): Promise<readonly unknown[]> {
+  const states = await facts.states(rule.aggregate);
+  const type = uncountedTypeOf(rule, states);
+  if (type === undefined) return states;
+  const entry = await entryOf(type, facts.events(rule.aggregate, Number.NEGATIVE_INFINITY));
+  return [{ types: { [type]: entry } }];
 }
 
 async function evaluateSales(rule: SalesRule, facts: Facts): Promise<Verdict> {
-  const matches = (await facts.orders())
+  const { kind, text, withinMs, matcher } = rule;
+  const terms = (await facts.orders())
     .filter(({ currency }) => currency === rule.currency)
-    .map(({ atMs = UNDATED_AT_MS, netSalesMinor, placement }) => ({ atMs, amount: netSalesMinor, placement }))
-    .filter(({ atMs }) => atMs > facts.nowMs - rule.withinMs);
-  const events = facts.eventsBehind ? latest(matches.flatMap(({ placement }) => placement ?? [])) : NONE;
-  return verdictOn(rule, matches, events);
+    .map(({ atMs = UNDATED_AT_MS, netSalesMinor, placement }) => ({
+      atMs,
+      untilMs: atMs + withinMs,
+      amount: netSalesMinor,
+      placement,
+    }))
+    .filter(({ untilMs }) => untilMs > facts.nowMs);
+  const events = facts.eventsBehind ? latest(terms.flatMap(({ placement }) => placement ?? [])) : NONE;
+  return { kind, text, ...compareTotal(terms, matcher, facts.nowMs), events, parts: NONE };
 }
 
-function verdictOn(
-  rule: EventRule | SalesRule,
-  matches: Match[],
-  events: readonly EventReference[],
-): Verdict {
-  const { kind, text, withinMs, comparison } = rule;
-  matches.sort((one, other) => other.atMs - one.atMs);
-  // At each index: the total once only that many of the newest matches are left in the window.
-  const totals = [0];
-  for (const { amount } of matches) totals.push(totals.at(-1)! + amount);
-  const value = totals.at(-1)!;
-  const holds = compare([value], comparison);
-  const left =
-    withinMs === NEVER ? -1 : totals.findLastIndex((total) => compare([total], comparison) !== holds);
-  const untilMs = left === -1 ? NEVER : matches[left]!.atMs + withinMs;
-  return { kind, text, holds, untilMs, value, events, parts: NONE };
-}
-
-async function findMatches(rule: EventRule, facts: Facts) {
-  const { aggregate, type, withinMs, where, sum, comparison } = rule;
+async function evaluateEvents(rule: EventRule, facts: Facts): Promise<Verdict> {
+  const { kind, text, aggregate, withinMs, sum, comparison, matcher } = rule;
+  const { nowMs } = facts;
   const isExplained = facts.eventsBehind !== undefined;
   const isLowerBound =
     sum === undefined && Object.keys(comparison).every((operator) => operator.startsWith('gt'));
-  const afterMs = facts.nowMs - withinMs;
-  const matches: Match[] = [];
+  const all = new EventMatches(rule, nowMs);
+  let count = 0;
+  const isEnoughWith = (matches: Matches) => {
+    all.include(matches);
+    if (isExplained || !isLowerBound) return false;
+    for (const { amount } of matches.terms) count += nearestNumber(amount);
+    return matcher.holds([count], nowMs);
+  };
   let events: readonly EventReference[] = NONE;
-  for await (const batch of facts.events(aggregate, afterMs)) {
-    const found: FactEvent[] = [];
-    for (const event of batch) {
-      // An event that claims a future time counts from its recording. So a read can stop at the window's start.
-      const atMs = Math.min(event.occurredAtMs, event.recordedAtMs);
-      if (event.type !== type || atMs <= afterMs) continue;
-      const data =
-        where.length > 0 || sum !== undefined ? matchingPart(event.parsedData(), where) : undefined;
-      if (data === NO_MATCH) continue;
-      matches.push({ atMs, amount: sum === undefined ? 1 : sumOf(valuesAt(data, sum).flat()) });
-      if (isExplained) found.push(event);
+  if (isExplained || !(await facts.visitMatches?.(rule, isEnoughWith)))
+    for await (const batch of facts.events(aggregate, nowMs - withinMs)) {
+      const found: FactEvent[] = [];
+      if (isEnoughWith(new EventMatches(rule, nowMs).add(batch, found))) break;
+      if (isExplained && found.length > 0) events = latest([...events, ...found]);
     }
-    if (found.length > 0) events = latest([...events, ...found]);
-    if (!isExplained && isLowerBound && compare([matches.length], comparison)) break;
-  }
-  return { matches, events };
-}
-
-function sumOf(values: readonly unknown[]): number {
-  return values.reduce<number>((sum, value) => sum + (typeof value === 'number' ? value : 0), 0);
+  const { holds, value, untilMs } = compareTotal(all.terms, matcher, nowMs);
+  return { kind, text, holds, value, untilMs: Math.min(untilMs, all.horizonMs), events, parts: NONE };
 }
 
 function latest(events: readonly EventReference[]): readonly EventReference[] {

@@ -14,8 +14,14 @@ export const SEGMENT_LIMITS = {
    * person, and `ringfold segments list` reports it. Use a shorter window, or a value of the state.
    */
   readEventsMax: 500_000,
+  /** @limit segments Days between a relative time and now. `INVALID_ARGUMENT`. */
+  offsetDaysMax: 100_000,
+  /** @limit segments Future times at which one state or event is compared in advance. The person is evaluated again after them. */
+  crossingsMax: 16,
   /** @limit segments Events that `why` lists for a condition. It lists the latest ones. */
   listedEventsMax: 20,
+  /** @limit segments Size of the traits in one page of members. The page has fewer members. */
+  pageTraitsBytesMax: 2 * 1024 * 1024,
   /** @limit segments Customers in the sample of a preview. The count is then an estimate. */
   sampledCustomersMax: 2000,
   /** @limit segments Time for the sample of a preview. The sample is smaller. */

@@ -4,7 +4,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
-import { valueAt } from '../../core/model/json-value.js';
+import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
 import type {
   ConditionRequest,
@@ -20,18 +20,30 @@ import type {
   Segments,
   Viewed,
 } from '../../core/segments.js';
+import type { CustomerState } from '../../core/shop/customer-state.js';
 import { shorten } from '../../lib/shorten.js';
 import type { Catalog } from '../../ports/engine.js';
+import { isAddressId } from '../identity/addresses.js';
+import { linksOf } from '../identity/person-graph.js';
 import { InnerContext } from '../own-streams.js';
 import { failureKey, memberKey, membersIndex } from './aggregates.js';
-import type { Definition } from './definitions.js';
-import { evaluate } from './evaluate.js';
+import { checkRule } from './check-rule.js';
+import {
+  type Contact,
+  consentedContact,
+  contactIn,
+  namesConsent,
+  purposesBehind,
+} from './consented-contact.js';
+import { type Definition, isInEffect } from './definitions.js';
+import { evaluate, type Facts } from './evaluate.js';
+import { SEGMENT_LIMITS } from './limits.js';
+import { lostValueOf } from './model-fit.js';
 import { isDataFailure, membersOf, PersonFacts } from './person-facts.js';
 import type { ReconcileParts } from './reconcile.js';
-import { refusalOf } from './rights.js';
-import { leavesOf, nearest, parseRule, type Rule } from './rule.js';
+import { readsAggregatesOf, refusalOf } from './rights.js';
+import { nearest, parseRule, type Rule } from './rule.js';
 import { inTurns, preview, sampledStates } from './sample.js';
-import { checkEventRule, checkSalesRule, checkStateRule } from './shapes.js';
 
 export interface SegmentsParts extends ReconcileParts {
   readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
@@ -52,15 +64,21 @@ export class NodeSegments implements Segments {
   async defineSegment(request: SegmentName & ConditionRequest, caller: CallContext): Promise<Segment> {
     const { name, viewer } = request;
     const context = await this.contextOf(caller);
-    await this.checkedRule(request, context);
+    const rule = parseRule(request.condition, this.parts.parts.model);
     const condition = JSON.stringify(JSON.parse(request.condition));
-    await this.parts.definitions.change(name, condition, ({ rule }) => allow({ viewer }, rule), context);
+    const earlier = (await this.all()).find((segment) => segment.name === name);
+    // Programs repeat their definitions when they start, and the checks may have become stricter.
+    if (!isInEffect(earlier, condition)) {
+      await this.checkedRule(request, context);
+      const check = (segment: Definition) => allow(request, ruleForRights(request, segment));
+      await this.parts.definitions.change(name, { condition, rule }, check, context);
+    }
     return (await this.listSegments({ name, viewer }, caller))[0]!;
   }
 
   async deleteSegment(request: SegmentName, caller: CallContext): Promise<{ isChanged: boolean }> {
     const context = await this.contextOf(caller);
-    const check = ({ rule }: Definition) => allow(request, rule);
+    const check = (segment: Definition) => allow(request, ruleForRights(request, segment));
     return { isChanged: await this.parts.definitions.change(request.name, undefined, check, context) };
   }
 
@@ -74,19 +92,28 @@ export class NodeSegments implements Segments {
     );
     const asOfMs = Math.min(...parts.map((part) => part.asOfMs));
     const listed = segments.map(
-      async ({ revision, createdRevision: _, rule, ...definition }, at): Promise<Segment> => {
-        const { members, failed } = counts[at]!;
+      async ({ name, version, condition, definedAtMs, revision, rule }, at): Promise<Segment> => {
+        const { members, failed, failure } = counts[at]!;
         const unbuilt = parts.filter(({ builtRevision }) => builtRevision < revision);
-        const hashesLeft = unbuilt.reduce((sum, { end, nextHash }) => sum + end - nextHash, 0);
-        const isFailed = rule instanceof RingfoldError;
+        const hashesLeft = unbuilt.reduce(
+          (sum, { end, nextHash, earlierRevision = -1, earlierNextHash = 0 }) =>
+            sum + end - Math.max(nextHash, revision <= earlierRevision ? earlierNextHash : 0),
+          0,
+        );
+        const problem = rule instanceof RingfoldError ? rule.message : failure;
+        const lost = rule instanceof RingfoldError ? undefined : lostValueOf(rule);
+        const doubt = lost && `its members may be wrong under this model, so define it again. ${lost}`;
         return {
-          ...definition,
+          name,
+          version,
+          condition,
+          definedAtMs,
           count: members,
           asOfMs,
-          status: isFailed ? 'failed' : unbuilt.length > 0 ? 'building' : 'live',
+          status: problem ? 'failed' : unbuilt.length > 0 ? 'building' : 'live',
           builtPercent:
             unbuilt.length === 0 ? 100 : Math.min(99, Math.floor(100 - (100 * hashesLeft) / HASH_SPACE_SIZE)),
-          problem: isFailed ? rule.message : await this.failureText(definition.name, failed, context),
+          problem: problem || doubt || (await this.failureText(name, failed, context)),
         };
       },
     );
@@ -98,13 +125,19 @@ export class NodeSegments implements Segments {
     const segment = await this.named(request);
     const rule = ruleOf(segment);
     const context = new InnerContext(caller);
+    if (request.customerId !== undefined) {
+      const member = await this.#personAsMember(request.customerId, request, rule, context);
+      return { members: member === undefined ? [] : [member], nextPageToken: '' };
+    }
     const tokenPrefix = `${segment.revision}.`;
     if (pageToken !== '' && !pageToken.startsWith(tokenPrefix)) {
       const message = `the segment '${name}' has changed since the first page, or the page token is of another list: begin again`;
       throw new RingfoldError('INVALID_ARGUMENT', message);
     }
     if (pageToken === '') {
-      const [{ status, builtPercent }] = (await this.listSegments(request, caller)) as [Segment];
+      const [{ status, builtPercent, problem }] = (await this.listSegments(request, caller)) as [Segment];
+      if (status === 'failed')
+        throw new RingfoldError('MODEL_OUTDATED', problem, { details: { segment: name } });
       if (status === 'building') {
         const message = `the segment '${name}' is still being built (${builtPercent} %); try again`;
         throw new RingfoldError('UNAVAILABLE', message, {
@@ -120,6 +153,10 @@ export class NodeSegments implements Segments {
     );
     const check = ({ customerId }: { customerId: string }) => this.member(customerId, request, rule, context);
     const members = await inTurns(this.parts, customers, check, context);
+    const traitsBytes = Buffer.byteLength(JSON.stringify(members.map((member) => member?.traits)));
+    // The index gives a token only for the end of a page, so a shorter page must be read again.
+    if (traitsBytes > SEGMENT_LIMITS.pageTraitsBytesMax && customers.length > 1)
+      return await this.listSegmentMembers({ ...request, limit: Math.floor(customers.length / 2) }, caller);
     return {
       members: members.filter((member) => member !== undefined),
       nextPageToken: nextPageToken && tokenPrefix + nextPageToken,
@@ -127,13 +164,18 @@ export class NodeSegments implements Segments {
   }
 
   async getPersonSegments(request: PersonSegmentsRequest, caller: CallContext): Promise<readonly string[]> {
-    const segments = await this.usable(request);
+    // A failed segment must fail the call for a restricted caller too. Omitting it would say that the person is not in it.
+    const segments = (await this.all()).filter(({ parsed, condition }) =>
+      parsed instanceof RingfoldError
+        ? readsAggregatesOf(request.viewer, JSON.parse(condition))
+        : !refusalOf(request.viewer, parsed),
+    );
     if (segments.length === 0) return [];
     const facts = await this.factsOf(request.customerId, new InnerContext(caller));
     if ((await facts.firstStream()) === undefined) return [];
     const names: string[] = [];
     for (const segment of segments)
-      if ((await withoutDetails(request, () => evaluate(ruleOf(segment), facts))).holds)
+      if ((await withoutDetails(request, () => verdictOn(ruleOf(segment), facts))).holds)
         names.push(segment.name);
     return names;
   }
@@ -146,7 +188,10 @@ export class NodeSegments implements Segments {
     const facts = await this.factsOf(request.customerId, new InnerContext(caller));
     const personId = facts.members[0]!.customerId;
     if ((await facts.firstStream()) === undefined) return { personId, reason: undefined };
-    return { personId, reason: await withoutDetails(request, () => evaluate(rule, facts.explained())) };
+    return {
+      personId,
+      reason: await withoutDetails(request, () => verdictOn(rule, facts, (some) => some.explained())),
+    };
   }
 
   async previewSegment(request: ConditionRequest, caller: CallContext): Promise<SegmentPreview> {
@@ -167,15 +212,12 @@ export class NodeSegments implements Segments {
   private async checkedRule(request: ConditionRequest, context: CallContext): Promise<Rule> {
     const rule = parseRule(request.condition, this.parts.parts.model);
     allow(request, rule);
-    for (const leaf of leavesOf(rule)) {
-      if (leaf.kind === 'did') checkEventRule(leaf);
-      else if (leaf.kind === 'netSales') {
-        checkSalesRule(leaf);
-        await this.requireLevel(FEATURE_LEVELS.ledger, 'compare net sales');
-      } else if (leaf.kind === 'state')
-        await checkStateRule(leaf, (aggregate) => sampledStates(this.parts, aggregate, context));
-    }
-    return rule;
+    const [newForm] = await checkRule(rule, this.parts.parts.model, (aggregate) =>
+      sampledStates(this.parts, aggregate, context),
+    );
+    if (newForm !== undefined) await this.requireLevel(FEATURE_LEVELS.meanings, newForm);
+    // The node may have learnt of an upgrade only now.
+    return parseRule(request.condition, this.parts.parts.model, this.parts.catalog.featureLevel);
   }
 
   private async all(): Promise<readonly Definition[]> {
@@ -190,14 +232,16 @@ export class NodeSegments implements Segments {
     }
   }
 
-  private async usable({ viewer }: Viewed): Promise<Definition[]> {
-    return (await this.all()).filter(({ rule }) => refusalOf(viewer, rule) === undefined);
+  private async usable(request: Viewed): Promise<Definition[]> {
+    return (await this.all()).filter(
+      (segment) => !refusalOf(request.viewer, ruleForRights(request, segment)),
+    );
   }
 
   private async named(request: SegmentName): Promise<Definition> {
     const segment = (await this.all()).find(({ name }) => name === request.name);
     if (segment !== undefined) {
-      allow(request, segment.rule);
+      allow(request, ruleForRights(request, segment));
       return segment;
     }
     const name = shorten(request.name, 100);
@@ -218,30 +262,46 @@ export class NodeSegments implements Segments {
 
   /** Undefined if the listed customer's person is no member by now, or if another of its customers is listed too. */
   private async member(customerId: string, { name, viewer }: SegmentName, rule: Rule, context: CallContext) {
-    const { streams, model } = this.parts.parts;
+    const { streams } = this.parts.parts;
     const facts = await this.factsOf(customerId, context);
     const customerIds = facts.members.map((member) => member.customerId);
     for (const earlierId of customerIds.slice(0, customerIds.indexOf(customerId)))
       if ((await streams.get(earlierId, segmentEvents, context))?.state.own.includes(name)) return undefined;
     try {
-      if ((await facts.firstStream()) === undefined || !(await evaluate(rule, facts)).holds) return undefined;
+      if ((await facts.firstStream()) === undefined || !(await verdictOn(rule, facts)).holds)
+        return undefined;
     } catch (thrown) {
       // The segment's `problem` reports such persons.
       if (isDataFailure(thrown)) return undefined;
       throw thrown;
     }
-    const aggregate = model.aggregates.find(({ type }) => type === CUSTOMER);
+    const { phone: _, ...member } = await this.#describe(facts, { viewer }, rule);
+    return member;
+  }
+
+  /** Unlike a list, this fails if the person cannot be evaluated. */
+  async #personAsMember(customerId: string, request: Viewed, rule: Rule, context: CallContext) {
+    const facts = await this.factsOf(customerId, context);
+    if ((await facts.firstStream()) === undefined) return undefined;
+    const { holds } = await withoutDetails(request, () => verdictOn(rule, facts));
+    return holds ? await this.#describe(facts, request, rule) : undefined;
+  }
+
+  async #describe(facts: PersonFacts, { viewer }: Viewed, rule: Rule) {
+    const customerIds = facts.members.map((member) => member.customerId);
+    const aggregate = this.parts.parts.model.aggregates.find(({ type }) => type === CUSTOMER);
     const [state] =
       aggregate && viewer?.seesAllOf(CUSTOMER) !== false ? await facts.states(aggregate).catch(noState) : [];
-    const textAt = (field: string) => {
-      const value = valueAt(state, ['profile', field]);
-      return typeof value === 'string' ? value : '';
-    };
+    const builtIn =
+      aggregate && hasBuiltInFields(aggregate) ? (state as CustomerState | undefined) : undefined;
+    const contact = builtIn ? await contactOf(rule, builtIn, facts) : contactIn(state);
     return {
       personId: customerIds[0]!,
       customerIds,
-      name: textAt('name'),
-      email: textAt('email'),
+      name: contact.name ?? '',
+      email: contact.email ?? '',
+      phone: contact.phone,
+      traits: builtIn?.profile.traits,
     } satisfies SegmentMember;
   }
 
@@ -258,6 +318,29 @@ export class NodeSegments implements Segments {
   }
 }
 
+/** A presumed link makes nobody a member, but a withdrawal behind it counts at once. */
+async function verdictOn(rule: Rule, facts: PersonFacts, view = (some: PersonFacts): Facts => some) {
+  const verdict = await evaluate(rule, view(facts));
+  const presumed = verdict.holds && namesConsent(rule) ? await facts.presumed() : undefined;
+  return presumed === undefined ? verdict : await evaluate(rule, view(presumed));
+}
+
+async function contactOf(rule: Rule, state: CustomerState, facts: PersonFacts): Promise<Contact> {
+  // An imported payer may have its address only as its id.
+  const ids = facts.members.map(({ customerId }) => customerId);
+  const contact = { ...contactIn(state), email: state.profile.email ?? ids.find(isAddressId) };
+  const purposes = facts.members.length > 1 ? purposesBehind(rule, state) : [];
+  if (purposes.length === 0) return contact;
+  const customers = facts.members.map(async ({ customerId, kind, identifiers }) => ({
+    customerId,
+    kind,
+    identifiers,
+    state: await facts.ownState(customerId, CUSTOMER),
+  }));
+  const linked = { customers: await Promise.all(customers).catch(noState), links: linksOf(facts.members) };
+  return consentedContact(contact, linked, purposes);
+}
+
 function noState(thrown: unknown): never[] {
   if (isDataFailure(thrown)) return [];
   throw thrown;
@@ -266,6 +349,11 @@ function noState(thrown: unknown): never[] {
 function allow({ viewer }: Viewed, rule: Definition['rule']): void {
   const refusal = refusalOf(viewer, rule);
   if (refusal !== undefined) throw refusal;
+}
+
+/** A lost path may have been masked, and the model no longer shows that. */
+function ruleForRights({ viewer }: Viewed, { rule, parsed }: Definition): Definition['rule'] {
+  return viewer?.rights.masked ? rule : parsed;
 }
 
 function ruleOf({ rule }: Definition): Rule {

@@ -2,18 +2,26 @@ import type { CallContext, GetRequest, RecordedEvent } from '../../core/customer
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { ValuePath } from '../../core/model/json-value.js';
+import { newestShape } from '../../core/model/newest-shape.js';
+import { possiblyCountedAs } from '../../core/shop/sales/possibly-counted.js';
 import type { OrderSums, SalesView } from '../../core/shop/sales/sales-view.js';
 import { batchesOf } from '../../lib/batches.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
+import { groupBy } from '../../lib/group-by.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { ByEvent, type CountedHistory } from '../identity/counted-history.js';
 import type { Member } from '../identity/members.js';
 import type { IdentityParts } from '../identity/parts.js';
-import { inOrder } from '../identity/person-graph.js';
+import { groupsOf, inOrder, linksOf } from '../identity/person-graph.js';
 import type { PersonHistories } from '../identity/person-histories.js';
+import { presumedPerson } from '../identity/presumed-links.js';
+import { StreamGrowth } from '../stream-growth.js';
+import { CachedMatches, type MatchedStream } from './cached-matches.js';
 import type { FactEvent, FactOrder, Facts } from './evaluate.js';
+import { EventMatches, type OnMatches } from './event-matches.js';
 import { SEGMENT_LIMITS } from './limits.js';
+import type { EventRule } from './rule.js';
 
 export interface FactSources {
   readonly parts: IdentityParts;
@@ -23,6 +31,9 @@ export interface FactSources {
 /** The latest events of a stream are read once for all conditions. Most streams have no more. */
 const KEPT_EVENTS_MAX = 64;
 const ALL_EVENTS = Number.POSITIVE_INFINITY;
+
+/** One cache for each node. */
+const cachedMatches = new WeakMap<PersonHistories, CachedMatches>();
 
 /** Errors that belong to one person's data. Trying again at once does not help. */
 export function isDataFailure(thrown: unknown): boolean {
@@ -62,7 +73,7 @@ class ReadBudget {
   }
 }
 
-/** Reads a person's states and events when a condition asks for them, and only once. */
+/** Reads a person's states and events when a condition asks for them, and only once. They have the shapes of this node's model. */
 export class PersonFacts implements Facts {
   readonly members: readonly Member[];
   readonly nowMs: number;
@@ -72,25 +83,51 @@ export class PersonFacts implements Facts {
   private readonly context: CallContext;
   private readonly asOf: GetRequest['asOf'];
   private readonly loaded = new Map<string, unknown>();
+  /** The facts of the same customers that `at` was called on. */
+  readonly #later: PersonFacts | undefined;
 
   /** @param past gives the facts of an earlier time, from the events that were recorded by then */
   constructor(
     sources: FactSources,
     members: readonly Member[],
     context: CallContext,
-    past?: { timeMs: number; budget: ReadBudget },
+    past?: { timeMs: number; budget: ReadBudget; later?: PersonFacts },
   ) {
     this.sources = sources;
     this.members = members;
     this.context = context;
     this.nowMs = past?.timeMs ?? sources.parts.clock.nowMs();
     this.asOf = past && { kind: 'time', timeMs: past.timeMs };
+    this.#later = past?.later;
     this.budget = past?.budget ?? new ReadBudget(sources.parts.clock, context);
   }
 
   at(timeMs: number): PersonFacts {
     const { sources, members, context, budget } = this;
-    return this.once(`at ${timeMs}`, () => new PersonFacts(sources, members, context, { timeMs, budget }));
+    return this.once(
+      `at ${timeMs}`,
+      () => new PersonFacts(sources, members, context, { timeMs, budget, later: this }),
+    );
+  }
+
+  /** As `at`, for each of the persons that later links have joined into this one. */
+  personsAt(timeMs: number): PersonFacts[] {
+    const { sources, members, context, budget } = this;
+    return this.once(`persons at ${timeMs}`, () => {
+      const groupOf = groupsOf(linksOf(members).filter(({ atMs }) => atMs <= timeMs));
+      const persons = [...groupBy(members, ({ customerId }) => groupOf(customerId)).values()];
+      if (persons.length === 1) return [this.at(timeMs)];
+      return persons.map((person) => new PersonFacts(sources, person, context, { timeMs, budget }));
+    });
+  }
+
+  /** The present facts with the customers behind presumed links. Undefined if there are no such links. */
+  presumed(): Promise<PersonFacts | undefined> {
+    const { sources, context } = this;
+    return this.once('presumed', async () => {
+      const { members, addresses } = await presumedPerson(sources.parts, this.members[0]!, context);
+      return addresses.length === 0 ? undefined : new PersonFacts(sources, inOrder(members), context);
+    });
   }
 
   /** The same facts, for a verdict with all its reasons. */
@@ -114,9 +151,33 @@ export class PersonFacts implements Facts {
 
   states(aggregate: Aggregate): Promise<readonly unknown[]> {
     return this.once(`state ${aggregate.type}`, async () => {
+      const unchanged =
+        this.members.length > 1 && this.#later && (await this.#later.#statesSince(aggregate, this.nowMs));
+      if (unchanged) return unchanged;
       const states = (await this.encodedStates(aggregate)).filter(({ length }) => length > 0);
       return states.length === 0 ? [aggregate.initial] : states.map((state) => parseJsonBytes(state));
     });
+  }
+
+  /** The present states, if they are loaded and no stream has changed since that time. This saves a second merge. */
+  async #statesSince(aggregate: Aggregate, timeMs: number): Promise<readonly unknown[] | undefined> {
+    if (this.asOf !== undefined || !this.loaded.has(`state ${aggregate.type}`)) return undefined;
+    const states = await this.states(aggregate).catch(() => undefined);
+    // Only a lookup that follows the merge knows all of its events.
+    const fresh = new PersonFacts(this.sources, this.members, this.context);
+    const lookups = await Promise.all(
+      this.members.map(({ customerId }) => fresh.lookUp(customerId, aggregate.type).catch(() => undefined)),
+    );
+    const isOlder = lookups.every(
+      (one) => one?.status === 'not_found' || (one?.status === 'found' && one.recordedAtMs <= timeMs),
+    );
+    return isOlder ? states : undefined;
+  }
+
+  /** Undefined if the customer has no events of the aggregate. */
+  async ownState(customerId: string, aggregateType: string): Promise<unknown> {
+    const found = await this.lookUp(customerId, aggregateType);
+    return found.status === 'found' ? parseJsonBytes(found.state) : undefined;
   }
 
   async *events(aggregate: Aggregate, afterMs: number): AsyncIterable<readonly FactEvent[]> {
@@ -144,6 +205,26 @@ export class PersonFacts implements Facts {
       }
   }
 
+  async visitMatches(rule: EventRule, onMatches: OnMatches): Promise<boolean> {
+    const { aggregate, withinMs } = rule;
+    const { nowMs } = this;
+    if (this.members.length > 1 && aggregate.type === 'customer' && !(await this.#mayMatch(rule)))
+      return true;
+    if (this.asOf !== undefined || (await this.dependsOnOtherEvents(rule))) return false;
+    const { histories } = this.sources;
+    for (const { customerId } of this.members)
+      for await (const events of this.recordedAfter(customerId, aggregate.type, nowMs - withinMs)) {
+        if (onMatches(new EventMatches(rule, nowMs).add(events.map(factEvent)))) return true;
+        if (events.length < KEPT_EVENTS_MAX || isEnd(events.at(-1)!, nowMs - withinMs)) continue;
+        // The cache gives the rest of a long stream.
+        if (!cachedMatches.has(histories)) cachedMatches.set(histories, new CachedMatches());
+        const rest = this.before(events.at(-1)!);
+        if (await cachedMatches.get(histories)!.visit(rule, nowMs, rest, onMatches)) return true;
+        break;
+      }
+    return true;
+  }
+
   async orders(): Promise<readonly FactOrder[]> {
     return (await this.sales()).orders;
   }
@@ -154,17 +235,11 @@ export class PersonFacts implements Facts {
     aggregateType: string,
     afterMs: number,
   ): AsyncIterable<readonly RecordedEvent[]> {
-    const latest = await this.once(`events ${aggregateType} ${customerId}`, async () => {
-      const events: RecordedEvent[] = [];
-      for await (const batch of this.read(customerId, aggregateType, KEPT_EVENTS_MAX)) events.push(...batch);
-      await this.budget.spend(events.length);
-      return events;
-    });
+    const latest = await this.latestEvents(customerId, aggregateType);
     const isKnown = ({ recordedAtMs }: RecordedEvent) =>
       this.asOf === undefined || recordedAtMs <= this.nowMs;
-    const isEnd = (oldest: RecordedEvent) => oldest.recordedAtMs <= afterMs || oldest.revision === 0;
     yield latest.filter(isKnown);
-    if (latest.length < KEPT_EVENTS_MAX || isEnd(latest.at(-1)!)) return;
+    if (latest.length < KEPT_EVENTS_MAX || isEnd(latest.at(-1)!, afterMs)) return;
     for await (const events of this.read(
       customerId,
       aggregateType,
@@ -173,18 +248,77 @@ export class PersonFacts implements Facts {
     )) {
       await this.budget.spend(events.length);
       yield events.filter(isKnown);
-      if (events.length === 0 || isEnd(events.at(-1)!)) return;
+      if (events.length === 0 || isEnd(events.at(-1)!, afterMs)) return;
+    }
+  }
+
+  private latestEvents(customerId: string, aggregateType: string) {
+    return this.once(`events ${aggregateType} ${customerId}`, async () => {
+      const events: RecordedEvent[] = [];
+      for await (const batch of this.read(customerId, aggregateType, KEPT_EVENTS_MAX)) events.push(...batch);
+      await this.budget.spend(events.length);
+      return events;
+    });
+  }
+
+  /** False if no stored event in the window can count for the rule, so the histories need not be merged. */
+  async #mayMatch({ aggregate, type, withinMs }: EventRule): Promise<boolean> {
+    const afterMs = this.nowMs - withinMs;
+    const isInWindow = (event: RecordedEvent) => Math.min(event.occurredAtMs, event.recordedAtMs) > afterMs;
+    const answers = this.members.map(async ({ customerId }) => {
+      // As in a merge, a stream that cannot be folded fails the person.
+      if ((await this.lookUp(customerId, aggregate.type)).status !== 'found') return false;
+      const latest = await this.latestEvents(customerId, aggregate.type);
+      if (latest.length === KEPT_EVENTS_MAX && !isEnd(latest.at(-1)!, afterMs)) return true;
+      return possiblyCountedAs(type, latest).some(isInWindow);
+    });
+    return (await Promise.all(answers)).includes(true);
+  }
+
+  /** A later event can void an order, and another customer's event can make one a copy. */
+  private async dependsOnOtherEvents({ aggregate, type }: EventRule): Promise<boolean> {
+    if (aggregate.type !== 'customer') return false;
+    return (
+      type === 'order-placed' || (this.members.length > 1 && (await this.counted(aggregate)) !== undefined)
+    );
+  }
+
+  private before({ customerId, aggregateType, revision }: RecordedEvent): MatchedStream {
+    const growth = new StreamGrowth(
+      this.sources.parts.streams.calls,
+      customerId,
+      aggregateType,
+      this.context,
+    );
+    // A condition on events must work although the stream's fold fails.
+    const version = () =>
+      growth.version().catch((thrown) => (isDataFailure(thrown) ? undefined : Promise.reject(thrown)));
+    return {
+      customerId,
+      growth,
+      lastRevision: revision - 1,
+      version: () => this.once(`version ${aggregateType} ${customerId}`, version),
+      readBackwards: (fromRevision, limit) =>
+        this.charged(this.read(customerId, aggregateType, limit, fromRevision)),
+    };
+  }
+
+  private async *charged(batches: AsyncIterable<readonly RecordedEvent[]>) {
+    for await (const events of batches) {
+      await this.budget.spend(events.length);
+      yield events.map(factEvent);
     }
   }
 
   private async *read(customerId: string, aggregateType: string, limit: number, fromRevision?: number) {
     const request = { customerId, aggregateType, limit, fromRevision, direction: 'backwards' } as const;
     const { calls } = this.sources.parts.streams;
+    const newest = newestShape(this.sources.parts.model);
     for await (const { events } of calls.read(
-      { ...request, consistency: 'linearizable', sessionToken: '' },
+      { ...request, asStored: true, consistency: 'linearizable', sessionToken: '' },
       this.context,
     ))
-      yield events;
+      yield events.map(newest);
   }
 
   /** The events without the copies of orders and payments. Undefined if there can be none. */
@@ -231,7 +365,17 @@ export class PersonFacts implements Facts {
 
   private lookUp(customerId: string, aggregateType: string) {
     return this.once(`get ${aggregateType} ${customerId}`, async () =>
-      this.sources.parts.streams.lookUp(customerId, aggregateType, this.context, this.asOf),
+      this.sources.parts.streams.calls.get(
+        {
+          customerId,
+          aggregateType,
+          asOf: this.asOf,
+          needsOwnModel: true,
+          consistency: 'linearizable',
+          sessionToken: '',
+        },
+        this.context,
+      ),
     );
   }
 
@@ -250,6 +394,10 @@ export class PersonFacts implements Facts {
     if (!this.loaded.has(key)) this.loaded.set(key, load());
     return this.loaded.get(key) as Value;
   }
+}
+
+function isEnd(oldest: RecordedEvent, afterMs: number): boolean {
+  return oldest.recordedAtMs <= afterMs || oldest.revision === 0;
 }
 
 function factOrder({ currency, netSalesMinor, placedAtMs, cancelledAtMs, placement }: OrderSums): FactOrder {

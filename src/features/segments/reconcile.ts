@@ -1,4 +1,4 @@
-import type { CallContext, StreamGuard } from '../../core/customer-store.js';
+import type { CallContext, ExpectedRevision, StreamGuard } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { EventOf } from '../../core/model/definition.js';
 import {
@@ -8,16 +8,22 @@ import {
   segmentEvents,
   withoutSegments,
 } from '../../core/model/segment-events.js';
+import { eventOf } from '../../core/model/stored-json.js';
+import type { Backfill, Trigger } from '../../core/segment-trigger.js';
 import { identity } from '../identity/aggregates.js';
+import type { Member } from '../identity/members.js';
 import { STREAM_EXISTS, unchanged, untilDecided } from '../own-streams.js';
-import { causeOf, type Trigger } from './causes.js';
+import { causeOf } from './causes.js';
 import type { Definition, DefinitionStore, Definitions } from './definitions.js';
 import { evaluate } from './evaluate.js';
 import { type FactSources, isDataFailure, membersOf, PersonFacts } from './person-facts.js';
 import type { Rule } from './rule.js';
+import type { ScannedFacts } from './scanned-facts.js';
 
 /** A person that could not be evaluated is tried again after this time, or with its next event. */
 const RETRY_FAILED_MS = 600_000;
+
+const NEVER = Number.POSITIVE_INFINITY;
 
 type SegmentEvent = EventOf<typeof segmentEvents>;
 
@@ -37,21 +43,60 @@ export interface ReconcileParts extends FactSources {
   readonly definitions: DefinitionStore;
 }
 
+export interface MembershipTimes {
+  /** When the person last entered or left the segment. */
+  readonly lastChangeMs: number;
+  /** The earliest event or due time that is known to wait for this evaluation. */
+  readonly pendingSinceMs: number;
+}
+
+/** Returns the backfill of a segment that is still being built. */
+export type BuildOf = (segment: Definition, times: MembershipTimes) => Backfill | undefined;
+
+/** The partition of a person's first customer with events. It knows which model has given the stored memberships. */
+export interface Home {
+  /** Begins an evaluation. @throws as `check` */
+  admit(definitions: Definitions): BuildOf;
+  /** @throws UNAVAILABLE unless this node owns the partition, and its checkpoint has the model of the definitions */
+  check(definitions: Definitions): void;
+}
+
+export interface RoutedParts extends ReconcileParts {
+  /** Undefined if the customer's partition is not evaluated on this node. */
+  homeOf(customerId: string): Home | undefined;
+}
+
+export interface Reconciled {
+  readonly readEvents: number;
+  /** Set if nothing was done, because the owner of this customer must evaluate the person. */
+  readonly homeId?: string;
+}
+
 /**
  * Evaluates all segments for a customer's person, and appends what has changed. It can be repeated, and can run on
- * several nodes at once. Returns the number of events that it has read.
+ * several nodes at once.
  */
-export function reconcile(parts: ReconcileParts, customerId: string, trigger: Trigger, context: CallContext) {
+export function reconcile(parts: RoutedParts, customerId: string, trigger: Trigger, context: CallContext) {
   return untilDecided('the segments of a person', async () => {
     const facts = new PersonFacts(parts, await membersOf(parts, customerId, context), context);
-    return (await new Reconciliation(parts, facts, trigger, context).run())
-      ? facts.budget.spentEvents
-      : undefined;
+    return await new Reconciliation(parts, facts, trigger, context).run();
   });
 }
 
+/** An append to a customer's `$segments`. It has no events if the stream is up to date. */
+export interface PlannedAppend {
+  readonly events: readonly SegmentEvent[];
+  readonly expected: ExpectedRevision;
+  readonly guards: StreamGuard[];
+}
+
+/** As `reconcile`, but leaves the append to the caller. Undefined if the scan lacks the customer's memberships. */
+export function planScanned(parts: RoutedParts, facts: ScannedFacts, trigger: Trigger, context: CallContext) {
+  return new Reconciliation(parts, facts, trigger, context).planScanned(facts);
+}
+
 class Reconciliation {
-  private readonly parts: ReconcileParts;
+  private readonly parts: RoutedParts;
   private readonly facts: PersonFacts;
   private readonly trigger: Trigger;
   private readonly context: CallContext;
@@ -59,8 +104,9 @@ class Reconciliation {
   private streams: Stream[] = [];
   private readonly definitions: Definitions;
   private readonly leavingBackfills: { segment: string; cause: BackfillCause }[] = [];
+  private rereadEvents = 0;
 
-  constructor(parts: ReconcileParts, facts: PersonFacts, trigger: Trigger, context: CallContext) {
+  constructor(parts: RoutedParts, facts: PersonFacts, trigger: Trigger, context: CallContext) {
     this.parts = parts;
     this.facts = facts;
     this.trigger = trigger;
@@ -68,56 +114,74 @@ class Reconciliation {
     this.definitions = parts.definitions.latest;
   }
 
-  /** Returns false if something that it has read has changed meanwhile. */
-  async run(): Promise<boolean> {
+  /** Returns undefined if something that it has read has changed meanwhile. */
+  async run(): Promise<Reconciled | undefined> {
     const { facts, parts } = this;
     // The streams are read before the facts. An evaluation of newer facts then makes the appends of this one fail.
     this.streams = await this.readStreams();
     const { revision, segments } = this.definitions;
     const first = await facts.firstStream();
+    const homeId = (first ?? facts.members[0]!).customerId;
+    const home = parts.homeOf(homeId);
+    if (home === undefined) return { readEvents: 0, homeId };
+    const buildOf = home.admit(this.definitions);
     // A linked customer has an identity. Any other one must not come back if it is being removed.
     if (first !== undefined && this.streams.length === 1)
       this.streams[0]!.guards.push({ aggregateType: first.aggregateType, expected: STREAM_EXISTS });
-    for (const segment of segments) await this.plan(segment, first !== undefined);
-    if (this.streams.every((stream) => this.eventsOf(stream).length === 0)) return true;
-    return (await parts.definitions.current()).revision === revision && (await this.write());
+    for (const segment of segments) await this.plan(segment, first !== undefined, buildOf);
+    const done = { readEvents: facts.budget.spentEvents + this.rereadEvents };
+    if (this.streams.every((stream) => this.eventsOf(stream).length === 0)) return done;
+    const isCurrent = (await parts.definitions.current()).revision === revision;
+    return isCurrent && (await this.write(home)) ? done : undefined;
+  }
+
+  async planScanned(facts: ScannedFacts): Promise<PlannedAppend | undefined> {
+    const found = facts.customer.folded(segmentEvents);
+    if (found === undefined) return undefined;
+    const stream = this.streamOf(facts.members[0]!, found.state, found.revision);
+    this.streams = [stream];
+    const buildOf = this.parts.homeOf(stream.customerId)!.admit(this.definitions);
+    const hasEvents = (await facts.firstStream()) !== undefined;
+    for (const segment of this.definitions.segments) await this.plan(segment, hasEvents, buildOf);
+    const events = this.eventsOf(stream);
+    const guards = events.length === 0 ? [] : [...stream.guards, ...facts.guards()];
+    return { events, expected: unchanged(found), guards };
   }
 
   private readStreams(): Promise<Stream[]> {
     return Promise.all(
       this.facts.members.map(async (member) => {
-        const { customerId } = member;
-        const found = await this.parts.parts.streams.get(customerId, segmentEvents, this.context);
-        const stored = found?.state ?? segmentEvents.initial;
-        const isCurrent = (name: string) =>
-          this.definitions.segments.some(
-            (one) => one.name === name && one.createdRevision <= stored.revision,
-          );
-        const deleted = [...Object.keys(stored.changedAtMs), ...stored.shared].filter(
-          (name) => !isCurrent(name),
-        );
-        return {
-          customerId,
-          guards: [{ aggregateType: identity.type, expected: unchanged(member) }],
-          revision: found?.revision,
-          state: deleted.length === 0 ? stored : withoutSegments(stored, deleted),
-          deleted,
-          changes: [],
-          wanted: { shared: [], failed: [], dueAtMs: 0 },
-        };
+        const found = await this.parts.parts.streams.get(member.customerId, segmentEvents, this.context);
+        return this.streamOf(member, found?.state ?? segmentEvents.initial, found?.revision);
       }),
     );
   }
 
-  private async plan(segment: Definition, hasEvents: boolean): Promise<void> {
+  private streamOf(member: Member, stored: MembershipState, revision: number | undefined): Stream {
+    const isCurrent = (name: string) =>
+      this.definitions.segments.some((one) => one.name === name && one.createdRevision <= stored.revision);
+    const deleted = [...Object.keys(stored.changedAtMs), ...stored.shared].filter((name) => !isCurrent(name));
+    return {
+      customerId: member.customerId,
+      guards: [{ aggregateType: identity.type, expected: unchanged(member) }],
+      revision,
+      state: deleted.length === 0 ? stored : withoutSegments(stored, deleted),
+      deleted,
+      changes: [],
+      wanted: { shared: [], failed: [], dueAtMs: 0 },
+    };
+  }
+
+  private async plan(segment: Definition, hasEvents: boolean, buildOf: BuildOf): Promise<void> {
     const { name, rule } = segment;
     if (rule instanceof RingfoldError) return this.keep(name);
     try {
       const verdict = hasEvents ? await evaluate(rule, this.facts) : undefined;
-      await this.planChanges(segment, rule, verdict?.holds ?? false);
+      await this.planChanges(segment, rule, verdict?.holds ?? false, buildOf);
       if (verdict !== undefined) this.checkAgainAt(verdict.untilMs);
     } catch (thrown) {
-      if (!isDataFailure(thrown)) throw thrown;
+      // The owner of a linked customer may lack an aggregate. That must not hold up the other segments.
+      if (!isDataFailure(thrown) && RingfoldError.from(thrown).code !== 'UNKNOWN_AGGREGATE') throw thrown;
       this.keep(name);
       this.streams[0]!.wanted.failed.push(name);
       this.checkAgainAt(this.facts.nowMs + RETRY_FAILED_MS);
@@ -125,7 +189,7 @@ class Reconciliation {
   }
 
   /** A person is in a segment once: one stream has `entered`, and the others say that they share it. */
-  private async planChanges(segment: Definition, rule: Rule, isIn: boolean): Promise<void> {
+  private async planChanges(segment: Definition, rule: Rule, isIn: boolean, buildOf: BuildOf): Promise<void> {
     const { streams } = this;
     const { name } = segment;
     const [holder, ...surplus] = streams.filter(({ state }) => state.own.includes(name));
@@ -133,13 +197,47 @@ class Reconciliation {
     if (isIn !== (holder !== undefined)) {
       const wasShared = isIn && streams.some(({ state }) => state.shared.includes(name));
       const changedMs = Math.max(...streams.map(({ state }) => lastChangeMs(state, name)));
-      const change = { segment, rule, isIn, lastChangeMs: changedMs };
+      const dueTimesMs = streams.map(({ state }) => state.dueAtMs || NEVER);
+      const pendingSinceMs = Math.min(this.trigger.eventAtMs ?? NEVER, ...dueTimesMs);
+      const build =
+        buildOf(segment, { lastChangeMs: changedMs, pendingSinceMs }) ?? (await this.missedBuild(name));
+      const change = { segment, rule, isIn, lastChangeMs: changedMs, build };
       const cause = wasShared ? 'link' : await causeOf(change, this.trigger, this.facts);
+      if (cause === undefined && (await this.holdsOnNewFacts(rule)) !== isIn)
+        return await this.planChanges(segment, rule, !isIn, buildOf);
       target.changes.push(changeEvent(name, isIn, cause));
       if (!isIn && cause !== undefined) this.leavingBackfills.push({ segment: name, cause });
     }
     for (const stream of surplus) stream.changes.push(changeEvent(name, false, 'link'));
     if (isIn) for (const stream of streams) if (stream !== target) stream.wanted.shared.push(name);
+  }
+
+  /**
+   * Facts are read one after another, so an append between two reads can give a verdict that never held. A second
+   * evaluation sees that append in all facts. Guards on the streams would starve a busy customer instead.
+   */
+  private async holdsOnNewFacts(rule: Rule): Promise<boolean> {
+    const facts = new PersonFacts(this.parts, this.facts.members, this.context);
+    if ((await facts.firstStream()) === undefined) return false;
+    const { holds, untilMs } = await evaluate(rule, facts);
+    this.rereadEvents += facts.budget.spentEvents;
+    this.checkAgainAt(untilMs);
+    return holds;
+  }
+
+  /** A build passes a person that cannot be evaluated. Its stored membership covers the time until it first failed. */
+  private async missedBuild(name: string): Promise<Backfill | undefined> {
+    const stream = this.streams.find(({ state }) => state.failed.includes(name));
+    if (stream === undefined || this.trigger.backfill !== undefined) return undefined;
+    let missed: Backfill | undefined;
+    for await (const events of this.facts.recordedAfter(stream.customerId, segmentEvents.type, 0))
+      for (const event of events) {
+        const { type, data } = eventOf(segmentEvents, event);
+        if (type !== 'checked') continue;
+        if (!data.failed.includes(name)) return missed;
+        missed = { cause: 'definition', untilMs: event.recordedAtMs };
+      }
+    return missed;
   }
 
   private keep(name: string): void {
@@ -156,13 +254,14 @@ class Reconciliation {
    * `entered` would pass for a backfill. And whether a person enters depends on all its streams, so they are fenced:
    * an evaluation that has read them earlier then fails, also if it has not seen the latest link.
    */
-  private async write(): Promise<boolean> {
+  private async write(home: Home): Promise<boolean> {
     const changing = this.streams.filter(({ changes }) => changes.length > 0);
     const others = this.streams.filter(({ changes }) => changes.length === 0);
     const needsFence = this.streams[0]!.changes.some(dependsOnOtherStreams);
     if (needsFence && !(await this.hasSameMembers())) return false;
     for (const stream of changing.length === 0 ? [] : [...others, ...changing.slice(1)])
       if (!(await this.prepare(stream, needsFence))) return false;
+    home.check(this.definitions);
     for (const stream of [...changing, ...others])
       if (!(await this.append(stream, this.eventsOf(stream)))) return false;
     return true;
@@ -196,8 +295,8 @@ class Reconciliation {
       deleted.length === 0 &&
       (changes.length === 0 || state.revision === this.definitions.revision) &&
       (isDueInTime || state.dueAtMs === wanted.dueAtMs) &&
-      String(state.shared) === String(wanted.shared) &&
-      String(state.failed) === String(wanted.failed);
+      areSameNames(state.shared, wanted.shared) &&
+      areSameNames(state.failed, wanted.failed);
     if (isSame) return changes;
     const data = { ...wanted, revision: this.definitions.revision, deleted: [...deleted] };
     return [{ type: 'checked', data }, ...changes];
@@ -210,6 +309,10 @@ class Reconciliation {
     stream.revision = await this.parts.parts.streams.append(customerId, segmentEvents, change, this.context);
     return stream.revision !== undefined;
   }
+}
+
+function areSameNames(some: readonly string[], others: readonly string[]): boolean {
+  return some.length === others.length && some.every((name, at) => name === others[at]);
 }
 
 /** An `entered` assumes that no other stream has the segment. Its backfill by a link assumes that one shares it. */

@@ -1,10 +1,11 @@
 /** A condition reveals whatever it compares, so a caller may use only conditions on data that it may read. */
 import { ALL } from '../../core/access/account.js';
-import type { Caller } from '../../core/access/caller.js';
+import { type Caller, CUSTOMER } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { ValuePath } from '../../core/model/json-value.js';
 import { type MaskPath, pathsWithin } from '../../core/model/mask.js';
 import { pathText } from '../../core/model/path-text.js';
+import type { Condition } from '../../core/segments.js';
 import { SALE_EVENTS } from '../../core/shop/sales/report.js';
 import { type LeafRule, leavesOf, type Rule } from './rule.js';
 
@@ -30,11 +31,20 @@ export function refusalOf(viewer: Caller | undefined, rule: Rule | RingfoldError
   return undefined;
 }
 
+/** Whether the caller may read every aggregate that a stored condition names. This needs no model. */
+export function readsAggregatesOf(viewer: Caller | undefined, condition: Condition): boolean {
+  const reads = (part: Condition) => readsAggregatesOf(viewer, part);
+  if ('all' in condition) return condition.all.every(reads);
+  if ('any' in condition) return condition.any.every(reads);
+  if ('not' in condition) return reads(condition.not);
+  return viewer?.has('read', ('aggregate' in condition && condition.aggregate) || CUSTOMER) ?? true;
+}
+
 function maskedPathOf(leaf: LeafRule): ValuePath | undefined {
   const { masks } = leaf.aggregate;
   if (masks === undefined) return undefined;
   // The data of an event without a mask is hidden entirely.
-  const hiddenIn = (type: string) => masks.events.get(type) ?? [[]];
+  const hiddenIn = (type: string) => masks.events.get(type) ?? masks.otherEvents ?? [[]];
   if (leaf.kind === 'netSales') {
     const hidden = SALE_EVENTS.filter((type) => leaf.aggregate.eventVersions.has(type)).flatMap(hiddenIn);
     return AMOUNT_PATHS.find((path) => touches(path, hidden));

@@ -1,8 +1,9 @@
 /** Turns the JSON of a condition into a rule, which names the model's aggregates and has its paths parsed. */
 
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
-import { isBuiltIn } from '../../core/model/built-in-versions.js';
+import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { checkEventsKnown } from '../../core/model/chosen-events.js';
 import { isJsonObject, type JsonObject, type ValuePath } from '../../core/model/json-value.js';
 import type { Model } from '../../core/model/model.js';
@@ -11,10 +12,13 @@ import { isReserved } from '../../core/reserved.js';
 import { type Comparison, REASON_KINDS } from '../../core/segments.js';
 import { ageText, parseDurationMs } from '../../lib/duration.js';
 import { checkInputDepth } from '../../lib/exact-json.js';
+import { moneyText } from '../../lib/money.js';
 import { shorten } from '../../lib/shorten.js';
 import { similarName } from '../../lib/similar-name.js';
-import { comparisonText, type Filter, OPERATORS } from './comparison.js';
+import { type Filter, isBound, Matcher, matcherByMeaning } from './comparison.js';
+import { comparisonText, OPERATORS } from './comparison-text.js';
 import { SEGMENT_LIMITS } from './limits.js';
+import { storedTypeOf, trackedOrderAdvice } from './tracked-orders.js';
 
 interface RuleBase {
   /** Where it stands in the condition, such as `condition.all[1]`. */
@@ -41,6 +45,7 @@ export interface EventRule extends RuleBase {
   readonly where: readonly Filter[];
   readonly sum: ValuePath | undefined;
   readonly comparison: Comparison;
+  readonly matcher: Matcher;
 }
 
 export interface SalesRule extends RuleBase {
@@ -50,6 +55,7 @@ export interface SalesRule extends RuleBase {
   /** Infinite without a window. */
   readonly withinMs: number;
   readonly comparison: Comparison;
+  readonly matcher: Matcher;
 }
 
 export type LeafRule = StateRule | EventRule | SalesRule;
@@ -67,8 +73,11 @@ const FIELDS: Record<Rule['kind'], readonly string[]> = {
 };
 const GROUP_TEXTS = { all: 'all of', any: 'any of', not: 'not' };
 
-/** @throws INVALID_ARGUMENT naming the place, REQUEST_TOO_LARGE */
-export function parseRule(json: string, model: Model): Rule {
+/**
+ * @param featureLevel the cluster's, which decides whether values are compared by meaning
+ * @throws INVALID_ARGUMENT naming the place, REQUEST_TOO_LARGE
+ */
+export function parseRule(json: string, model: Model, featureLevel = FEATURE_LEVEL): Rule {
   const { conditionBytesMax, conditionsMax } = SEGMENT_LIMITS;
   const sizeBytes = Buffer.byteLength(json);
   if (sizeBytes > conditionBytesMax) {
@@ -78,7 +87,7 @@ export function parseRule(json: string, model: Model): Rule {
   at('condition', () => checkInputDepth(json));
   const rule = ruleOf(
     at('the condition is not JSON', () => JSON.parse(json)),
-    { place: 'condition', depth: 0, model },
+    { place: 'condition', depth: 0, model, featureLevel },
   );
   const count = allOf(rule).length;
   if (count > conditionsMax)
@@ -110,10 +119,11 @@ interface Position {
   readonly place: string;
   readonly depth: number;
   readonly model: Model;
+  readonly featureLevel: number;
 }
 
 function ruleOf(condition: unknown, position: Position): Rule {
-  const { place, model } = position;
+  const { place } = position;
   if (!isJsonObject(condition))
     throw invalid(place, 'a condition is an object, such as { "consent": "newsletter" }');
   const [kind, other] = REASON_KINDS.filter((name) => Object.hasOwn(condition, name));
@@ -127,14 +137,15 @@ function ruleOf(condition: unknown, position: Position): Rule {
     throw invalid(place, `it does not say what kind of condition it is${nearest(meant ?? '', REASON_KINDS)}`);
   }
   checkFields(condition, [kind, ...FIELDS[kind]], place);
-  if (kind === 'consent') return consentRule(textOf(condition, kind, place), place, model);
-  if (kind === 'state') return stateRule(condition, place, model);
-  if (kind === 'netSales') return salesRule(condition, place, model);
-  if (kind === 'did') return eventRule(condition, place, model);
+  if (kind === 'consent') return consentRule(textOf(condition, kind, place), position);
+  if (kind === 'state') return stateRule(condition, position);
+  if (kind === 'netSales') return salesRule(condition, position);
+  if (kind === 'did') return eventRule(condition, position);
   return { kind, place, text: GROUP_TEXTS[kind], parts: partsOf(kind, condition[kind], position) };
 }
 
-function partsOf(kind: GroupRule['kind'], parts: unknown, { place, depth, model }: Position): Rule[] {
+function partsOf(kind: GroupRule['kind'], parts: unknown, position: Position): Rule[] {
+  const { place, depth } = position;
   const { depthMax } = SEGMENT_LIMITS;
   if (depth === depthMax)
     throw invalid(
@@ -142,16 +153,17 @@ function partsOf(kind: GroupRule['kind'], parts: unknown, { place, depth, model 
       `it is nested more than ${depthMax} levels deep: put conditions side by side in one list`,
     );
   const inner = (part: unknown, name: string) =>
-    ruleOf(part, { place: `${place}.${name}`, depth: depth + 1, model });
+    ruleOf(part, { ...position, place: `${place}.${name}`, depth: depth + 1 });
   if (kind === 'not') return [inner(parts, kind)];
   if (!Array.isArray(parts) || parts.length === 0)
     throw invalid(place, `'${kind}' needs a list of conditions`);
   return parts.map((part, index) => inner(part, `${kind}[${index}]`));
 }
 
-function consentRule(purpose: string, place: string, model: Model): StateRule {
+function consentRule(purpose: string, position: Position): StateRule {
+  const { place, model } = position;
   const aggregate = at(place, () => model.aggregate('customer'));
-  if (!isBuiltIn(aggregate))
+  if (!hasBuiltInFields(aggregate))
     throw invalid(place, "'consent' needs the built-in customer, which this model replaces: use 'state'");
   if (purpose !== purpose.toLowerCase() || /\s/.test(purpose))
     throw invalid(
@@ -159,24 +171,33 @@ function consentRule(purpose: string, place: string, model: Model): StateRule {
       `a purpose has neither capitals nor spaces, so nobody has consented to '${shorten(purpose, 64)}'`,
     );
   const path = ['consents', purpose];
-  return { kind: 'consent', place, text: `consents to ${purpose}`, aggregate, path, comparison: {} };
+  return {
+    kind: 'consent',
+    place,
+    text: `consents to ${purpose}`,
+    aggregate,
+    ...filterOf(path, {}, position),
+  };
 }
 
-function stateRule(condition: JsonObject, place: string, model: Model): StateRule {
+function stateRule(condition: JsonObject, position: Position): StateRule {
+  const { place, model } = position;
   const aggregate = aggregateOf(condition, place, model);
   const path = pathOf(textOf(condition, 'state', place), place);
   const comparison = comparisonOf(condition, place);
   if (comparison === undefined) throw invalid(place, `it needs a comparison: ${OPERATOR_NAMES.join(', ')}`);
-  const text = `${pathText(path)}${ofAggregate(aggregate)} ${comparisonText(comparison)}`;
-  return { kind: 'state', place, text, aggregate, path, comparison };
+  const filter = filterOf(path, comparison, position);
+  const text = `${pathText(path)}${ofAggregate(aggregate)} ${comparisonText(filter.matcher)}`;
+  return { kind: 'state', place, text, aggregate, ...filter };
 }
 
-function eventRule(condition: JsonObject, place: string, model: Model): EventRule {
+function eventRule(condition: JsonObject, position: Position): EventRule {
+  const { place, model } = position;
   const aggregate = aggregateOf(condition, place, model);
   const type = textOf(condition, 'did', place);
   checkType(aggregate, type, place, model);
   const { within, withinMs } = windowOf(condition, aggregate, place);
-  const where = filtersOf(condition.where ?? {}, `${place}.where`);
+  const where = filtersOf(condition.where ?? {}, `${place}.where`, position);
   const sum = condition.sum === undefined ? undefined : pathOf(textOf(condition, 'sum', place), place);
   const given = comparisonOf(condition, place);
   if (sum !== undefined && given === undefined)
@@ -187,15 +208,17 @@ function eventRule(condition: JsonObject, place: string, model: Model): EventRul
       place,
       "a count or sum is compared with numbers: put comparisons of the event's data into 'where'",
     );
-  const filters = where.map((filter) => `${pathText(filter.path)} ${comparisonText(filter.comparison)}`);
+  const { matcher } = filterOf([], comparison, position);
+  const filters = where.map((filter) => `${pathText(filter.path)} ${comparisonText(filter.matcher)}`);
   const events = `${type}${ofAggregate(aggregate)}${filters.length > 0 ? ` where ${filters.join(' and ')}` : ''}`;
   const recent = within === undefined ? events : `${events} within ${within}`;
   const measure = sum === undefined ? 'the count' : `the sum of ${pathText(sum)}`;
-  const text = given === undefined ? `did ${recent}` : `${recent}: ${measure} ${comparisonText(given)}`;
-  return { kind: 'did', place, text, aggregate, type, withinMs, where, sum, comparison };
+  const text = given === undefined ? `did ${recent}` : `${recent}: ${measure} ${comparisonText(matcher)}`;
+  return { kind: 'did', place, text, aggregate, type, withinMs, where, sum, comparison, matcher };
 }
 
-function salesRule(condition: JsonObject, place: string, model: Model): SalesRule {
+function salesRule(condition: JsonObject, position: Position): SalesRule {
+  const { place, model } = position;
   const aggregate = at(place, () => model.aggregate('customer'));
   if (!aggregate.eventVersions.has('order-placed'))
     throw invalid(place, "'netSales' needs the event 'order-placed', which this model lacks: use 'state'");
@@ -210,8 +233,18 @@ function salesRule(condition: JsonObject, place: string, model: Model): SalesRul
       '\'netSales\' needs a comparison with a number of minor units, such as "gte": 10000',
     );
   const sales = `net sales in ${currency}${within === undefined ? '' : ` within ${within}`}`;
-  const text = `${sales}: the sum in minor units ${comparisonText(comparison)}`;
-  return { kind: 'netSales', place, text, aggregate, currency, withinMs, comparison };
+  const { matcher } = filterOf([], comparison, position);
+  const amountText = (minor: unknown) => `${minor} = ${moneyText(Number(minor), currency)}`;
+  const text = `${sales}: the sum in minor units ${comparisonText(matcher, amountText)}`;
+  return { kind: 'netSales', place, text, aggregate, currency, withinMs, comparison, matcher };
+}
+
+function filterOf(path: ValuePath, comparison: Comparison, { featureLevel }: Position): Filter {
+  const matcher =
+    featureLevel < FEATURE_LEVELS.meanings
+      ? new Matcher(comparison, 'literal')
+      : matcherByMeaning({ path, comparison });
+  return { path, comparison, matcher };
 }
 
 function isNumeric(comparison: Comparison): boolean {
@@ -231,6 +264,8 @@ function checkType(aggregate: Aggregate, type: string, place: string, model: Mod
   try {
     checkEventsKnown([aggregate], [type]);
   } catch {
+    const stored = storedTypeOf(type, model);
+    if (stored !== undefined) throw invalid(place, trackedOrderAdvice(type, stored));
     const problem = `the aggregate '${aggregate.type}' has no event '${shorten(type, 128)}'`;
     if (similarName(type, aggregate.eventTypes))
       throw invalid(place, problem + nearest(type, aggregate.eventTypes));
@@ -261,7 +296,7 @@ function checkRetained({ type, retain }: Aggregate, withinMs: number, place: str
   );
 }
 
-function filtersOf(where: unknown, place: string): Filter[] {
+function filtersOf(where: unknown, place: string, position: Position): Filter[] {
   if (!isJsonObject(where)) throw invalid(place, 'it must be an object, such as { "total.currency": "EUR" }');
   return Object.entries(where).map(([text, wanted]) => {
     const own = `${place}[${JSON.stringify(shorten(text, 64))}]`;
@@ -269,7 +304,7 @@ function filtersOf(where: unknown, place: string): Filter[] {
     checkFields(fields, OPERATOR_NAMES, own);
     const comparison = comparisonOf(fields, own);
     if (comparison === undefined) throw invalid(own, 'it needs a value or a comparison');
-    return { path: pathOf(text, own), comparison };
+    return filterOf(pathOf(text, own), comparison, position);
   });
 }
 
@@ -292,7 +327,7 @@ function neededOperand(operator: string, operand: unknown): string | undefined {
     return Array.isArray(operand) && operand.length > 0 && operand.every(isScalar)
       ? undefined
       : 'a list of values';
-  if (/^[gl]t/.test(operator)) return isOrdered(operand) ? undefined : 'a number or a text';
+  if (isBound(operator)) return isOrdered(operand) ? undefined : 'a number or a text';
   return isScalar(operand) ? undefined : "a text, a number, true or false. To test for null, use 'exists'";
 }
 

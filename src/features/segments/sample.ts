@@ -59,7 +59,11 @@ export async function sampledStates(
   context: CallContext,
 ): Promise<unknown[]> {
   const stateOf = async (customerId: string) => {
-    const found = await sources.parts.streams.lookUp(customerId, type, context);
+    // During a rollout, an owner's state may still have a path that this node's model has lost.
+    const found = await sources.parts.streams.calls.get(
+      { customerId, aggregateType: type, needsOwnModel: true, consistency: 'linearizable', sessionToken: '' },
+      context,
+    );
     return found.status === 'found' ? parseJsonBytes(found.state) : undefined;
   };
   const states: unknown[] = [];

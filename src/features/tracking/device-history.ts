@@ -2,6 +2,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
 import { hexText } from '../../lib/bytes.js';
 import { LINEARIZABLE } from '../current-state.js';
+import { ANONYMOUS, isJunk, normalized } from '../identity/identifiers.js';
 import { TRACKING_LIMITS } from './limits.js';
 import type { WriterParts } from './message-writer.js';
 
@@ -13,22 +14,29 @@ const TRANSIT_MS_MAX = 60_000;
  * to a message that it sends again after a login, so the retry names another customer than the first attempt.
  *
  * @param sinceMs the time of the oldest message in question
+ * @param isWanted selects the ids to return
  */
 export async function anonymousAppendIds(
   { people, store }: WriterParts,
   anonymousId: string,
   sinceMs: number,
+  isWanted: (appendId: string) => boolean,
   context: CallContext,
 ): Promise<ReadonlySet<string>> {
+  const { hiddenIds, claims } = people.parts;
   const ids = new Set<string>();
-  const identifiers = [{ kind: 'anonymous', value: anonymousId }];
-  const { customerId } = await people.identify({ identifiers, isPassive: true, isDryRun: true }, context);
-  if (customerId === '') return ids;
+  const device = normalized({ kind: ANONYMOUS, value: anonymousId });
+  if (isJunk(device) || !(await hiddenIds.load(context))) return ids;
+  const customerId = (await claims.lookUp(device, context).claim())?.state.customerId;
+  if (customerId === undefined) return ids;
   const stream = { customerId, aggregateType: ACTIVITY, ...LINEARIZABLE };
   const last = await store.get(stream, context);
   if (last.status !== 'found' || last.recordedAtMs < sinceMs - TRANSIT_MS_MAX) return ids;
   const request = { ...stream, direction: 'backwards', limit: TRACKING_LIMITS.deviceEventsMax } as const;
   for await (const { events } of store.read(request, context))
-    for (const { appendId } of events) ids.add(hexText(appendId));
-  return ids;
+    for (const id of events.map(({ appendId }) => hexText(appendId)).filter(isWanted)) ids.add(id);
+  if (ids.size === 0) return ids;
+  // Retries are rare, so only they pay for the check that the claim counts.
+  const holder = await people.identify({ identifiers: [device], isPassive: true, isDryRun: true }, context);
+  return holder.customerId === customerId ? ids : new Set();
 }

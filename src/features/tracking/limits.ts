@@ -1,10 +1,19 @@
 export const TRACKING_LIMITS = {
-  /** @limit tracking Size of a message, as JSON. The message is rejected as `too-large`. */
+  /** @limit tracking Size of a message, as JSON. Its context is left out. If that is not enough, it is rejected as `too-large`. */
   messageBytesMax: 32 * 1024,
   /** @limit tracking Size of a request's body, before and after decompression. Status 413. */
   bodyBytesMax: 500 * 1024,
-  /** @limit tracking Messages in a batch. Status 413. */
+  /**
+   * RudderStack's Python library ends a batch with the message that passes 4 MiB.
+   * @limit tracking Size of a request's body if a server key is in its `Authorization` header. Status 413.
+   */
+  serverBodyBytesMax: 5 * 1024 * 1024,
+  /** @limit tracking Messages in a batch of a browser key. Status 413. */
   batchMessagesMax: 2500,
+  /** @limit tracking Messages in a batch of a server key. Status 413. */
+  serverBatchMessagesMax: 20_000,
+  /** @limit tracking Broken values that the warning of a message names. The others are mended too. */
+  namedFaultsMax: 10,
   /** @limit tracking Messages per second and node for a browser key, unless it was created with `--rate`. Status 429. */
   browserRateDefault: 1000,
   /** @limit tracking Messages per second and node for a server key, unless it was created with `--rate`. Status 429. */

@@ -1,7 +1,7 @@
 import { checkCustomerId } from '../../core/names.js';
 import type { Identifier } from '../../core/people.js';
 import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
-import { ANONYMOUS, CUSTOMER_ID, isJunk, normalized } from '../identity/identifiers.js';
+import { ANONYMOUS, CUSTOMER_ID, isJunk, nameOf, normalized } from '../identity/identifiers.js';
 
 /** Returns the ids, addresses and numbers in a message, which may be malformed in any way. */
 export function mentionedNames(message: unknown): Identifier[] {
@@ -13,13 +13,20 @@ export function mentionedNames(message: unknown): Identifier[] {
     email: [sent.userId, ...details.map(({ email }) => email)],
     phone: details.map(({ phone }) => phone),
   };
+  return usableNames(
+    Object.entries(candidates).flatMap(([kind, values]) =>
+      values
+        .filter((value) => typeof value === 'string' || typeof value === 'number')
+        .map((value) => ({ kind, value: String(value) })),
+    ),
+  );
+}
+
+/** Returns each name that a person can have once, in its normal form. */
+export function usableNames(names: readonly Identifier[]): Identifier[] {
+  const distinct = new Map(names.map(normalized).map((name) => [nameOf(name), name]));
   return (
-    Object.entries(candidates)
-      .flatMap(([kind, values]) =>
-        [...new Set(values)]
-          .filter((value) => typeof value === 'string' || typeof value === 'number')
-          .map((value) => normalized({ kind, value: String(value) })),
-      )
+    [...distinct.values()]
       .filter(canNameSomebody)
       // A slice would keep the whole request in memory.
       .map(({ kind, value }) => ({ kind, value: utf8Text(utf8Bytes(value)) }))

@@ -1,11 +1,14 @@
 import type { CallContext } from '../../core/customer-store.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { IdentifyRequest } from '../../core/people.js';
 import { hexText } from '../../lib/bytes.js';
 import { groupBy } from '../../lib/group-by.js';
 import { LINEARIZABLE } from '../current-state.js';
 import { identity } from '../identity/aggregates.js';
+import { ANONYMOUS, EMAIL, normalized } from '../identity/identifiers.js';
 import type { RemovalGuards } from '../identity/removal-guards.js';
 import { untilDecided } from '../own-streams.js';
+import { completeProfile } from '../reports/buyer-address.js';
 import { anonymousAppendIds } from './device-history.js';
 import { type Envelope, readMessage } from './message.js';
 import { asRejection, MessageWriter, type Recipient, type WriterParts } from './message-writer.js';
@@ -13,7 +16,14 @@ import { canKeepMessages } from './order-writer.js';
 import { PostponedMessages } from './postponed-messages.js';
 import type { RecentSenders } from './recent-senders.js';
 import { Rejection } from './rejections.js';
-import { fromBrowser, fromServer, isActivity, senderOf, type TrackedMessage } from './tracked-message.js';
+import {
+  fromBrowser,
+  fromServer,
+  hasUser,
+  isActivity,
+  senderOf,
+  type TrackedMessage,
+} from './tracked-message.js';
 import type { Warning } from './warnings.js';
 
 /** `suppressed`: the message belongs to a removed person. */
@@ -40,6 +50,7 @@ interface Item {
   recipient: Recipient | undefined;
   /** The recipient comes from `RecentSenders`. */
   isPresumed: boolean;
+  isAddressRefused?: boolean;
 }
 
 /**
@@ -116,7 +127,7 @@ export class MessageGroup {
       try {
         const message = readMessage(sent, this.#envelope);
         const tracked = this.#isBrowser ? fromBrowser(message) : fromServer(message, canKeep);
-        const sender = senderOf(tracked);
+        const sender = senderOf(tracked, this.#isBrowser);
         const recipient = isActivity(tracked)
           ? this.#parts.senders.recipientOf(sender, tracked.earliestAtMs, this.#envelope.receivedAtMs)
           : undefined;
@@ -131,11 +142,17 @@ export class MessageGroup {
 
   /** Leaves a message without an outcome if its customer was removed, or was presumed and has no activity. */
   async #identifyAndWrite(items: readonly Item[]): Promise<void> {
+    const unknown = items.filter((item) => !item.isPresumed);
+    const byDevice = groupBy(unknown, ({ tracked }) => tracked.message.anonymousId);
+    byDevice.delete(undefined);
+    const contested = [...byDevice.values()].filter(hasGuestAndUser);
+    await Promise.all(contested.map((same) => this.#identifyInTurn(same)));
+    const done = new Set(contested.flat());
     // An order may begin a removed person anew, and the passive messages then belong to the new customer.
     for (const isPassive of [false, true]) {
-      const unknown = items.filter((item) => !item.isPresumed && item.tracked.isPassive === isPassive);
+      const some = unknown.filter((item) => !done.has(item) && item.tracked.isPassive === isPassive);
       await this.#forEach(
-        groupBy(unknown, ({ sender }) => sender),
+        groupBy(some, ({ sender }) => sender),
         (same) => this.#identify(same),
       );
     }
@@ -157,15 +174,17 @@ export class MessageGroup {
   /** Marks the messages of one device that were stored before its user logged in. */
   async #findRetries(items: readonly Item[]): Promise<void> {
     const sinceMs = Math.min(...items.map(({ tracked }) => tracked.earliestAtMs));
+    const ids = items.map(({ tracked }) => hexText(this.#writer.appendIdOf(tracked.message)));
     try {
       const stored = await anonymousAppendIds(
         this.#parts,
         items[0]!.tracked.message.anonymousId!,
         sinceMs,
+        (id) => ids.includes(id),
         this.#context,
       );
-      for (const { tracked, index } of items)
-        if (stored.has(hexText(this.#writer.appendIdOf(tracked.message)))) this.#outcomes[index] = 'repeated';
+      for (const [at, { index }] of items.entries())
+        if (stored.has(ids[at]!)) this.#outcomes[index] = 'repeated';
     } catch (thrown) {
       // A junk or blocked anonymous id has no customer.
       if (!(asRejection(thrown, 'no-identity') instanceof Rejection))
@@ -173,10 +192,40 @@ export class MessageGroup {
     }
   }
 
-  async #identify(items: readonly Item[]): Promise<void> {
+  /** It matters whether a guest or a user was the first on a device. */
+  async #identifyInTurn(items: readonly Item[]): Promise<void> {
+    for (const same of groupBy(items, ({ sender, tracked }) => `${tracked.isPassive} ${sender}`).values())
+      if (same.some((item) => this.#isOpen(item))) await this.#identify(same);
+  }
+
+  /**
+   * Suppresses a guest's messages from a removed person's device, and returns the others. The address in a context may
+   * never have been an identifier, and then the removal has not covered it.
+   */
+  async #screenByDevice(items: readonly Item[]): Promise<readonly Item[]> {
+    const { identifiers, isFromContext, isPassive } = items[0]!.tracked;
+    if (!isFromContext) return items;
+    const names = identifiers.map(normalized);
+    const device = names.find(({ kind }) => kind === ANONYMOUS);
+    const { hiddenIds, claims, addresses } = this.#parts.people.parts;
+    if (device === undefined || !(await hiddenIds.load(this.#context))) return items;
+    const { removedAtMs } = await claims.ruleOf(device, this.#context);
+    if (removedAtMs === 0) return items;
+    const holders = await Promise.all(names.map((name) => addresses.holder(name, this.#context)));
+    const staysRemoved = isPassive && holders.every((holder) => holder === undefined);
+    for (const { tracked, index } of items)
+      if (staysRemoved || tracked.earliestAtMs <= removedAtMs) this.#outcomes[index] = 'suppressed';
+    return items.filter(({ index }) => this.#outcomes[index] === undefined);
+  }
+
+  async #identify(sent: readonly Item[]): Promise<void> {
     try {
-      const { status, customerId, removedAtMs } = await this.#parts.people.identify(
-        requestOf(items),
+      const items = await this.#screenByDevice(sent);
+      if (items.length === 0) return;
+      const isFromBrowser =
+        this.#isBrowser && this.#parts.catalog.featureLevel >= FEATURE_LEVELS.unconfirmedLinks;
+      const { status, customerId, removedAtMs, refusals } = await this.#parts.people.identify(
+        { ...requestOf(items), isFromBrowser },
         this.#context,
       );
       // No write runs meanwhile, so the guard's position is older than this check for suppression.
@@ -186,6 +235,7 @@ export class MessageGroup {
           status === 'suppressed' || (removedAtMs > 0 && item.tracked.earliestAtMs <= removedAtMs);
         if (wasRemoved) this.#outcomes[item.index] = 'suppressed';
         else item.recipient = recipient;
+        item.isAddressRefused = refusals.some(({ kind }) => kind === EMAIL);
       }
       if (status !== 'suppressed')
         this.#parts.senders.add(
@@ -194,7 +244,7 @@ export class MessageGroup {
           Math.max(this.#envelope.receivedAtMs, removedAtMs + 1),
         );
     } catch (thrown) {
-      for (const item of items) this.#fail(item, asRejection(thrown, 'no-identity'));
+      for (const item of sent) this.#fail(item, asRejection(thrown, 'no-identity'));
     }
   }
 
@@ -218,7 +268,16 @@ export class MessageGroup {
       if (typeof written === 'string') this.#outcomes[index] = written;
       else if (recipient.notRemovedAfter !== undefined) this.#outcomes[index] = 'stored';
       else this.#outcomes[index] = await this.#confirm(item, recipient, written.began);
-      for (const warning of warnings) this.#warnings.push([index, warning]);
+      if (tracked.order?.action === 'completed' && !item.isAddressRefused) {
+        const { streams, model } = this.#parts.people.parts;
+        await completeProfile(
+          { calls: streams.calls, model },
+          recipient.customerId,
+          requestOf([item]),
+          this.#context,
+        );
+      }
+      for (const warning of [...tracked.message.warnings, ...warnings]) this.#warnings.push([index, warning]);
     } catch (thrown) {
       if (this.#guards.record(recipient.customerId, thrown)) this.#overtaken.add(tracked);
       else this.#fail(item, thrown);
@@ -257,6 +316,13 @@ export class MessageGroup {
   }
 }
 
+function hasGuestAndUser(items: readonly Item[]): boolean {
+  return (
+    items.some(({ tracked }) => tracked.isFromContext) &&
+    items.some(({ tracked }) => hasUser(tracked.message))
+  );
+}
+
 /** A message that is also activity keeps its place among the sender's activity. It can wait for its order in the ledger. */
 function followsOrders({ order }: TrackedMessage): boolean {
   return order !== undefined && order.action !== 'completed' && !order.isAlsoActivity;
@@ -264,7 +330,7 @@ function followsOrders({ order }: TrackedMessage): boolean {
 
 /** @param items have the same sender, and are all passive or all not */
 function requestOf(items: readonly Item[]): IdentifyRequest {
-  const { message, identifiers, isPassive } = items[0]!.tracked;
+  const { message, identifiers, isPassive, isFromContext } = items[0]!.tracked;
   const occurredAtMs = Math.max(...items.map(({ tracked }) => tracked.earliestAtMs));
-  return { customerId: message.userId, identifiers, occurredAtMs, isPassive };
+  return { customerId: message.userId, identifiers, occurredAtMs, isPassive, isFromContext };
 }

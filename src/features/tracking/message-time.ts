@@ -1,18 +1,31 @@
 import { MomentError, parseMoment } from '../../lib/moment.js';
 import { TRACKING_LIMITS } from './limits.js';
 import { Rejection } from './rejections.js';
+import { CLOCK_CORRECTED, CLOCK_DOUBTED, type Warning } from './warnings.js';
 
 /** A clock that was never set begins in 1970 or 1980. */
 const EARLIEST_YEAR = 1990;
-const EARLIEST_MS = Date.UTC(EARLIEST_YEAR, 0);
+export const EARLIEST_MS = Date.UTC(EARLIEST_YEAR, 0);
 /** A smaller difference between two clocks is mostly time in transit. Correcting it would only blur exact times. */
 const SKEW_MS_MIN = 5000;
+/** Libraries for servers send their queue every few seconds. */
+const QUEUED_MS_MAX = 60_000;
+/** They give up a request within hours. */
+const RETRIED_MS_MAX = 24 * 60 * 60_000;
 const WITHOUT_ZONE = /[T ][\d:.]+$/;
 
 export interface MessageTime {
   readonly occurredAtMs: number;
   /** The time by the sender's clock. Undefined if the message has none. */
   readonly statedAtMs: number | undefined;
+  /** The time lay in the future, so `occurredAtMs` is the time of arrival. */
+  readonly isAhead?: boolean;
+}
+
+interface Arrival {
+  readonly receivedAtMs: number;
+  readonly skewMs: number;
+  readonly isBrowser: boolean;
 }
 
 /** The difference between this node's clock and the sender's. It is 0 if `sentAt` is missing or unreadable. */
@@ -27,17 +40,19 @@ export function skewOf(sentAt: unknown, receivedAtMs: number): number {
   }
 }
 
-/** Corrects a message's time by the skew of its sender's clock, as Segment does. @throws Rejection */
+/** Corrects a message's time by the skew of its sender's clock. @throws Rejection */
 export function timeOf(
   { timestamp, originalTimestamp }: Readonly<Record<string, unknown>>,
-  skewMs: number,
-  receivedAtMs: number,
-): MessageTime {
+  arrival: Arrival,
+): MessageTime & { readonly warning?: Warning } {
+  const { receivedAtMs, skewMs, isBrowser } = arrival;
   const stated = timestamp ?? originalTimestamp;
   if (stated == null) return { occurredAtMs: receivedAtMs, statedAtMs: undefined };
   const statedAtMs = statedTimeOf(stated);
   // With both fields, `timestamp` was set by hand or is already corrected.
-  const correctedMs = timestamp != null && originalTimestamp != null ? statedAtMs : statedAtMs + skewMs;
+  const isFinal = skewMs === 0 || (timestamp != null && originalTimestamp != null);
+  const isShifted = !isFinal && (isBrowser || !isPlausible(statedAtMs, arrival));
+  const correctedMs = isShifted ? statedAtMs + skewMs : statedAtMs;
   if (correctedMs < EARLIEST_MS || correctedMs > receivedAtMs + TRACKING_LIMITS.aheadMsMax) {
     const when = correctedMs < EARLIEST_MS ? `before ${EARLIEST_YEAR}` : 'more than a day ahead';
     throw new Rejection(
@@ -46,7 +61,22 @@ export function timeOf(
     );
   }
   // The latest fact wins, so a time in the future would hide every change until then.
-  return { occurredAtMs: Math.min(correctedMs, receivedAtMs), statedAtMs };
+  const time = {
+    occurredAtMs: Math.min(correctedMs, receivedAtMs),
+    statedAtMs,
+    ...(correctedMs > receivedAtMs && { isAhead: true }),
+  };
+  if (isFinal || isBrowser) return time;
+  if (isShifted) return { ...time, warning: CLOCK_CORRECTED };
+  return skewMs > RETRIED_MS_MAX ? { ...time, warning: CLOCK_DOUBTED } : time;
+}
+
+/**
+ * Several libraries for servers retry with their first `sentAt`. Taking that delay for a slow clock would put an old
+ * message after newer ones. A fast clock is certain, and its whole queue is shifted, so that the queue keeps its order.
+ */
+function isPlausible(statedAtMs: number, { receivedAtMs, skewMs }: Arrival): boolean {
+  return statedAtMs >= EARLIEST_MS && (skewMs > 0 || statedAtMs < receivedAtMs - QUEUED_MS_MAX);
 }
 
 function statedTimeOf(stated: unknown): number {
@@ -59,6 +89,6 @@ function statedTimeOf(stated: unknown): number {
   }
 }
 
-function momentOf(text: string): number {
+export function momentOf(text: string): number {
   return parseMoment(!text.endsWith('Z') && WITHOUT_ZONE.test(text) ? `${text}Z` : text).getTime();
 }

@@ -1,28 +1,22 @@
-import type {
-  AppendResult,
-  CallContext,
-  CustomerStore,
-  ProposedEvent,
-  StreamEvents,
-} from '../../core/customer-store.js';
+import type { AppendResult, CallContext, CustomerStore, ProposedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
-import type { CustomerState } from '../../core/shop/customer-state.js';
+import { RULE_CODES } from '../../core/model/rule-errors.js';
 import { type RemovalGuarded, removalPositionOf } from '../../core/stream/removal-guard.js';
 import { type RejectionReason, TRACKING_SOURCE } from '../../core/write-keys.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import type { Digest } from '../../ports/digest.js';
-import { currentState, untilUnchanged } from '../current-state.js';
 import { ANY, STREAM_EXISTS } from '../own-streams.js';
+import { fieldWarning, unstoredWarnings } from '../profiles/warnings.js';
 import { CUSTOMER } from '../reports/sale-stream.js';
+import { linkAlias } from './alias.js';
 import type { Message } from './message.js';
 import type { OrderMessage } from './order-message.js';
 import { type OrderParts, writeOrder } from './order-writer.js';
 import { Rejection } from './rejections.js';
 import type { TrackedMessage } from './tracked-message.js';
-import { profileEvents, type ShopEvent, type Traits } from './traits.js';
-import { badProducts, ledgerWarning, onlyActivity, type Warning } from './warnings.js';
-import { wellFormedJson } from './well-formed-json.js';
+import { statementOf, type Traits } from './traits.js';
+import { badProducts, ledgerWarning, onlyActivity, profileWarning, type Warning } from './warnings.js';
 
 /** A retry of the message would fail in the same way. */
 const LASTING_FAILURES: ReadonlySet<ErrorCode> = new Set([
@@ -32,6 +26,7 @@ const LASTING_FAILURES: ReadonlySet<ErrorCode> = new Set([
   'UNKNOWN_EVENT',
   'INVALID_EVENT',
   'STAGE_FAILED',
+  ...RULE_CODES,
   'FOLD_FAILED',
   'CUSTOMER_REMOVED',
 ] as const);
@@ -51,7 +46,7 @@ export interface Recipient extends RemovalGuarded {
 
 export interface WriterParts extends OrderParts {
   /** Calls without checks of rights, which cannot change reserved aggregates. */
-  readonly store: Pick<CustomerStore, 'append' | 'write' | 'get' | 'read' | 'remove'>;
+  readonly store: Pick<CustomerStore, 'append' | 'get' | 'read' | 'remove'>;
   readonly digest: Digest;
 }
 
@@ -75,11 +70,14 @@ export class MessageWriter {
     const { message, traits, order, previousId, warning } = tracked;
     if (order?.isAlsoActivity) return await this.#writeActivityAndOrder(recipient, message, order);
     if (order !== undefined) return await this.#writeOrder(recipient, message, order);
-    if (previousId !== undefined) await this.#alias(recipient.customerId, message, previousId);
-    const written =
-      traits === undefined
-        ? await this.#writeActivity(recipient, message, needsStream)
-        : await untilUnchanged(() => this.#writeTraits(recipient, message, traits)).catch(asRepeat);
+    if (previousId !== undefined) {
+      const alias = { customerId: recipient.customerId, message, previousId };
+      await linkAlias(this.#parts.people, alias, this.#context).catch((thrown) => {
+        throw asRejection(thrown, 'link-refused');
+      });
+    }
+    if (traits !== undefined) return await this.#writeTraits(recipient, message, traits);
+    const written = await this.#writeActivity(recipient, message, needsStream);
     return { written, warnings: warning === undefined ? [] : [warning] };
   }
 
@@ -93,7 +91,7 @@ export class MessageWriter {
       appendId: this.appendIdOf(message),
       aggregateType: ACTIVITY,
       expected: needsStream ? STREAM_EXISTS : ANY,
-      events: [this.#eventOf(message, { type: message.name, data: message.data })],
+      events: [this.#eventOf(message)],
       notRemovedAfter,
     };
     try {
@@ -103,16 +101,26 @@ export class MessageWriter {
     }
   }
 
-  async #writeTraits(recipient: Recipient, message: Message, { profile, others }: Traits): Promise<Written> {
-    const { state, expected } = await this.#customer(recipient.customerId);
-    const changes = profileEvents(profile, state, message.userId !== undefined);
+  async #writeTraits(recipient: Recipient, message: Message, traits: Traits): Promise<Receipt> {
     // This event records the append id, even if the profile stays as it is.
-    const activity = [this.#eventOf(message, { type: message.name, data: others })];
-    const events = changes.map((change) => this.#eventOf({ ...message, context: undefined }, change));
-    return await this.#writeStreams(recipient, message, [
-      { aggregateType: ACTIVITY, expected: ANY, events: activity },
-      ...(events.length === 0 ? [] : [{ aggregateType: CUSTOMER, expected, events }]),
-    ]);
+    const events = [this.#eventOf({ ...message, data: traits.others })];
+    const request = {
+      ...recipient,
+      statement: statementOf(traits, message),
+      isAccount: message.userId !== undefined,
+      metadata: { source: TRACKING_SOURCE, messageId: message.messageId },
+      message: {
+        appendId: this.appendIdOf(message),
+        activity: { aggregateType: ACTIVITY, expected: ANY, events },
+      },
+    };
+    const outcome = await this.#parts.people.profiles.write(request, this.#context).catch((thrown) => {
+      throw asRejection(thrown, 'refused-by-model');
+    });
+    if (outcome.isRepeat) return { written: 'repeated', warnings: [] };
+    const { began } = outcome;
+    const warnings = [...fieldWarning('left-out', traits.leftOut), ...unstoredWarnings(outcome)];
+    return { written: began.length > 0 ? { began } : 'stored', warnings: warnings.map(profileWarning) };
   }
 
   async #writeOrder(recipient: Recipient, message: Message, order: OrderMessage): Promise<Receipt> {
@@ -139,8 +147,7 @@ export class MessageWriter {
     message: Message,
     order: OrderMessage,
   ): Promise<Receipt> {
-    const data = JSON.parse(wellFormedJson(message.data));
-    const written = await this.#writeActivity(recipient, { ...message, data }, false);
+    const written = await this.#writeActivity(recipient, message, false);
     try {
       const receipt = await this.#writeOrder(recipient, message, order);
       return written === 'repeated' ? receipt : { ...receipt, written };
@@ -150,62 +157,12 @@ export class MessageWriter {
     }
   }
 
-  /** `previousId` is a customer if one has that id, and otherwise a device. */
-  async #alias(customerId: string, { userId, occurredAtMs }: Message, previousId: string): Promise<void> {
-    if (previousId === userId) return;
-    const { people } = this.#parts;
-    try {
-      const probe = {
-        customerId: previousId,
-        identifiers: [],
-        occurredAtMs,
-        isPassive: true,
-        isDryRun: true,
-      };
-      if ((await people.identify(probe, this.#context)).status === 'suppressed')
-        throw new Rejection('link-refused', 'previousId belongs to a person that was removed');
-      const { personId } = await people.person({ who: previousId, aggregateType: CUSTOMER }, this.#context);
-      if (personId !== '') {
-        await people.link(
-          { customerId, otherId: previousId, evidence: 'a tracked alias', yieldsToUnlink: true },
-          this.#context,
-        );
-        return;
-      }
-      const identifiers = [{ kind: 'anonymous', value: previousId }];
-      await people.identify(
-        { customerId: userId, identifiers, occurredAtMs, isPassive: true },
-        this.#context,
-      );
-    } catch (thrown) {
-      throw asRejection(thrown, 'link-refused');
-    }
-  }
-
-  #customer(customerId: string) {
-    const stream = { customerId, aggregateType: CUSTOMER };
-    return currentState<Partial<CustomerState>>(this.#parts.store, stream, this.#context);
-  }
-
-  async #writeStreams(
-    { customerId, notRemovedAfter }: Recipient,
-    message: Message,
-    streams: StreamEvents[],
-  ): Promise<Written> {
-    const request = { customerId, appendId: this.appendIdOf(message), streams, values: [], notRemovedAfter };
-    const result = await this.#parts.store.write(request, this.#context);
-    const began = streams
-      .filter((_, at) => result.streams[at]?.beganStream)
-      .map(({ aggregateType }) => aggregateType);
-    return result.repeated ? 'repeated' : began.length > 0 ? { began } : 'stored';
-  }
-
-  #eventOf({ messageId, context, occurredAtMs }: Message, { type, data }: ShopEvent): ProposedEvent {
+  #eventOf({ messageId, context, occurredAtMs, name: type, data }: Message): ProposedEvent {
     const browser = this.#isBrowser || undefined;
     return {
       type,
       data: utf8Bytes(JSON.stringify(data)),
-      metadata: utf8Bytes(wellFormedJson({ source: TRACKING_SOURCE, browser, messageId, context })),
+      metadata: utf8Bytes(JSON.stringify({ source: TRACKING_SOURCE, browser, messageId, context })),
       occurredAtMs,
     };
   }

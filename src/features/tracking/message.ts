@@ -1,8 +1,9 @@
 /** Reads one message of Segment's HTTP API. docs/reference/tracking.md lists the fields. */
-import { utf8SizeBytes } from '../../lib/bytes.js';
-import { TRACKING_LIMITS } from './limits.js';
+import { EVENT_NAME } from '../../core/model/known-events.js';
+import { type Mended, mendMessage } from './mend-message.js';
 import { type MessageTime, skewOf, timeOf } from './message-time.js';
 import { Rejection } from './rejections.js';
+import { badFields, type Warning } from './warnings.js';
 
 export const MESSAGE_TYPES = ['identify', 'track', 'page', 'screen', 'group', 'alias'] as const;
 
@@ -22,90 +23,125 @@ export interface Message extends MessageTime {
   /** The properties or traits. */
   readonly data: Fields;
   readonly context: Fields | undefined;
+  /** What was mended or left out. */
+  readonly warnings: readonly Warning[];
 }
 
 /** What the messages of one request share. */
 export interface Envelope {
   /** The type that the route names. Undefined in a batch. */
   readonly type: MessageType | undefined;
-  readonly context: Fields | undefined;
+  /** Holds the batch's `context`. */
+  readonly shared: Mended | undefined;
+  readonly isBrowser: boolean;
   readonly receivedAtMs: number;
   /** Undefined if the batch has no `sentAt`. Each message's own then counts. */
   readonly skewMs: number | undefined;
 }
 
 /** @throws Rejection */
-export function readMessage(sent: unknown, envelope: Envelope): Message {
-  if (!isFields(sent)) throw invalidMessage('a message must be a JSON object');
-  checkSize(sent);
+export function readMessage(given: unknown, envelope: Envelope): Message {
+  if (!isFields(given)) throw invalidMessage('a message must be a JSON object');
+  const { fields: sent, faults: mendedFaults } = mendMessage(given);
   const type = envelope.type ?? MESSAGE_TYPES.find((known) => known === sent.type);
   if (type === undefined) throw invalidMessage(`type must be one of ${MESSAGE_TYPES.join(', ')}`);
-  const { receivedAtMs, skewMs = skewOf(sent.sentAt, receivedAtMs) } = envelope;
-  const { occurredAtMs, statedAtMs } = timeOf(sent, skewMs, receivedAtMs);
-  const own = fieldsIn(sent, 'context');
-  const context = envelope.context === undefined ? own : { ...envelope.context, ...own };
+  const { shared, receivedAtMs, isBrowser, skewMs = skewOf(sent.sentAt, receivedAtMs) } = envelope;
+  const { occurredAtMs, statedAtMs, isAhead, warning } = timeOf(sent, { receivedAtMs, skewMs, isBrowser });
+  const faults = mendedFaults.concat(shared?.faults ?? []);
+  const own = fieldsIn(sent, 'context', faults);
+  const common = shared && fieldsIn(shared.fields, 'context', faults);
+  const context = common === undefined ? own : { ...common, ...own };
   const userId = type === 'alias' ? requiredIdIn(sent, 'userId') : idIn(sent, 'userId');
-  const anonymousId = idIn(sent, 'anonymousId');
+  const anonymousId = userId === undefined ? idIn(sent, 'anonymousId') : deviceOfUser(type, sent, faults);
   if (userId === undefined && anonymousId === undefined)
     throw new Rejection('no-identity', 'a message needs a userId or an anonymousId');
+  const name = type === 'track' ? eventNameIn(sent, faults) : type;
+  const data = dataOf(type, sent, context, faults);
+  const warnings = warning === undefined ? [] : [warning];
+  if (faults.length > 0) warnings.push(badFields(faults));
   return {
     type,
     messageId: idIn(sent, 'messageId'),
     userId,
     anonymousId,
-    previousId: type === 'alias' ? requiredIdIn(sent, 'previousId') : undefined,
-    name: type === 'track' ? requiredIdIn(sent, 'event').trim() : type,
-    data: dataOf(type, sent, context),
+    previousId: type === 'alias' ? previousIdIn(sent, anonymousId) : undefined,
+    name,
+    data,
     context: type === 'identify' && context !== undefined ? { ...context, traits: undefined } : context,
     occurredAtMs,
     statedAtMs,
+    isAhead,
+    warnings,
   };
 }
 
-function dataOf(type: MessageType, sent: Fields, context: Fields | undefined): Fields {
+/**
+ * RudderStack's Go library invents an anonymous id for each message that lacks one, except for `identify` and `alias`.
+ * These would soon use up a person's devices. Segment's library has the same name, but sends no `channel`.
+ */
+function deviceOfUser(type: MessageType, sent: Fields, faults: string[]): string | undefined {
+  const isRudderStackGo = sent.channel === 'server' && Object(sent.context).library?.name === 'analytics-go';
+  const mayBeInvented = isRudderStackGo && type !== 'identify' && type !== 'alias';
+  return mayBeInvented ? undefined : sideTextIn(sent, 'anonymousId', faults);
+}
+
+/** Segment's Swift library sends none before the first login. The alias then only links its device. */
+function previousIdIn(sent: Fields, anonymousId: string | undefined): string | undefined {
+  return anonymousId === undefined ? requiredIdIn(sent, 'previousId') : idIn(sent, 'previousId');
+}
+
+function eventNameIn(sent: Fields, faults: string[]): string {
+  const name = requiredIdIn(sent, 'event').trim();
+  if (EVENT_NAME.test(name)) return name;
+  faults.push('event has invisible characters, which were replaced');
+  return name
+    .replace(/\p{Cf}/gu, '')
+    .replace(/[\s\p{C}]+/gu, ' ')
+    .trim();
+}
+
+function dataOf(type: MessageType, sent: Fields, context: Fields | undefined, faults: string[]): Fields {
   switch (type) {
     case 'track':
-      return fieldsIn(sent, 'properties') ?? {};
+      return fieldsIn(sent, 'properties', faults) ?? {};
     case 'page':
     case 'screen':
-      return { name: idIn(sent, 'name'), category: idIn(sent, 'category'), ...fieldsIn(sent, 'properties') };
+      return {
+        name: sideTextIn(sent, 'name', faults),
+        category: sideTextIn(sent, 'category', faults),
+        ...fieldsIn(sent, 'properties', faults),
+      };
     case 'identify':
       // RudderStack's libraries send the traits in the context.
-      return { ...(isFields(context?.traits) && context.traits), ...fieldsIn(sent, 'traits') };
+      return { ...(context && fieldsIn(context, 'traits', faults)), ...fieldsIn(sent, 'traits', faults) };
     case 'group':
-      return { ...fieldsIn(sent, 'traits'), groupId: requiredIdIn(sent, 'groupId') };
+      return { ...fieldsIn(sent, 'traits', faults), groupId: requiredIdIn(sent, 'groupId') };
     case 'alias':
       // The link is the record of `previousId`, and a removal of that customer must leave no copy of its id.
       return {};
   }
 }
 
-function checkSize(sent: Fields): void {
-  const { messageBytesMax } = TRACKING_LIMITS;
-  let text: string;
-  try {
-    text = JSON.stringify(sent);
-  } catch {
-    throw invalidMessage('the message is nested too deeply');
-  }
-  const sizeBytes = utf8SizeBytes(text);
-  if (sizeBytes > messageBytesMax)
-    throw new Rejection(
-      'too-large',
-      `a message has at most ${messageBytesMax} bytes, this one has ${sizeBytes}`,
-    );
-}
-
 export function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function fieldsIn(fields: Fields, name: string): Fields | undefined {
+function fieldsIn(fields: Fields, name: string, faults: string[]): Fields | undefined {
   const value = fields[name];
   if (isFields(value)) return value;
   // PHP writes an empty object as an empty list.
-  if (value == null || (Array.isArray(value) && value.length === 0)) return undefined;
-  throw invalidMessage(`${name} must be a JSON object`);
+  const isEmpty = value == null || (Array.isArray(value) && value.length === 0);
+  if (!isEmpty) faults.push(`${name} is not a JSON object, and was left out`);
+  return undefined;
+}
+
+/** Reads a field that the message can do without. */
+function sideTextIn(fields: Fields, name: string, faults: string[]): string | undefined {
+  const value = fields[name];
+  if (value == null || Number.isSafeInteger(value) || (typeof value === 'string' && value.isWellFormed()))
+    return idIn(fields, name);
+  faults.push(`${name} is not readable text, and was left out`);
+  return undefined;
 }
 
 /** Returns undefined for a missing, null or empty field. @throws Rejection */

@@ -1,5 +1,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { writingModel } from '../../core/model/rollout.js';
 import { canStore } from '../../core/shop/event-levels.js';
 import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
 import { NOTE_EVENT, type Report } from '../../core/shop/sales/report.js';
@@ -9,11 +10,11 @@ import type { SalesParts } from '../reports/parts.js';
 import { CUSTOMER } from '../reports/sale-stream.js';
 import type { SaleOutcome, SaleRequest } from '../reports/sale-write.js';
 import type { SaleWriter } from '../reports/sale-writer.js';
+import { buyersOnDevice } from './device-buyers.js';
 import { invalidMessage, type Message } from './message.js';
 import { type OrderMessage, priceUnknown } from './order-message.js';
 import { statementOf } from './order-statement.js';
 import { Rejection } from './rejections.js';
-import { wellFormedJson } from './well-formed-json.js';
 
 export interface OrderParts extends Pick<SalesParts, 'people' | 'catalog'> {
   readonly sales: SaleWriter;
@@ -21,7 +22,7 @@ export interface OrderParts extends Pick<SalesParts, 'people' | 'catalog'> {
 
 /** Whether a message can be kept until its order arrives. */
 export function canKeepMessages({ people, catalog: { featureLevel } }: OrderParts): boolean {
-  const customer = people.parts.model.aggregates.find(({ type }) => type === CUSTOMER);
+  const customer = writingModel(people.parts.model).aggregates.find(({ type }) => type === CUSTOMER);
   return (
     featureLevel >= FEATURE_LEVELS.ledger &&
     customer !== undefined &&
@@ -44,7 +45,7 @@ export async function writeOrder(
   const statement = statementOf(order, message.data, canKeepMessages(parts));
   if (statement === undefined) return { appended: undefined, warnings: [] };
   const metadata = JSON.parse(
-    wellFormedJson({ source: TRACKING_SOURCE, messageId, context: message.context, ...statement.metadata }),
+    JSON.stringify({ source: TRACKING_SOURCE, messageId, context: message.context, ...statement.metadata }),
   );
   const line = { ...statement, id: uuidText(appendId), metadata, occurredAtMs };
   const report: Report = {
@@ -53,9 +54,15 @@ export async function writeOrder(
     asOfMs: occurredAtMs,
     lines: [line],
   };
-  const outcome = await parts.sales.write({ ...recipient, appendId, report }, context);
+  let isIncomplete: boolean | undefined;
+  const otherBuyers = async () => {
+    const buyers = await buyersOnDevice(parts, { message, order, report }, context);
+    isIncomplete = buyers.isIncomplete;
+    return buyers.customerIds;
+  };
+  const outcome = await parts.sales.write({ ...recipient, appendId, report, otherBuyers }, context);
   if (outcome.refusal !== undefined) throw rejectionOf(outcome.refusal);
-  return outcome;
+  return isIncomplete ? { ...outcome, warnings: [...outcome.warnings, 'not-searched'] } : outcome;
 }
 
 function rejectionOf(refusal: Refusal): Rejection {

@@ -74,8 +74,8 @@ function readProduct(sent: unknown, currency: string): Product | string {
 }
 
 function labelOf(value: unknown, lengthMax: number): string | undefined {
-  const text = textOf(value);
-  return text && shorten(text.toWellFormed(), lengthMax);
+  const text = Number.isNaN(value) ? undefined : textOf(value);
+  return text && shorten(text, lengthMax);
 }
 
 /** Forms and templates write a missing value as empty text. */

@@ -7,6 +7,8 @@ import type { Clock } from '../../ports/clock.js';
 import { TRACKING_LIMITS } from './limits.js';
 import { mentionedNames } from './mentioned-names.js';
 
+type Cause<Reason extends string> = Pick<MessageNotice<Reason>, 'reason' | 'detail'>;
+
 /** The latest rejections or warnings of each key. They may hold personal data, so they never reach a file or the log. */
 export class RecentNotices<Reason extends string> {
   readonly #clock: Clock;
@@ -17,13 +19,35 @@ export class RecentNotices<Reason extends string> {
     this.#clock = clock;
   }
 
-  add(keyDigest: string, { reason, detail }: { reason: Reason; detail: string }, message: unknown): void {
+  add(keyDigest: string, cause: Cause<Reason>, message: unknown, shown = message): void {
+    this.#prepend(keyDigest, cause, shown, mentionedNames(message));
+  }
+
+  /**
+   * Replaces an equal notice, so that its repeats do not push the others out.
+   * @param names the notice is dropped when one of them is removed
+   */
+  addOnce(keyDigest: string, cause: Cause<Reason>, shown: unknown, names: readonly Identifier[] = []): void {
+    const [detail, excerpt] = [kept(cause.detail), kept(textOf(shown))];
+    const others = this.#byKey
+      .get(keyDigest)
+      ?.filter((one) => one.detail !== detail || one.excerpt !== excerpt);
+    this.#byKey.set(keyDigest, others ?? []);
+    this.#prepend(keyDigest, cause, shown, names);
+  }
+
+  #prepend(
+    keyDigest: string,
+    { reason, detail }: Cause<Reason>,
+    shown: unknown,
+    names: readonly Identifier[],
+  ): void {
     const notice = {
       atMs: this.#clock.nowMs(),
       reason,
       detail: kept(detail),
-      excerpt: kept(textOf(message)),
-      names: mentionedNames(message),
+      excerpt: kept(textOf(shown)),
+      names,
     };
     const earlier = this.#byKey.get(keyDigest) ?? [];
     this.#byKey.set(keyDigest, [notice, ...earlier.slice(0, TRACKING_LIMITS.noticesMax - 1)]);

@@ -1,6 +1,7 @@
 import type { Identifier } from '../../core/people.js';
-import { CUSTOMER_ID, isJunk } from '../identity/identifiers.js';
-import type { Message } from './message.js';
+import { readEmail } from '../../core/shop/profile/fields.js';
+import { CUSTOMER_ID, EMAIL, isJunk, normalized } from '../identity/identifiers.js';
+import { isFields, type Message } from './message.js';
 import { type OrderMessage, orderNameOf, readOrder } from './order-message.js';
 import { Rejection } from './rejections.js';
 import { readTraits, type Traits } from './traits.js';
@@ -14,6 +15,8 @@ export interface TrackedMessage {
   readonly isPassive: boolean;
   /** Compared with the time of a removal. */
   readonly earliestAtMs: number;
+  /** The address in its context says whose it is. */
+  readonly isFromContext?: boolean;
   readonly traits?: Traits;
   readonly order?: OrderMessage;
   /** Why a message about an order is only activity. */
@@ -40,9 +43,11 @@ export function fromServer(message: Message, canKeepMessages: boolean): TrackedM
     const traits = readTraits(data);
     const { email, phone } = traits.profile;
     if (email !== undefined) identifiers.push({ kind: 'email', value: email });
-    if (phone !== undefined) identifiers.push({ kind: 'phone', value: phone });
+    if (phone) identifiers.push({ kind: 'phone', value: phone });
     return { message, identifiers, isPassive: isUndated, earliestAtMs, traits };
   }
+  const guestEmail = guestEmailOf(message);
+  if (guestEmail !== undefined) identifiers.push({ kind: EMAIL, value: guestEmail });
   const { order, warning } = orderIn(message, canKeepMessages);
   // `link` has no guard against placeholders, so a customer named `guest` would join everybody.
   const isNobody = isJunk({ kind: CUSTOMER_ID, value: message.previousId ?? '' });
@@ -52,10 +57,23 @@ export function fromServer(message: Message, canKeepMessages: boolean): TrackedM
     identifiers,
     isPassive: isUndated || order?.action !== 'completed',
     earliestAtMs,
+    isFromContext: guestEmail !== undefined,
     order,
     warning,
     previousId,
   };
+}
+
+export function hasUser({ userId = '' }: Message): boolean {
+  return !isJunk({ kind: CUSTOMER_ID, value: userId });
+}
+
+/** A device may be somebody else's, so without a user id the address in the context says whose message it is. */
+export function guestEmailOf(message: Message): string | undefined {
+  const traits = message.context?.traits;
+  if (!isFields(traits) || hasUser(message)) return undefined;
+  const value = readEmail(traits.email);
+  return value === undefined || isJunk(normalized({ kind: EMAIL, value })) ? undefined : value;
 }
 
 function orderIn(message: Message, canKeepMessages: boolean): Pick<TrackedMessage, 'order' | 'warning'> {
@@ -78,9 +96,12 @@ export function isActivity({ traits, order, previousId }: TrackedMessage): boole
   return traits === undefined && order === undefined && previousId === undefined;
 }
 
-/** Returns a text that is equal for messages with the same ids and identifiers. */
-export function senderOf({ message: { userId = '' }, identifiers }: TrackedMessage): string {
-  let name = `${userId.length} ${userId}`;
+/** Returns a text that is equal for messages with the same ids and identifiers, and the same kind of key. */
+export function senderOf(
+  { message: { userId = '' }, identifiers, isFromContext }: TrackedMessage,
+  isBrowser: boolean,
+): string {
+  let name = `${isBrowser ? 'b' : isFromContext ? 'c' : 's'}${userId.length} ${userId}`;
   for (const { kind, value } of identifiers) name += `${kind} ${value.length} ${value}`;
   return name;
 }

@@ -1,11 +1,12 @@
 import { RingfoldError } from '../../core/errors.js';
 import { batchesOf } from '../../lib/batches.js';
-import { utf8SizeBytes } from '../../lib/bytes.js';
+import type { RequestTrace } from '../../lib/request-trace.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Metrics } from '../../ports/metrics.js';
 import { KeyRates } from './key-rates.js';
 import { TRACKING_LIMITS } from './limits.js';
-import { type Envelope, type Fields, isFields, type MessageType } from './message.js';
+import { type Mended, mendFields } from './mend-message.js';
+import type { Envelope, Fields, MessageType } from './message.js';
 import { type GroupParts, type GroupResult, MessageGroup } from './message-group.js';
 import { skewOf } from './message-time.js';
 import type { WriterParts } from './message-writer.js';
@@ -48,14 +49,20 @@ export class Tracker {
    * @returns the rejections, by the index of their message
    * @throws INVALID_ARGUMENT and REQUEST_TOO_LARGE for a bad batch, RESOURCE_EXHAUSTED, and the store's failures
    */
-  async track(key: StoredKey, type: MessageType | undefined, body: Fields): Promise<Map<number, Rejection>> {
+  async track(
+    key: StoredKey,
+    type: MessageType | undefined,
+    body: Fields,
+    trace?: RequestTrace,
+  ): Promise<Map<number, Rejection>> {
     const { clock, keys } = this.#parts;
-    const messages = type === undefined ? messagesOf(body) : [body];
+    const messages = type === undefined ? messagesOf(body, key) : [body];
     this.#rates.take(key, Math.max(1, messages.length));
     const receivedAtMs = clock.nowMs();
     const skewMs = body.sentAt == null ? undefined : skewOf(body.sentAt, receivedAtMs);
-    const context = type === undefined ? sharedContextOf(body, messages.length) : undefined;
-    const storing = this.#storeAll(key, messages, { type, context, receivedAtMs, skewMs });
+    const shared = type === undefined ? sharedContextOf(body, messages.length) : undefined;
+    const envelope = { type, shared, isBrowser: key.isBrowser, receivedAtMs, skewMs };
+    const storing = this.#storeAll(key, messages, envelope, trace);
     // The store checks a deadline only between its steps, and a step can wait for an election.
     const result = await within(clock, TRACKING_LIMITS.storingMsMax, storing);
     if (result === undefined) throw tooSlow();
@@ -68,13 +75,18 @@ export class Tracker {
       keys.rejected.add(key.digest, rejection, messages[index]);
     for (const [, warning] of result.warnings) this.meters.countWarning(warning);
     for (const [index, warning] of result.warnings.slice(-TRACKING_LIMITS.noticesMax))
-      keys.warnings.add(key.digest, warning, messages[index]);
+      keys.warnings.add(key.digest, warning, messages[index], withoutTraits(messages[index]));
     return rejections;
   }
 
-  async #storeAll(key: StoredKey, messages: readonly unknown[], envelope: Envelope): Promise<GroupResult> {
+  async #storeAll(
+    key: StoredKey,
+    messages: readonly unknown[],
+    envelope: Envelope,
+    trace: RequestTrace | undefined,
+  ): Promise<GroupResult> {
     const deadlineMs = this.#parts.clock.monotonicMs() + TRACKING_LIMITS.storingMsMax;
-    const context = { principal: `write-key:${key.name}`, deadlineMs };
+    const context = { principal: `write-key:${key.name}`, deadlineMs, trace };
     const group = new MessageGroup(this.#parts, key.isBrowser, envelope, context);
     let storedCount = 0;
     for (const batch of batchesOf(messages, MESSAGES_AT_ONCE_MAX)) {
@@ -90,8 +102,10 @@ function tooSlow(): RingfoldError {
   return new RingfoldError('DEADLINE_EXCEEDED', 'the messages were not stored in time');
 }
 
-function messagesOf({ batch }: Fields): readonly unknown[] {
-  const { batchMessagesMax } = TRACKING_LIMITS;
+function messagesOf({ batch }: Fields, { isBrowser }: StoredKey): readonly unknown[] {
+  const batchMessagesMax = isBrowser
+    ? TRACKING_LIMITS.batchMessagesMax
+    : TRACKING_LIMITS.serverBatchMessagesMax;
   if (!Array.isArray(batch))
     throw new RingfoldError('INVALID_ARGUMENT', 'the body needs "batch", a list of messages');
   if (batch.length <= batchMessagesMax) return batch;
@@ -100,20 +114,25 @@ function messagesOf({ batch }: Fields): readonly unknown[] {
 }
 
 /** Each message stores a copy of the batch's context, so a small request could otherwise write very much. */
-function sharedContextOf({ context }: Fields, messageCount: number): Fields | undefined {
-  if (!isFields(context)) return undefined;
+function sharedContextOf({ context }: Fields, messageCount: number): Mended | undefined {
+  if (context == null) return undefined;
   const { messageBytesMax, bodyBytesMax } = TRACKING_LIMITS;
   const bytesMax = Math.min(messageBytesMax, Math.floor(bodyBytesMax / messageCount));
-  if (sizeBytesOf(context) <= bytesMax) return context;
-  const message = `the context of a batch of ${messageCount} messages has at most ${bytesMax} bytes; split the batch`;
-  throw new RingfoldError('REQUEST_TOO_LARGE', message);
+  const mended = mendFields({ context });
+  if (mended.sizeBytes - '{"context":}'.length <= bytesMax) return mended;
+  const cause = `the context of a batch of ${messageCount} messages has at most ${bytesMax} bytes`;
+  // The traits in a context say whose messages these are.
+  if (Object(context).traits != null)
+    throw new RingfoldError('REQUEST_TOO_LARGE', `${cause}; split the batch`);
+  return { fields: {}, faults: [`${cause}, and was left out`] };
 }
 
-function sizeBytesOf(fields: Fields): number {
-  try {
-    return utf8SizeBytes(JSON.stringify(fields));
-  } catch {
-    // It is nested too deeply.
-    return Number.POSITIVE_INFINITY;
-  }
+/** A warning's message is stored, and a redaction of its traits would not reach a copy in memory. */
+function withoutTraits(message: unknown): object {
+  const { context } = Object(message);
+  return {
+    ...Object(message),
+    traits: undefined,
+    ...(context?.traits && { context: { ...context, traits: undefined } }),
+  };
 }

@@ -1,11 +1,17 @@
-import { REJECTION_REASONS } from '../../core/write-keys.js';
+import { TRACKING_REJECTION_REASONS } from '../../core/write-keys.js';
 import type { Counter, Metrics } from '../../ports/metrics.js';
 import { NODE_METRICS } from '../../ports/node-metrics.js';
 import type { Outcome } from './message-group.js';
 import { Rejection } from './rejections.js';
 import { USUAL_WARNINGS, type Warning } from './warnings.js';
 
-const RESULTS = ['stored', 'repeated', 'suppressed', ...REJECTION_REASONS];
+/** A refused request is counted by its status, because its messages were not read. */
+const RESULTS = [
+  'stored',
+  'repeated',
+  'suppressed',
+  ...TRACKING_REJECTION_REASONS.filter((reason) => reason !== 'refused-request'),
+];
 /** These series begin at 0, so that an alert sees their first increase. */
 const USUAL_STATUSES = [200, 401, 429, 503];
 

@@ -1,72 +1,90 @@
-/** Turns the traits of an identify message into events of the built-in customer. */
-import { isDeepStrictEqual } from 'node:util';
-import { customerEvents } from '../../core/shop/customer-events.js';
-import type { CustomerState, Profile } from '../../core/shop/customer-state.js';
-import { type Fields, isFields } from './message.js';
+/** Reads the traits of an identify message as a statement about a profile. */
+import type { ProfileStatement } from '../../core/shop/profile/decide.js';
+import { readProfile, type StatedProfile } from '../../core/shop/profile/fields.js';
+import { MomentError } from '../../lib/moment.js';
+import { type Fields, isFields, type Message } from './message.js';
+import { EARLIEST_MS, momentOf } from './message-time.js';
+
+/** A Unix time below this is in seconds: as milliseconds it would lie in 1973. */
+const UNIX_SECONDS_MAX = 1e11;
 
 export interface Traits {
-  readonly profile: Profile;
-  /** Traits that the profile has no place for, or whose form it does not accept. */
+  readonly profile: StatedProfile;
+  readonly createdAtMs: number | undefined;
+  /** What the event in `activity` keeps: all but the contact data that the profile has taken. */
   readonly others: Fields;
+  /** The paths of unusable fields. */
+  readonly leftOut: readonly string[];
 }
 
-export interface ShopEvent {
-  readonly type: string;
-  readonly data: object;
-}
-
-const { shape } = customerEvents.registered;
-
-export function readTraits(traits: Fields): Traits {
-  const name = shape.name.safeParse(nameOf(traits)).data;
-  const email = shape.email.safeParse(textOf(traits.email)).data;
-  const phone = shape.phone.safeParse(textOf(traits.phone)).data;
-  const address = shape.address.safeParse(addressOf(traits.address)).data;
-  const profile = {
-    ...(name && { name }),
-    ...(email && { email }),
-    ...(phone && { phone }),
-    ...(address && { address }),
-  };
-  const others = Object.entries(traits).filter(([trait]) => !Object.hasOwn(profile, trait));
-  return { profile, others: Object.fromEntries(others) };
-}
-
-/**
- * Libraries repeat all traits at each login, so only differences become events.
- * @param state may have any shape, because a model can replace the customer
- */
-export function profileEvents(
-  profile: Profile,
-  state: Partial<CustomerState> | undefined,
-  isAccount: boolean,
-): ShopEvent[] {
-  // A registration would reopen a closed customer.
-  const isUnregistered = state === undefined || (state?.registeredAtMs === null && state.closed === null);
-  if (isAccount && isUnregistered) return [{ type: 'registered', data: profile }];
-  return Object.entries(profile)
-    .filter(([part, value]) => !isDeepStrictEqual(state?.profile?.[part as keyof Profile], value))
-    .map(([part, value]) => ({ type: `${part}-changed`, data: { [part]: value } }));
-}
-
-function nameOf(traits: Fields): string | undefined {
-  const first = textOf(traits.firstName ?? traits.first_name);
-  const last = textOf(traits.lastName ?? traits.last_name);
+/** Segment's specification reserves some names, and allows them in camel case and in snake case. */
+export function readTraits(given: Fields): Traits {
+  const {
+    name,
+    firstName,
+    first_name,
+    lastName,
+    last_name,
+    email,
+    phone,
+    address,
+    createdAt,
+    created_at,
+    ...traits
+  } = given;
+  const [first, last] = [textOf(firstName ?? first_name), textOf(lastName ?? last_name)];
   // Half a name must not replace a whole one.
-  return textOf(traits.name) ?? (first && last && `${first} ${last}`);
+  const wholeName = textOf(name) ?? (first && last ? `${first} ${last}` : name);
+  const { profile, leftOut } = readProfile({
+    name: wholeName,
+    email,
+    phone,
+    address: addressOf(address),
+    traits,
+  });
+  const created = createdAt ?? created_at;
+  const createdAtMs = timeOf(created);
+  if (createdAtMs === undefined && textOf(created) !== undefined) leftOut.push('createdAt');
+  const others = Object.entries(given).filter(
+    ([field]) => field === 'traits' || !Object.hasOwn(profile, field),
+  );
+  return { profile, createdAtMs, others: Object.fromEntries(others), leftOut };
 }
 
-function addressOf(address: unknown): object | undefined {
-  if (!isFields(address)) return undefined;
-  const postalCode = textOf(address.postalCode ?? address.postal_code);
-  const region = textOf(address.state);
+export function statementOf({ profile, createdAtMs }: Traits, message: Message): ProfileStatement {
+  const { userId, occurredAtMs, statedAtMs, isAhead } = message;
+  const isRegistered = userId !== undefined && createdAtMs !== undefined;
   return {
-    street: textOf(address.street),
-    city: textOf(address.city),
-    ...(postalCode && { postalCode }),
-    ...(region && { region }),
-    country: textOf(address.country)?.toUpperCase(),
+    profile,
+    consents: [],
+    asOfMs: occurredAtMs,
+    isDated: statedAtMs !== undefined && !isAhead,
+    registeredAtMs: isRegistered ? Math.min(createdAtMs, occurredAtMs) : undefined,
   };
+}
+
+function addressOf(address: unknown): unknown {
+  if (!isFields(address)) return address;
+  return {
+    ...address,
+    postalCode: address.postalCode ?? address.postal_code,
+    region: address.state ?? address.region,
+  };
+}
+
+function timeOf(value: unknown): number | undefined {
+  const text = textOf(value);
+  if (text === undefined) return undefined;
+  const unix = Number(text);
+  try {
+    const atMs = Number.isNaN(unix)
+      ? momentOf(text)
+      : Math.round(unix < UNIX_SECONDS_MAX ? unix * 1000 : unix);
+    return atMs >= EARLIEST_MS ? atMs : undefined;
+  } catch (thrown) {
+    if (thrown instanceof MomentError) return undefined;
+    throw thrown;
+  }
 }
 
 export function textOf(value: unknown): string | undefined {

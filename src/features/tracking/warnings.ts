@@ -1,8 +1,9 @@
+import type { FieldWarning } from '../profiles/warnings.js';
 import { SALE_WARNINGS, type SaleWarning } from '../reports/warnings.js';
 
 /** Says that an accepted message may not count as its sender expects. */
 export interface Warning {
-  readonly reason: SaleWarning | 'only-activity' | 'bad-products';
+  readonly reason: SaleWarning | 'only-activity' | 'bad-products' | 'bad-field' | 'wrong-clock';
   readonly detail: string;
 }
 
@@ -15,10 +16,32 @@ export const USUAL_WARNINGS: readonly Warning['reason'][] = [
   'not-stored',
   'only-activity',
   'bad-products',
+  'bad-field',
+  'wrong-clock',
 ];
+
+export const CLOCK_CORRECTED: Warning = {
+  reason: 'wrong-clock',
+  detail:
+    "The message's time was corrected by sentAt. Set the server's clock, or a retry may undo newer changes.",
+};
+
+export const CLOCK_DOUBTED: Warning = {
+  reason: 'wrong-clock',
+  detail: "The message keeps its time, although sentAt is more than a day ago. Check the server's clock.",
+};
+
+/** @param faults each names a field, and says what has become of it */
+export function badFields(faults: readonly string[]): Warning {
+  return { reason: 'bad-field', detail: `The message counts, but ${faults.join('; ')}` };
+}
 
 export function ledgerWarning(reason: SaleWarning): Warning {
   return { reason, detail: SALE_WARNINGS[reason] };
+}
+
+export function profileWarning({ code, message }: FieldWarning): Warning {
+  return { reason: code === 'not-stored' ? code : 'bad-field', detail: message };
 }
 
 export function onlyActivity(cause: string): Warning {

@@ -3,7 +3,7 @@ import { defineReserved } from '../../core/model/define-aggregate.js';
 import type { WriteKey } from '../../core/write-keys.js';
 
 export interface StoredKey extends WriteKey {
-  /** In hexadecimal. */
+  /** In hexadecimal. A webhook key's has a prefix, so that no text matches it, in any version of the software. */
   readonly digest: string;
 }
 
@@ -26,6 +26,9 @@ export const writeKeysAggregate = defineReserved({
         key: z.string(),
         digest: z.string(),
         rate: z.int(),
+        webhook: z
+          .strictObject({ vendor: z.string(), shop: z.string().optional(), mapping: z.string().optional() })
+          .optional(),
       }),
       fold: ({ keys }, { data, occurredAtMs }) => ({
         keys: [...keys.filter((key) => key.name !== data.name), { ...data, createdAtMs: occurredAtMs }],

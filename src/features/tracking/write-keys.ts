@@ -19,6 +19,8 @@ import type { Digest } from '../../ports/digest.js';
 import { currentState, untilUnchanged } from '../current-state.js';
 import type { NodePeople } from '../identity/node-people.js';
 import { InnerContext, type ReadCopies, type Revised } from '../own-streams.js';
+import { DeliveryCounts } from '../webhooks/delivery-counts.js';
+import { checkOwnVariable, checkWebhookKey } from '../webhooks/webhook-key.js';
 import { TRACKING_LIMITS } from './limits.js';
 import { RecentNotices } from './recent-notices.js';
 import { type StoredKey, type WriteKeysState, writeKeysAggregate } from './write-keys-aggregate.js';
@@ -40,6 +42,7 @@ export interface WriteKeysOptions {
 export class WriteKeys implements WriteKeyAdmin {
   readonly rejected: RecentNotices<RejectionReason>;
   readonly warnings: RecentNotices<string>;
+  readonly deliveries = new DeliveryCounts();
   readonly #options: WriteKeysOptions;
   #byDigest = new Map<string, StoredKey>();
   /** The revision of `#byDigest`. */
@@ -61,20 +64,37 @@ export class WriteKeys implements WriteKeyAdmin {
   async find(text: string): Promise<StoredKey | undefined> {
     if (!isWriteKey(text, true) && !isWriteKey(text, false)) return undefined;
     const digest = this.#digestOf(text);
+    return await this.#lookUp(() => this.#byDigest.get(digest));
+  }
+
+  /** Returns undefined unless a webhook key has that name. @throws as `find` */
+  async findWebhook(name: string): Promise<StoredKey | undefined> {
+    if (!NAME.test(name)) return undefined;
+    const key = await this.#lookUp(() => this.#named(name));
+    return key?.webhook && key;
+  }
+
+  #named(name: string): StoredKey | undefined {
+    return [...this.#byDigest.values()].find((key) => key.name === name);
+  }
+
+  async #lookUp(known: () => StoredKey | undefined): Promise<StoredKey | undefined> {
     const isFresh = this.#options.clock.monotonicMs() - this.#readAtMs < TRACKING_LIMITS.keyAgeMsMax;
     // An unknown key may have just been created through another node.
-    if (!isFresh || !this.#byDigest.has(digest)) await this.#refresh();
-    const key = this.#byDigest.get(digest);
+    if (!isFresh || known() === undefined) await this.#refresh();
+    const key = known();
     if (key === undefined && !this.#isConfirmed) throw unreadable();
     return key;
   }
 
   async createWriteKey(request: NewWriteKey, context: CallContext): Promise<WriteKey> {
     this.#checkNew(request);
-    const { name, isBrowser, key } = request;
+    const { name, isBrowser, key, webhook } = request;
     const { browserRateDefault, serverRateDefault, keysMax } = TRACKING_LIMITS;
     const rate = request.rate || (isBrowser ? browserRateDefault : serverRateDefault);
-    const digest = this.#digestOf(key);
+    const digest = webhook
+      ? `webhook:${this.#digestOf(JSON.stringify([name, rate, webhook.vendor, webhook.shop, webhook.mapping]))}`
+      : this.#digestOf(key);
     // Otherwise the first message would create the key of the digests, and depend on its partition.
     await this.#options.people.parts.hiddenIds.loadOrCreate(new InnerContext(context));
     return await untilUnchanged(async () => {
@@ -85,7 +105,8 @@ export class WriteKeys implements WriteKeyAdmin {
         throw invalid(`the write key '${other.name}' exists; choose another name, or revoke it`);
       if (keys.length >= keysMax)
         throw invalid(`a cluster has at most ${keysMax} write keys; revoke one first`);
-      const created = { name, isBrowser, key: isBrowser ? key : '', rate };
+      if (webhook) checkOwnVariable(name, keys);
+      const created = { name, isBrowser, key: isBrowser ? key : '', rate, ...(webhook && { webhook }) };
       const createdAtMs = await this.#append('created', { ...created, digest }, expected, context);
       return { ...created, createdAtMs };
     });
@@ -93,7 +114,9 @@ export class WriteKeys implements WriteKeyAdmin {
 
   async listWriteKeys(_: object, context: CallContext): Promise<readonly WriteKey[]> {
     const { keys } = await this.#read(context);
-    return keys.map(shown).sort((a, b) => (a.name < b.name ? -1 : 1));
+    return keys
+      .map((key) => ({ ...shown(key), ...(key.webhook && { deliveries: this.deliveries.of(key) }) }))
+      .sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
   revokeWriteKey({ name }: { name: string }, context: CallContext): Promise<{ isChanged: boolean }> {
@@ -123,7 +146,7 @@ export class WriteKeys implements WriteKeyAdmin {
     context: CallContext,
   ): Promise<MessageNotice<Reason>[]> {
     await this.#refresh();
-    const key = [...this.#byDigest.values()].find((one) => one.name === name);
+    const key = this.#named(name);
     if (key === undefined)
       throw this.#isConfirmed ? invalid(`there is no write key '${shorten(name, 64)}'`) : unreadable();
     return await notices.of(key.digest, (one) => this.#options.people.wasRemoved(one, context));
@@ -147,6 +170,7 @@ export class WriteKeys implements WriteKeyAdmin {
       this.#readAtMs = this.#isConfirmed ? atMs : clock.monotonicMs();
       this.rejected.prune(this.#byDigest);
       this.warnings.prune(this.#byDigest);
+      this.deliveries.retain(this.#byDigest);
     });
     this.#nextRead = next;
     this.#lastRead = next.catch(() => undefined);
@@ -189,12 +213,14 @@ export class WriteKeys implements WriteKeyAdmin {
     return occurredAtMs;
   }
 
-  #checkNew({ name, isBrowser, key, rate }: NewWriteKey): void {
+  #checkNew(request: NewWriteKey): void {
+    const { name, isBrowser, key, rate, webhook } = request;
     if (!NAME.test(name))
       throw invalid(
         "a write key's name has 1 to 64 letters, digits, dots, dashes and underscores, and begins with a letter or digit",
       );
-    if (!isWriteKey(key, isBrowser))
+    if (webhook) checkWebhookKey(request, webhook, this.#options.catalog.featureLevel);
+    else if (!isWriteKey(key, isBrowser))
       throw invalid(`the key must be ${writeKeyPrefix(isBrowser)} and 32 random bytes in base64url`);
     if (!Number.isInteger(rate) || rate < 0 || rate > TRACKING_LIMITS.rateMax)
       throw invalid(

@@ -6,9 +6,9 @@ import {
   type FilteredEvent,
 } from '../../core/consumer-filter.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
+import { newestShape } from '../../core/model/newest-shape.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import { CursorFeed } from '../feed/cursor-feed.js';
-import { newestShape } from '../read/newest-shape.js';
 import type { ConsumerContext } from './consumer-context.js';
 import { type Demand, filterFor, isDemanded, NO_DEMAND } from './demand.js';
 import { findEvent, firstUnreadRevision, headOfStream, type StreamName } from './stream-reads.js';

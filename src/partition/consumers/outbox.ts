@@ -1,5 +1,6 @@
 import type { WriteRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import { RULE_CODES, withoutRuleReason } from '../../core/model/rule-errors.js';
 import { asBuffer } from '../../lib/bytes.js';
 import type { ConsumerContext } from './consumer-context.js';
 import type { FailedEvents, HeldFailure } from './failed-events.js';
@@ -15,6 +16,7 @@ const RETRY_MS_MAX = 5_000;
 const REFUSALS: ReadonlySet<ErrorCode> = new Set([
   ...(['INVALID_ARGUMENT', 'REQUEST_TOO_LARGE', 'UNKNOWN_AGGREGATE', 'UNKNOWN_EVENT'] as const),
   ...(['INVALID_EVENT', 'REVISION_CONFLICT', 'STAGE_FAILED'] as const),
+  ...RULE_CODES,
 ]);
 
 /** Carries out the writes that handlers have returned, in order for each stream. */
@@ -68,7 +70,8 @@ export class Outbox {
       // The customer was removed meanwhile.
       if (first === undefined || !asBuffer(first.appendId).equals(write.appendId)) return;
       if (error === undefined) return ledger.change(name, withoutFirstWrite(stream));
-      const message: string = `what it led to was refused: ${error.message}`;
+      // The message is stored with this stream, and would outlast the removal of the state that a rule has quoted.
+      const message: string = `what it led to was refused: ${withoutRuleReason(error).message}`;
       const parked =
         REFUSALS.has(error.code) && ledger.tracked.hasRoomFor(name) && withParkedWrite(stream, message);
       if (parked) return ledger.change(name, parked);

@@ -1,7 +1,7 @@
 import { encodeErasure } from '../../codec/rows.js';
 import { isActor } from '../../core/access/actor.js';
 import { RingfoldError } from '../../core/errors.js';
-import { isReserved } from '../../core/reserved.js';
+import { isReserved, PROFILE_AGGREGATE } from '../../core/reserved.js';
 import { expectationFailure } from '../../core/stream/expected-revision.js';
 import type { RemoveEntry } from '../../core/stream/log-entry.js';
 import {
@@ -39,7 +39,9 @@ export function applyRemove(
   const customer = rows.latest(address);
   const { aggregateType, expectedRevision } = entry;
   const isConcerned = (stream: { aggregateType: string }) =>
-    aggregateType === undefined || stream.aggregateType === aggregateType;
+    aggregateType === undefined ||
+    stream.aggregateType === aggregateType ||
+    (aggregateType === 'customer' && stream.aggregateType === PROFILE_AGGREGATE);
   const audited = isActor(entry.actor) ? { audit: { actor: entry.actor, atMs: entry.stampedAtMs } } : {};
   const removed = (customer?.streams ?? []).filter(isConcerned).map((head) => ({ ...head, ...audited }));
   const values = aggregateType === undefined ? (customer?.values ?? []) : [];
@@ -48,7 +50,7 @@ export function applyRemove(
     const stream = { aggregateType, customerId: address.customerId };
     const error = expectationFailure(
       { kind: 'exact', revision: expectedRevision },
-      removed[0]?.lastRevision,
+      removed.find((head) => head.aggregateType === aggregateType)?.lastRevision,
       stream,
     );
     if (error !== undefined) return { outcome: { kind: 'refused', error }, removed: [] };

@@ -5,6 +5,8 @@ type Files = Pick<PartitionScope, 'scansBegun' | 'scansEnded' | 'compact'>;
 
 /** Compacting this empty range clears the write-ahead log, and makes the store delete files that it no longer needs. */
 const NO_ROWS: ByteRange = { start: Buffer.of(0xff), end: Buffer.of(0xff) };
+/** The deleted rows leave the write-ahead log with the first compaction. */
+const SKIPS_LOG = true;
 
 /**
  * Gets deleted rows out of the store's files, which takes more than a compaction. A compaction keeps what a scan that
@@ -38,12 +40,12 @@ export class FileClearing {
       if (files.scansEnded < this.deletedAt) return false;
       for (const range of this.ranges) {
         if (isStopped()) return false;
-        await files.compact(range);
+        await files.compact(range, SKIPS_LOG);
       }
       this.compactedAt = files.scansBegun;
     }
     if (isStopped() || files.scansEnded < this.compactedAt) return false;
-    await files.compact(NO_ROWS);
+    await files.compact(NO_ROWS, SKIPS_LOG);
     return true;
   }
 }

@@ -1,15 +1,15 @@
 import { decodeCommit, indexOfCommit } from '../../codec/rows.js';
 import { customerHash } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
+import { newestShape } from '../../core/model/newest-shape.js';
 import type { Cursor, ScanCursor } from '../../core/stream/cursor.js';
 import { asBuffer } from '../../lib/bytes.js';
 import type { RowHold } from '../../ports/remote-rows.js';
-import { newestShape } from '../read/newest-shape.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
 import { lastRowKey } from '../read/stream-reader.js';
 import { type CustomerAddress, customerAddress, parseStreamKey, type StreamKeyParts } from '../rows/keys.js';
 import { expectCustomers, withRows } from '../rows/with-rows.js';
-import type { ByteRange, PartitionScope, Row } from '../scope.js';
+import type { ByteRange, PartitionScope, Row, RowScan } from '../scope.js';
 import { type FeedFilter, FeedStep, type FeedStepSource, hasAggregate } from './feed-step.js';
 import { isRemoval, type TailCommit, type TailEntry, type TailRemoval } from './packed-entries.js';
 import { PassedBeforeRestore } from './passed-events.js';
@@ -21,6 +21,7 @@ import {
   removalsOf,
   tombstonesAfter,
 } from './removal-scan.js';
+import { SkippingScan } from './skipping-scan.js';
 
 /** What a feed uses of its scope. */
 export type FeedScope = Pick<
@@ -35,7 +36,7 @@ export type FeedScope = Pick<
   | 'check'
   | 'read'
   | 'scan'
-  | 'page'
+  | 'changedHashes'
   | 'head'
   | 'customerIdOf'
 >;
@@ -58,7 +59,7 @@ const PASSED_PAGE_ROWS = 1024;
  * The events of one partition from a cursor on. What is older than the tail is scanned from the store in key order, up
  * to an index that is fixed when the scan begins. Further scans follow until the tail covers the rest, which comes in
  * commit order. Nothing is missed or repeated at that seam: a scan leaves out what the cursor covers and what came
- * after its fixed end.
+ * after its fixed end. If the journal covers the scan's indexes, the scan skips unchanged customers.
  *
  * The tail reports a removal in its place. A scan first reports all removals up to its fixed end, and then sends the
  * events that are left. So a customer's removal comes after the events that it has removed, and before later ones.
@@ -88,6 +89,8 @@ export class Feed {
   private readonly wantedAggregates: readonly Buffer[];
   /** The last index that was applied when the feed began. */
   private readonly beganAtIndex: number;
+  /** The journal's answer for the current scan, once it was asked. */
+  private changed: { hashes: Uint32Array | undefined } | undefined;
 
   constructor(
     scope: FeedScope,
@@ -299,7 +302,7 @@ export class Feed {
     const scan = this.position.scan ?? this.beginScan();
     if (this.filter.removals && !hasPassedAll(scan)) return await this.scanRemovals(scan);
     const step = new FeedStep(this.source, this.filter);
-    const reading = this.scope.scan(await this.scanRange(scan), { afterIndex: this.passedIndex });
+    const reading = this.openScan('commit', await this.scanRange(scan), scan.toIndex);
     try {
       // Most of the past may be of no interest: a step that has found too little goes on for a while.
       const eventsMin = this.filter.inBulk ? BULK_EVENTS_MIN : 1;
@@ -315,6 +318,15 @@ export class Feed {
       await reading.close();
     }
     return step;
+  }
+
+  /** The result may leave out rows that have nothing between the position and `toIndex`. */
+  private openScan(kind: 'commit' | 'tombstone', range: ByteRange, toIndex: number): RowScan {
+    const { scope, passedIndex: afterIndex } = this;
+    if (afterIndex === undefined) return scope.scan(range);
+    this.changed ??= { hashes: scope.changedHashes(afterIndex, toIndex) };
+    const { hashes } = this.changed;
+    return hashes ? new SkippingScan(scope, kind, range, hashes) : scope.scan(range, { afterIndex });
   }
 
   private mayBeWanted({ key, value }: Row): boolean {
@@ -353,10 +365,8 @@ export class Feed {
     const pass = (key: Uint8Array) => {
       this.position = { fromIndex, sentEvents, scan: { toIndex, lastRemoval: key } };
     };
-    const rows = await this.scope.page(tombstonesAfter(this.scope.keys, lastRemoval), {
-      limit: STEP_COMMITS_MAX,
-      afterIndex: this.passedIndex,
-    });
+    const reading = this.openScan('tombstone', tombstonesAfter(this.scope.keys, lastRemoval), toIndex);
+    const rows = await reading.next(STEP_COMMITS_MAX).finally(() => reading.close());
     for (const row of rows) {
       let customerId: string | undefined;
       for (const scanned of removalsOf(row, lastRemoval)) {
@@ -389,6 +399,7 @@ export class Feed {
   }
 
   private endScan({ toIndex }: ScanCursor): void {
+    this.changed = undefined;
     this.lastKey = undefined;
     this.position = after(toIndex);
     // The tail has moved on although it was held.
@@ -429,7 +440,11 @@ export class Feed {
     const alreadySent = Math.max(commit.index === fromIndex + 1 ? sentEvents : 0, sentBeforeRestore);
     const passUpTo = (revision: number) => {
       const passed = { customerId, aggregateType, revision };
-      this.position = { fromIndex, sentEvents, scan: { ...scan, toIndex, last: passed } };
+      this.position = {
+        fromIndex,
+        sentEvents,
+        scan: { toIndex, last: passed, lastRemoval: scan?.lastRemoval },
+      };
       if (isShown) this.lastShown = passed;
     };
     for (let at = 0; at < commit.events.length; at++) {

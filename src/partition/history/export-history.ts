@@ -147,7 +147,13 @@ function eventsOf(
   if (head === undefined || key.firstRevision < head.firstRevision) return [];
   const commit = decodeCommit(row.value);
   if (commit.index > lastIndex) return [];
-  return commit.events.map((_, at) => recordedEvent({ commit, ...key }, at));
+  const placed = {
+    customerId: key.customerId,
+    aggregateType: key.aggregateType,
+    firstRevision: key.firstRevision,
+    commit,
+  };
+  return commit.events.map((_, at) => recordedEvent(placed, at));
 }
 
 /**
@@ -351,8 +357,12 @@ export class ChunkBuilder {
     const { customerId } = first;
     if (this.events[0]?.customerId !== customerId) {
       this.events = [];
+      // A spread would give each history its own hidden class, which slows down all that reads it.
+      const { customerHash, customerDigest } = this.nameOf(customerId);
       this.histories.push({
-        ...this.nameOf(customerId),
+        customerId,
+        customerHash,
+        customerDigest,
         removals: [],
         removedAppends: [],
         events: this.events,

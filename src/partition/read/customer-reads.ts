@@ -1,3 +1,4 @@
+import type { ConsumerState } from '../../core/access-report.js';
 import type {
   AnswerRoom,
   CallContext,
@@ -11,20 +12,23 @@ import type {
   ReadBatch,
   ReadRequest,
   RecordedEvent,
+  StoredStreamPart,
 } from '../../core/customer-store.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { Model } from '../../core/model/model.js';
+import { newestShape } from '../../core/model/newest-shape.js';
 import type { MarkedPosition } from '../../core/stream/history-marks.js';
 import { type FoldedState, headOf } from '../../core/stream/records.js';
+import type { RequestTrace } from '../../lib/request-trace.js';
+import { customerStates } from '../consumers/customer-states.js';
 import type { PartitionCopy } from '../copy.js';
-import { customerAddress } from '../rows/keys.js';
+import { type CustomerAddress, customerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/with-rows.js';
 import { PartitionScope } from '../scope.js';
 import { movedOn } from '../split/moved-on.js';
 import { expectValues, readValues } from '../values/values.js';
 import { explainValue } from './explain-value.js';
 import type { Found, Lookups } from './lookup.js';
-import { newestShape } from './newest-shape.js';
 import type { Positions } from './positions.js';
 import { readStream } from './stream-reader.js';
 
@@ -37,6 +41,8 @@ export type PlacedRead<Request> = Request & {
   /** A state that was recorded later counts as modified: before a restore, its revision may have been another state. */
   comparableUntilMs?: number;
 };
+
+type ReadContext = Pick<CallContext, 'room' | 'trace'>;
 
 /**
  * Reads of one customer's states, events and values. They answer synchronously when nothing has to be waited for. Unlike
@@ -57,49 +63,45 @@ export class CustomerReads {
     this.newest = newestShape(model);
   }
 
-  get(request: PlacedRead<GetRequest>, hash: number, room?: AnswerRoom): GetResult | Promise<GetResult> {
+  get(request: PlacedRead<GetRequest>, hash: number, context?: ReadContext): GetResult | Promise<GetResult> {
     this.copy.checkServing();
-    const barrier = this.barrierOf(request);
-    if (barrier === undefined) return this.getApplied(request, hash, room);
-    return this.getAfter(barrier, request, hash, room);
+    const barrier = this.barrierOf(request, hash);
+    if (barrier === undefined) return this.getApplied(request, hash, context);
+    return this.getAfter(barrier, request, hash, context);
   }
 
   values(
     request: PlacedRead<GetValuesRequest>,
     hash: number,
-    room?: AnswerRoom,
+    context?: ReadContext,
   ): GetValuesResult | Promise<GetValuesResult> {
     this.copy.checkServing();
-    const barrier = this.barrierOf(request);
-    const result = barrier === undefined ? this.valuesNow(request, hash, room) : undefined;
-    if (result instanceof Promise) return result.then((late) => late ?? this.values(request, hash, room));
-    return result ?? this.valuesLater(request, hash, room, barrier);
+    const barrier = this.barrierOf(request, hash);
+    const result = barrier === undefined ? this.valuesNow(request, hash, context) : undefined;
+    if (result instanceof Promise) return result.then((late) => late ?? this.values(request, hash, context));
+    return result ?? this.valuesLater(request, hash, context, barrier);
   }
 
-  async *read(request: PlacedRead<ReadRequest>, hash: number): AsyncIterable<ReadBatch> {
-    const { copy } = this;
+  async *read(
+    request: PlacedRead<ReadRequest>,
+    hash: number,
+    trace?: RequestTrace,
+  ): AsyncIterable<ReadBatch> {
+    const { copy, newest } = this;
     copy.checkServing();
     this.model.aggregate(request.aggregateType);
-    await this.barrierOf(request);
-    copy.checkServing();
-    this.checkHere(hash);
-    copy.operations++;
-    const address = customerAddress('', request.customerId, hash);
-    const scope = new PartitionScope(copy);
-    try {
+    yield* this.scan(request, hash, trace, async function* (address) {
       const head = headOf(await withRows(copy, () => copy.customer(address)), request.aggregateType);
       if (head === undefined) return;
-      for await (const { events, lastRevision } of readStream(copy, address, head, request)) {
-        this.checkHere(hash);
-        yield { events: request.asStored ? events : events.map(this.newest), lastRevision };
-      }
-    } catch (thrown) {
-      const error = scope.report(thrown);
-      // The rows of a customer who has left with a split are cleared, which looks like a removal.
-      this.checkHere(hash);
-      throw error;
-    }
-    this.checkHere(hash);
+      for await (const { events, lastRevision } of readStream(copy, address, head, request))
+        yield { events: request.asStored ? events : events.map(newest), lastRevision };
+    });
+  }
+
+  /** What another node needs to answer the lookup with its own model. This node's model plays no part. */
+  storedStream(request: PlacedRead<GetRequest>, hash: number): AsyncIterable<StoredStreamPart> {
+    this.copy.checkServing();
+    return this.scan(request, hash, undefined, (address) => this.storedParts(request, address));
   }
 
   async explain(request: ExplainRequest, hash: number, context: CallContext): Promise<Explanation> {
@@ -107,15 +109,93 @@ export class CustomerReads {
     return await explainValue(this, { aggregate, clock: this.copy.clock }, request, hash, context);
   }
 
+  async consumerStates(customerId: string, hash: number, trace?: RequestTrace): Promise<ConsumerState[]> {
+    this.copy.checkServing();
+    const read = () => customerStates(new PartitionScope(this.copy), customerId);
+    const states: ConsumerState[] = [];
+    for await (const state of this.scan({ customerId, consistency: 'linearizable' }, hash, trace, read))
+      states.push(state);
+    return states;
+  }
+
+  private async *scan<Item>(
+    request: Pick<PlacedRead<ReadRequest>, 'customerId' | 'consistency' | 'session'>,
+    hash: number,
+    trace: RequestTrace | undefined,
+    itemsOf: (address: CustomerAddress) => AsyncIterable<Item>,
+  ): AsyncIterable<Item> {
+    const { copy } = this;
+    const barrier = this.barrierOf(request);
+    if (barrier !== undefined) trace?.until('replicating', barrier);
+    await barrier;
+    copy.checkServing();
+    this.checkHere(hash);
+    copy.operations++;
+    const scope = new PartitionScope(copy);
+    trace?.begin('reading');
+    try {
+      for await (const item of itemsOf(customerAddress('', request.customerId, hash))) {
+        this.checkHere(hash);
+        trace?.end('reading');
+        try {
+          yield item;
+        } finally {
+          trace?.begin('reading');
+        }
+      }
+    } catch (thrown) {
+      const error = scope.report(thrown);
+      // The rows of a customer who has left with a split are cleared, which looks like a removal.
+      this.checkHere(hash);
+      throw error;
+    } finally {
+      trace?.end('reading');
+    }
+    this.checkHere(hash);
+  }
+
+  private async *storedParts(request: GetRequest, address: CustomerAddress): AsyncIterable<StoredStreamPart> {
+    const { start, rest } = await withRows(this.copy, () => {
+      const { found, rest } = this.lookups.storedStart(address, request.aggregateType, request.asOf);
+      return {
+        start: this.result({ ...request, notModifiedSince: undefined }, address.hash, found, undefined),
+        rest,
+      };
+    });
+    yield start;
+    if (rest === undefined) return;
+    const { head, fromRevision, target } = rest;
+    const limit = target.lastRevision - fromRevision + 1;
+    const read = { ...request, direction: 'forwards', fromRevision, limit } as const;
+    for await (const { events, lastRevision } of readStream(this.copy, address, head, read)) {
+      const lateAt = events.findIndex(({ recordedAtMs }) => recordedAtMs > target.recordedAtMsMax);
+      yield { events: lateAt === -1 ? events : events.slice(0, lateAt), lastRevision };
+      if (lateAt !== -1) return;
+    }
+  }
+
   /** What a read has to wait for, if anything. */
-  private barrierOf(request: {
-    consistency: Consistency;
-    session?: MarkedPosition;
-  }): Promise<void> | undefined {
+  private barrierOf(
+    request: {
+      consistency: Consistency;
+      session?: MarkedPosition;
+    },
+    hash?: number,
+  ): Promise<void> | undefined {
     const { consistency, session } = request;
-    if (consistency === 'linearizable') return this.copy.log.readBarrier();
+    if (consistency === 'linearizable') return this.copy.log.readBarrier(hash);
     if (consistency === 'eventual' || session === undefined) return undefined;
     return this.positions.reach(session);
+  }
+
+  /**
+   * A linearizable lookup may overtake acknowledged writes of other customers. Its token still covers them, because a
+   * caller may keep only its latest token.
+   */
+  #tokenOf({ consistency }: { consistency: Consistency }, hash: number): string {
+    return this.positions.sessionToken(
+      consistency === 'linearizable' ? this.copy.log.visibleIndexOf?.(hash) : undefined,
+    );
   }
 
   /** The partition may have been split since the request came. */
@@ -128,19 +208,28 @@ export class CustomerReads {
     barrier: Promise<void>,
     request: PlacedRead<GetRequest>,
     hash: number,
-    room: AnswerRoom | undefined,
+    context: ReadContext | undefined,
   ): Promise<GetResult> {
-    return barrier.then(() => {
-      // A snapshot may have taken this copy's place meanwhile.
-      this.copy.checkServing();
-      return this.getApplied(request, hash, room);
-    });
+    const trace = context?.trace;
+    trace?.begin('replicating');
+    return barrier.then(
+      () => {
+        trace?.end('replicating');
+        // A snapshot may have taken this copy's place meanwhile.
+        this.copy.checkServing();
+        return this.getApplied(request, hash, context);
+      },
+      (thrown: unknown) => {
+        trace?.end('replicating');
+        throw thrown;
+      },
+    );
   }
 
   private getApplied(
     request: PlacedRead<GetRequest>,
     hash: number,
-    room: AnswerRoom | undefined,
+    context: ReadContext | undefined,
   ): GetResult | Promise<GetResult> {
     this.checkHere(hash);
     this.copy.operations++;
@@ -148,22 +237,22 @@ export class CustomerReads {
     const aggregate = this.model.aggregate(aggregateType);
     const cached = asOf === undefined ? this.lookups.cache.get(customerId, aggregateType) : undefined;
     return cached?.current
-      ? this.stateResult(request, cached, room)
-      : this.fold(request, aggregate, hash, room);
+      ? this.stateResult(request, hash, cached, context?.room)
+      : this.fold(request, aggregate, hash, context);
   }
 
   private fold(
     request: PlacedRead<GetRequest>,
     aggregate: Aggregate,
     hash: number,
-    room: AnswerRoom | undefined,
+    context: ReadContext | undefined,
   ): GetResult | Promise<GetResult> {
     const { customerId, asOf } = request;
-    room?.check();
+    context?.room?.check();
     const found = this.copy.guard(() =>
-      this.lookups.find(customerAddress('', customerId, hash), aggregate, asOf),
+      this.lookups.find(customerAddress('', customerId, hash), aggregate, asOf, context?.trace),
     );
-    if (!(found instanceof Promise)) return this.result(request, found, room);
+    if (!(found instanceof Promise)) return this.result(request, hash, found, context?.room);
     const scope = new PartitionScope(this.copy);
     const { lastRedactionIndex } = this.copy;
     return found.then(
@@ -171,25 +260,31 @@ export class CustomerReads {
         this.checkHere(hash);
         // The answer's token would vouch for a state from before the redaction.
         if (this.copy.lastRedactionIndex !== lastRedactionIndex)
-          return this.fold(request, aggregate, hash, room);
-        return this.result(request, late, room);
+          return this.fold(request, aggregate, hash, context);
+        return this.result(request, hash, late, context?.room);
       },
       (thrown: unknown) => Promise.reject(scope.report(thrown)),
     );
   }
 
-  private result(request: PlacedRead<GetRequest>, found: Found, room: AnswerRoom | undefined): GetResult {
-    if (found.status === 'found') return this.stateResult(request, found.folded, room);
-    return { sessionToken: this.positions.sessionToken(), ...found };
+  private result(
+    request: PlacedRead<GetRequest>,
+    hash: number,
+    found: Found,
+    room: AnswerRoom | undefined,
+  ): GetResult {
+    if (found.status === 'found') return this.stateResult(request, hash, found.folded, room);
+    return { sessionToken: this.#tokenOf(request, hash), ...found };
   }
 
   private stateResult(
     request: PlacedRead<GetRequest>,
+    hash: number,
     folded: FoldedState,
     room: AnswerRoom | undefined,
   ): GetResult {
     const { revision, stateVersion, recordedAtMs, state } = folded;
-    const sessionToken = this.positions.sessionToken();
+    const sessionToken = this.#tokenOf(request, hash);
     const since = request.notModifiedSince;
     const isSame = since?.revision === revision && since.stateVersion === stateVersion;
     const isComparable = recordedAtMs <= (request.comparableUntilMs ?? recordedAtMs);
@@ -206,37 +301,45 @@ export class CustomerReads {
   private valuesNow(
     request: GetValuesRequest,
     hash: number,
-    room: AnswerRoom | undefined,
+    context: ReadContext | undefined,
   ): GetValuesResult | undefined | Promise<GetValuesResult | undefined> {
     const { copy } = this;
     this.checkHere(hash);
     copy.operations++;
+    const room = context?.room;
     room?.check();
     const address = customerAddress('', request.customerId, hash);
     const read = () => {
       const values = copy.guard(() => readValues(copy, address, request));
       room?.claim(values?.reduce((sum, { value }) => sum + value.length, 0) ?? 0);
-      return values && { values, sessionToken: this.positions.sessionToken() };
+      return values && { values, sessionToken: this.#tokenOf(request, hash) };
     };
-    return withRows(copy, read, (hold) => {
+    const result = withRows(copy, read, (hold) => {
       if (copy.customers.expect(address, hold) && !request.namesOnly)
         expectValues(copy, address, request.names, hold);
     });
+    if (result instanceof Promise) context?.trace?.until('reading', result);
+    return result;
   }
 
   private async valuesLater(
     request: GetValuesRequest,
     hash: number,
-    room: AnswerRoom | undefined,
+    context: ReadContext | undefined,
     barrier: Promise<void> | undefined,
   ): Promise<GetValuesResult> {
     const { copy } = this;
-    await barrier;
+    context?.trace?.begin('replicating');
+    try {
+      await barrier;
+    } finally {
+      context?.trace?.end('replicating');
+    }
     for (;;) {
       copy.checkServing();
       // The batch may be published during the await, and no later one may follow.
       const nextIndex = copy.log.appliedIndex + 1;
-      const result = await this.valuesNow(request, hash, room);
+      const result = await this.valuesNow(request, hash, context);
       if (result !== undefined) return result;
       await copy.log.whenApplied(nextIndex);
     }

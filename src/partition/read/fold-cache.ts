@@ -66,6 +66,8 @@ export class SlotFoldCache {
   private readonly cache: FoldCache;
   private readonly states: ByteBoundedCache<CachedState>;
   private readonly slot: number;
+  /** Set once states of a previous model are cached too. */
+  private hasPrevious = false;
 
   constructor(cache: FoldCache, slot: number) {
     this.cache = cache;
@@ -104,8 +106,23 @@ export class SlotFoldCache {
 
   delete(customerId: string, aggregateType: string): void {
     this.states.delete(keyOf(customerId, aggregateType));
+    if (this.hasPrevious) this.states.delete(keyOf(customerId, PREVIOUS + aggregateType));
+  }
+
+  /** The states that the previous model of a rollout has folded. Their `current` is not kept up to date. */
+  forPreviousModel(): FoldStarts {
+    this.hasPrevious = true;
+    return {
+      peek: (customerId, aggregateType) => this.peek(customerId, PREVIOUS + aggregateType),
+      set: (customerId, aggregateType, state) => this.set(customerId, PREVIOUS + aggregateType, state),
+    };
   }
 }
+
+export type FoldStarts = Pick<SlotFoldCache, 'peek' | 'set'>;
+
+/** No aggregate type begins like this. */
+const PREVIOUS = '<';
 
 /**
  * Most keys are the customer's id itself, because joining a key costs more than finding it. Two slots, or an id with a

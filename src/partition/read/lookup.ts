@@ -2,16 +2,17 @@ import { decodeFoldedState } from '../../codec/rows.js';
 import type { GetRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
-import { isBuiltIn } from '../../core/model/built-in-versions.js';
+import { hasAuthorCode } from '../../core/model/built-in-versions.js';
 import { type FoldedState, headOf, redactedAtIndex, type StreamHead } from '../../core/stream/records.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
+import type { RequestTrace } from '../../lib/request-trace.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import type { PartitionCopy } from '../copy.js';
 import { inNewestVersion, notRetained, stateBefore } from '../retention/truncated-states.js';
 import type { CacheUse } from '../rows/customer-rows.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/with-rows.js';
-import { CachedState, type SlotFoldCache } from './fold-cache.js';
+import { CachedState, type FoldStarts, type SlotFoldCache } from './fold-cache.js';
 import type { FoldedStatesJob } from './folded-states-job.js';
 import type { PlacedCommit } from './recorded-event.js';
 import { type FoldProgress, type FoldStart, type FoldTarget, StreamFold } from './stream-fold.js';
@@ -37,17 +38,42 @@ const TO_THE_END: FoldTarget = {
 export class Lookups {
   readonly cache: SlotFoldCache;
   private readonly copy: PartitionCopy;
-  private readonly foldedStates: FoldedStatesJob;
+  private readonly starts: FoldStarts;
+  /** Undefined if no state is stored. */
+  private readonly foldedStates: FoldedStatesJob | undefined;
 
-  constructor(copy: PartitionCopy, cache: SlotFoldCache, foldedStates: FoldedStatesJob) {
+  constructor(
+    copy: PartitionCopy,
+    cache: SlotFoldCache,
+    foldedStates: FoldedStatesJob | undefined,
+    starts: FoldStarts = cache,
+  ) {
+    this.starts = starts;
     this.copy = copy;
     this.cache = cache;
     this.foldedStates = foldedStates;
   }
 
+  /** Lookups for the previous model of a rollout. A stream has one stored state, which is left to the new model. */
+  forPreviousModel(): Omit<Lookups, 'cache'> {
+    return new Lookups(this.copy, this.cache, undefined, this.cache.forPreviousModel());
+  }
+
   /** @throws REVISION_NOT_REACHED, INVALID_ARGUMENT for what was not retained, FOLD_FAILED, MODEL_OUTDATED, STORAGE_DAMAGED */
-  find(address: CustomerAddress, aggregate: Aggregate, asOf: GetRequest['asOf']): Found | Promise<Found> {
-    return this.attempt(address, aggregate, asOf, 1);
+  find(
+    address: CustomerAddress,
+    aggregate: Aggregate,
+    asOf: GetRequest['asOf'],
+    trace?: RequestTrace,
+  ): Found | Promise<Found> {
+    trace?.begin('reading');
+    try {
+      const found = this.attempt(address, aggregate, asOf, 1, trace);
+      if (found instanceof Promise) trace?.until('reading', found);
+      return found;
+    } finally {
+      trace?.end('reading');
+    }
   }
 
   /**
@@ -78,7 +104,7 @@ export class Lookups {
     cacheUse: CacheUse,
   ): unknown {
     if (commits.length > COMMITS_PER_TURN) return undefined;
-    const from = this.cache.peek(address.customerId, aggregate.type);
+    const from = this.starts.peek(address.customerId, aggregate.type);
     const start = { nextRevision: from === undefined ? 0 : from.revision + 1, from };
     const fold = new StreamFold(this.copy, address, aggregate, start, TO_THE_END);
     for (const { firstRevision, commit } of commits) {
@@ -91,7 +117,25 @@ export class Lookups {
       this.remember(address, aggregate, folded, fold.foldedEvents, this.head(address, aggregate));
     }
     // An author's fold may set fields to undefined, which a state that was encoded does not have.
-    return isBuiltIn(aggregate) ? fold.value() : parseJsonBytes((folded ?? fold.result()).state);
+    return hasAuthorCode(aggregate) ? parseJsonBytes((folded ?? fold.result()).state) : fold.value();
+  }
+
+  /** The answer before the stream's first stored event, in its stored version, and the events that are left to fold. */
+  storedStart(
+    address: CustomerAddress,
+    type: string,
+    asOf: GetRequest['asOf'],
+  ): { found: Found; rest?: { head: StreamHead; fromRevision: number; target: FoldTarget } } {
+    const head = headOf(this.copy.customers.published(address), type);
+    if (head === undefined) return { found: this.absent(address, { type }) };
+    const outside = asOf?.kind === 'revision' ? this.outsideOf(head, asOf.revision, address) : undefined;
+    if (outside !== undefined) return { found: outside };
+    const target = targetOf(head, asOf);
+    const folded = this.storedStateBefore(address, head, target);
+    return {
+      found: folded === undefined ? beforeFirstEvent(head) : { status: 'found', folded },
+      rest: { head, target, fromRevision: folded === undefined ? head.firstRevision : folded.revision + 1 },
+    };
   }
 
   private attempt(
@@ -99,10 +143,11 @@ export class Lookups {
     aggregate: Aggregate,
     asOf: GetRequest['asOf'],
     attemptNumber: number,
+    trace: RequestTrace | undefined,
   ): Found | Promise<Found> {
     return withRows(
       this.copy,
-      () => this.attemptLoaded(address, aggregate, asOf, attemptNumber),
+      () => this.attemptLoaded(address, aggregate, asOf, attemptNumber, trace),
       (hold) => this.expectRows(address, aggregate, hold),
     );
   }
@@ -111,7 +156,7 @@ export class Lookups {
     const { customers, keys } = this.copy;
     if (customers.expect(address, hold) && headOf(customers.published(address, 'peek'), type) === undefined)
       customers.expectTombstone(address, hold);
-    else if (this.cache.peek(address.customerId, type) === undefined) {
+    else if (this.starts.peek(address.customerId, type) === undefined) {
       hold.add(keys.foldedState(address, type));
       if (customers.isLoaded(address) && customers.published(address, 'peek')?.hasTombstone)
         customers.expectTombstone(address, hold);
@@ -123,13 +168,14 @@ export class Lookups {
     aggregate: Aggregate,
     asOf: GetRequest['asOf'],
     attemptNumber: number,
+    trace: RequestTrace | undefined,
   ): Found | Promise<Found> {
     const head = this.head(address, aggregate, asOf === undefined ? 'fill' : 'peek');
     if (head === undefined) return this.absent(address, aggregate);
     const outside = asOf?.kind === 'revision' ? this.outsideOf(head, asOf.revision, address) : undefined;
     if (outside !== undefined) return outside;
 
-    const fold = this.startFold(address, aggregate, head, asOf);
+    const fold = this.startFold(address, aggregate, head, asOf, trace);
     const progress = fold.advance(COMMITS_PER_TURN);
     // No append or removal can have been published meanwhile.
     if (progress === 'done') return this.finish(address, aggregate, fold, head, asOf, head);
@@ -151,7 +197,9 @@ export class Lookups {
     while (progress === 'more' || progress === 'unloaded') {
       if (progress === 'unloaded') progress = await fold.fetchAndAdvance(COMMITS_PER_TURN);
       else {
+        fold.trace?.end('reading');
         await new Promise<void>((resolve) => this.copy.clock.defer(resolve));
+        fold.trace?.begin('reading');
         progress = fold.advance(COMMITS_PER_TURN);
       }
     }
@@ -161,13 +209,13 @@ export class Lookups {
         this.copy.lastRedactionIndex > beganAtIndex &&
         this.isRedactedAfter(beganAtIndex, address, aggregate)
       )
-        return this.attempt(address, aggregate, asOf, attemptNumber);
+        return this.attempt(address, aggregate, asOf, attemptNumber, fold.trace);
       const now = this.head(address, aggregate);
       if (progress === 'done') return this.finish(address, aggregate, fold, head, asOf, now);
       const wasRemoved = now === undefined || now.firstRevision > fold.nextRevision;
       if (!wasRemoved || attemptNumber >= ATTEMPTS_MAX)
         throw missingCommit(address, aggregate, fold.nextRevision);
-      return this.attempt(address, aggregate, asOf, attemptNumber + 1);
+      return this.attempt(address, aggregate, asOf, attemptNumber + 1, fold.trace);
     });
   }
 
@@ -193,7 +241,7 @@ export class Lookups {
     return headOf(this.copy.customers.published(address, cacheUse), aggregate.type);
   }
 
-  private absent(address: CustomerAddress, aggregate: Aggregate): Found {
+  private absent(address: CustomerAddress, aggregate: Pick<Aggregate, 'type'>): Found {
     const removed = this.copy.customers
       .tombstone(address)
       ?.streams.find((stream) => stream.aggregateType === aggregate.type);
@@ -207,18 +255,16 @@ export class Lookups {
     aggregate: Aggregate,
     head: StreamHead,
     asOf: GetRequest['asOf'],
+    trace: RequestTrace | undefined,
   ): StreamFold {
-    const target = {
-      lastRevision: asOf?.kind === 'revision' ? asOf.revision : head.lastRevision,
-      recordedAtMsMax: asOf?.kind === 'time' ? asOf.timeMs : Number.POSITIVE_INFINITY,
-    };
+    const target = targetOf(head, asOf);
     const isUsable = (state: FoldedState | undefined): state is FoldedState =>
       state !== undefined &&
       state.stateVersion === aggregate.stateVersion &&
       state.revision >= head.firstRevision &&
       state.revision <= target.lastRevision &&
       state.recordedAtMs <= target.recordedAtMsMax;
-    const cached = this.cache.peek(address.customerId, aggregate.type);
+    const cached = this.starts.peek(address.customerId, aggregate.type);
     const from = isUsable(cached)
       ? cached
       : ([this.storedState(address, aggregate)].find(isUsable) ??
@@ -227,7 +273,7 @@ export class Lookups {
       nextRevision: from === undefined ? head.firstRevision : from.revision + 1,
       from,
     };
-    return new StreamFold(this.copy, address, aggregate, start, target);
+    return new StreamFold(this.copy, address, aggregate, start, target, trace);
   }
 
   /** The state before the first event of a truncated stream. */
@@ -235,14 +281,23 @@ export class Lookups {
     address: CustomerAddress,
     aggregate: Aggregate,
     head: StreamHead,
+    target: FoldTarget,
+  ): FoldedState | undefined {
+    const stored = this.storedStateBefore(address, head, target);
+    return stored && inNewestVersion(stored, aggregate);
+  }
+
+  private storedStateBefore(
+    address: CustomerAddress,
+    head: StreamHead,
     { lastRevision, recordedAtMsMax }: FoldTarget,
   ): FoldedState | undefined {
     const cut = stateBefore(this.copy, address, head);
     if (cut === undefined) return undefined;
     const isReached = cut.revision <= lastRevision && cut.recordedAtMs <= recordedAtMsMax;
-    if (isReached) return inNewestVersion(cut, aggregate);
+    if (isReached) return cut;
     const what = Number.isFinite(recordedAtMsMax) ? 'the state of that time' : `revision ${lastRevision}`;
-    throw notRetained(address.customerId, aggregate.type, what, cut.revision + 1);
+    throw notRetained(address.customerId, head.aggregateType, what, cut.revision + 1);
   }
 
   private storedState(address: CustomerAddress, aggregate: Aggregate): FoldedState | undefined {
@@ -258,12 +313,8 @@ export class Lookups {
     asOf: GetRequest['asOf'],
     headNow: StreamHead | undefined,
   ): Found {
-    if (fold.isEmpty) {
-      // The requested time is before the first event that is left.
-      return head.firstRevision === 0
-        ? { status: 'not_found' }
-        : { status: 'removed', revision: head.firstRevision - 1 };
-    }
+    // The requested time is before the first event that is left.
+    if (fold.isEmpty) return beforeFirstEvent(head);
     const folded = this.resultOf(fold, address, aggregate);
     if (asOf === undefined) this.remember(address, aggregate, folded, fold.foldedEvents, headNow);
     return { status: 'found', folded };
@@ -274,7 +325,7 @@ export class Lookups {
     const { customers } = this.copy;
     if (!customers.published(address, 'peek')?.hasTombstone) return fold.result();
     const index =
-      this.cache.peek(address.customerId, type)?.redactedAtIndex ??
+      this.starts.peek(address.customerId, type)?.redactedAtIndex ??
       redactedAtIndex(customers.tombstone(address), type);
     return { ...fold.result(), redactedAtIndex: index };
   }
@@ -289,15 +340,26 @@ export class Lookups {
     // Appends and removals may have been published while a long fold gave others their turn.
     if (head === undefined || head.firstRevision > folded.revision) return;
     const isCurrent = head.lastRevision === folded.revision;
-    this.cache.set(address.customerId, aggregate.type, new CachedState(folded, isCurrent));
+    this.starts.set(address.customerId, aggregate.type, new CachedState(folded, isCurrent));
     if (events >= aggregate.snapshotEvery)
-      this.foldedStates.offer({
+      this.foldedStates?.offer({
         address,
         aggregateType: aggregate.type,
         folded,
         readAtIndex: this.copy.log.appliedIndex,
       });
   }
+}
+
+function targetOf(head: StreamHead, asOf: GetRequest['asOf']): FoldTarget {
+  return {
+    lastRevision: asOf?.kind === 'revision' ? asOf.revision : head.lastRevision,
+    recordedAtMsMax: asOf?.kind === 'time' ? asOf.timeMs : Number.POSITIVE_INFINITY,
+  };
+}
+
+function beforeFirstEvent({ firstRevision }: StreamHead): Found {
+  return firstRevision === 0 ? { status: 'not_found' } : { status: 'removed', revision: firstRevision - 1 };
 }
 
 function missingCommit(address: CustomerAddress, aggregate: Aggregate, revision: number): RingfoldError {

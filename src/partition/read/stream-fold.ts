@@ -5,6 +5,7 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import type { Commit, FoldedState } from '../../core/stream/records.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
+import type { RequestTrace } from '../../lib/request-trace.js';
 import type { PartitionStorage } from '../../ports/storage.js';
 import { type CustomerAddress, firstRevisionOfCommitKey, type SlotKeys } from '../rows/keys.js';
 
@@ -42,6 +43,7 @@ export class StreamFold {
   private state: unknown;
   private readonly from: FoldedState | undefined;
   private recordedAtMs: number;
+  readonly trace: RequestTrace | undefined;
   nextRevision: number;
   foldedEvents = 0;
 
@@ -51,7 +53,9 @@ export class StreamFold {
     aggregate: Aggregate,
     start: FoldStart,
     target: FoldTarget,
+    trace?: RequestTrace,
   ) {
+    this.trace = trace;
     this.storage = source.storage;
     this.keys = source.keys;
     this.address = address;
@@ -94,7 +98,12 @@ export class StreamFold {
   private addIfInTime(row: Uint8Array): boolean {
     const commit = decodeCommit(row);
     if (commit.recordedAtMs > this.target.recordedAtMsMax) return false;
-    this.add(commit);
+    this.trace?.begin('folding');
+    try {
+      this.add(commit);
+    } finally {
+      this.trace?.end('folding');
+    }
     return true;
   }
 
@@ -112,31 +121,13 @@ export class StreamFold {
   /** The state so far, encoded. */
   result(): FoldedState {
     if (this.foldedEvents === 0 && this.from !== undefined) return this.from;
-    // The state gets its own buffer. It may be cached for long, and a slice of Node's buffer pool would keep the whole
-    // pool.
-    const state = ENCODER.encode(this.encoded());
-    if (state.length > LIMITS.stateBytesMax) {
-      throw new RingfoldError(
-        'FOLD_FAILED',
-        `the ${this.aggregate.type} state of customer ${JSON.stringify(this.address.customerId)} has ` +
-          `${state.length} bytes, more than ${LIMITS.stateBytesMax}; make the model keep less`,
-      );
-    }
-    const { stateVersion } = this.aggregate;
-    return { revision: this.nextRevision - 1, stateVersion, recordedAtMs: this.recordedAtMs, state };
-  }
-
-  private encoded(): string {
+    this.trace?.begin('folding');
     try {
-      return JSON.stringify(this.state);
-    } catch (thrown) {
-      // Each part of it is JSON: only nesting or length can be too much for the engine.
-      throw new RingfoldError(
-        'FOLD_FAILED',
-        `the ${this.aggregate.type} state of customer ${JSON.stringify(this.address.customerId)} is too large ` +
-          `(${(thrown as Error).message}); make the model keep less`,
-        { cause: thrown },
-      );
+      const state = encodeState(this.state, this.aggregate.type, this.address.customerId);
+      const { stateVersion } = this.aggregate;
+      return { revision: this.nextRevision - 1, stateVersion, recordedAtMs: this.recordedAtMs, state };
+    } finally {
+      this.trace?.end('folding');
     }
   }
 
@@ -163,3 +154,23 @@ export class StreamFold {
 }
 
 const ENCODER = new TextEncoder();
+
+/** @throws FOLD_FAILED if the state is too large */
+export function encodeState(state: unknown, aggregateType: string, customerId: string): Uint8Array {
+  let text: string;
+  try {
+    text = JSON.stringify(state);
+  } catch (thrown) {
+    // Each part of it is JSON: only nesting or length can be too much for the engine.
+    throw tooLarge(aggregateType, customerId, `is too large (${(thrown as Error).message})`, thrown);
+  }
+  // The state gets its own buffer. It may be cached for long, and a slice of Node's buffer pool would keep the whole pool.
+  const bytes = ENCODER.encode(text);
+  if (bytes.length <= LIMITS.stateBytesMax) return bytes;
+  throw tooLarge(aggregateType, customerId, `has ${bytes.length} bytes, more than ${LIMITS.stateBytesMax}`);
+}
+
+function tooLarge(aggregateType: string, customerId: string, what: string, cause?: unknown): RingfoldError {
+  const message = `the ${aggregateType} state of customer ${JSON.stringify(customerId)} ${what}; make the model keep less`;
+  return new RingfoldError('FOLD_FAILED', message, { cause });
+}

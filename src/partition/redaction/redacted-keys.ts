@@ -3,11 +3,16 @@ import type { ReadRequest, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
+import { isExtension } from '../../core/model/built-in-versions.js';
 import type { Index, Key } from '../../core/model/derived.js';
+import type { Model } from '../../core/model/model.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import { projectedEvent } from '../../core/model/projected-event.js';
+import { isOutgoing } from '../../core/model/rollout.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { type Redaction, redactedEvent } from '../../core/redaction.js';
+import { builtInPart } from '../../core/shop/built-in-part.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { RedactEntry } from '../../core/stream/log-entry.js';
 import type { StreamHead } from '../../core/stream/records.js';
 import { latin1Text, parseJsonBytes } from '../../lib/bytes.js';
@@ -20,6 +25,11 @@ import { idOf, type ViewEnvironment } from '../views/derive-step.js';
 import { customerPart } from '../write/apply-set.js';
 import { indexesOf } from './apply-redaction.js';
 
+interface RedactedStream {
+  readonly address: CustomerAddress;
+  readonly head: StreamHead;
+}
+
 /**
  * Returns the keys that a customer has in each stored index after a redaction. Keys from events may depend on the state
  * after each event, so the stream is folded twice: as it is, and as it will be. Keys from truncated events stay.
@@ -27,18 +37,50 @@ import { indexesOf } from './apply-redaction.js';
 export async function redactedKeys(
   scope: PartitionScope,
   { model, timeSlice }: ViewEnvironment,
-  { address, head }: { address: CustomerAddress; head: StreamHead },
+  stream: RedactedStream,
+  redaction: Redaction,
+): Promise<RedactEntry['indexes']> {
+  const records = indexesOf(scope.checkpoints().keepers, stream.head.aggregateType);
+  const keysBy = (folding: Model, some: readonly CheckpointRecord[]) =>
+    keysUnder(scope, { model: folding, timeSlice, records: some }, stream, redaction);
+  // In a rollout, the previous model gives the keys of its indexes, unless the stream has events of the second step.
+  const { previous } = model;
+  const previousRecords = records.filter(({ id }) =>
+    previous?.indexes.some(
+      (index) => idOf(index) === id && index.aggregateType === stream.head.aggregateType,
+    ),
+  );
+  const done = previous === undefined ? [] : await keysBy(previous, previousRecords).catch(noneIfOutdated);
+  const rest = records.filter(({ number }) => !done.some(({ checkpoint }) => checkpoint === number));
+  return [...done, ...(await keysBy(model, rest))];
+}
+
+function noneIfOutdated(thrown: unknown): RedactEntry['indexes'] {
+  if (RingfoldError.from(thrown).code !== 'MODEL_OUTDATED') throw thrown;
+  return [];
+}
+
+async function keysUnder(
+  scope: PartitionScope,
+  {
+    model,
+    timeSlice,
+    records,
+  }: Pick<ViewEnvironment, 'model' | 'timeSlice'> & { records: readonly CheckpointRecord[] },
+  { address, head }: RedactedStream,
   redaction: Redaction,
 ): Promise<RedactEntry['indexes']> {
   const { aggregateType } = head;
   const { customerId } = address;
-  const records = indexesOf(scope.checkpoints().keepers, aggregateType);
   if (records.length === 0) return [];
   const aggregate = model.aggregate(aggregateType);
-  const indexes = model.indexes.filter((index) => records.some(({ id }) => id === idOf(index)));
+  const indexes = model.indexes.filter(
+    (index) => !isOutgoing(model, index) && records.some(({ id }) => id === idOf(index)),
+  );
   const cut = await withRows(scope, () => stateBefore(scope, address, head));
   const start = () => (cut ? parseJsonBytes(inNewestVersion(cut, aggregate).state) : aggregate.initial);
   const [before, after] = [new KeyFold(aggregate, indexes, start), new KeyFold(aggregate, indexes, start)];
+  const builtIn = isExtension(aggregate) ? new KeyFold(builtInPart, [], start) : undefined;
   const request: ReadRequest = {
     customerId,
     aggregateType,
@@ -51,7 +93,9 @@ export async function redactedKeys(
     for (const event of events) {
       if (timeSlice.isOver) await scope.wait(timeSlice.next());
       if (before.eventKeys.size > 0) before.add(event);
-      after.add(redactedEvent(event, event, [redaction]));
+      const redacted = redactedEvent(event, event, [redaction]);
+      after.add(redacted);
+      builtIn?.add(redacted);
     }
   }
 
@@ -59,7 +103,8 @@ export async function redactedKeys(
     // This node's model lacks the index, so nothing says which of its keys come from the old value.
     if (index === undefined) return [];
     const [old, next] = [before.eventKeys.get(index), after.eventKeys.get(index)];
-    if (old === undefined || next === undefined) return keysOr(() => index.keysOf(after.state(), customerId));
+    const { state } = after.hasFailed && !index.needsExtension ? (builtIn ?? after) : after;
+    if (old === undefined || next === undefined) return keysOr(() => index.keysOf(state(), customerId));
     const row = scope.get(scope.keys.ofCheckpoint('customerKeys', checkpoint, customerPart(customerId)));
     const isOfTruncated = (key: Uint8Array) => !old.has(latin1Text(key)) && !next.has(latin1Text(key));
     const kept = row === undefined ? [] : decodeCustomerKeys(row).filter(isOfTruncated);
@@ -88,6 +133,10 @@ class KeyFold {
     this.aggregate = aggregate;
     this.advance(start);
     for (const index of indexes) if (index.keysOfEvent !== undefined) this.eventKeys.set(index, new Map());
+  }
+
+  get hasFailed(): boolean {
+    return this.failure !== undefined;
   }
 
   /** @throws FOLD_FAILED if it has failed for any event so far */

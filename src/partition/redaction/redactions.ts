@@ -4,6 +4,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
+import { rewritingModel } from '../../core/model/rollout.js';
 import {
   includesRedaction,
   joinRedactions,
@@ -94,7 +95,8 @@ export class Redactions {
     const event = events[revision - firstRevision];
     if (event === undefined) return 'overtaken';
 
-    const replacement = checkedReplacement(request, event, this.environment.model.aggregate(aggregateType));
+    const model = rewritingModel(this.environment.model, aggregateType, event);
+    const replacement = checkedReplacement(request, event, model.aggregate(aggregateType));
     const all = tombstone?.redactions ?? [];
     const place = { aggregateType, revision, appendId };
     const [earlier] = redactionsAt(all, place);

@@ -104,10 +104,10 @@ export class RetentionJob implements Job {
     this.environment = environment;
     this.lookups = lookups;
     this.views = views;
+    // The previous model could not read the state that a truncation stores, and may retain more.
+    const aggregates = environment.model.previous === undefined ? environment.model.aggregates : [];
     this.byType = new Map(
-      environment.model.aggregates.flatMap(({ type, retain }) =>
-        retain === undefined ? [] : [[type, retain]],
-      ),
+      aggregates.flatMap(({ type, retain }) => (retain === undefined ? [] : [[type, retain]])),
     );
     const agesMs = [...this.byType.values()].flatMap((retain) =>
       'maxAgeMs' in retain ? retain.maxAgeMs : [],

@@ -151,7 +151,7 @@ export class CustomerRows {
   }
 
   tombstone(address: CustomerAddress): Tombstone | undefined {
-    const key = this.keys.tombstone(address.hash, this.digestOf(address));
+    const key = this.keys.tombstone(address.hash, this.digestTextOf(address));
     const row = this.storage.getSync(key);
     return row === undefined ? undefined : decodeTombstone(row);
   }
@@ -160,7 +160,7 @@ export class CustomerRows {
     const key = this.digestTextOf(address);
     const known = this.staged.tombstones.get(key) ?? this.sealed.tombstones.get(key);
     if (known !== undefined) return known;
-    const row = this.latestRow(this.keys.tombstone(address.hash, this.digestOf(address)));
+    const row = this.latestRow(this.keys.tombstone(address.hash, key));
     return row === undefined ? undefined : decodeTombstone(row);
   }
 
@@ -187,7 +187,7 @@ export class CustomerRows {
   }
 
   expectTombstone(address: CustomerAddress, hold: RowHold): void {
-    hold.add(this.keys.tombstone(address.hash, this.digestOf(address)));
+    hold.add(this.keys.tombstone(address.hash, this.digestTextOf(address)));
   }
 
   expectAppend(address: CustomerAddress, appendId: Uint8Array, hold: RowHold): void {
@@ -275,7 +275,7 @@ export class CustomerRows {
   }
 
   putTombstone(batch: RowBatch, address: CustomerAddress, tombstone: Tombstone): void {
-    batch.put(this.keys.tombstone(address.hash, this.digestOf(address)), encodeTombstone(tombstone));
+    batch.put(this.keys.tombstone(address.hash, this.digestTextOf(address)), encodeTombstone(tombstone));
     this.staged.tombstones.set(this.digestTextOf(address), tombstone);
   }
 

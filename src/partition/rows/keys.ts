@@ -17,6 +17,7 @@
  * | mark | index | the mark of the term that began there |
  * | range | | which hashes the partition has, once it was split, or split off |
  * | splitCopy | | the slot with the part that is about to be split off |
+ * | journal | place in the ring | the hashes of the customers that a range of indexes has changed |
  * | restoration | | the restore that fills the partition, or has filled it |
  * | valueVersions | | how far the versions of values are ahead of the log's indexes |
  * | commit | hash · space · customer · aggregate type · first revision | the events of one append |
@@ -62,6 +63,7 @@ const DIGEST_BYTES = 16;
 const REVISION_BYTES = 8;
 const TIME_BYTES = 8;
 const VERSION_BYTES = 4;
+const PLACE_BYTES = 4;
 const CUSTOMER_START = PREFIX_BYTES + HASH_BYTES;
 
 const ALL_HASHES: KeyRange = { start: 0, end: HASH_SPACE_SIZE };
@@ -136,6 +138,12 @@ export class SlotKeys {
 
   splitCopy(): Buffer {
     return this.key('splitCopy', 0);
+  }
+
+  journal(place: number): Buffer {
+    const key = this.key('journal', PLACE_BYTES);
+    key.writeUInt32BE(place, PREFIX_BYTES);
+    return key;
   }
 
   restoration(): Buffer {
@@ -257,7 +265,8 @@ export class SlotKeys {
     };
   }
 
-  tombstone(hash: number, customerDigest: Uint8Array): Buffer {
+  /** @param customerDigest as for `appendId` */
+  tombstone(hash: number, customerDigest: Uint8Array | string): Buffer {
     return this.digestKey('tombstone', hash, customerDigest, 0);
   }
 

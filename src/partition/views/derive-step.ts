@@ -7,7 +7,9 @@ import type { Index, ProjectedEvent, Projection } from '../../core/model/derived
 import type { Model } from '../../core/model/model.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import { projectedEvent } from '../../core/model/projected-event.js';
+import { sameViewIn } from '../../core/model/rollout.js';
 import { metadataOf } from '../../core/model/stored-json.js';
+import { builtInPart, isExtensionFailure } from '../../core/shop/built-in-part.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { CheckpointDefinition } from '../../core/stream/checkpoints-chunk.js';
 import type { CheckpointChange } from '../../core/stream/log-entry.js';
@@ -44,7 +46,9 @@ export interface ViewEnvironment {
 
 export interface DeriveContext {
   scope: PartitionScope;
-  lookups: Pick<Lookups, 'find' | 'findInPassing' | 'foldCommits'>;
+  /** Gives the views their events and states: the node's model, or the previous one of a rollout. */
+  model: Model;
+  lookupsOf(aggregate: Aggregate): Pick<Lookups, 'find' | 'findInPassing' | 'foldCommits'>;
   environment: ViewEnvironment;
 }
 
@@ -170,22 +174,53 @@ export class DeriveStep {
     commits: readonly PlacedCommit[],
     indexes: readonly StateKeys[],
   ): Promise<void> | undefined {
-    const indexState = (state: unknown) => {
-      // The customer was removed meanwhile, and its keys with it.
-      if (state === undefined) return;
-      for (const index of indexes) this.orLeaveOut(index.definition, () => index.update(customerId, state));
-    };
-    // A customer whose state cannot be folded loses its earlier keys.
-    const leaveOut = (thrown: unknown) => {
-      for (const index of indexes) this.orLeaveOut(index.definition, () => index.fail(customerId, thrown));
-    };
+    const indexState = (state: unknown) => this.setKeys(customerId, state, indexes);
+    const recover = (thrown: unknown) => this.indexAfterFailure(thrown, customerId, aggregateType, indexes);
     try {
       const state = this.stateAfter(customerId, aggregateType, commits);
-      if (state instanceof Promise) return state.then(indexState, leaveOut);
+      if (state instanceof Promise) return state.then(indexState, recover);
       indexState(state);
       return undefined;
     } catch (thrown) {
-      return Promise.reject(thrown).catch(leaveOut);
+      return Promise.reject(thrown).catch(recover);
+    }
+  }
+
+  private setKeys(customerId: string, state: unknown, indexes: readonly StateKeys[]): void {
+    // The customer was removed meanwhile, and its keys with it.
+    if (state === undefined) return;
+    for (const index of indexes) this.orLeaveOut(index.definition, () => index.update(customerId, state));
+  }
+
+  /** A customer whose state cannot be folded keeps only the keys that come from the built-in fields. */
+  private async indexAfterFailure(
+    failure: unknown,
+    customerId: string,
+    aggregateType: string,
+    indexes: readonly StateKeys[],
+  ): Promise<void> {
+    const { scope, model, lookupsOf } = this.context;
+    const aggregate = model.aggregate(aggregateType);
+    const leaveOut = (some: readonly StateKeys[], thrown: unknown) => {
+      for (const index of some) this.orLeaveOut(index.definition, () => index.fail(customerId, thrown));
+    };
+    const spared = isExtensionFailure(failure, aggregate)
+      ? indexes.filter(({ definition }) => !definition.needsExtension)
+      : [];
+    leaveOut(
+      indexes.filter((index) => !spared.includes(index)),
+      failure,
+    );
+    if (spared.length === 0) return;
+    // A lookup by time stays out of the cache.
+    const asOf = { kind: 'time', timeMs: Number.POSITIVE_INFINITY } as const;
+    try {
+      const found = await scope.read(() =>
+        lookupsOf(aggregate).find(addressOf(customerId), builtInPart, asOf),
+      );
+      this.setKeys(customerId, stateIn(found), spared);
+    } catch (thrown) {
+      leaveOut(spared, thrown);
     }
   }
 
@@ -205,9 +240,10 @@ export class DeriveStep {
    * changes a key indexes the customer again. Undefined: the stream was removed.
    */
   private stateAfter(customerId: string, aggregateType: string, commits: readonly PlacedCommit[]): unknown {
-    const { scope, lookups, environment } = this.context;
+    const { scope, model } = this.context;
     const address = addressOf(customerId);
-    const aggregate = environment.model.aggregate(aggregateType);
+    const aggregate = model.aggregate(aggregateType);
+    const lookups = this.context.lookupsOf(aggregate);
     return scope.read(() => {
       const state =
         commits.length === 0 ? undefined : lookups.foldCommits(address, aggregate, commits, this.cacheUse);
@@ -222,7 +258,8 @@ export class DeriveStep {
 
   /** The state just after an event, in the same forms. */
   private stateAt({ customerId, revision }: RecordedEvent, aggregate: Aggregate): unknown {
-    const { scope, lookups } = this.context;
+    const { scope } = this.context;
+    const lookups = this.context.lookupsOf(aggregate);
     const address = addressOf(customerId);
     return stateIn(scope.read(() => lookups.find(address, aggregate, { kind: 'revision', revision })));
   }
@@ -232,8 +269,8 @@ export class DeriveStep {
    * functions, which are pure, run again.
    */
   private count(event: RecordedEvent, counters: readonly DefinedCounter[]): Promise<void> | undefined {
-    const { scope, environment } = this.context;
-    const aggregate = environment.model.aggregate(event.aggregateType);
+    const { scope, model } = this.context;
+    const aggregate = model.aggregate(event.aggregateType);
     const data: unknown = parseJsonBytes(event.data);
     const metadata = metadataOf(event);
     const project = (find: () => unknown): ProjectedEvent =>
@@ -305,13 +342,18 @@ export class DeriveStep {
       const durationMs = clock.monotonicMs() - beganAtMs;
       // The machine may have been busy with something else.
       const usedMs = durationMs > DERIVE_MS_MAX ? Math.min(durationMs, timeSlice.usedMs) : 0;
-      if (usedMs > DERIVE_MS_MAX) viewProblems.recordSlow(definition, usedMs);
+      if (usedMs > DERIVE_MS_MAX) viewProblems.recordSlow(this.listed(definition), usedMs);
     } catch (thrown) {
       if (isLate()) return;
       const error = RingfoldError.from(thrown);
       if (error.code !== 'FOLD_FAILED') throw error;
-      viewProblems.recordFailure(definition, error);
+      viewProblems.recordFailure(this.listed(definition), error);
     }
+  }
+
+  /** A view that both models of a rollout define is reported once, under its new definition. */
+  private listed(definition: Derived): Derived {
+    return sameViewIn(this.context.environment.model, definition) ?? definition;
   }
 }
 

@@ -2,13 +2,16 @@ import { decodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
 import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
 import type { Projection } from '../../core/model/derived.js';
+import { viewsOf } from '../../core/model/rollout.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import { latin1Text } from '../../lib/bytes.js';
+import type { Lookups } from '../read/lookup.js';
 import type { PartitionScope } from '../scope.js';
-import { type DeriveContext, type Derived, idOf } from './derive-step.js';
+import { type DeriveContext, type Derived, idOf, type ViewEnvironment } from './derive-step.js';
 import { compactedTotals, expiredTotals, type KeyLifetime, movedCustomers } from './stale-rows.js';
 import { isEarlierVersion, Track } from './track.js';
+import { ViewSources } from './view-sources.js';
 
 /** Steps in one round. Then the node's other work gets its turn. */
 const STEPS_MAX = 16;
@@ -26,21 +29,21 @@ const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
 export class Deriver {
   /** Some view was loaded, so there may be progress to save. */
   hasBegun = false;
-  private readonly context: DeriveContext;
+  private readonly environment: ViewEnvironment;
+  private readonly sources: ViewSources;
   private readonly scope: PartitionScope;
   /** Undefined: the next step loads them from the checkpoints. */
   private tracks: Track[] | undefined;
   private underWay: Promise<boolean> | undefined;
   /** A built-in view is counted only after the first query for it. */
   private readonly queried = new Set<Derived>();
-  /** Aggregates with an event that this node's model does not know. Their views are not counted. */
-  private readonly outdatedAggregates = new Map<string, RingfoldError>();
   private isSettling = false;
   private isClosed = false;
 
-  constructor(context: DeriveContext) {
-    this.context = context;
-    this.scope = context.scope;
+  constructor(scope: PartitionScope, lookups: Lookups, environment: ViewEnvironment) {
+    this.environment = environment;
+    this.sources = new ViewSources(scope, lookups, environment);
+    this.scope = scope;
     this.scope.signal.addEventListener('abort', this.close);
   }
 
@@ -59,8 +62,10 @@ export class Deriver {
   /** The share of the partition's past that each loaded view has counted, from 0 to 1. */
   progress(): Map<Derived, number> {
     const progress = new Map<Derived, number>();
-    for (const track of this.tracks ?? [])
-      for (const view of track.views.keys()) progress.set(view, track.progress);
+    for (const view of viewsOf(this.environment.model)) {
+      const track = this.trackOf(view);
+      if (track !== undefined) progress.set(view, track.progress);
+    }
     return progress;
   }
 
@@ -80,7 +85,7 @@ export class Deriver {
   /** The checkpoint of a view, if the view has counted all events up to `index`. */
   counted(view: Derived, index: number): CheckpointRecord | undefined {
     const track = this.trackOf(view);
-    const record = track?.views.get(view);
+    const record = track?.views.get(this.definitionOf(view));
     return record !== undefined && track!.countedIndex >= index && this.isStored(record) ? record : undefined;
   }
 
@@ -105,10 +110,10 @@ export class Deriver {
       const counted = this.counted(view, index);
       if (counted !== undefined) return counted;
       if (!this.isInUse(view)) throw replacedByUpgrade(view);
-      const outdated = this.outdatedAggregates.get(view.aggregateType);
+      const outdated = this.sources.failureOf(view);
       if (outdated !== undefined) throw outdated;
       // A leader with a newer model has dropped the view meanwhile, so it is counted again.
-      const record = this.trackOf(view)?.views.get(view);
+      const record = this.trackOf(view)?.views.get(this.definitionOf(view));
       if (record !== undefined && !this.isStored(record)) this.unload();
       if (this.scope.clock.monotonicMs() >= untilMs)
         throw beingBuilt(view, this.trackOf(view)?.progress ?? 0);
@@ -124,8 +129,8 @@ export class Deriver {
     while (this.underWay !== undefined) await this.underWay.catch(() => undefined);
     await this.exclusively(async () => {
       await this.trackOf(projection)?.amend(async (view, { number }) =>
-        view === projection
-          ? { totals: await compactedTotals(this.scope, number, projection, lifetimes) }
+        view.kind === 'projection' && view === this.definitionOf(projection)
+          ? { totals: await compactedTotals(this.scope, number, view, lifetimes) }
           : {},
       );
       return true;
@@ -176,7 +181,7 @@ export class Deriver {
   }
 
   private advanceInTurn(track: Track): Promise<void> {
-    return this.context.environment.scanSteps.run(async () => {
+    return this.environment.scanSteps.run(async () => {
       // The track may have been closed while it waited.
       if (this.tracks?.includes(track)) await this.advance(track);
     });
@@ -189,36 +194,38 @@ export class Deriver {
       if (track.unknownEvent === undefined) throw thrown;
       // The views of other aggregates go on.
       const { aggregateType, error } = track.unknownEvent;
-      this.outdatedAggregates.set(aggregateType, error);
+      this.sources.recordOutdated(track.context, aggregateType, error);
+      // The previous model is expected to stop once a node has taken the second step.
+      if (track.isPrevious) return this.unload();
       for (const view of track.views.keys())
-        if (view.aggregateType === aggregateType)
-          this.context.environment.viewProblems.recordFailure(view, error);
+        if (view.aggregateType === aggregateType) this.environment.viewProblems.recordFailure(view, error);
       return this.unload();
     }
     if (track.isOvertaken) this.unload();
-    else this.joinTracks();
+    else this.joinTracks(track.context);
   }
 
   private async load(): Promise<Track[]> {
     await this.scope.readIndex();
-    const { model, viewProblems } = this.context.environment;
+    const { model, viewProblems } = this.environment;
     const records = new Map(this.scope.checkpoints().keepers.map((record) => [record.id, record]));
-    const places = new Map<string, { cursor: Cursor; views: Track['views'] }>();
-    for (const view of [...model.indexes, ...model.projections]) {
-      if (this.outdatedAggregates.has(view.aggregateType) || !this.isInUse(view)) continue;
+    const places = new Map<string, { context: DeriveContext; cursor: Cursor; views: Track['views'] }>();
+    for (const view of viewsOf(model)) {
+      if (this.sources.failureOf(view) !== undefined || !this.isInUse(view)) continue;
       const record = records.get(idOf(view));
       const isBuiltIn = view.version >= BUILT_IN_STATE_VERSIONS_FROM;
       if (record === undefined && isBuiltIn && !this.isWanted(view, records.keys())) continue;
       if (record !== undefined && !isBuiltIn && record.fingerprint !== view.fingerprint)
         viewProblems.recordChanged(view);
-      const name = record === undefined ? '' : latin1Text(record.cursor);
+      const { definition, context } = this.sources.of(view);
+      const name = `${context.model === model} ${record === undefined ? '' : latin1Text(record.cursor)}`;
       const cursor = record === undefined ? BEGINNING : decodeCursor(record.cursor);
-      const place = places.get(name) ?? { cursor, views: new Map() };
-      place.views.set(view, record);
+      const place = places.get(name) ?? { context, cursor, views: new Map() };
+      place.views.set(definition, record);
       places.set(name, place);
     }
     this.hasBegun ||= places.size > 0;
-    return [...places.values()].map(({ cursor, views }) => new Track(this.context, views, cursor));
+    return [...places.values()].map(({ context, cursor, views }) => new Track(context, views, cursor));
   }
 
   private unload(): void {
@@ -232,7 +239,7 @@ export class Deriver {
   }
 
   private isInUse(view: Derived): boolean {
-    return isInUse(view, this.context.environment.featureLevel());
+    return isInUse(view, this.environment.featureLevel());
   }
 
   private isStored({ number }: CheckpointRecord): boolean {
@@ -240,7 +247,12 @@ export class Deriver {
   }
 
   private trackOf(view: Derived): Track | undefined {
-    return this.tracks?.find(({ views }) => views.has(view));
+    const definition = this.definitionOf(view);
+    return this.tracks?.find(({ views }) => views.has(definition));
+  }
+
+  private definitionOf(view: Derived): Derived {
+    return this.sources.of(view).definition;
   }
 
   private nextTrack(tracks: readonly Track[], index: number): Track | undefined {
@@ -251,9 +263,9 @@ export class Deriver {
     return tracks.find((track) => track.isUnsaved && (this.isSettling || track.isIdle));
   }
 
-  private joinTracks(): void {
+  private joinTracks(context: DeriveContext): void {
     const tracks = this.tracks ?? [];
-    const [first, ...others] = tracks.filter(({ isCaughtUp }) => isCaughtUp);
+    const [first, ...others] = tracks.filter((track) => track.isCaughtUp && track.context === context);
     for (const other of others) {
       if (other.readIndex !== first!.readIndex) continue;
       first!.absorb(other);

@@ -239,7 +239,8 @@ export async function listCustomers(
   return { rows, hasMore: found.length > limit };
 }
 
-function isListed({ key, value }: Row): boolean {
+/** Whether a row of the kind `customer` belongs to a customer that callers can see. */
+export function isListed({ key, value }: Row): boolean {
   // Nearly all rows lack the first character of a reserved aggregate, and need not be decoded.
   if (asBuffer(key).includes('$') && parseCustomerKey(key)?.customerId.startsWith(HIDDEN_ID_PREFIX))
     return false;

@@ -3,6 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import { isInUse } from '../../core/model/built-in-versions.js';
+import { canRead } from '../../core/model/rollout.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import type { CheckpointChange } from '../../core/stream/log-entry.js';
@@ -37,7 +38,7 @@ export class Track {
   sweptAtMs = Number.NEGATIVE_INFINITY;
   /** The views may still have rows of customers that a split has moved away. */
   mayHaveMoved = true;
-  private readonly context: DeriveContext;
+  readonly context: DeriveContext;
   private feed: CursorFeed;
   private savedIndex: number;
   private unsavedSteps = 0;
@@ -63,6 +64,11 @@ export class Track {
     if (scan === undefined) return fromIndex === 0 ? 0 : 1;
     const { start, end } = this.context.scope.range;
     return scan.last === undefined ? 0 : (customerHash('', scan.last.customerId) - start) / (end - start);
+  }
+
+  /** Whether the previous model of a rollout counts these views. */
+  get isPrevious(): boolean {
+    return this.context.model === this.context.environment.model.previous;
   }
 
   get isCaughtUp(): boolean {
@@ -155,6 +161,7 @@ export class Track {
     const commits = commitsOfStreams(events);
     for (let at = 0; at < events.length; at++) {
       const { event, after } = events[at]!;
+      if (this.isPrevious) this.checkReadable(event);
       if (!step.isOfInterest(event)) continue;
       if (at === 0 || environment.timeSlice.isOver) await scope.wait(environment.timeSlice.next());
       try {
@@ -173,6 +180,18 @@ export class Track {
       break;
     }
     return step.result();
+  }
+
+  private checkReadable(event: FedEvent['event']): void {
+    const { aggregateType, type, version } = event;
+    if (canRead(this.context.model, aggregateType, event)) return;
+    const error = new RingfoldError(
+      'MODEL_OUTDATED',
+      `--previous-model does not know version ${version} of the stored event '${type}' of '${aggregateType}', ` +
+        'so its indexes and projections have stopped. Use those of --model',
+    );
+    this.unknownEvent = { aggregateType, error };
+    throw error;
   }
 
   private async save(keepers: CheckpointChange[], derivedAtIndex: number): Promise<void> {
@@ -211,7 +230,10 @@ export class Track {
 
   private openFeed(cursor: Cursor): CursorFeed {
     const { scope, environment } = this.context;
-    return new CursorFeed(scope, environment.model, filterOf([...this.views.keys()]), cursor);
+    const filter = filterOf([...this.views.keys()]);
+    // The new definition of a view may count an event that the previous model lacks, so none may be skipped.
+    const eventTypes = this.isPrevious ? new Set<string>() : filter.eventTypes;
+    return new CursorFeed(scope, environment.model, { ...filter, eventTypes }, cursor);
   }
 }
 

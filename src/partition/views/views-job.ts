@@ -1,9 +1,11 @@
+import { decodeCursor } from '../../codec/checkpoint.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { KeyPage, KeyQuery } from '../../core/key-pages.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
 import type { Index, Key, Projection } from '../../core/model/derived.js';
+import { isOutgoing } from '../../core/model/rollout.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import type { PartitionCopy } from '../copy.js';
 import type { Job } from '../jobs.js';
@@ -107,7 +109,9 @@ export class ViewsJob implements Job {
       await scope
         .read(() => this.deriver.reach(projection, index, untilMs))
         .catch((thrown: unknown) => {
-          if (RingfoldError.from(thrown).details.isBeingBuilt !== true) throw thrown;
+          const { code, details } = RingfoldError.from(thrown);
+          const hasStopped = code === 'MODEL_OUTDATED' && isOutgoing(this.environment.model, projection);
+          if (details.isBeingBuilt !== true && !hasStopped) throw thrown;
         });
     }
   }
@@ -134,7 +138,7 @@ export class ViewsJob implements Job {
 
   private open(scope: PartitionScope): Deriver {
     this.latest?.close();
-    this.latest = new Deriver({ scope, lookups: this.lookups, environment: this.environment });
+    this.latest = new Deriver(scope, this.lookups, this.environment);
     return this.latest;
   }
 
@@ -148,7 +152,9 @@ export class ViewsJob implements Job {
     const index = await readIndex;
     const { definition } = query;
     if (definition === undefined) return await listCustomers(scope, query);
-    const untilMs = Math.min(deadlineMs, scope.clock.monotonicMs() + query.patienceMs);
+    // A built view lags by a few events under load. Without a wait, its earlier version would answer every time.
+    const patienceMs = Math.max(query.patienceMs, isBuilt(scope, definition) ? COUNT_PATIENCE_MS : 0);
+    const untilMs = Math.min(deadlineMs, scope.clock.monotonicMs() + patienceMs);
     const record = await this.deriver.reach(definition, index, untilMs);
     if (definition.kind === 'projection') return await readTotals(scope, record, query);
     return (
@@ -156,4 +162,10 @@ export class ViewsJob implements Job {
       (await readPostings(scope, record.number, query))
     );
   }
+}
+
+function isBuilt(scope: PartitionScope, view: Derived): boolean {
+  const viewId = idOf(view);
+  const record = scope.checkpoints().keepers.find(({ id }) => id === viewId);
+  return record !== undefined && decodeCursor(record.cursor).fromIndex > 0;
 }

@@ -225,7 +225,7 @@ function notAllThere(): RingfoldError {
   );
 }
 
-function firstRefusal(
+export function firstRefusal(
   entry: AppendEntry,
   customer: CustomerRecord | undefined,
   address: CustomerAddress,
@@ -263,7 +263,7 @@ function versionConflict(
   );
 }
 
-function newCommit(
+export function newCommit(
   entry: AppendEntry,
   stream: StreamAppend,
   index: number,

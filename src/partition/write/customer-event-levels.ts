@@ -1,7 +1,9 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { isBuiltIn } from '../../core/model/built-in-versions.js';
+import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
+import { writingModel } from '../../core/model/rollout.js';
+import { PROFILE_AGGREGATE, SEGMENT_DEFINITIONS_AGGREGATE } from '../../core/reserved.js';
 import { EVENT_LEVELS } from '../../core/shop/event-levels.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
@@ -22,9 +24,11 @@ interface EncodedStream {
 export function checkEventLevels(streams: Iterable<EncodedStream>, model: Model, level: number): void {
   if (level >= FEATURE_LEVELS.ledger) return;
   for (const { aggregateType, events } of streams) {
-    if (aggregateType !== 'customer' || !isBuiltIn(model.aggregate(aggregateType))) continue;
+    if (aggregateType !== 'customer' || !hasBuiltInFields(writingModel(model).aggregate(aggregateType)))
+      continue;
     for (const event of events) {
-      const isItemizing = level < FEATURE_LEVELS.orderItems && hasItems(event);
+      const isItemizing =
+        level < FEATURE_LEVELS.orderItems && event.type === 'order-placed' && hasField(event, 'items');
       const needed = EVENT_LEVELS.get(isItemizing ? 'order-itemized' : event.type);
       if (needed !== undefined) checkFeatureLevel(level, needed.level, needed.purpose);
     }
@@ -37,14 +41,21 @@ export function checkRestoredEventLevels(
   model: Model,
   level: number,
 ): void {
+  if (events.some(({ aggregateType }) => aggregateType === PROFILE_AGGREGATE))
+    checkFeatureLevel(level, FEATURE_LEVELS.profiles, 'keep the times of profiles');
+  if (
+    events.some(
+      (event) => event.aggregateType === SEGMENT_DEFINITIONS_AGGREGATE && hasField(event, 'initialPaths'),
+    )
+  )
+    checkFeatureLevel(level, FEATURE_LEVELS.segmentModels, 'keep the segments of an upgraded cluster');
   const own = events.filter(({ aggregateType }) => aggregateType === 'customer');
   if (own.length > 0) checkEventLevels([{ aggregateType: 'customer', events: own }], model, level);
 }
 
-function hasItems({ type, data }: EncodedEvent): boolean {
-  if (type !== 'order-placed') return false;
+function hasField({ data }: EncodedEvent, field: string): boolean {
   try {
-    return Object(parseJsonBytes(data)).items !== undefined;
+    return Object(parseJsonBytes(data))[field] !== undefined;
   } catch {
     // The restore refuses data that is not JSON, and names its place.
     return false;

@@ -10,7 +10,7 @@ import type {
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import type { Model } from '../../core/model/model.js';
+import { writingModel } from '../../core/model/rollout.js';
 import { checkOrdinaryWrite, IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import { expectationFailure, IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import type { AppendEntry, RemoveEntry } from '../../core/stream/log-entry.js';
@@ -26,6 +26,7 @@ import type { Random } from '../../ports/random.js';
 import type { PartitionCopy } from '../copy.js';
 import { checkGuard, guardFailure } from '../erasure/guard-removal.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
+import type { CustomerReads } from '../read/customer-reads.js';
 import type { Positions } from '../read/positions.js';
 import { type CustomerAddress, customerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/with-rows.js';
@@ -37,11 +38,12 @@ import { type Answerer, EntryRuns, type WriteCall } from './entry-runs.js';
 import { IncomingWrite, meetsStages } from './incoming-write.js';
 import type { Outcome } from './outcome.js';
 import { type PrepareOptions, prepareAppend, prepareStaged, prepareWrite } from './prepare-append.js';
+import { RuledWrites, type RuleEnvironment } from './ruled-writes.js';
 import { answeredStreams, firstAnswer, stagedDigest } from './staged-answer.js';
 import { checkStoredRequest } from './stored-request.js';
+import { UnansweredEntries } from './unanswered-entries.js';
 
-interface WriteEnvironment {
-  model: Model;
+interface WriteEnvironment extends RuleEnvironment {
   clock: Clock;
   random: Random;
   digest: Digest;
@@ -57,13 +59,22 @@ export class CustomerWrites {
   private readonly copy: PartitionCopy;
   private readonly positions: Positions;
   private readonly runs: EntryRuns;
+  /** Undefined if the model has no rules. */
+  readonly #ruled: RuledWrites | undefined;
   private lastOptions: PrepareOptions | undefined;
 
-  constructor(environment: WriteEnvironment, copy: PartitionCopy, positions: Positions) {
+  constructor(
+    environment: WriteEnvironment,
+    copy: PartitionCopy,
+    positions: Positions,
+    reads: CustomerReads,
+  ) {
     this.environment = environment;
     this.copy = copy;
     this.positions = positions;
-    this.runs = new EntryRuns(copy);
+    const hasRules = environment.model.aggregates.some(({ rules }) => rules !== undefined);
+    this.runs = new EntryRuns(copy, hasRules ? new UnansweredEntries() : undefined);
+    this.#ruled = hasRules ? new RuledWrites(environment, copy, reads, this.runs) : undefined;
   }
 
   append(call: WriteCall<AppendRequest, AppendResult>): void {
@@ -76,7 +87,9 @@ export class CustomerWrites {
 
   write(call: WriteCall<WriteRequest, WriteResult>): void {
     this.copy.checkServing();
-    this.proposeWrite(prepareWrite(call.request, this.prepareOptions(call.context)), call, this.answerWrite);
+    const entry = prepareWrite(call.request, this.prepareOptions(call.context));
+    if (call.request.isImported) this.markAsImported(entry);
+    this.proposeWrite(entry, call, this.answerWrite);
   }
 
   remove(call: WriteCall<RemoveRequest, RemoveResult>): void {
@@ -195,7 +208,7 @@ export class CustomerWrites {
     } catch (thrown) {
       throw afterStages(RingfoldError.from(thrown), incoming);
     }
-    if (passed.isImported && entry.streams.length === 1) this.markAsImported(entry);
+    if (passed.isImported) this.markAsImported(entry);
     const result = await promised<WriteResult>((reply) =>
       this.proposeWrite(entry, { ...reply, request: passed, hash, context }, this.writeResult),
     );
@@ -206,7 +219,9 @@ export class CustomerWrites {
 
   /** Older members do not know the entry, so until the upgrade imported events are stored without a mark. */
   private markAsImported(entry: AppendEntry): void {
-    if (this.environment.featureLevel() >= FEATURE_LEVELS.importedEvents) entry.isImported = true;
+    const isAppend = entry.streams.length === 1 && entry.values.length === 0;
+    const level = isAppend ? FEATURE_LEVELS.importedEvents : FEATURE_LEVELS.profiles;
+    if (this.environment.featureLevel() >= level) entry.isImported = true;
   }
 
   /** @throws APPEND_ID_REUSED */
@@ -244,7 +259,7 @@ export class CustomerWrites {
   private newOptions(nowMs: number, principal: string, isStamped: boolean): PrepareOptions {
     const { random, digest, model } = this.environment;
     return {
-      aggregate: (type) => model.aggregate(type),
+      aggregate: (type) => writingModel(model).aggregate(type),
       digest,
       nowMs,
       newAppendId: () => timedUuid(random.uuid(), nowMs),
@@ -283,7 +298,9 @@ export class CustomerWrites {
     }
     const expected = entry.streams[0]?.expected;
     const isDryRun = expected?.kind === 'exact' && expected.revision === IMPOSSIBLE_REVISION;
-    this.runs.add(entry, call, answer, isDryRun ? this.dryRunCheck(entry, call.hash, check) : check);
+    if (isDryRun) this.runs.add(entry, call, answer, this.dryRunCheck(entry, call.hash, check));
+    else if (this.#ruled?.concerns(entry)) this.#ruled.add(entry, call, answer, check);
+    else this.runs.add(entry, call, answer, check);
   }
 
   private dryRunCheck(entry: AppendEntry, hash: number, before?: () => Promise<void>): () => Promise<void> {

@@ -1,9 +1,11 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
+import { ChurningMap } from '../../lib/churning-map.js';
 import { type Reply, relay } from '../../lib/reply.js';
 import type { PartitionCopy } from '../copy.js';
 import type { Outcome } from './outcome.js';
+import type { UnansweredEntries } from './unanswered-entries.js';
 
 /** A request for one customer of this partition, and the receiver of its answer. */
 export interface WriteCall<Request, Result> extends Reply<Result> {
@@ -35,9 +37,12 @@ export class EntryRuns {
   private readonly copy: PartitionCopy;
   private waiting: Proposal[] | undefined;
   /** By customer: settles when the customer's last delayed entry is added or refused. */
-  private readonly delayed = new Map<string, Promise<void>>();
+  private readonly delayed = new ChurningMap<string, Promise<void>>();
+  readonly #unanswered: UnansweredEntries | undefined;
 
-  constructor(copy: PartitionCopy) {
+  /** @param unanswered needed only for `whenAnswered` */
+  constructor(copy: PartitionCopy, unanswered: UnansweredEntries | undefined) {
+    this.#unanswered = unanswered;
     this.copy = copy;
   }
 
@@ -61,6 +66,27 @@ export class EntryRuns {
     return result;
   }
 
+  /** As `alone`, for work that never rejects. */
+  takeTurn(customerId: string, work: () => Promise<void>): void {
+    this.delayUntil(customerId, this.delayed.get(customerId)?.then(work) ?? work());
+  }
+
+  /** In the customer's turn: resolves when its earlier entries are answered. Undefined if they are. */
+  whenAnswered(customerId: string): Promise<void> | undefined {
+    return this.#unanswered!.whenNone(customerId);
+  }
+
+  /** In the customer's turn: adds an entry, and returns its answer instead of giving it to the call. */
+  addInTurn<Request, Result>(
+    entry: LogEntry,
+    { request, hash, context }: WriteCall<Request, Result>,
+    answer: Answerer<Request, Result>,
+  ): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      this.gather({ entry, call: { request, hash, context, resolve, reject }, answer } as Proposal);
+    });
+  }
+
   private delay(proposal: Proposal, checked: Promise<void>): void {
     const added = checked.then(
       () => this.gather(proposal),
@@ -77,6 +103,7 @@ export class EntryRuns {
   }
 
   private gather(proposal: Proposal): void {
+    this.#unanswered?.add(proposal.entry.customerId);
     if (this.waiting !== undefined) {
       this.waiting.push(proposal);
       return;
@@ -95,12 +122,18 @@ export class EntryRuns {
   };
 
   private offer(run: readonly Proposal[]): void {
+    const { clock } = this.copy;
+    const proposedAtMs = clock.monotonicMs();
+    for (const { call } of run) call.context.trace?.begin('replicating', proposedAtMs);
     void this.copy.log.proposeAll(run.map(entryOf), run.map(contextOf)).then((outcomes) => {
+      const appliedAtMs = clock.monotonicMs();
+      for (const { call } of run) call.context.trace?.end('replicating', appliedAtMs);
       for (let at = 0; at < run.length; at++) this.settle(run[at]!, outcomes[at]!);
     });
   }
 
-  private settle({ call, answer }: Proposal, outcome: Outcome | RingfoldError): void {
+  private settle({ entry, call, answer }: Proposal, outcome: Outcome | RingfoldError): void {
+    this.#unanswered?.remove(entry.customerId);
     let result: unknown;
     try {
       if (outcome instanceof RingfoldError) throw outcome;

@@ -4,7 +4,14 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import { toJson } from '../../core/model/json.js';
 import { isJsonObject } from '../../core/model/json-value.js';
 import type { Model } from '../../core/model/model.js';
-import { type IncomingEvent, type Stage, stagesFor, withoutSecrets } from '../../core/model/stage.js';
+import { writingModel } from '../../core/model/rollout.js';
+import {
+  type IncomingEvent,
+  type Stage,
+  shapeForStages,
+  stagesFor,
+  withoutSecrets,
+} from '../../core/model/stage.js';
 import { CORRECTED_TO_FIELD, checkEventType } from '../../core/names.js';
 import { factOf } from '../../core/shop/sales/report.js';
 import { quoteIn } from '../../core/shop/sales/stored-report.js';
@@ -48,16 +55,18 @@ export class IncomingWrite {
   /** The request without what `sanitize` hides: all that a stored digest may depend on. */
   readonly hidden: WriteRequest;
   private readonly byStream: readonly (readonly (Arrival | undefined)[])[];
+  private readonly model: Model;
 
   /** @throws as `prepareWrite`, without quoting an event */
   constructor(model: Model, request: WriteRequest) {
     checkBounds(request);
     this.request = request;
+    this.model = model;
     const { intake } = model;
     this.byStream = request.streams.map(({ aggregateType, events }) =>
       events.map((event, at) =>
         isStaged(intake, aggregateType, event)
-          ? arrivalOf(intake, model.aggregate(aggregateType), request.customerId, event, at)
+          ? arrivalOf(intake, writingModel(model).aggregate(aggregateType), request.customerId, event, at)
           : undefined,
       ),
     );
@@ -65,16 +74,42 @@ export class IncomingWrite {
     this.hidden = this.map(({ stages, event }) => withoutSecrets(stages, event));
   }
 
+  /**
+   * Yields `hidden`, and then what it is in the other step of a rollout. Stages get upcast events, so the digest of a
+   * retry may have been made from another version.
+   */
+  *hiddenForms(): Generator<WriteRequest> {
+    yield this.hidden;
+    yield this.mapEvents((proposed, arrival) => {
+      const asSent = withoutSecrets(arrival.stages, { ...arrival.event, data: arrival.sent.data });
+      return encoded(proposed, { ...arrival, version: proposed.version }, asSent);
+    });
+    if (this.model.previous === undefined) return;
+    try {
+      yield new IncomingWrite(this.model.previous.next, this.request).hidden;
+    } catch (thrown) {
+      // The new model refuses the request, so it has not stored it.
+      if (!(thrown instanceof RingfoldError)) throw thrown;
+    }
+  }
+
   /** The request with other events; undefined drops one. A stream may be left without events. */
   map(resultOf: (arrival: Arrival) => IncomingEvent | undefined): WriteRequest {
+    return this.mapEvents((proposed, arrival) => {
+      const result = resultOf(arrival);
+      return result && encoded(proposed, arrival, result);
+    });
+  }
+
+  private mapEvents(
+    change: (proposed: ProposedEvent, arrival: Arrival) => ProposedEvent | undefined,
+  ): WriteRequest {
     const streams = this.request.streams.map(({ aggregateType, expected, events }, streamAt) => ({
       aggregateType,
       expected,
       events: events.flatMap((proposed, at) => {
         const arrival = this.byStream[streamAt]![at];
-        if (arrival === undefined) return proposed;
-        const result = resultOf(arrival);
-        return result === undefined ? [] : encoded(proposed, arrival, result);
+        return arrival === undefined ? proposed : (change(proposed, arrival) ?? []);
       }),
     }));
     return { ...this.request, streams };
@@ -103,7 +138,7 @@ function arrivalOf(
   if (!isJsonObject(metadata))
     throw new RingfoldError('INVALID_EVENT', `metadata of ${what} must be a JSON object`);
   const sent = { data: parsed(proposed.data, `data of ${what}`), metadata };
-  const { version, data } = newest(aggregate, proposed, sent.data, what);
+  const { version, data } = shapeForStages(aggregate, proposed, sent.data, what);
   const event = withoutQuotedSecrets(intake, aggregate.type, {
     customerId,
     type,
@@ -123,17 +158,6 @@ function parsed(bytes: Uint8Array, what: string): unknown {
     const message = `${what} is not JSON that can be stored exactly; see "What an event may hold" in docs/reference/client.md`;
     throw new RingfoldError('INVALID_EVENT', message);
   }
-}
-
-/** Stages name the fields of the newest version: a secret in an older shape would slip past them. */
-function newest(aggregate: Aggregate, { type, version }: ProposedEvent, data: unknown, what: string) {
-  const current = aggregate.eventVersions.get(type);
-  if (version === undefined || current === undefined) return { version, data };
-  // The model refuses a newer version before it reads the data.
-  if (version > current) aggregate.check(type, version, undefined);
-  const shape = aggregate.newest(type, version, data);
-  if (shape.version === current) return shape;
-  throw new RingfoldError('INVALID_EVENT', `${what} cannot be brought up from version ${version}`);
 }
 
 function quotedOf(intake: readonly Stage[], aggregateType: string, event: IncomingEvent): Arrival['quoted'] {

@@ -26,11 +26,12 @@ export function stagedDigest(hidden: WriteRequest, areKept: readonly boolean[], 
  * @throws APPEND_ID_REUSED
  */
 export function firstAnswer(
-  { request, hidden }: IncomingWrite,
+  incoming: IncomingWrite,
   address: CustomerAddress,
   rows: CustomerRows,
   digest: Digest,
 ): { streams: KeptStreams; index: number; valueVersion: number } | undefined {
+  const { request, hidden } = incoming;
   const { appendId, streams } = request;
   const recordOf = (id: Uint8Array) => rows.latestAppend(rows.appendKey(address, id));
   const first = appendId.length === 0 ? undefined : recordOf(appendId);
@@ -44,8 +45,10 @@ export function firstAnswer(
   });
   // The row of the id itself is that of the first stream that kept events, if any did.
   const candidates = [...streams.map((_, at) => further.with(at, first)), further];
-  const found = candidates.find((records) => isStored(stagedDigest(hidden, records.map(Boolean), digest)));
-  if (found !== undefined) return answer(found);
+  for (const form of incoming.hiddenForms()) {
+    const found = candidates.find((records) => isStored(stagedDigest(form, records.map(Boolean), digest)));
+    if (found !== undefined) return answer(found);
+  }
   // Restored rows have no digest. Rows from before the model had its stages have the digest of the request as it was
   // sent.
   const isSame =

@@ -41,6 +41,7 @@ import { type AppendDecision, applyAppend, ERASED_FROM_LOG, type Erasure } from 
 import { applySet, keptOf } from './apply-set.js';
 import { expectRowsOfCustomer, expectRowsOfSet } from './expected-rows.js';
 import type { Outcome } from './outcome.js';
+import { EVERY_CUSTOMER, UnpublishedEntries } from './unpublished-entries.js';
 
 export interface StateMachineOptions {
   copy: PartitionCopy;
@@ -83,6 +84,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   };
   private applied: Applied[] = [];
   private sealed: Applied[] = [];
+  readonly #unpublished = new UnpublishedEntries();
   /** The last entry that was applied, durably or not. */
   lastIndex = 0;
 
@@ -105,6 +107,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   startAt(appliedIndex: number, appendIdsUntilMs: number | undefined): void {
     this.discard();
     this.copy.customers.startFrom(appendIdsUntilMs);
+    this.copy.journal.startAt(appliedIndex);
     this.lastIndex = appliedIndex;
     this.copy.restartTail(appliedIndex);
     this.copy.wakeFeeds();
@@ -114,9 +117,14 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     const { splitting } = this.options;
     const { restoration } = this.copy;
     this.lastIndex = index;
+    // A `set` changes only views and checkpoints, which lookups do not read.
+    if (entry.kind === 'restoration' || entry.kind === 'split') this.#unpublished.add(EVERY_CUSTOMER, index);
     const batch = splitting.mirrored(own);
     try {
-      if (entry.kind === 'restoration') return applyRestoration(entry, index, this.target, batch);
+      if (entry.kind === 'restoration') {
+        this.copy.journal.skipTo(index);
+        return applyRestoration(entry, index, this.target, batch);
+      }
       if (restoration.latest.phase !== 'open') return { kind: 'refused', error: beingRestored() };
       if (entry.kind === 'split') return this.applySplit(entry, index, batch);
       if (entry.kind === 'set') {
@@ -136,6 +144,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
         return outcome;
       }
       const address = addressOf(entry);
+      this.#unpublished.add(address.hash, index);
       if (!this.copy.keys.has(address.hash)) {
         // The entry is in this log, and must not outlive a removal in the customer's new partition.
         this.applied.push({ kind: 'leftover' });
@@ -174,7 +183,17 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     } else if (entry.kind !== 'split') expectRowsOfCustomer(entry, addressOf(entry), target, hold);
   }
 
+  putJournal(batch: RowBatch, appliedIndex: number): void {
+    // A damaged copy may have recorded an entry that does not count as applied.
+    if (this.stoppedBy === undefined) this.copy.journal.put(batch, appliedIndex);
+  }
+
+  firstUnpublishedIndex(hash: number): number {
+    return this.#unpublished.firstIndexOf(hash);
+  }
+
   seal(): void {
+    this.#unpublished.seal();
     this.copy.customers.seal();
     this.copy.checkpoints.seal();
     this.copy.restoration.seal();
@@ -204,6 +223,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       else if (applied.kind === 'growth') retention.queue(applied.address, applied.aggregateType);
       else erasure.eraser.hasErasures = true;
     }
+    this.#unpublished.publish();
     if (hasRestoreMoved) this.publishRestoration();
     if (sealed.length > 0 || hasRestoreMoved) this.copy.wakeFeeds();
   }
@@ -214,6 +234,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     this.copy.customers.discard();
     this.copy.checkpoints.discard();
     this.copy.restoration.discard();
+    this.copy.journal.discard();
+    this.#unpublished.discard();
   }
 
   /** Restored commits never pass through the tail: feeds find them in the store. */
@@ -251,6 +273,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   ): Outcome {
     const { customerId } = address;
     const isHistory = outcome.kind === 'restored';
+    if (commits.length > 0 || isHistory) this.copy.journal.record(index, address.hash);
     for (const { aggregateType, firstRevision, commit } of commits) {
       const row = encodeCommit(commit);
       const applied = {
@@ -298,6 +321,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       batch,
     );
     this.recordRemovals(removed, address, index);
+    if (outcome.kind === 'removed' && outcome.removedStreams > 0)
+      this.copy.journal.record(index, address.hash);
     // Feeds report only removed streams. Whatever else was removed needs an erasure all the same.
     if (outcome.kind === 'removed' && outcome.removedStreams + outcome.removedValues > removed.length)
       this.applied.push({ kind: 'erasure' });
@@ -314,7 +339,10 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     const { customerId, hash: customerHash } = address;
     const customer = { customerId, customerHash, customerDigest: this.copy.customers.digestOf(address) };
     const notice = { index, removals: [redactionNotice(entry.redaction, customer)] };
-    if (isApplied) this.applied.push({ kind: 'redaction', entry, notice });
+    if (isApplied) {
+      this.applied.push({ kind: 'redaction', entry, notice });
+      this.copy.journal.record(index, customerHash);
+    }
     this.applied.push({ kind: 'erasure' });
     return { kind: 'redacted', isApplied, index };
   }

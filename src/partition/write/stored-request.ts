@@ -11,6 +11,7 @@ import type { ProposedEvent, StoredEvent, StreamEvents, WriteRequest } from '../
 import { RingfoldError } from '../../core/errors.js';
 import { isJsonObject } from '../../core/model/json-value.js';
 import type { Model } from '../../core/model/model.js';
+import { writingModel } from '../../core/model/rollout.js';
 import { type Stage, stagesFor } from '../../core/model/stage.js';
 import { redactionsAt } from '../../core/redaction.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
@@ -96,7 +97,7 @@ function mayHaveBecome(
   const [sentData, storedData] = [parsed(sent.data), parsed(stored.data)];
   if (isDeepStrictEqual(sentData, storedData)) return true;
   try {
-    const aggregate = model.aggregate(aggregateType);
+    const aggregate = writingModel(model).aggregate(aggregateType);
     const checked = aggregate.check(type, sent.version, sentData);
     if (checked.version !== stored.version) return true;
     return hasFieldsOfEither(storedData, sentData, JSON.parse(JSON.stringify(checked.data)));

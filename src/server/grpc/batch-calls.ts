@@ -26,14 +26,20 @@ interface BatchEnvironment {
 export function batchHandlers(dispatcher: Dispatcher, environment: CallEnvironment) {
   const batch = { dispatcher, logger: environment.logger };
   return {
-    appendBatch: unary(environment, { kind: 'command' }, (appends: OrError<AppendRequest>[], context) =>
-      appendBatch(batch, appends, context),
+    appendBatch: unary(
+      environment,
+      { methodName: 'AppendBatch', kind: 'command' },
+      (appends: OrError<AppendRequest>[], context) => appendBatch(batch, appends, context),
     ),
-    batchGet: unary(environment, { kind: 'lookup' }, (gets: OrError<GetRequest>[], context) =>
-      batchGet(batch, gets, context),
+    batchGet: unary(
+      environment,
+      { methodName: 'BatchGet', kind: 'lookup' },
+      (gets: OrError<GetRequest>[], context) => batchGet(batch, gets, context),
     ),
-    restore: unary(environment, { kind: 'command' }, (histories: CustomerHistory[], context) =>
-      restoreAll(batch, histories, context),
+    restore: unary(
+      environment,
+      { methodName: 'Restore', kind: 'command' },
+      (histories: CustomerHistory[], context) => restoreAll(batch, histories, context),
     ),
   };
 }

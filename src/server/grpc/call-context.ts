@@ -8,6 +8,7 @@ import type { RingfoldError } from '../../core/errors.js';
 import type { Clock } from '../../ports/clock.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { NO_ROOM } from '../memory-budget.js';
+import { givenRequestId, REQUEST_ID_HEADER } from '../request-id.js';
 import { meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
 
@@ -29,6 +30,10 @@ export interface WatchedCall {
 /** Returns the caller's principal. @throws UNAUTHENTICATED */
 export function admit(call: CallHead, gate: Gate): string {
   return gate.admit(new CallCredentials(call));
+}
+
+export function requestIdOf({ metadata }: CallHead): string | undefined {
+  return givenRequestId(metadata.get(REQUEST_ID_HEADER)[0], metadata.get('traceparent')[0]);
 }
 
 export function watchCall(call: ServerCall, principal: string, clock: Clock, room?: AnswerRoom): WatchedCall {

@@ -9,6 +9,7 @@ import type { Confirmation, ConfirmRequest, StateWatch, StateWatches } from '../
 import { Cancellation } from '../../lib/cancellation.js';
 import { ChurningMap } from '../../lib/churning-map.js';
 import { promised, type Reply, relay } from '../../lib/reply.js';
+import { RequestTrace } from '../../lib/request-trace.js';
 import { TimeSlices } from '../../lib/time-slices.js';
 import { failureOf } from '../../ports/call-failure.js';
 import type { Dispatcher } from '../../service/dispatch.js';
@@ -16,7 +17,7 @@ import { buildBytesOf } from '../answer-size.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { errorToStatus } from '../error-mapping.js';
 import { BUILD_BYTES, type CallMemory, NO_ROOM, SMALL_BYTES } from '../memory-budget.js';
-import { admit, holdStream, watchCall } from './call-context.js';
+import { admit, holdStream, requestIdOf, watchCall } from './call-context.js';
 import { type Meter, meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
 
@@ -87,10 +88,12 @@ class Exchange {
   private closedBy: RingfoldError | undefined;
   private isOver = false;
   private onFinished: () => void = () => undefined;
+  readonly #requestId: string | undefined;
 
   constructor(stream: Stream, environment: ExchangeEnvironment) {
     this.stream = stream;
     this.environment = environment;
+    this.#requestId = environment.slowRequests && requestIdOf(stream);
     this.meter = meterOf(stream);
     this.memory = this.meter.memory;
     this.slices = new TimeSlices(CALLS_PER_TURN_MIN, environment.clock.defer, () => {
@@ -264,6 +267,8 @@ class Exchange {
   settle(open: OpenCall, answer: ExchangeAnswer): void {
     const hasWaited = open.state === 'waiting';
     open.state = 'answered';
+    // A cached lookup meets neither condition, so it needs no trace and no reading of the clock.
+    if (hasWaited || open.hasTrace) this.#endTiming(open, answer);
     if (this.isOver) return;
     this.addWorking(-open.arrival.callBytes);
     this.answer(answer);
@@ -271,6 +276,18 @@ class Exchange {
     if (!hasWaited) return;
     this.calls.delete(answer.id);
     this.scheduleFlush();
+  }
+
+  newTrace({ nowMs }: Arrival): RequestTrace {
+    return new RequestTrace(this.environment.clock, this.#requestId, nowMs);
+  }
+
+  #endTiming(open: OpenCall, answer: ExchangeAnswer): void {
+    const { kind } = open;
+    if (kind === 'confirm') return;
+    const { methodName } = EXCHANGED_CALLS[kind === 'watch' ? 'get' : kind];
+    const failure = answer.kind === 'error' ? answer.error : undefined;
+    this.environment.slowRequests?.ended('grpc', methodName, open.trace, failure);
   }
 
   errorAnswer(id: number, thrown: unknown): ExchangeAnswer {
@@ -390,7 +407,8 @@ class OpenCall extends Cancellation implements CallContext, Reply<unknown> {
   readonly arrival: Arrival;
   state: 'starting' | 'waiting' | 'answered' = 'starting';
   private readonly id: number;
-  private readonly kind: ExchangeKind;
+  readonly kind: ExchangeKind;
+  #trace: RequestTrace | undefined;
 
   constructor({ id, kind, deadlineMs, passOn }: RunnableCall, arrival: Arrival) {
     super();
@@ -401,6 +419,19 @@ class OpenCall extends Cancellation implements CallContext, Reply<unknown> {
     this.arrival = arrival;
     this.id = id;
     this.kind = kind;
+  }
+
+  get cancellation(): Cancellation {
+    return this;
+  }
+
+  get trace(): RequestTrace {
+    this.#trace ??= this.arrival.exchange.newTrace(this.arrival);
+    return this.#trace;
+  }
+
+  get hasTrace(): boolean {
+    return this.#trace !== undefined;
   }
 
   resolve(result: unknown): void {

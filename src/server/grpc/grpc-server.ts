@@ -17,7 +17,7 @@ import { unary } from './unary.js';
 
 export type { GrpcServer } from './plane.js';
 
-export interface GrpcServerOptions extends ListenOptions {
+export interface GrpcServerOptions extends ListenOptions, Pick<CallEnvironment, 'slowRequests'> {
   dispatcher: Dispatcher;
   /** For clients that cache states. Default: nothing is watched. */
   watches?: StateWatches;
@@ -46,7 +46,8 @@ export function startGrpcServer(options: GrpcServerOptions): Promise<GrpcServer>
     purpose: 'clients',
     serviceName: CUSTOMER_STORE_SERVICE_NAME,
     service: CUSTOMER_STORE_SERVICE,
-    handlers(environment) {
+    handlers(common) {
+      const environment = { ...common, slowRequests: options.slowRequests };
       const handlers = {
         ...Object.fromEntries(
           rowsOf(DATA_CALLS).map(([name, call]) => [
@@ -92,7 +93,7 @@ export async function startControlServer(options: ControlServerOptions): Promise
 
 function bind(call: AnyCall, handler: Handler, environment: CallEnvironment) {
   return call.responseStream
-    ? serverStream(environment, call.kind, handler as Handler<unknown, AsyncIterable<unknown>>)
+    ? serverStream(environment, call, handler as Handler<unknown, AsyncIterable<unknown>>)
     : unary(environment, call, handler);
 }
 

@@ -1,23 +1,25 @@
 import type { ServerWritableStream } from '@grpc/grpc-js';
-import type { CallKind } from '../../api/call.js';
+import type { AnyCall } from '../../api/call.js';
 import type { CallContext } from '../../core/customer-store.js';
+import { RequestTrace } from '../../lib/request-trace.js';
 import { failureOf } from '../../ports/call-failure.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { errorToStatus } from '../error-mapping.js';
 import { StreamPace } from '../stream-pace.js';
-import { admit, holdStream, takeRequest, type WatchedCall, watchCall } from './call-context.js';
+import { admit, holdStream, requestIdOf, takeRequest, type WatchedCall, watchCall } from './call-context.js';
 import { meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
 
 type Call<Request, Response> = ServerWritableStream<EncodedRequest<Request>, Response>;
+type Method = Pick<AnyCall, 'methodName' | 'kind'>;
 
 /** A grpc-js handler that sends what `open` yields, no faster than the caller takes it. */
 export function serverStream<Request, Response>(
   environment: CallEnvironment,
-  kind: CallKind,
+  method: Method,
   open: (request: Request, context: CallContext) => AsyncIterable<Response>,
 ): (call: Call<Request, Response>) => void {
-  return (call) => void new StreamAnswer(call, environment, open).run(kind);
+  return (call) => void new StreamAnswer(call, environment, open).run(method);
 }
 
 /** The answer to one streaming call. However the call ends, the handler's iterator is closed. */
@@ -29,6 +31,7 @@ class StreamAnswer<Request, Response> {
   private isOver = false;
   private stopWaiting: (() => void) | undefined;
   private forget: () => void = () => undefined;
+  #endTiming: ((failure?: unknown) => void) | undefined;
 
   constructor(
     call: Call<Request, Response>,
@@ -41,11 +44,12 @@ class StreamAnswer<Request, Response> {
   }
 
   /** Never rejects. */
-  async run(kind: CallKind): Promise<void> {
+  async run({ methodName, kind }: Method): Promise<void> {
     let watched: WatchedCall | undefined;
     try {
       watched = watchCall(this.call, admit(this.call, this.environment.gate), this.environment.clock);
       const { context } = watched;
+      if (kind === 'scan') this.#startTiming(methodName, context);
       this.forget = holdStream(this.call, this.environment, (reason) => this.fail(reason));
       context.signal.addEventListener('abort', () => this.finish());
       const { memory } = meterOf(this.call);
@@ -64,9 +68,22 @@ class StreamAnswer<Request, Response> {
     }
   }
 
+  /** Times the call until its first response. After that, the caller sets the pace. */
+  #startTiming(methodName: string, context: CallContext): void {
+    const { slowRequests, clock } = this.environment;
+    if (slowRequests === undefined) return;
+    const trace = new RequestTrace(clock, requestIdOf(this.call));
+    context.trace = trace;
+    this.#endTiming = (failure) => {
+      this.#endTiming = undefined;
+      slowRequests.ended('grpc', methodName, trace, failure);
+    };
+  }
+
   private async sendAll(iterator: AsyncIterator<Response>, pace: StreamPace): Promise<void> {
     while (!this.isOver) {
       const { done, value } = await pace.next(iterator);
+      this.#endTiming?.();
       if (done || this.isOver) return;
       await pace.hold(value);
       if (this.isOver) return;
@@ -88,6 +105,7 @@ class StreamAnswer<Request, Response> {
   }
 
   private fail(thrown: unknown): void {
+    this.#endTiming?.(thrown);
     if (this.isOver) return;
     this.call.emit('error', errorToStatus(failureOf(thrown, this.environment.logger)));
     this.finish();

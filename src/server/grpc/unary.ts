@@ -1,12 +1,13 @@
 import type { ServerUnaryCall, sendUnaryData } from '@grpc/grpc-js';
-import type { AnyCall, CallKind, Handler } from '../../api/call.js';
+import type { AnyCall, Handler } from '../../api/call.js';
 import { ANONYMOUS, type Gate } from '../../core/access/gate.js';
+import { RequestTrace } from '../../lib/request-trace.js';
 import { failureOf } from '../../ports/call-failure.js';
 import { answerSizeBytes, buildBytesOf } from '../answer-size.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { errorToStatus } from '../error-mapping.js';
 import { NO_ROOM } from '../memory-budget.js';
-import { admit, takeRequest, type WatchedCall, watchCall } from './call-context.js';
+import { admit, requestIdOf, takeRequest, type WatchedCall, watchCall } from './call-context.js';
 import { meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
 
@@ -15,18 +16,22 @@ type UnaryCall<Request> = ServerUnaryCall<EncodedRequest<Request>, unknown>;
 /** A grpc-js handler that answers with what `answer` returns, or with the status of what it throws. */
 export function unary<Request>(
   environment: CallEnvironment,
-  { kind, isExempt }: { kind: CallKind; isExempt?: AnyCall['isExempt'] },
+  { methodName, kind, isExempt }: Pick<AnyCall, 'methodName' | 'kind' | 'isExempt'>,
   answer: Handler<Request>,
 ): (call: UnaryCall<Request>, respond: sendUnaryData<unknown>) => void {
   const { gate, clock, openCalls, logger } = environment;
+  const slowRequests = kind === 'long_poll' ? undefined : environment.slowRequests;
   return async (call, respond) => {
     let watched: WatchedCall | undefined;
+    let failure: unknown;
+    const trace = slowRequests && new RequestTrace(clock, requestIdOf(call));
     const forget = openCalls.add();
     const { memory } = meterOf(call);
     try {
       const principal = isExempt === undefined ? admit(call, gate) : admitUnlessExempt(call, gate, isExempt);
       watched = watchCall(call, principal, clock, memory.connection);
       const { context } = watched;
+      context.trace = trace;
       const [request, requestBytes] = takeRequest(call);
       memory.addWorking(requestBytes);
       const buildBytes = buildBytesOf(kind, request);
@@ -43,11 +48,13 @@ export function unary<Request>(
       watched.answered();
       respond(null, response);
     } catch (thrown) {
+      failure = thrown;
       watched?.answered();
       respond(errorToStatus(failureOf(thrown, logger)));
     } finally {
       memory.endWork();
       forget();
+      if (trace !== undefined) slowRequests?.ended('grpc', methodName, trace, failure);
     }
   };
 }

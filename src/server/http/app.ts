@@ -3,13 +3,16 @@ import type { RequestListener } from 'node:http';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
+import { z } from 'zod';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { RequestTrace } from '../../lib/request-trace.js';
 import { TOKEN_PREFIX, withoutTokens } from '../../lib/token-text.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import { answerSizeBytes } from '../answer-size.js';
 import { type CallMemory, NO_ROOM } from '../memory-budget.js';
+import { answeredRequestId } from '../request-id.js';
 import { checkHost, checkOrigin, PREFLIGHT_HEADERS } from './browser-guard.js';
 import { isConsoleFile, serveConsole } from './console-files.js';
 import type { HttpEnvironment } from './environment.js';
@@ -29,6 +32,8 @@ import {
   readParameters,
 } from './request-input.js';
 import { memoryOf } from './request-memory.js';
+import { sessionOf } from './session-cookies.js';
+import { serveSessions } from './session-routes.js';
 
 const JSON_TYPE = 'application/json; charset=utf-8';
 /** A full page, and the rows that it is made of. */
@@ -59,6 +64,7 @@ export async function createApp(environment: HttpEnvironment): Promise<RequestLi
     document ??= `${JSON.stringify(openApiDocument(operations, softwareVersion), undefined, 2)}\n`;
     reply.type(JSON_TYPE).send(document);
   });
+  serveSessions(app, environment);
   serveConsole(app, environment.consoleDirectory);
   await app.ready();
   return app.routing;
@@ -125,20 +131,23 @@ function hasTokenInQuery(url: string): boolean {
 }
 
 function handlerOf(operation: Operation, environment: HttpEnvironment) {
-  const { gate, clock, tls, hosts } = environment;
+  const { gate, clock, tls, hosts, slowRequests, sessions } = environment;
+  const name = `${operation.method} ${operation.path}`;
   const admission = environment.control?.admission;
   const isRead = operation.method === 'GET';
   const isPage = isRead && !operation.isLookup;
-  return async ({ raw, headers, url, params }: FastifyRequest, reply: FastifyReply) => {
+  return async (request: FastifyRequest, reply: FastifyReply) => {
+    const { raw, headers, url, params } = request;
     const { signal, commonName } = connectionOf(raw.socket);
-    const credentials = { authorization: headers.authorization, commonName };
+    const session = sessions && sessionOf(request, sessions.clusterId);
+    const credentials = { authorization: headers.authorization, session, commonName };
     const principal = gate.admit(credentials);
     const caller = gate.callerOf(principal);
     // Check this before admission, so that other callers cannot use up the operators' quota.
     if (environment.control !== undefined && caller?.rights.operate === false)
       throw new RingfoldError(
         'PERMISSION_DENIED',
-        `account '${principal}' may not operate; use the port of --http-listen`,
+        `account '${caller.name}' may not operate; use the port of --http-listen`,
       );
     // A page under a foreign name has no token, and the node has no certificate for that name.
     if (tls === undefined && caller === undefined) checkHost(headers, hosts);
@@ -153,25 +162,39 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
       const sizeBytes = parsedSizeBytes(bytes);
       if (!memory.connection.hasRoom(sizeBytes)) throw NO_ROOM;
       memory.addWorking(sizeBytes);
-      body = readJson(operation.body, bytes, 'the body', operation.checkCounts);
+      body = readJson(
+        operation.checksBody ? z.unknown() : operation.body,
+        bytes,
+        'the body',
+        operation.checkCounts,
+      );
     } else if (hasBody(raw)) throw invalid('this request takes no body; its parameters belong in the query');
     const header = (name: string) => headers[name]?.toString();
     const run = (context: CallContext) =>
       operation.run(parameters, { body, context, credentials, reply, header, memory });
-    const deadlineMs = clock.monotonicMs() + Number(parameters.deadlineMs ?? Number.POSITIVE_INFINITY);
+    const trace = new RequestTrace(clock, answeredRequestId(reply.raw));
+    const deadlineMs = trace.startedAtMs + Number(parameters.deadlineMs ?? Number.POSITIVE_INFINITY);
     const context = {
       principal,
       deadlineMs,
       signal,
+      trace,
       room: operation.isLookup ? memory.connection : undefined,
     };
     if (operation.isStream) return await run(context);
     const admitted = () => admission?.call(context, run) ?? run(context);
-    const answer = await untilDeadline(
-      isPage ? memory.build(admitted, PAGE_BUILD_BYTES) : admitted(),
-      deadlineMs,
-      clock,
-    );
+    let answer: unknown;
+    try {
+      answer = await untilDeadline(
+        isPage ? memory.build(admitted, PAGE_BUILD_BYTES) : admitted(),
+        deadlineMs,
+        clock,
+      );
+    } catch (thrown) {
+      slowRequests?.ended('http', name, trace, thrown);
+      throw thrown;
+    }
+    slowRequests?.ended('http', name, trace);
     const turn = memory.turnToEncode(holdAnswer(memory, answer, isRead));
     if (turn !== undefined) await turn;
     memory.endWork();

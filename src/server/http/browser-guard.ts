@@ -8,7 +8,7 @@ import { HttpRefusal } from './problem.js';
 export const PREFLIGHT_HEADERS = {
   'access-control-allow-methods': 'GET, POST, PUT, DELETE',
   'access-control-allow-headers':
-    'authorization, content-type, idempotency-key, if-match, if-none-match, last-event-id',
+    'authorization, content-type, idempotency-key, if-match, if-none-match, last-event-id, traceparent, tracestate, x-request-id',
   'access-control-max-age': '600',
 };
 
@@ -27,7 +27,7 @@ export function checkOrigin(
   if (origin !== undefined && origins?.includes(origin))
     return {
       'access-control-allow-origin': origin,
-      'access-control-expose-headers': 'etag, retry-after',
+      'access-control-expose-headers': 'etag, retry-after, x-request-id',
       vary: 'origin',
     };
   if (!isFromForeignPage(headers)) return undefined;

@@ -81,14 +81,14 @@ function appendEvents({ calls }: HttpEnvironment): Operation {
     method: 'POST',
     path: '/v1/customers/{id}/events',
     summary: 'Append an event, or several atomically',
-    rights: '`--append` for the aggregate',
+    rights: '`--append` for the aggregate, or for each event type',
     parameters: STREAM,
     headers: CHANGE_HEADERS,
     body: schemas.NewEvents,
     status: 201,
     answer: schemas.Appended,
     etag: 'The last revision that was appended.',
-    checkRights: (caller, { aggregate }) => caller.need('append', aggregate),
+    checkRights: (caller, { aggregate }) => caller.needToAppend(aggregate),
     checkCounts: (body) => checkEventCount(Array.isArray(body) ? body.length : 1),
     async run({ id, aggregate }, call) {
       const request = {

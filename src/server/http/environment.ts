@@ -3,6 +3,8 @@ import type { ClusterView, MemberView, NodeView } from '../../core/cluster-admin
 import type { CallContext } from '../../core/customer-store.js';
 import type { Model } from '../../core/model/model.js';
 import type { Catalog, Ownership } from '../../ports/engine.js';
+import type { IdentityProvider } from '../../ports/identity-provider.js';
+import type { NodeSessions } from '../../service/access/node-sessions.js';
 import type { Admission } from '../admission.js';
 import type { CallEnvironment } from '../call-environment.js';
 import type { ServerTls } from '../server-tls.js';
@@ -22,6 +24,10 @@ export interface HttpEnvironment extends CallEnvironment {
   /** Origins whose pages may call the API. Undefined: the port has no such option. */
   origins?: readonly string[];
   consoleDirectory: string;
+  /** Default: the port ignores cookies. */
+  sessions?: NodeSessions;
+  /** Default: only a token starts a session. */
+  identityProvider?: IdentityProvider;
   /** Only on the control plane's port. */
   control?: ControlPlane;
   /** Other ports of the node, for the links and commands that the console shows. */

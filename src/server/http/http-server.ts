@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type RequestListener, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
@@ -9,6 +10,7 @@ import { OpenCalls } from '../call-environment.js';
 import { addressToBind } from '../listen.js';
 import { MemoryBudget } from '../memory-budget.js';
 import { OpenPort } from '../open-port.js';
+import { givenRequestId, REQUEST_ID_HEADER } from '../request-id.js';
 import type { HttpEnvironment } from './environment.js';
 import { HTTP_LIMITS, type HttpLimits } from './limits.js';
 import { HttpRefusal, PROBLEM_TYPE, problemOf } from './problem.js';
@@ -73,6 +75,9 @@ export async function serveHttp(
   let closing: Promise<void> | undefined;
   server.on('request', async (request, response) => {
     if (answers.add(response) > limits.pipelinedRequestsMax) return void request.socket.destroy();
+    const { headers } = request;
+    const requestId = givenRequestId(headers[REQUEST_ID_HEADER], headers.traceparent) ?? randomUUID();
+    response.setHeader(REQUEST_ID_HEADER, requestId);
     try {
       meterRequest(request, response, port);
       app ??= loadRoutes(environment);

@@ -6,10 +6,10 @@ import { type Operation, operation } from './operation.js';
 import * as schemas from './people-schemas.js';
 import { CUSTOMER, PAGE, timeMsOf } from './request-parts.js';
 
-const APPEND_RIGHTS = '`--append customer`';
+const LINK_RIGHTS = '`--link`';
 const LINK = {
   path: '/v1/customers/{id}/links/{otherId}',
-  rights: APPEND_RIGHTS,
+  rights: LINK_RIGHTS,
   parameters: {
     ...CUSTOMER,
     otherId: z.string().min(1).describe("The other customer's id."),
@@ -46,11 +46,11 @@ function identify({ calls }: HttpEnvironment): Operation {
     method: 'POST',
     path: '/v1/persons',
     summary: 'Find or create the customer that some ids name, and link them',
-    rights: APPEND_RIGHTS,
+    rights: LINK_RIGHTS,
     parameters: {},
     body: schemas.Identify,
     answer: schemas.Identified,
-    checkRights: (caller) => caller.need('append', 'customer'),
+    checkRights: (caller) => caller.needToChange('links'),
     async run(_, { body, context }) {
       const request = {
         customerId: body.customerId ?? undefined,
@@ -135,7 +135,7 @@ function changeIdentifier(
     method,
     path,
     summary,
-    rights: '`--append customer` and `--read customer`',
+    rights: '`--link` and `--read customer`',
     parameters: {
       kind: z.string().describe('`email`, `phone`, `anonymous`, or a kind of your own.'),
       value: z.string().min(1).describe('The identifier.'),

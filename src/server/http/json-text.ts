@@ -1,4 +1,5 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
+import type { ListedOrder } from '../../core/reports.js';
 import { utf8Text } from '../../lib/bytes.js';
 import { momentText } from '../../lib/moment.js';
 import { printable } from '../../lib/printable.js';
@@ -16,6 +17,10 @@ export class StoredJson {
     // In JSON these characters can only be white space.
     return utf8Text(this.bytes).replace(/[\t\n\r]/g, ' ');
   }
+}
+
+export function storedJson(bytes: Uint8Array): StoredJson | undefined {
+  return bytes.length === 0 ? undefined : new StoredJson(bytes);
 }
 
 /** JSON on one line, with terminal control characters escaped. */
@@ -47,4 +52,9 @@ export function eventJson(event: RecordedEvent) {
     actor: event.actor,
     imported: event.isImported || undefined,
   };
+}
+
+export function orderJson({ placedAtMs, cancelledAtMs, ...order }: ListedOrder) {
+  const timeOf = (atMs: number | undefined) => (atMs === undefined ? undefined : momentText(atMs));
+  return { ...order, placedAt: timeOf(placedAtMs), cancelledAt: timeOf(cancelledAtMs) };
 }

@@ -1,7 +1,7 @@
-import type { Index, Projection } from '../../core/model/derived.js';
+import { parsePrincipal } from '../../core/access/principal.js';
+import { modelNames } from '../../features/model-names.js';
 import { whyPageCannotWrite } from './browser-guard.js';
 import type { HttpEnvironment } from './environment.js';
-import { describeAggregate } from './model-fields.js';
 import { type Operation, operation } from './operation.js';
 import * as schemas from './schemas.js';
 
@@ -15,7 +15,7 @@ export function nodeOperations({
   softwareVersion,
 }: HttpEnvironment): Operation[] {
   // The manual's generator lists the operations without a model, so this waits for the first request.
-  let aggregates: schemas.ModelNames['aggregates'] | undefined;
+  let names: schemas.ModelNames | undefined;
   return [
     operation({
       id: 'getCaller',
@@ -26,11 +26,12 @@ export function nodeOperations({
       parameters: {},
       answer: schemas.Caller,
       isLookup: true,
-      async run(_, { context: { principal }, reply }) {
+      async run(_, { context: { principal }, credentials, reply }) {
         const rights = gate.callerOf(principal)?.rights;
         // Parsing drops whatever else the gate keeps beside the rights.
         return schemas.Caller.parse({
-          account: rights === undefined ? undefined : principal,
+          ...(rights && parsePrincipal(principal)),
+          hasSession: rights && credentials.session !== undefined ? true : undefined,
           rights,
           plane: control === undefined ? 'data' : 'control',
           ports,
@@ -49,15 +50,9 @@ export function nodeOperations({
       answer: schemas.ModelNames,
       isLookup: true,
       async run() {
-        aggregates ??= model.aggregates.map(describeAggregate);
-        return { aggregates, indexes: namesOf(model.indexes), projections: namesOf(model.projections) };
+        names ??= modelNames(model);
+        return names;
       },
     }),
   ];
-}
-
-/** Each name once, however many versions it has. */
-function namesOf(definitions: readonly (Index | Projection)[]): schemas.ModelNames['indexes'] {
-  const aggregates = new Map(definitions.map(({ name, aggregateType }) => [name, aggregateType]));
-  return [...aggregates].map(([name, aggregate]) => ({ name, aggregate }));
 }

@@ -45,6 +45,8 @@ interface Description {
   readonly isStream?: boolean;
   /** It reads one state, one value or a few names. Other reads build their answers over several turns, and wait for memory first. */
   readonly isLookup?: boolean;
+  /** The operation checks its body itself, so the schema only describes it. */
+  readonly checksBody?: boolean;
   /** Counts the lists of a body whose shape is not checked yet. */
   checkCounts?(body: unknown): void;
 }

@@ -1,3 +1,4 @@
+import { accessReportOperations } from './access-report-operations.js';
 import { clusterOperations } from './cluster-operations.js';
 import { consumerOperations } from './consumer-operations.js';
 import { customerOperations } from './customer-operations.js';
@@ -19,7 +20,12 @@ export function operationsOf(environment: HttpEnvironment): Record<string, Opera
   const { control } = environment;
   return {
     customers: customerOperations(environment),
-    people: [listPersons(environment), ...personOperations(environment), ...identityOperations(environment)],
+    people: [
+      listPersons(environment),
+      ...personOperations(environment),
+      ...identityOperations(environment),
+      ...accessReportOperations(environment),
+    ],
     orders: reportOperations(environment),
     segments: segmentOperations(environment.calls),
     values: valueOperations(environment),

@@ -1,6 +1,7 @@
 /** The JSON of identifiers, links and persons. */
 import { z } from 'zod';
-import { REFUSAL_REASONS } from '../../core/refusal-reasons.js';
+import { REFUSAL_REASONS, REVIEW_REASONS } from '../../core/refusal-reasons.js';
+import { OrderPage } from './order-schemas.js';
 import { count, listOf, named, names, nextPageToken, Receipt, RecordedEvent, time } from './schemas.js';
 
 const identifier = { kind: z.string(), value: z.string() };
@@ -62,6 +63,28 @@ export const Person = named(
       }),
     ),
     conflicts: names,
+    aggregates: z
+      .record(
+        z.string(),
+        z.object({
+          state: z.unknown().optional(),
+          customers: listOf(z.object({ customerId: z.string(), state: z.unknown() })).describe(
+            'Their own states, if the aggregate is not merged.',
+          ),
+        }),
+      )
+      .optional()
+      .describe('Only with `include`.'),
+    segments: names.optional().describe('Only with `segments`.'),
+    orders: z
+      .object({
+        latest: OrderPage.shape.orders,
+        count: count.describe('It covers all orders, as `netSales` does.'),
+        netSales: OrderPage.shape.netSales,
+        isPartial: OrderPage.shape.isPartial,
+      })
+      .optional()
+      .describe('Only with `orders`.'),
   }),
 );
 
@@ -91,7 +114,42 @@ export const Unlinked = named(
 
 export const RemovedPerson = named(
   'RemovedPerson',
-  z.object({ customerIds: names, removedStreams: count, removedValues: count, receipt: Receipt.optional() }),
+  z.object({
+    customerIds: names,
+    removedStreams: count,
+    removedValues: count,
+    leftOut: names
+      .optional()
+      .describe('Customers with the same email address or phone number that were not removed.'),
+    searchFailure: z.string().optional().describe('Why `leftOut` may be incomplete.'),
+    receipt: Receipt.optional(),
+  }),
+);
+
+export const AccessReport = named(
+  'AccessReport',
+  z.object({
+    html: z.string().describe('A whole document, which loads nothing from elsewhere.'),
+    warnings: names.describe('The parts that could not be read, each with its reason.'),
+    leftOut: names
+      .optional()
+      .describe('Customers with the same email address or phone number that are not in the report.'),
+    searchFailure: RemovedPerson.shape.searchFailure,
+  }),
+);
+
+export const ConsumerStates = named(
+  'ConsumerStates',
+  z.object({
+    states: listOf(
+      z.object({
+        consumer: z.string(),
+        aggregate: z.string(),
+        state: z.unknown().optional(),
+        timers: listOf(z.object({ name: z.string(), data: z.unknown().optional(), dueAt: time })),
+      }),
+    ),
+  }),
 );
 
 export const Released = named('Released', z.object({ releasedFrom: z.string().optional() }));
@@ -101,7 +159,8 @@ export const Refusals = named(
   z.object({
     refusals: listOf(
       z.object({
-        ...refusal,
+        ...identifier,
+        reason: z.enum(REVIEW_REASONS),
         customerId: z.string().optional().describe('Absent for an entry of the block list.'),
         holderId: z.string().optional(),
         at: time,
@@ -115,6 +174,7 @@ export const Refusals = named(
 
 export type Person = z.output<typeof Person>;
 export type PersonExplanation = z.output<typeof PersonExplanation>;
+export type AccessReport = z.output<typeof AccessReport>;
 export type Linked = z.output<typeof Linked>;
 export type Unlinked = z.output<typeof Unlinked>;
 export type RemovedPerson = z.output<typeof RemovedPerson>;

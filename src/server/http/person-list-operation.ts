@@ -26,7 +26,12 @@ export function listPersons({ calls }: HttpEnvironment): Operation {
         .regex(CURRENCY_CODE, 'must be a code such as EUR')
         .optional()
         .describe('The currency for `net-sales`, `paid` and `ordered`. Default: the most frequent.'),
-      recount: z.boolean().default(false).describe('Count again, even if the last count is recent.'),
+      recount: z
+        .boolean()
+        .default(false)
+        .describe(
+          'Count again, even if the last count is recent. Until that ends, the answer has the last count and `countingPercent`.',
+        ),
       partial: z
         .boolean()
         .default(false)

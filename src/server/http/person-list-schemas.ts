@@ -1,6 +1,11 @@
 import { z } from 'zod';
 import { count, listOf, named, names, nextPageToken, time } from './schemas.js';
 
+export const traits = z
+  .record(z.string(), z.unknown())
+  .optional()
+  .describe("The person's traits, by name. Absent for a masked account.");
+
 export const ListedPerson = named(
   'ListedPerson',
   z.object({
@@ -9,6 +14,7 @@ export const ListedPerson = named(
     name: z.string().optional(),
     email: z.string().optional(),
     phone: z.string().optional(),
+    traits,
     anonymous: z.boolean().optional().describe('Only a device or browser is known.'),
     unreadable: z
       .boolean()

@@ -2,19 +2,25 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { ALL } from '../../core/access/account.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
+import { doubtfulCustomers } from '../../core/doubtful-customers.js';
 import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
 import { parsePath } from '../../core/model/path-text.js';
 import { checkCustomerId } from '../../core/names.js';
 import type { Person, PersonRequest } from '../../core/people.js';
+import type { IncludedAggregate } from '../../core/person-overview.js';
+import { personToRemove } from '../../core/person-to-remove.js';
 import { momentText } from '../../lib/moment.js';
+import { customerSearch } from './customer-search.js';
 import type { HttpEnvironment } from './environment.js';
-import { eventJson, StoredJson } from './json-text.js';
+import { eventJson, orderJson, storedJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';
 import * as schemas from './people-schemas.js';
 import { HttpRefusal } from './problem.js';
 import { RECEIPT, receiptOf } from './receipt.js';
 import { invalid } from './request-input.js';
 import { CUSTOMER, PAGE, STREAM } from './request-parts.js';
+import { aggregate as aggregateName } from './schemas.js';
 
 const READ_RIGHTS = '`--read` for the aggregate';
 export const BY = {
@@ -32,12 +38,32 @@ function getPerson({ calls }: HttpEnvironment): Operation {
     method: 'GET',
     path: '/v1/persons/{id}',
     summary: 'Get linked customers, and one state for all of them',
-    rights: READ_RIGHTS,
-    parameters: { ...STREAM, ...BY },
+    rights: '`--read` for each aggregate, and `--read customer` for segments and orders',
+    parameters: {
+      ...STREAM,
+      ...BY,
+      include: z
+        .array(aggregateName)
+        .optional()
+        .describe('A further aggregate to include. It may be repeated.'),
+      segments: z.boolean().default(false).describe("Include the names of the person's segments."),
+      orders: z
+        .int()
+        .min(0)
+        .max(LIMITS.pageItemsMax)
+        .optional()
+        .describe('Include this many of the latest orders, with the count and net sales of all.'),
+    },
     answer: schemas.Person,
-    async run({ id, aggregate, by }, { context }) {
-      const who = whoOf(id, by);
-      const person = found(await calls.getPerson({ who, aggregateType: aggregate }, context));
+    async run({ id, aggregate, by, include, segments: withSegments, orders: orderLimit }, { context }) {
+      const request = {
+        person: { who: whoOf(id, by), aggregateType: aggregate },
+        aggregateTypes: include ?? [],
+        withSegments,
+        orderLimit,
+      };
+      const { person, aggregates, segments, orders } = await calls.getPersonOverview(request, context);
+      found(person);
       return {
         id: person.personId,
         version: versionOf(person),
@@ -52,9 +78,25 @@ function getPerson({ calls }: HttpEnvironment): Operation {
           evidence: evidence || undefined,
         })),
         conflicts: person.conflicts,
+        aggregates:
+          include && Object.fromEntries(aggregates.map((one) => [one.aggregateType, includedJson(one)])),
+        segments: withSegments ? segments : undefined,
+        orders: orders && {
+          latest: orders.orders.map(orderJson),
+          count: orders.orderCount,
+          netSales: orders.netSales,
+          isPartial: orders.isPartial,
+        },
       };
     },
   });
+}
+
+function includedJson({ state, customers }: IncludedAggregate) {
+  return {
+    state: storedJson(state),
+    customers: customers.map((own) => ({ ...own, state: storedJson(own.state) })),
+  };
 }
 
 function listPersonEvents({ calls, limits }: HttpEnvironment): Operation {
@@ -141,21 +183,28 @@ function removePerson({ calls }: HttpEnvironment): Operation {
     checkRights: (caller) => caller.need('remove', ALL),
     async run({ id, version, receipt }, { context }) {
       checkCustomerId(id);
-      const person = found(await calls.getPerson({ who: id, aggregateType: 'customer' }, context));
+      const person = found(
+        await personToRemove((aggregateType) => calls.getPerson({ who: id, aggregateType }, context)),
+      );
       if (versionOf(person) !== version)
         throw new RingfoldError(
           'REVISION_CONFLICT',
           'the person has other customers or identifiers now: get it again',
         );
+      const doubtful = await doubtfulCustomers(customerSearch(calls, context), person.customers);
       // An interrupted removal may have removed the named customer already.
       const isLeft = person.customers.some(({ customerId }) => customerId === id);
       const { otherIds, ...removed } = await calls.removePerson(
         { customerId: isLeft ? id : person.personId, ...expectationOf(person) },
         context,
       );
-      if (!receipt) return removed;
+      if (!receipt) return { ...removed, ...doubtful };
       const ids = [...removed.customerIds, ...otherIds];
-      return { ...removed, receipt: await receiptOf(calls, ids, 'the removal is done', context) };
+      return {
+        ...removed,
+        ...doubtful,
+        receipt: await receiptOf(calls, ids, 'the removal is done', context),
+      };
     },
   });
 }
@@ -183,8 +232,4 @@ function versionOf(person: Person): string {
     .update(JSON.stringify(expectationOf(person)))
     .digest('hex')
     .slice(0, 16);
-}
-
-function storedJson(bytes: Uint8Array): StoredJson | undefined {
-  return bytes.length === 0 ? undefined : new StoredJson(bytes);
 }

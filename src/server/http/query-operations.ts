@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { KeysRequest } from '../../core/customer-queries.js';
 import { LIMITS } from '../../core/limits.js';
 import type { HttpEnvironment } from './environment.js';
+import { oncePerPerson } from './found-persons.js';
 import { withStates } from './found-states.js';
 import { StoredJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';
@@ -74,13 +75,16 @@ function searchCustomers(environment: HttpEnvironment): Operation {
         .max(LIMITS.keyBytesMax)
         .describe('An id, a key, the beginning of a key, or words of a name.'),
       states,
+      persons: z
+        .boolean()
+        .default(false)
+        .describe("Keep only the best match of each person. `state` is then the person's."),
     },
     answer: schemas.SearchResult,
-    async run({ q, states }, { context }) {
+    async run({ q, states, persons }, { context }) {
       const result = await calls.search({ text: q }, context);
-      return states
-        ? { ...result, customers: await withStates(environment, result.customers, context) }
-        : result;
+      const matches = states ? await withStates(environment, result.customers, context) : result.customers;
+      return { ...result, customers: persons ? await oncePerPerson(environment, matches, context) : matches };
     },
   });
 }

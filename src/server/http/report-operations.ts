@@ -1,9 +1,11 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { RULE_CODES } from '../../core/model/rule-errors.js';
 import { checkReport } from '../../features/reports/check-report.js';
-import { momentText } from '../../lib/moment.js';
 import type { HttpEnvironment } from './environment.js';
+import { orderJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';
+import { OrderPage } from './order-schemas.js';
 import { BY, found, whoOf } from './person-operations.js';
 import { problemOf } from './problem.js';
 import * as schemas from './report-schemas.js';
@@ -31,14 +33,15 @@ function report({ calls, clock, logger }: HttpEnvironment): Operation {
     id: 'report',
     method: 'POST',
     path: '/v1/reports',
-    summary: 'Report orders, payments or refunds, and store what is new',
+    summary: 'Report orders, payments, refunds or profiles, and store what is new',
     description: 'It is safe to repeat. A list gets a list of results, in the same order.',
-    rights: '`--append customer`',
+    rights: '`--append customer`, or `--link` and each event type that the report can store',
     parameters: {},
     body: schemas.Reports,
     answer: schemas.ReportResults,
-    checkRights: (caller) => caller.need('append', 'customer'),
-    // The whole check runs before the schema, so that HTTP has the same messages as the other entrances.
+    checkRights: (caller) => caller.needToAppend('customer'),
+    // HTTP mends and refuses what the other entrances do, with the same messages.
+    checksBody: true,
     checkCounts: (body) =>
       Array.isArray(body) ? checkList(body, clock.nowMs()) : checkReport(body, clock.nowMs()),
     async run(_, { body, context }) {
@@ -56,6 +59,7 @@ const REFUSALS = [
   'UNKNOWN_EVENT',
   'INVALID_EVENT',
   'STAGE_FAILED',
+  ...RULE_CODES,
   'FOLD_FAILED',
 ];
 
@@ -78,7 +82,6 @@ function checkList(reports: readonly unknown[], nowMs: number): void {
 }
 
 function listOrders({ calls }: HttpEnvironment): Operation {
-  const timeOf = (atMs: number | undefined) => (atMs === undefined ? undefined : momentText(atMs));
   return operation({
     id: 'listOrders',
     method: 'GET',
@@ -86,17 +89,12 @@ function listOrders({ calls }: HttpEnvironment): Operation {
     summary: "List a person's orders with their sums, newest first",
     rights: '`--read customer`',
     parameters: { ...CUSTOMER, ...BY, ...PAGE },
-    answer: schemas.OrderPage,
+    answer: OrderPage,
     async run({ id, by, limit, pageToken = '' }, { context }) {
       const { customerIds: _, ...page } = found(
         await calls.listOrders({ who: whoOf(id, by), limit, pageToken }, context),
       );
-      const orders = page.orders.map(({ placedAtMs, cancelledAtMs, ...order }) => ({
-        ...order,
-        placedAt: timeOf(placedAtMs),
-        cancelledAt: timeOf(cancelledAtMs),
-      }));
-      return { ...page, orders, nextPageToken: page.nextPageToken || undefined };
+      return { ...page, orders: page.orders.map(orderJson), nextPageToken: page.nextPageToken || undefined };
     },
   });
 }

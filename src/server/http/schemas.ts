@@ -54,7 +54,7 @@ export const NewEvent = named(
       .min(1)
       .max(UINT32_MAX)
       .optional()
-      .describe('The version of the event type. Default: the newest.'),
+      .describe('The version of the event type. Default: its `defaultVersion`, or else the newest.'),
   }),
 );
 export const NewEvents = named('NewEvents', z.union([NewEvent, z.array(NewEvent)]));
@@ -72,7 +72,7 @@ export const RecordedEvent = named(
     occurredAt: time,
     recordedAt: time,
     appendId: z.string(),
-    actor: z.string().optional().describe('The account that appended it.'),
+    actor: z.string().optional().describe('The account that appended it, or `ADDRESS as ACCOUNT`.'),
     imported: z.boolean().optional().describe('True if an import appended it; otherwise absent.'),
   }),
 );
@@ -294,8 +294,13 @@ export const Caller = named(
         projections: names,
         values: names,
         consumers: names,
+        writeValues: names,
+        links: z.boolean(),
+        segments: z.boolean(),
       })
       .optional(),
+    user: z.string().optional().describe('The address of the person who has signed in as the account.'),
+    hasSession: z.boolean().optional().describe("The request came with the console's cookie."),
     plane: z.enum(['data', 'control']).describe('The kind of port that answered.'),
     ports: z
       .object({ client: count, control: count, controlHttp: count.optional() })
@@ -317,6 +322,7 @@ export const ModelNames = named(
       z.object({
         name: z.string(),
         builtIn: z.boolean().describe('No model file has replaced it.'),
+        addedFields: names.describe('The fields that an extension adds to the built-in state.'),
         eventTypes: names,
         stateFields: listOf(ModelField).describe('The fields of its initial state.'),
         eventFields: z.record(z.string(), listOf(ModelField)).describe('By event type.'),

@@ -19,7 +19,7 @@ import {
 const PATH = '/v1/segments/{name}';
 const READING =
   '`--read customer`, and `--read` for what the condition names. Masked fields need `--unmasked`';
-const CHANGING = 'as for reading a segment, and `--append customer`';
+const CHANGING = 'as for reading a segment, and `--define-segments`';
 
 export function segmentOperations(calls: Calls): Operation[] {
   return [

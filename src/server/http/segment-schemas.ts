@@ -1,5 +1,6 @@
 /** The JSON of segments. The console uses its types, so it imports nothing that needs Node.js. */
 import { z } from 'zod';
+import { traits } from './person-list-schemas.js';
 import { AnyJson, count, listOf, named, names, nextPageToken, time } from './schemas.js';
 
 export const name = z.string().min(1).describe("The segment's name.");
@@ -27,7 +28,11 @@ export const SegmentMember = named(
     personId: z.string(),
     customerIds: names,
     name: z.string().optional(),
-    email: z.string().optional(),
+    email: z
+      .string()
+      .optional()
+      .describe('If the segment rests on a consent, the address of the customer who gave it.'),
+    traits,
   }),
 );
 export const SegmentMembers = named(

@@ -1,6 +1,5 @@
 import { isUtf8 } from 'node:buffer';
 import { z } from 'zod';
-import { CUSTOMER as CUSTOMER_AGGREGATE } from '../../core/access/caller.js';
 import type { ExpectedRevision, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
@@ -96,13 +95,13 @@ function putValue(environment: HttpEnvironment): Operation {
     method: 'PUT',
     path: VALUE_PATH,
     summary: 'Store a value',
-    rights: '`--append customer`',
+    rights: '`--write-value` for the name',
     parameters: { ...VALUE, ttlMs: schemas.ttlMs.optional() },
     headers: CHANGE_HEADERS,
     body: schemas.AnyJson,
     answer: schemas.Written,
     etag: 'The new version of the value.',
-    checkRights: (caller) => caller.need('append', CUSTOMER_AGGREGATE),
+    checkRights: (caller, { name }) => caller.needToWriteValue(name),
     async run({ id, name, ttlMs = 0 }, call) {
       const values = [{ name, ttlMs, value: jsonBytes(call.body), expectedVersion: expectedVersionOf(call) }];
       const written = await write(environment, { customerId: id, streams: [], values }, call);
@@ -118,7 +117,7 @@ function deleteValue(environment: HttpEnvironment): Operation {
     method: 'DELETE',
     path: VALUE_PATH,
     summary: 'Delete a value',
-    rights: '`--append customer`',
+    rights: '`--write-value` for the name',
     parameters: VALUE,
     headers: CHANGE_HEADERS,
     answer: schemas.Written,
@@ -142,12 +141,12 @@ function writeCustomer(environment: HttpEnvironment): Operation {
     method: 'POST',
     path: '/v1/customers/{id}/writes',
     summary: 'Change several streams and values of a customer atomically',
-    rights: '`--append` for each aggregate, and `--append customer` for values',
+    rights: '`--append` for each aggregate or event type, and `--write-value` for each value',
     parameters: CUSTOMER,
     headers: IDEMPOTENCY_HEADER,
     body: schemas.Write,
     answer: schemas.Written,
-    checkRights: (caller) => caller.needAny('append'),
+    checkRights: (caller) => caller.needAnyWrite(),
     checkCounts: checkWriteCounts,
     run({ id }, call) {
       if (expectationOf(call).kind !== 'any')

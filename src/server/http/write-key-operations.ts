@@ -1,48 +1,12 @@
-import { z } from 'zod';
 import type { Calls } from '../../api/calls.js';
-import { type MessageNotice, REJECTION_REASONS, type WriteKey } from '../../core/write-keys.js';
+import type { WriteKey } from '../../core/write-keys.js';
 import { newWriteKey } from '../../lib/write-key-text.js';
 import { type Operation, operation } from './operation.js';
 import { HttpRefusal } from './problem.js';
-import { named, time } from './schemas.js';
+import { DeletionList, Key, KeyList, NewKey, name, RejectedList, WarningList } from './write-key-schemas.js';
 
 const PATH = '/v1/cluster/write-keys';
 const RIGHTS = '`--operate`';
-const name = z.string().min(1).describe('The name of the write key.');
-const rate = z.int().min(1).describe('Messages per second that each node accepts.');
-const isBrowser = z.boolean().describe('The key is public, and can only add activity.');
-
-const Key = named(
-  'WriteKey',
-  z.object({
-    name,
-    isBrowser,
-    key: z.string().optional().describe("A server's key is shown only when it is created."),
-    rate,
-    createdAt: time,
-  }),
-);
-const KeyList = named('WriteKeyList', z.object({ keys: z.array(Key) }));
-const NewKey = named(
-  'NewWriteKey',
-  z.strictObject({ name, isBrowser: isBrowser.optional(), rate: rate.optional() }),
-);
-
-const Rejected = named(
-  'RejectedMessage',
-  z.object({
-    at: time,
-    reason: z.enum(REJECTION_REASONS),
-    detail: z.string(),
-    excerpt: z.string().describe("The beginning of the message's JSON."),
-  }),
-);
-const RejectedList = named('RejectedMessageList', z.object({ messages: z.array(Rejected) }));
-const Warning = named(
-  'MessageWarning',
-  z.object({ ...Rejected.shape, reason: z.string().describe('Such as `order-unknown`.') }),
-);
-const WarningList = named('MessageWarningList', z.object({ warnings: z.array(Warning) }));
 
 /** Served on the control plane's port only. */
 export function writeKeyOperations(calls: Calls): Operation[] {
@@ -66,9 +30,12 @@ export function writeKeyOperations(calls: Calls): Operation[] {
       parameters: {},
       body: NewKey,
       answer: Key,
-      async run(_, { body: { name, isBrowser = false, rate = 0 }, context }) {
-        const key = newWriteKey(isBrowser);
-        return keyJson({ ...(await calls.createWriteKey({ name, isBrowser, key, rate }, context)), key });
+      async run(_, { body: { name, isBrowser = false, rate = 0, webhook }, context }) {
+        const key = webhook ? '' : newWriteKey(isBrowser);
+        return keyJson({
+          ...(await calls.createWriteKey({ name, isBrowser, key, rate, webhook }, context)),
+          key,
+        });
       },
     }),
     operation({
@@ -110,13 +77,37 @@ export function writeKeyOperations(calls: Calls): Operation[] {
         return { warnings: warnings.map(noticeJson) };
       },
     }),
+    operation({
+      id: 'listDeletionRequests',
+      method: 'GET',
+      path: '/v1/cluster/deletion-requests',
+      summary: "List the persons that vendors' webhooks have asked to delete",
+      rights: RIGHTS,
+      parameters: {},
+      answer: DeletionList,
+      async run(_, { context }) {
+        const requests = await calls.listDeletionRequests({}, context);
+        return { requests: requests.map(noticeJson) };
+      },
+    }),
   ];
 }
 
-function noticeJson<Reason extends string>({ atMs, ...rest }: MessageNotice<Reason>) {
+function noticeJson<Notice extends { atMs: number }>({ atMs, ...rest }: Notice) {
   return { at: new Date(atMs).toISOString(), ...rest };
 }
 
-function keyJson({ name, isBrowser, key, rate, createdAtMs }: WriteKey): z.output<typeof Key> {
-  return { name, isBrowser, key: key || undefined, rate, createdAt: new Date(createdAtMs).toISOString() };
+function keyJson({ name, isBrowser, key, rate, createdAtMs, webhook, deliveries }: WriteKey): Key {
+  return {
+    name,
+    isBrowser,
+    key: key || undefined,
+    rate,
+    createdAt: new Date(createdAtMs).toISOString(),
+    webhook,
+    deliveries: deliveries && {
+      lastAt: deliveries.lastAtMs === 0 ? undefined : new Date(deliveries.lastAtMs).toISOString(),
+      counts: deliveries.counts,
+    },
+  };
 }

@@ -3,47 +3,60 @@ import type { IncomingMessage } from 'node:http';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { RingfoldError } from '../../core/errors.js';
+import { parseLeniently } from '../../features/tracking/lenient-json.js';
 import { TRACKING_LIMITS } from '../../features/tracking/limits.js';
 import { type Fields, isFields } from '../../features/tracking/message.js';
-import { parseKeepingDigits } from '../../lib/exact-json.js';
+import type { StoredKey } from '../../features/tracking/write-keys-aggregate.js';
+import { WEBHOOK_LIMITS } from '../../features/webhooks/limits.js';
 import { HttpRefusal } from '../http/problem.js';
 import { invalid, parsedSizeBytes, receiveBody } from '../http/request-input.js';
 import { memoryOf } from '../http/request-memory.js';
 import { type CallMemory, NO_ROOM } from '../memory-budget.js';
 
-const { bodyBytesMax } = TRACKING_LIMITS;
+const { bodyBytesMax, serverBodyBytesMax } = TRACKING_LIMITS;
 const inflate = promisify(gunzip);
 
 /**
  * Reads a body as JSON. Its `Content-Type` is ignored, because libraries label JSON as text or as a form.
+ * @param key decides how large the body may be
  * @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE, RESOURCE_EXHAUSTED, CANCELLED, 415
  */
-export async function readFields(request: IncomingMessage): Promise<Fields> {
+export async function readFields(request: IncomingMessage, key: StoredKey | undefined): Promise<Fields> {
   const encoding = request.headers['content-encoding']?.toLowerCase() ?? 'identity';
   if (encoding !== 'identity' && encoding !== 'gzip')
     throw new HttpRefusal(415, 'send the body uncompressed, or with "Content-Encoding: gzip"');
   const memory = memoryOf(request);
-  const received = await receiveBody(request, memory, bodyBytesMax);
-  const bytes = encoding === 'gzip' ? await decompressed(received, memory) : received;
+  const bytesMax = key === undefined || key.isBrowser ? bodyBytesMax : serverBodyBytesMax;
+  const received = await receiveBody(request, memory, bytesMax);
+  const bytes = encoding === 'gzip' ? await decompressed(received, memory, bytesMax) : received;
   hold(memory, parsedSizeBytes(bytes));
-  if (!isUtf8(bytes))
-    throw invalid('the body is not UTF-8; a compressed body needs "Content-Encoding: gzip"');
-  const body = parsed(bytes.toString());
+  const body = parsed(bytes);
   if (!isFields(body)) throw invalid('the body must be a JSON object');
   return body;
 }
 
-async function decompressed(bytes: Buffer, memory: CallMemory): Promise<Buffer> {
-  hold(memory, bytes.length + bodyBytesMax);
-  try {
-    return await inflate(bytes, { maxOutputLength: bodyBytesMax });
-  } catch (thrown) {
-    if (Object(thrown).code !== 'ERR_BUFFER_TOO_LARGE') throw invalid('the body is not valid gzip');
-    const message = `a body has at most ${bodyBytesMax} bytes after decompression; split it`;
-    throw new RingfoldError('REQUEST_TOO_LARGE', message);
-  } finally {
-    memory.endWork();
+/** Reads a webhook's body as it was signed. @throws REQUEST_TOO_LARGE, RESOURCE_EXHAUSTED, CANCELLED */
+export async function readSignedBody(request: IncomingMessage): Promise<Buffer> {
+  const memory = memoryOf(request);
+  const body = await receiveBody(request, memory, WEBHOOK_LIMITS.bodyBytesMax);
+  hold(memory, parsedSizeBytes(body));
+  return body;
+}
+
+async function decompressed(bytes: Buffer, memory: CallMemory, bytesMax: number): Promise<Buffer> {
+  // Most bodies are small. If each reserved the room for a large one, only a few could be read at a time.
+  for (const maxOutputLength of new Set([bodyBytesMax, bytesMax])) {
+    hold(memory, bytes.length + maxOutputLength);
+    try {
+      return await inflate(bytes, { maxOutputLength });
+    } catch (thrown) {
+      if (Object(thrown).code !== 'ERR_BUFFER_TOO_LARGE') throw invalid('the body is not valid gzip');
+    } finally {
+      memory.endWork();
+    }
   }
+  const message = `a body has at most ${bytesMax} bytes after decompression; split it`;
+  throw new RingfoldError('REQUEST_TOO_LARGE', message);
 }
 
 function hold(memory: CallMemory, sizeBytes: number): void {
@@ -51,11 +64,11 @@ function hold(memory: CallMemory, sizeBytes: number): void {
   memory.addWorking(sizeBytes);
 }
 
-/** A numeric id may have more digits than a number holds, and rounding it would name another customer. */
-function parsed(text: string): unknown {
+function parsed(bytes: Buffer): unknown {
   try {
-    return parseKeepingDigits(text);
+    return parseLeniently(bytes);
   } catch {
-    throw invalid('the body is not JSON');
+    if (isUtf8(bytes)) throw invalid('the body is not JSON');
+    throw invalid('the body is not UTF-8; a compressed body needs "Content-Encoding: gzip"');
   }
 }

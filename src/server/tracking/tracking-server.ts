@@ -1,12 +1,27 @@
 import { Tracker, type TrackerParts } from '../../features/tracking/tracker.js';
+import type { DeliveryParts } from '../../features/webhooks/delivery-writer.js';
+import { WebhookReceiver } from '../../features/webhooks/webhook-receiver.js';
 import { type HttpServer, type PortOptions, serveHttp } from '../http/http-server.js';
-import { TRACKING_HEADERS, trackingRoutes } from './tracking-routes.js';
+import { TRACKING_HEADERS, type TrackingServices, trackingRoutes } from './tracking-routes.js';
+import { type SecretSources, WebhookSecrets } from './webhook-secrets.js';
 
-export type TrackingServerOptions = TrackerParts & Pick<PortOptions, 'listen' | 'tls' | 'budget' | 'logger'>;
+export type TrackingServerOptions = TrackerParts &
+  Pick<PortOptions, 'listen' | 'tls' | 'budget' | 'logger'> &
+  Pick<TrackingServices, 'slowRequests'> & {
+    readonly deliveryParts: DeliveryParts;
+    readonly secretSources: SecretSources;
+  };
 
 /** Serves the tracking port. @throws ADDRESS_IN_USE, INVALID_CONFIGURATION */
 export function startTrackingServer(options: TrackingServerOptions): Promise<HttpServer> {
-  const routes = trackingRoutes({ ...options, tracker: new Tracker(options) });
+  const { keys, clock, metrics, deliveryParts, secretSources } = options;
+  const webhooks = new WebhookReceiver({
+    ...deliveryParts,
+    keys,
+    secrets: new WebhookSecrets(secretSources, clock),
+  });
+  metrics.onScrape((report) => keys.deliveries.scrape(report));
+  const routes = trackingRoutes({ ...options, webhooks, tracker: new Tracker(options) });
   // Browsers have no client certificate.
   const tls = options.tls && { ...options.tls, certificateAuthorities: undefined };
   return serveHttp({ ...options, tls, refusalHeaders: TRACKING_HEADERS }, async () => routes);

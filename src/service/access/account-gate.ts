@@ -1,11 +1,15 @@
 import { type Account, isExpired } from '../../core/access/account.js';
 import { Caller } from '../../core/access/caller.js';
 import { ANONYMOUS, type Credentials, type Gate } from '../../core/access/gate.js';
+import { findEntry } from '../../core/access/listed-people.js';
+import { parsePrincipal, principalOf } from '../../core/access/principal.js';
+import type { SessionRecord } from '../../core/access/session-record.js';
 import type { ClusterRecord, FinishedRestore } from '../../core/cluster/record.js';
 import { RingfoldError } from '../../core/errors.js';
 import { hexText, utf8Bytes } from '../../lib/bytes.js';
-import type { Clock } from '../../ports/clock.js';
+import { type Clock, sleep } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
+import { sessionEnded, verifySession } from './signed-session.js';
 
 export interface AccountGateOptions {
   ownNodeId: string;
@@ -17,8 +21,14 @@ export interface AccountGateOptions {
 interface Pass {
   /** Undefined: access control is off. */
   readonly caller: Caller | undefined;
+  /** Default: the name of the account. */
+  readonly principal?: string;
   /** 0: never. */
   readonly expiresAtMs: number;
+}
+
+interface TokenPass extends Pass {
+  readonly hash: string;
 }
 
 interface WatchedStream {
@@ -28,6 +38,8 @@ interface WatchedStream {
   pass: Pass | undefined;
 }
 
+const POLL_MS = 5;
+const POLLS_MAX = 1000;
 const FREE_PASS: Pass = { caller: undefined, expiresAtMs: 0 };
 
 /** Identifies callers by the accounts in the cluster's record. */
@@ -36,7 +48,7 @@ export class AccountGate implements Gate {
   /** Kept here, since the node has no record while its copy is replaced. */
   private record: ClusterRecord | undefined;
   private readonly callers = new Map<string, Caller>();
-  private readonly byTokenHash = new Map<string, Pass>();
+  private readonly byTokenHash = new Map<string, TokenPass>();
   private readonly byCommonName = new Map<string, Pass>();
   private readonly streams = new Set<WatchedStream>();
 
@@ -55,6 +67,10 @@ export class AccountGate implements Gate {
 
   get accounts(): readonly Account[] {
     return this.record?.accounts ?? [];
+  }
+
+  get sessionRecord(): SessionRecord | undefined {
+    return this.record?.sessions;
   }
 
   /** The restore that has filled the cluster. Its accounts are in force on this node. */
@@ -79,20 +95,29 @@ export class AccountGate implements Gate {
   learn(record: ClusterRecord): void {
     const isBeforeJoining = !record.members.some(({ nodeId }) => nodeId === this.options.ownNodeId);
     if (isBeforeJoining || record.index < (this.record?.index ?? 0)) return;
-    const isChanged = record.accounts !== this.record?.accounts;
+    const isChanged = record.accounts !== this.record?.accounts || record.sessions !== this.record.sessions;
     this.record = record;
     if (!isChanged) return;
     for (const map of [this.callers, this.byTokenHash, this.byCommonName]) map.clear();
     for (const { name, rights, tokens, commonName } of record.accounts) {
       const caller = new Caller(name, rights);
       this.callers.set(name, caller);
-      for (const { hash, expiresAtMs } of tokens) this.byTokenHash.set(hash, { caller, expiresAtMs });
+      for (const { hash, expiresAtMs } of tokens) this.byTokenHash.set(hash, { caller, expiresAtMs, hash });
       if (commonName !== '') this.byCommonName.set(commonName, { caller, expiresAtMs: 0 });
     }
     for (const stream of [...this.streams]) this.checkAgain(stream);
   }
 
-  /** Ends the streams whose tokens have expired. */
+  /** Waits until a change that the cluster has agreed on is in force here. @throws UNAVAILABLE */
+  async reach(recordIndex: number): Promise<void> {
+    for (let polls = 0; polls < POLLS_MAX; polls++) {
+      if ((this.recordIndex ?? 0) >= recordIndex) return;
+      await sleep(this.options.clock, POLL_MS);
+    }
+    throw new RingfoldError('UNAVAILABLE', 'the change is agreed on, but this node has not heard of it yet');
+  }
+
+  /** Ends the streams whose tokens or sessions have expired. */
   tick(): void {
     const nowMs = this.options.clock.nowMs();
     for (const stream of this.streams)
@@ -102,7 +127,14 @@ export class AccountGate implements Gate {
   admit(credentials: Credentials): string {
     const pass = this.passOf(credentials);
     if (pass instanceof RingfoldError) throw pass;
-    return pass.caller?.name ?? ANONYMOUS;
+    return pass.principal ?? pass.caller?.name ?? ANONYMOUS;
+  }
+
+  /** @throws UNAUTHENTICATED, also while access control is off */
+  hashOfValidToken(authorization: string): string {
+    const pass = this.passOfToken(authorization);
+    if (pass instanceof RingfoldError) throw pass;
+    return pass.hash;
   }
 
   watch(credentials: Credentials, end: (reason: RingfoldError) => void): () => void {
@@ -116,25 +148,48 @@ export class AccountGate implements Gate {
     if (this.record === undefined)
       throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
     if (this.callers.size === 0) return undefined;
-    const caller = this.callers.get(principal);
+    const caller = this.callers.get(principal) ?? this.callers.get(parsePrincipal(principal).account);
     if (caller !== undefined) return caller;
     // The call was admitted before there were accounts, so its credentials were not read. A retry will read them.
     if (principal === ANONYMOUS)
       throw new RingfoldError('UNAVAILABLE', 'access control was turned on during this call; try again');
-    throw unauthenticated(`account '${principal}' was revoked`);
+    throw unauthenticated(`account '${parsePrincipal(principal).account}' was revoked`);
   }
 
   private passOf(credentials: Credentials): Pass | RingfoldError {
     if (this.callers.size === 0) return FREE_PASS;
-    const { authorization } = credentials;
+    const { authorization, session } = credentials;
     if (authorization !== undefined) return this.passOfToken(authorization);
     const { commonName } = credentials;
+    if (session !== undefined) {
+      const pass = this.passOfSession(session);
+      // A cookie that is left over must not lock out a browser that has a certificate.
+      return pass instanceof RingfoldError ? (this.byCommonName.get(commonName ?? '') ?? pass) : pass;
+    }
     if (commonName === undefined) return unauthenticated('this cluster has accounts, and no token was sent');
     const unknown = `no token was sent, and no account has the certificate of ${JSON.stringify(commonName)}`;
     return this.byCommonName.get(commonName) ?? unauthenticated(unknown);
   }
 
-  private passOfToken(authorization: string): Pass | RingfoldError {
+  private passOfSession(text: string): Pass | RingfoldError {
+    const nowMs = this.options.clock.nowMs();
+    const session = verifySession(text, this.sessionRecord, nowMs);
+    if (session instanceof RingfoldError) return session;
+    const { expiresAtMs } = session;
+    if ('tokenHash' in session) {
+      const token = this.byTokenHash.get(session.tokenHash);
+      if (token === undefined || isExpired(token, nowMs))
+        return sessionEnded('its token has expired or was revoked');
+      return { caller: token.caller, expiresAtMs: Math.min(token.expiresAtMs || expiresAtMs, expiresAtMs) };
+    }
+    const { account, email, entry } = session;
+    const listed = findEntry(this.accounts.find(({ name }) => name === account)?.people, entry);
+    if (listed?.grantedAtMs !== entry.grantedAtMs)
+      return sessionEnded(`your access as '${account}' was revoked`);
+    return { caller: this.callers.get(account), principal: principalOf(account, email), expiresAtMs };
+  }
+
+  private passOfToken(authorization: string): TokenPass | RingfoldError {
     const { clock, digest } = this.options;
     const token = /^Bearer +(\S+)$/i.exec(authorization)?.[1];
     if (token === undefined) return unauthenticated('the authorization header must be `Bearer TOKEN`');

@@ -20,6 +20,7 @@ import { checkAlike, checkFilter } from '../../partition/consumers/consumer-chec
 import { checkFeatureLevel } from '../../partition/history/restore-history.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Engine } from '../../ports/engine.js';
+import { contextOfPeer } from '../routing/peer-context.js';
 import { ConsumerGroup, type ConsumerGroupOptions, takenBack } from './consumer-group.js';
 
 export interface ConsumersOptions extends ConsumerGroupOptions {
@@ -46,7 +47,7 @@ export class Consumers implements EventConsumers {
     this.engine = options.engine;
     for (const name of Object.keys(METHODS))
       this.engine.peers.handle(name, (request, principal, peer) =>
-        this.serve(name, request, { ...peer, principal }),
+        this.serve(name, request, contextOfPeer(peer, principal)),
       );
     this.engine.ownership.follow(() => this.poll());
   }

@@ -44,6 +44,7 @@ import { type Clock, sleep } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
 import { damagedCopyError } from '../damaged-copy.js';
 import type { OwnerWatch } from '../routing/owner-watch.js';
+import { contextOfPeer } from '../routing/peer-context.js';
 import { liveTotals, mergeTotals, type PagePart, STORED_PAGE_ROWS, withLastPlace } from './merge-totals.js';
 
 export interface KeyQueriesOptions {
@@ -74,7 +75,7 @@ export class KeyQueries implements CustomerQueries {
     options.engine.peers.handle(KEY_QUESTION, async (request, principal, peer) => {
       const { partitions, rangeEnds, definition: id, ...asked } = decodeKeyQuery(request);
       const query = { definition: id === '' ? undefined : this.definitionOf(id), ...asked };
-      return encodeKeyPage(await this.readHere(partitions, rangeEnds, query, { ...peer, principal }));
+      return encodeKeyPage(await this.readHere(partitions, rangeEnds, query, contextOfPeer(peer, principal)));
     });
   }
 
@@ -171,10 +172,11 @@ export class KeyQueries implements CustomerQueries {
     const token = pageToken === '' ? undefined : decodePageToken(versions.map(idOf), pageToken);
     // Later pages come from the same version as the first.
     const asked = token === undefined ? versions : versions.filter((version) => idOf(version) === token.of);
+    let beingBuilt: Derived | undefined;
     for (const [at, definition] of asked.entries()) {
       const earlier = asked[at + 1];
-      // An author's earlier version answers until the newest one is built. An earlier built-in one would miss customers, so
-      // it answers only while a leader of an earlier release has nothing else.
+      // An author's earlier version answers until every leader has built the newest one. An earlier built-in one would miss
+      // customers, so it answers only while a leader of an earlier release has nothing else.
       const hasStandIn = earlier !== undefined && earlier.retiredAtLevel === undefined;
       const patienceMs = hasStandIn ? 0 : BUILD_PATIENCE_MS;
       try {
@@ -198,8 +200,12 @@ export class KeyQueries implements CustomerQueries {
       } catch (error) {
         if (!(error instanceof RingfoldError)) throw error;
         const isUnknown = error.code === 'MODEL_OUTDATED' && error.details.definition === idOf(definition);
+        // A leader that has finished a rollout no longer has the stand-in, so the caller waits for the build after all.
+        if (earlier === undefined && beingBuilt !== undefined && error.code === 'MODEL_OUTDATED')
+          return await this.page([beingBuilt], request, context);
+        if (error.details.isBeingBuilt !== undefined) beingBuilt ??= definition;
         if (earlier === undefined) throw isUnknown ? unknownElsewhere(definition, error) : error;
-        if (hasStandIn ? error.details.isBeingBuilt === undefined : !isUnknown) throw error;
+        if (!isUnknown && !(hasStandIn && error.details.isBeingBuilt !== undefined)) throw error;
       }
     }
     throw new RingfoldError('INTERNAL', 'a definition has a version');

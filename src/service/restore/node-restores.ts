@@ -1,3 +1,4 @@
+import { hasNarrowRights } from '../../core/access/narrow-rights.js';
 import type {
   BackupRestores,
   ClusterRestoreStep,
@@ -141,6 +142,13 @@ export class NodeRestores implements BackupRestores {
     // Accounts come in at this port only together with a restore, which only an empty cluster takes.
     const partitions = await this.atAll('inspect', restoreId, context);
     if (partitions.some(({ restoredAtIndex }) => restoredAtIndex === 0)) throw notBegun();
+    if (this.options.gate.accounts.length === 0 && accounts.some(({ rights }) => hasNarrowRights(rights)))
+      await engine.catalog.requireLevel(
+        FEATURE_LEVELS.narrowRights,
+        "restore the rights of this backup's accounts",
+      );
+    if (this.options.gate.accounts.length === 0 && accounts.some(({ people }) => people !== undefined))
+      await engine.catalog.requireLevel(FEATURE_LEVELS.signIn, 'restore accounts that list people');
     const atMs = Math.floor(clock.nowMs());
     const origins = step.origins.map((origin, at) => (at === 0 ? { ...origin, restoredAtMs: atMs } : origin));
     await engine.catalog.propose({ kind: 'finish_restore', restoreId, atMs, accounts, origins });

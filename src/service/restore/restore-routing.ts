@@ -12,6 +12,7 @@ import type { Peers } from '../../ports/engine.js';
 import { RETRY_WHEN_FULL_MS } from '../../ports/partition-log.js';
 import type { PartitionDirectory } from '../partition-directory.js';
 import type { OwnerWatch } from '../routing/owner-watch.js';
+import { contextOfPeer } from '../routing/peer-context.js';
 import type { Routes } from '../routing/routes.js';
 
 export interface RestoreRoutingOptions {
@@ -37,9 +38,7 @@ export class RestoreRouting {
 
   constructor(options: RestoreRoutingOptions) {
     this.options = options;
-    options.peers.handle(RESTORE_METHOD, (request, _, peer) =>
-      this.serve(request, { ...peer, principal: '' }),
-    );
+    options.peers.handle(RESTORE_METHOD, (request, _, peer) => this.serve(request, contextOfPeer(peer, '')));
   }
 
   async atOwner(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {

@@ -4,7 +4,9 @@ import { type Method, orThrow } from '../../codec/method.js';
 import type { AnswerRoom, CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Clock } from '../../ports/clock.js';
-import type { Peers } from '../../ports/engine.js';
+import type { NodeCallOptions, Peers } from '../../ports/engine.js';
+import type { PeerCallContext } from '../../ports/peer-transport.js';
+import { serveLookupRuns } from './lookup-runs.js';
 
 /** A call travels between nodes in the bytes that a client would send, under its name in the .proto. */
 export type ForwardedCall<Request, Response> = Method<Request, Request, Response> & {
@@ -16,7 +18,7 @@ export async function forwardCall<Request, Response>(
   nodeId: string,
   call: ForwardedCall<Request, Response>,
   request: Request,
-  { principal, deadlineMs, signal }: CallContext,
+  { principal, deadlineMs, signal }: NodeCallOptions,
 ): Promise<Response> {
   const bytes = call.requestSerialize(request);
   return call.responseDeserialize(
@@ -29,7 +31,7 @@ export async function* forwardStream<Request, Response>(
   nodeId: string,
   call: ForwardedCall<Request, Response>,
   request: Request,
-  { principal, deadlineMs, signal }: CallContext,
+  { principal, deadlineMs, signal }: NodeCallOptions,
 ): AsyncIterable<Response> {
   const options = { principal, deadlineMs, signal };
   for await (const bytes of peers.stream(nodeId, call.methodName, call.requestSerialize(request), options))
@@ -42,6 +44,7 @@ export async function* forwardStream<Request, Response>(
  */
 export function serveForwardedCalls(peers: Peers, local: Calls, clock: Clock): void {
   const room = new ForwardedRoom(clock);
+  serveLookupRuns(peers, local.get, room, clock);
   for (const [name, call] of rowsOf(CALLS)) {
     if (call.route === 'any_node') continue;
     if (call.responseStream)
@@ -50,18 +53,33 @@ export function serveForwardedCalls(peers: Peers, local: Calls, clock: Clock): v
   }
 }
 
-function serveCall(peers: Peers, call: AnyCall, handler: Handler, room: AnswerRoom): void {
-  peers.handle(call.methodName, async (bytes, principal, peer) => {
-    const context: CallContext = {
-      principal,
-      deadlineMs: peer.deadlineMs,
-      get isCancelled() {
-        return peer.isCancelled;
-      },
-      room,
-    };
-    return call.responseSerialize(await handler(orThrow(call.requestDeserialize(bytes)), context));
+export function serveCall(peers: Peers, call: AnyCall, handler: Handler, room: AnswerRoom): void {
+  peers.handle(call.methodName, (bytes, principal, peer) => {
+    const request = orThrow(call.requestDeserialize(bytes));
+    const response = handler(request, new ForwardedContext(principal, peer, room));
+    return response instanceof Promise
+      ? response.then(call.responseSerialize)
+      : call.responseSerialize(response);
   });
+}
+
+/** A class, because an object literal with a getter is slow to create. */
+class ForwardedContext implements CallContext {
+  readonly principal: string;
+  readonly deadlineMs: number;
+  readonly room: AnswerRoom;
+  readonly #peer: PeerCallContext;
+
+  constructor(principal: string, peer: PeerCallContext, room: AnswerRoom) {
+    this.principal = principal;
+    this.deadlineMs = peer.deadlineMs;
+    this.room = room;
+    this.#peer = peer;
+  }
+
+  get isCancelled(): boolean {
+    return this.#peer.isCancelled;
+  }
 }
 
 export function serveStream<Request, Response>(
@@ -82,7 +100,7 @@ const LARGE_BYTES_MIN = 16 * 1024;
 const RETRY_MS = 50;
 
 /** Bounds the answers to forwarded lookups until the link, which has a bound of its own, has taken them. */
-class ForwardedRoom implements AnswerRoom {
+export class ForwardedRoom implements AnswerRoom {
   private readonly clock: Clock;
   private claimedBytes = 0;
 

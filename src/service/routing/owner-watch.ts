@@ -1,9 +1,11 @@
 import type { CustomerKey } from '../../api/call.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { Cancellation } from '../../lib/cancellation.js';
+import { ChurningMap } from '../../lib/churning-map.js';
 import { onAbort } from '../../lib/on-abort.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
-import type { Engine } from '../../ports/engine.js';
+import type { Engine, NodeCallOptions } from '../../ports/engine.js';
 import { Routes } from './routes.js';
 
 /**
@@ -16,11 +18,12 @@ const HEARD_LATELY_MS = 1000;
 
 /** A request that another node is to answer. */
 interface Waiting {
+  readonly id: number;
   readonly nodeId: string;
-  readonly partition: number;
-  readonly context: CallContext;
+  readonly partitions: readonly number[];
+  readonly context: NodeCallOptions;
   /** Cancels the call at the other node. */
-  readonly abort: AbortController;
+  readonly abort: Cancellation;
   cancelGrace: Cancel | undefined;
   abandonedBy: RingfoldError | undefined;
 }
@@ -33,14 +36,15 @@ export class OwnerWatch {
   private readonly engine: Pick<Engine, 'ownership' | 'peers'>;
   private readonly routes: Routes;
   private readonly clock: Clock;
-  private readonly waiting = new Set<Waiting>();
+  private readonly waiting = new ChurningMap<number, Waiting>();
+  private lastId = 0;
 
   constructor(engine: Pick<Engine, 'nodeId' | 'ownership' | 'peers'>, clock: Clock) {
     this.engine = engine;
     this.routes = new Routes(engine);
     this.clock = clock;
     const checkAll = () => {
-      for (const waiting of this.waiting) this.check(waiting);
+      for (const waiting of this.waiting.values()) this.check(waiting);
     };
     engine.ownership.follow(checkAll);
     engine.peers.follow(checkAll);
@@ -49,11 +53,15 @@ export class OwnerWatch {
   /** @throws as `ask`; UNAVAILABLE if the owner is given up, and then the request may or may not have taken effect */
   async answer<Result>(
     nodeId: string,
-    customer: CustomerKey,
+    customers: CustomerKey | readonly CustomerKey[],
     context: CallContext,
-    ask: (context: CallContext) => Promise<Result>,
+    ask: (options: NodeCallOptions) => Promise<Result>,
   ): Promise<Result> {
-    const { waiting, release } = this.begin(nodeId, customer, context);
+    const { waiting, release } = this.begin(
+      nodeId,
+      typeof customers === 'object' ? customers : [customers],
+      context,
+    );
     try {
       return await this.wait(waiting, ask(waiting.context));
     } finally {
@@ -66,9 +74,9 @@ export class OwnerWatch {
     nodeId: string,
     customer: CustomerKey,
     context: CallContext,
-    open: (context: CallContext) => AsyncIterable<Item>,
+    open: (options: NodeCallOptions) => AsyncIterable<Item>,
   ): AsyncIterable<Item> {
-    const { waiting, release } = this.begin(nodeId, customer, context);
+    const { waiting, release } = this.begin(nodeId, [customer], context);
     const items = open(waiting.context)[Symbol.asyncIterator]();
     try {
       for (;;) {
@@ -84,18 +92,19 @@ export class OwnerWatch {
 
   private begin(
     nodeId: string,
-    customer: CustomerKey,
+    customers: readonly CustomerKey[],
     context: CallContext,
   ): { waiting: Waiting; release: () => void } {
-    const abort = new AbortController();
-    const { signal } = context;
-    const onCancel = () => abort.abort();
+    const abort = new Cancellation();
+    const signal = context.cancellation ?? context.signal;
+    const onCancel = () => abort.cancel();
     if (signal?.aborted) onCancel();
     onAbort(signal, onCancel);
     const waiting: Waiting = {
+      id: ++this.lastId,
       nodeId,
-      partition: this.routes.partitionOf(customer),
-      context: { principal: context.principal, deadlineMs: context.deadlineMs, signal: abort.signal },
+      partitions: customers.map((customer) => this.routes.partitionOf(customer)),
+      context: { principal: context.principal, deadlineMs: context.deadlineMs, signal: abort },
       abort,
       cancelGrace: undefined,
       abandonedBy: undefined,
@@ -104,14 +113,14 @@ export class OwnerWatch {
   }
 
   private async wait<Result>(waiting: Waiting, answer: Promise<Result>): Promise<Result> {
-    this.waiting.add(waiting);
+    this.waiting.set(waiting.id, waiting);
     this.check(waiting);
     try {
       return await answer;
     } catch (thrown) {
       throw waiting.abandonedBy ?? thrown;
     } finally {
-      this.waiting.delete(waiting);
+      this.waiting.delete(waiting.id);
       waiting.cancelGrace?.();
       waiting.cancelGrace = undefined;
     }
@@ -130,9 +139,8 @@ export class OwnerWatch {
     });
   }
 
-  private isReplaced({ nodeId, partition }: Waiting): boolean {
-    const owner = this.engine.ownership.ownerOf(partition);
-    return owner !== undefined && owner !== nodeId;
+  private isReplaced({ nodeId, partitions }: Waiting): boolean {
+    return partitions.some((partition) => (this.engine.ownership.ownerOf(partition) ?? nodeId) !== nodeId);
   }
 
   private isGone(nodeId: string): boolean {
@@ -147,6 +155,6 @@ export class OwnerWatch {
       `node ${waiting.nodeId}, which was asked, ${why} and has not answered; try again. What was to be written may or ` +
         'may not be done: an append is safe to repeat with the same append id',
     );
-    waiting.abort.abort();
+    waiting.abort.cancel();
   }
 }

@@ -1,15 +1,20 @@
-import type { AnyCall, CustomerKey, Effect, Handler, Submit } from '../../api/call.js';
-import type { CallContext } from '../../core/customer-store.js';
+import type { AnyCall, CustomerKey, Effect, Handler, OwnerRoute, Submit } from '../../api/call.js';
+import { CALLS } from '../../api/calls.js';
+import type { CallContext, FoldedRequest, GetRequest, GetResult } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { ChurningMap } from '../../lib/churning-map.js';
 import { promised, type Reply, relay } from '../../lib/reply.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { isBeingRestored } from '../../partition/restore/restoration.js';
 import { hasMovedOn } from '../../partition/split/moved-on.js';
-import type { Engine } from '../../ports/engine.js';
+import type { Engine, NodeCallOptions } from '../../ports/engine.js';
 import { damagedCopyError } from '../damaged-copy.js';
 import { type ForwardedCall, forwardCall, forwardStream } from './forwarding.js';
+import type { LookupRuns } from './lookup-runs.js';
 import type { OwnerWatch } from './owner-watch.js';
 import { Routes } from './routes.js';
+import { type CustomerRequest, isWellFormed } from './well-formed.js';
 
 /** The local failures after which a call goes to the owner. */
 const FORWARDED_AFTER: Record<Effect, ReadonlySet<ErrorCode>> = {
@@ -17,34 +22,79 @@ const FORWARDED_AFTER: Record<Effect, ReadonlySet<ErrorCode>> = {
   not_idempotent: new Set(['NOT_OWNER']),
   // Damage or a full disk can be found while an entry is written, so the write may have taken effect.
   idempotent: new Set(['NOT_OWNER', 'STORAGE_DAMAGED', 'STORAGE_FULL']),
-  // A copy that lags, is damaged or knows no owner says nothing about the owner's copy.
-  none: new Set(['NOT_OWNER', 'STORAGE_DAMAGED', 'STORAGE_FAILED', 'STORAGE_FULL', 'UNAVAILABLE']),
+  // A copy that lags, is damaged, knows no owner or has an older model says nothing about the owner's copy.
+  none: new Set([
+    'NOT_OWNER',
+    'STORAGE_DAMAGED',
+    'STORAGE_FAILED',
+    'STORAGE_FULL',
+    'UNAVAILABLE',
+    'MODEL_OUTDATED',
+  ]),
 };
+
+/** Stands for the refusal of a copy that was not asked. It is made once, because an error costs more than a lookup. */
+const NOT_TRIED = new RingfoldError('NOT_OWNER', "another node owns the customer's partition");
+
+/** A folded call that this node has not answered from its own copy. */
+export interface FailedCall {
+  readonly call: AnyCall;
+  readonly request: FoldedRequest;
+  readonly context: CallContext;
+  readonly failure: unknown;
+  /** @throws `failure` if there is no owner to ask */
+  askOwner(): Promise<unknown>;
+}
+
+/** Decides whose model answers such a call. */
+export interface Fallback {
+  recover(failed: FailedCall): Promise<unknown>;
+  /** Whether `recover` may replace an answer that the owner has given. */
+  checksAnswerTo(request: FoldedRequest): boolean;
+}
 
 type RouterEngine = Pick<Engine, 'nodeId' | 'ownership' | 'peers' | 'catalog'>;
 
-/** Tries each call on this node first, and forwards it to the customer's owner if this node cannot serve it. */
+/**
+ * Sends a call straight to another node if only that owner can serve it. Other calls are tried on this node, and go to
+ * the owner if that fails.
+ */
 export class Router {
   forwardedCount = 0;
   private readonly engine: RouterEngine;
   private readonly routes: Routes;
   private readonly partitions: Pick<LocalPartitions, 'ofCustomer'>;
   private readonly ownerWatch: OwnerWatch;
+  readonly #runs: LookupRuns;
+  /** Counts each customer's writes that are being tried here. They may yet be forwarded, and no later write may overtake them. */
+  readonly #triedWrites = new ChurningMap<CustomerKey, number>();
 
-  constructor(engine: RouterEngine, partitions: Pick<LocalPartitions, 'ofCustomer'>, ownerWatch: OwnerWatch) {
+  constructor(
+    engine: RouterEngine,
+    partitions: Pick<LocalPartitions, 'ofCustomer'>,
+    ownerWatch: OwnerWatch,
+    runs: LookupRuns,
+  ) {
     this.engine = engine;
     this.routes = new Routes(engine);
     this.partitions = partitions;
     this.ownerWatch = ownerWatch;
+    this.#runs = runs;
   }
 
   /** Adds the call's route to its local handler. */
-  route(call: AnyCall, local: Submit): Submit {
+  route(call: AnyCall, local: Submit, fallback?: Fallback): Submit {
     const { route } = call;
-    if (route === 'any_node') return local;
-    const routed: Submit = (request, context, reply) =>
-      local(request, context, new RoutedReply(recover, request, context, reply));
-    const recover: Recover = async (failure, request, context) => {
+    if (route === 'any_node' && !call.isFolded) return local;
+    const routed: Submit = (request, context, reply) => {
+      const recovering = new RoutedReply(recover, request, context, reply);
+      if (route === 'any_node' || context.isForOwner) local(request, context, recovering);
+      else if (this.#directOwner(route, request) !== undefined) recovering.reject(NOT_TRIED);
+      else if (route.effect(request) === 'none') local(request, context, recovering);
+      else local(request, context, this.#counted(route.customer(request), recovering));
+    };
+    const askOwner: Recover = async (failure, request, context) => {
+      if (route === 'any_node') throw failure;
       const customer = route.customer(request);
       if (route.followsSplit && hasMovedOn(failure) && (await this.hasMoved(customer)))
         return await promised((reply) => routed(request, context, reply));
@@ -57,7 +107,43 @@ export class Router {
         throw await this.engine.catalog.confirmRefusal(this.reported(error, customer));
       }
     };
-    return routed;
+    const recover: Recover =
+      fallback === undefined || !call.isFolded
+        ? askOwner
+        : (failure, request, context) =>
+            fallback.recover({
+              call,
+              request: request as FoldedRequest,
+              context,
+              failure,
+              askOwner: () => askOwner(failure, request, context),
+            });
+    if (route === 'any_node' || call.methodName !== CALLS.get.methodName) return routed;
+    const inRun = this.#inRun(call, routed, fallback);
+    return (request, context, reply) => {
+      const owner = context.isForOwner ? undefined : this.#directOwner(route, request);
+      if (owner === undefined) local(request, context, new RoutedReply(recover, request, context, reply));
+      else inRun(owner, request as GetRequest, context, reply);
+    };
+  }
+
+  /** Forwards a lookup together with others. @param alone routes it as a call of its own */
+  #inRun(call: AnyCall, alone: Submit, fallback: Fallback | undefined) {
+    return (owner: string, request: GetRequest, context: CallContext, reply: Reply<unknown>) => {
+      const settle = (result: GetResult | undefined) => {
+        if (result === undefined) return alone(request, context, reply);
+        this.forwardedCount++;
+        if (!fallback?.checksAnswerTo(request)) return reply.resolve(result);
+        relay(
+          fallback.recover({ call, request, context, failure: NOT_TRIED, askOwner: async () => result }),
+          reply,
+        );
+      };
+      // Past states are not cached, so a slow one would be folded twice.
+      if (request.asOf !== undefined || this.engine.catalog.featureLevel < FEATURE_LEVELS.lookupRuns)
+        alone(request, context, reply);
+      else this.#runs.add(owner, { request, context, settle });
+    };
   }
 
   /** As `route`, for a call that answers with a stream. */
@@ -67,7 +153,12 @@ export class Router {
     return (request, context) =>
       this.stream(
         call,
-        local(request, context) as AsyncIterable<unknown>,
+        {
+          [Symbol.asyncIterator]: () => {
+            if (!context.isForOwner && this.#directOwner(route, request) !== undefined) throw NOT_TRIED;
+            return (local(request, context) as AsyncIterable<unknown>)[Symbol.asyncIterator]();
+          },
+        },
         route.customer(request),
         request,
         context,
@@ -91,13 +182,49 @@ export class Router {
     } catch (error) {
       if (hasBegun) throw this.reported(error, customer);
       const owner = this.ownerAfter(error, customer, 'none', context);
-      const open = (watched: CallContext) => forwardStream(this.engine.peers, owner, call, request, watched);
+      const open = (watched: NodeCallOptions) =>
+        forwardStream(this.engine.peers, owner, call, request, watched);
       try {
         yield* this.ownerWatch.items(owner, customer, context, open);
       } catch (later) {
         throw this.reported(later, customer);
       }
     }
+  }
+
+  /** Returns the node to ask without trying this one first, if any. */
+  #directOwner(route: OwnerRoute<unknown>, request: unknown): string | undefined {
+    const customer = route.customer(request);
+    if (!route.skipsCopies?.(request) || typeof customer !== 'string') return undefined;
+    const { ownership, catalog, nodeId } = this.engine;
+    const partition = this.routes.partitionOf(customer);
+    const owner = ownership.ownerOf(partition);
+    if (owner === nodeId || ownership.owns(partition) || !isWellFormed(request as CustomerRequest))
+      return undefined;
+    if (route.effect(request) === 'none') return owner;
+    return catalog.featureLevel >= FEATURE_LEVELS.directWrites && !this.#triedWrites.has(customer)
+      ? owner
+      : undefined;
+  }
+
+  #counted(customer: CustomerKey, reply: Reply<unknown>): Reply<unknown> {
+    this.#countTried(customer, 1);
+    return {
+      resolve: (response) => {
+        this.#countTried(customer, -1);
+        reply.resolve(response);
+      },
+      reject: (failure) => {
+        this.#countTried(customer, -1);
+        reply.reject(failure);
+      },
+    };
+  }
+
+  #countTried(customer: CustomerKey, change: number): void {
+    const count = (this.#triedWrites.get(customer) ?? 0) + change;
+    if (count === 0) this.#triedWrites.delete(customer);
+    else this.#triedWrites.set(customer, count);
   }
 
   /** Waits for the new partition of a split. False: the customer is still in the same partition. */

@@ -1,49 +1,18 @@
 import { RingfoldError } from '../../core/errors.js';
-import { joinTriggers, type Trigger } from '../../features/segments/causes.js';
+import { joinTriggers, type Trigger } from '../../core/segment-trigger.js';
 import { isDataFailure } from '../../features/segments/person-facts.js';
-import { type ReconcileParts, reconcile } from '../../features/segments/reconcile.js';
-import { Queue } from '../../lib/queue.js';
-import { Semaphore } from '../../lib/semaphore.js';
-import { type Clock, sleep } from '../../ports/clock.js';
+import type { ReconcileParts } from '../../features/segments/reconcile.js';
+import { sleep } from '../../ports/clock.js';
+import type { HomeRouter } from './home-router.js';
 
-/** Evaluations wait for the disk and for other nodes, so a node runs many at once. */
-const AT_ONCE_MAX = 64;
-/** About a millisecond of work, which lookups and appends have to wait for. */
-const STARTS_PER_TURN = 4;
-const DEADLINE_MS = 120_000;
+export const EVALUATION_MS_MAX = 120_000;
 const RETRY_MS = 200;
 /** After reading more events than this, a person rests, so that one busy customer cannot occupy the node. */
 const LIGHT_EVENTS_MAX = 2000;
 const REST_MS_PER_EVENT = 0.05;
 
-/** Shares a node's time between the evaluations of all its partitions and its other work. */
-export class EvaluationPace {
-  private readonly clock: Clock;
-  private readonly permits = new Semaphore(AT_ONCE_MAX);
-  private readonly starting = new Queue<() => void>();
-
-  constructor(clock: Clock) {
-    this.clock = clock;
-  }
-
-  run<Result>(evaluation: () => Promise<Result>): Promise<Result> {
-    return this.permits.run(async () => {
-      await new Promise<void>((start) => {
-        this.starting.push(start);
-        if (this.starting.size === 1) this.clock.defer(this.startSome);
-      });
-      return await evaluation();
-    });
-  }
-
-  private readonly startSome = (): void => {
-    for (let count = 0; count < STARTS_PER_TURN; count++) this.starting.shift()?.();
-    if (this.starting.size > 0) this.clock.defer(this.startSome);
-  };
-}
-
 export interface EvaluationParts extends ReconcileParts {
-  readonly pace: EvaluationPace;
+  readonly router: HomeRouter;
 }
 
 /** The evaluations that one partition has asked for. A customer has one at a time, and its waiting ones are joined. */
@@ -61,6 +30,10 @@ export class Evaluations {
 
   get size(): number {
     return this.busy.size;
+  }
+
+  has(customerId: string): boolean {
+    return this.busy.has(customerId);
   }
 
   /** Resolves after an evaluation that began after the call. It waits for partitions that do not answer. */
@@ -92,16 +65,18 @@ export class Evaluations {
     await earlier;
     for (;;) {
       try {
-        return await parts.pace.run(async () => {
+        return await parts.router.evaluate(customerId, () => {
           signal.throwIfAborted();
           if (this.waiting.get(customerId) === entry) this.waiting.delete(customerId);
-          const context = { principal: '', deadlineMs: clock.monotonicMs() + DEADLINE_MS, signal };
-          return await reconcile(parts, customerId, entry.trigger, context);
+          const context = { principal: '', deadlineMs: clock.monotonicMs() + EVALUATION_MS_MAX, signal };
+          return { trigger: entry.trigger, context };
         });
       } catch (thrown) {
         signal.throwIfAborted();
         // The person's links cannot be followed. `segmentsOf` reports that, and the list leaves the person out.
         if (isDataFailure(thrown)) return 0;
+        // No partition evaluates anybody once the last segment is deleted.
+        if (parts.definitions.latest.segments.length === 0) return 0;
         const { code, retryable } = RingfoldError.from(thrown);
         if (!retryable && code !== 'CUSTOMER_REMOVED' && code !== 'DEADLINE_EXCEEDED') throw failed(thrown);
         await sleep(clock, RETRY_MS, signal);

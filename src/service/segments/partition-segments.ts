@@ -8,18 +8,19 @@ import type { PartProgress } from '../../core/segments.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import { identity, linksIndex } from '../../features/identity/aggregates.js';
 import { membersIndex } from '../../features/segments/aggregates.js';
-import type { Backfill, Trigger } from '../../features/segments/causes.js';
-import type { Definition, Definitions } from '../../features/segments/definitions.js';
+import type { Definitions } from '../../features/segments/definitions.js';
+import type { BuildOf, Home } from '../../features/segments/reconcile.js';
 import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
 import { Queue } from '../../lib/queue.js';
 import type { Semaphore } from '../../lib/semaphore.js';
 import { Pacer } from '../../partition/consumers/pacer.js';
 import { Feed } from '../../partition/feed/feed.js';
 import type { PartitionScope } from '../../partition/scope.js';
-import { listCustomers } from '../../partition/views/read-keys.js';
 import type { ViewsJob } from '../../partition/views/views-job.js';
 import { sleep } from '../../ports/clock.js';
+import { buildBackfill, buildReport, withFinishedBuild, withNeededBuild } from './builds.js';
 import { type EvaluationParts, Evaluations, failed } from './evaluations.js';
+import { ScannedBuild } from './scanned-build.js';
 import { dropCheckpoint, loadCheckpoint, type Progress, saveCheckpoint } from './segments-checkpoint.js';
 import { afterRemoval, type Concerned, concernedBy, dueAtMsOf, endsLinks } from './triggers.js';
 
@@ -29,8 +30,6 @@ export interface SegmentEnvironment extends EvaluationParts {
     readonly clusterId: string;
     readonly record: { readonly restore?: FinishedRestore } | undefined;
   };
-  /** Changes when the same events may give other states. */
-  readonly modelFingerprint: string;
   /** Limits the pages of builds and of due persons, so that new events do not wait long behind them. */
   readonly pages: Semaphore;
 }
@@ -45,8 +44,6 @@ const IDLE_SAVE_MS = 60_000;
 const UNFINISHED_MAX = 2000;
 const PAGE_CUSTOMERS = 128;
 const RETRY_MS = 500;
-/** A partition learns of a definition within this time, unless it has no leader. */
-const NOTICE_MS = 2000;
 const NEVER = Number.POSITIVE_INFINITY;
 
 /** A step of the feed. */
@@ -59,14 +56,15 @@ interface Step {
 
 /**
  * One run of the job on one partition. Three things make it evaluate a person: an event or removal in the feed, a due
- * time in the index, and the build of a new definition.
+ * time in the index, and the build of a new definition or model.
  */
-export class PartitionSegments {
+export class PartitionSegments implements Home {
   private readonly environment: SegmentEnvironment;
   private readonly scope: PartitionScope;
   private readonly views: ViewsJob;
   private readonly pacer: Pacer;
   private readonly evaluations: Evaluations;
+  private readonly scanned: ScannedBuild;
   private readonly steps = new Queue<Step>();
   private progress: Progress;
   /** All events before it are evaluated. */
@@ -75,7 +73,11 @@ export class PartitionSegments {
   private caughtUpAtMs: number;
   private rounds = 0;
   private finishedRound = 0;
-  private readonly saved = { index: -1, atMs: Number.NEGATIVE_INFINITY };
+  private readonly saved = { index: -1, atMs: Number.NEGATIVE_INFINITY, asOfMs: 0 };
+  /** Persons may be evaluated by this model, because the next owner would find it in the checkpoint. */
+  private modelFingerprint: string | undefined;
+  /** When the last evaluation began here. Its trigger may lie in another partition. */
+  private admittedAtMs = 0;
   private hasUnsavedWork = true;
   private isBuilding = false;
   private isEnded = false;
@@ -85,15 +87,14 @@ export class PartitionSegments {
 
   /** The scope must have passed a read barrier. */
   constructor(environment: SegmentEnvironment, scope: PartitionScope, views: ViewsJob) {
-    const {
-      catalog: { clusterId },
-      modelFingerprint,
-    } = environment;
+    const { clusterId } = environment.catalog;
+    const { modelFingerprint } = environment.definitions.latest;
     this.environment = environment;
     this.scope = scope;
     this.views = views;
     this.pacer = new Pacer(scope);
     this.evaluations = new Evaluations(environment, scope.signal);
+    this.scanned = new ScannedBuild(environment, scope, this, this.evaluations);
     const saved = loadCheckpoint(scope, clusterId);
     // The build covers the events before the first position.
     this.position = saved?.cursor ?? { fromIndex: scope.appliedIndex, sentEvents: 0 };
@@ -145,15 +146,30 @@ export class PartitionSegments {
       await sleep(clock, GATHER_MS / 5, signal);
   }
 
+  admit(definitions: Definitions): BuildOf {
+    this.check(definitions);
+    const { progress } = this;
+    const nowMs = this.scope.clock.nowMs();
+    const restoredAtMs = this.environment.catalog.record?.restore?.atMs ?? 0;
+    this.admittedAtMs = nowMs;
+    return (segment, times) => buildBackfill(segment, times, progress, { nowMs, restoredAtMs });
+  }
+
+  check({ modelFingerprint }: Definitions): void {
+    if (this.scope.signal.aborted || modelFingerprint !== this.modelFingerprint)
+      throw new RingfoldError('UNAVAILABLE', 'a partition is changing its owner or its model; try again');
+  }
+
   get report(): PartProgress {
     const { start, end } = this.scope.range;
     const { built, building, asOfMs } = this.progress;
+    const { modelFingerprint } = this.environment.definitions.latest;
     return {
       start,
       end,
       asOfMs: Math.min(asOfMs, this.nextDueMs, this.duePass?.sinceMs ?? NEVER),
-      builtRevision: built.modelFingerprint === this.environment.modelFingerprint ? built.revision : -1,
-      nextHash: Math.min(end, Math.max(start, building?.nextHash ?? 0)),
+      builtRevision: built.modelFingerprint === modelFingerprint ? built.revision : -1,
+      ...buildReport(building, this.scope.range),
     };
   }
 
@@ -173,10 +189,10 @@ export class PartitionSegments {
     const index = await scope.readIndex();
     const step = this.hasRoom && feed.isBehind ? await feed.step() : undefined;
     // They are read after the step: a later definition begins a build, which sees the step's events.
-    const definitions = await scope.wait(this.environment.definitions.current().catch(rethrowAsOthers));
+    const definitions = await scope.wait(this.environment.definitions.upgraded().catch(rethrowAsOthers));
     if (definitions.segments.length === 0) return 'end';
 
-    this.continueBuild(definitions);
+    await this.continueBuild(definitions);
     const afterMs = this.caughtUpAtMs;
     const work: Promise<unknown>[] = [];
     for (const { removal } of step?.removals ?? []) {
@@ -184,7 +200,8 @@ export class PartitionSegments {
       if (endsLinks(removal)) work.push(this.evaluateLinked(removal.customerHash, afterMs));
     }
     for (const { event } of step?.events ?? []) {
-      work.push(...this.evaluate(concernedBy(event, definitions, afterMs)));
+      if (!this.scanned.settles(event, definitions))
+        work.push(...this.evaluate(concernedBy(event, definitions, afterMs)));
       this.nextDueMs = Math.min(this.nextDueMs, dueAtMsOf(event));
     }
     const { cursor } = feed;
@@ -200,11 +217,7 @@ export class PartitionSegments {
   }
 
   private evaluate(concerned: readonly Concerned[]): Promise<void>[] {
-    const { progress } = this;
-    const buildOf: Trigger['buildOf'] = (segment) => buildBackfill(segment, progress, this.environment);
-    return concerned.map(({ customerId, ...trigger }) =>
-      this.evaluations.add(customerId, { ...trigger, buildOf }),
-    );
+    return concerned.map(({ customerId, ...trigger }) => this.evaluations.add(customerId, trigger));
   }
 
   private track(step: Step, work: readonly Promise<unknown>[]): void {
@@ -229,8 +242,14 @@ export class PartitionSegments {
   private async saveIfDue(): Promise<void> {
     const { scope, position, saved } = this;
     const hasMoved = position.scan !== undefined || position.fromIndex > saved.index;
-    const intervalMs = this.hasUnsavedWork ? SAVE_MS : hasMoved ? IDLE_SAVE_MS : NEVER;
-    if (scope.clock.monotonicMs() - saved.atMs < intervalMs) return;
+    const hasWorked = this.hasUnsavedWork || saved.asOfMs < Math.min(this.admittedAtMs, this.progress.asOfMs);
+    const intervalMs = hasWorked ? SAVE_MS : hasMoved ? IDLE_SAVE_MS : NEVER;
+    if (scope.clock.monotonicMs() - saved.atMs >= intervalMs) await this.save();
+  }
+
+  private async save(): Promise<void> {
+    const { scope, position, saved } = this;
+    saved.asOfMs = this.progress.asOfMs;
     this.hasUnsavedWork = false;
     saved.atMs = scope.clock.monotonicMs();
     saved.index = (await saveCheckpoint(scope, position, this.progress)).fromIndex;
@@ -238,44 +257,33 @@ export class PartitionSegments {
 
   // ---- the build
 
-  /** A definition that comes during a build makes it begin again. Each evaluation covers all segments. */
-  private continueBuild({ segments }: Definitions): void {
-    const { modelFingerprint } = this.environment;
-    const revision = Math.max(...segments.map((segment) => segment.revision));
-    const covers = (target: Progress['building' | 'built']) =>
-      target?.modelFingerprint === modelFingerprint && target.revision >= revision;
-    if (!covers(this.progress.building ?? this.progress.built))
-      this.progress = {
-        ...this.progress,
-        building: {
-          revision,
-          modelFingerprint,
-          beganAtMs: this.scope.clock.nowMs(),
-          nextHash: this.scope.range.start,
-        },
-      };
+  private async continueBuild(definitions: Definitions): Promise<void> {
+    const { built } = this.progress;
+    this.progress = withNeededBuild(this.progress, definitions, this.scope.clock.nowMs());
+    if (this.progress.built !== built) {
+      this.modelFingerprint = undefined;
+      await this.save();
+    }
+    this.modelFingerprint = definitions.modelFingerprint;
     if (this.isBuilding || this.progress.building === undefined) return;
     this.build().catch(this.pacer.fail);
   }
 
   private async build(): Promise<void> {
     this.isBuilding = true;
-    let after: KeyPlace | undefined;
     for (let { building } = this.progress; building !== undefined; { building } = this.progress) {
-      const start = after ?? placeBefore(building.nextHash);
-      const { rows, hasMore } = await this.environment.pages.run(async () => {
-        const page = await listCustomers(this.scope, { after: start, limit: PAGE_CUSTOMERS });
-        await this.evaluateRows(page.rows);
-        return page;
-      });
+      const start = Math.max(building.nextHash, this.scope.range.start);
+      const end = Math.min(building.endHash ?? NEVER, this.scope.range.end);
+      const nextHash = await this.environment.pages.run(() =>
+        this.scanned.evaluatePage({ start, end }, { sinceMs: this.progress.asOfMs, backfill: undefined }),
+      );
       if (this.isEnded) return;
-      const isRestarted = this.progress.building !== building;
-      after = isRestarted ? undefined : rows.at(-1);
-      if (isRestarted) continue;
-      const built = { revision: building.revision, modelFingerprint: building.modelFingerprint };
-      this.progress = hasMore
-        ? { ...this.progress, building: { ...building, nextHash: asBuffer(after!.who).readUInt32BE() } }
-        : { ...this.progress, built, building: undefined };
+      // The page does not count for a definition or model that has arrived meanwhile.
+      if (this.progress.building !== building) continue;
+      this.progress =
+        nextHash < end
+          ? { ...this.progress, building: { ...building, nextHash } }
+          : withFinishedBuild(this.progress);
       this.hasUnsavedWork = true;
     }
     this.isBuilding = false;
@@ -354,27 +362,4 @@ export class PartitionSegments {
 
 function rethrowAsOthers(thrown: unknown): never {
   throw failed(thrown);
-}
-
-/** Undefined if the segment is built. Otherwise what held when its build was called for is a backfill. */
-function buildBackfill(
-  segment: Definition,
-  { built, building }: Progress,
-  environment: SegmentEnvironment,
-): Backfill | undefined {
-  const { revision, definedAtMs } = segment;
-  if (built.modelFingerprint === environment.modelFingerprint && built.revision >= revision) return undefined;
-  const beganAtMs =
-    building && building.revision >= revision ? building.beganAtMs : environment.parts.clock.nowMs();
-  const restoredAtMs = environment.catalog.record?.restore?.atMs ?? 0;
-  const cause = built.revision === -1 && restoredAtMs >= definedAtMs ? 'restore' : 'definition';
-  // A definition is older than its build if the model has changed, or an import has brought it from another cluster.
-  return { cause, untilMs: Math.max(definedAtMs, restoredAtMs, beganAtMs - NOTICE_MS) };
-}
-
-/** The place before all customers with this hash. */
-function placeBefore(hash: number): KeyPlace {
-  const who = Buffer.alloc(4);
-  who.writeUInt32BE(hash);
-  return { key: NO_BYTES, who };
 }

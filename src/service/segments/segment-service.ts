@@ -3,9 +3,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../core/hash.js';
-import { fingerprintOf } from '../../core/model/fingerprint.js';
 import type { PartProgress, SegmentProgress } from '../../core/segments.js';
-import { MERGE_RULES_VERSION } from '../../features/identity/merge-events.js';
 import {
   DEFINITIONS_ID,
   failureKey,
@@ -25,7 +23,9 @@ import { withRows } from '../../partition/rows/with-rows.js';
 import { sleep } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
 import { damagedCopyError } from '../damaged-copy.js';
-import { EvaluationPace } from './evaluations.js';
+import { contextOfPeer } from '../routing/peer-context.js';
+import { HomeRouter } from './home-router.js';
+import type { PartitionSegments } from './partition-segments.js';
 import { SegmentsJob } from './segments-job.js';
 
 /** The methods of calls between nodes. */
@@ -46,42 +46,28 @@ export class SegmentService {
   private readonly partitions: LocalPartitions;
   private readonly sources: FactSources;
   private readonly definitions: DefinitionStore;
-  private readonly job: SegmentsJob;
+  /** By partition. */
+  private readonly running = new Map<number, PartitionSegments>();
   /** The applied index at which the definitions' partition last had no segments. */
   private emptyAtIndex: number | undefined;
   private isAnnouncing = false;
 
   /** Create it before the engine opens. */
   constructor(engine: Parts, partitions: LocalPartitions, { parts, histories }: FactSources) {
-    const { model, clock } = parts;
     const { catalog, peers } = engine;
-    const definitions = new DefinitionStore(parts);
+    const definitions = new DefinitionStore(parts, catalog);
     this.engine = engine;
     this.partitions = partitions;
     this.sources = { parts, histories };
     this.definitions = definitions;
     const shared = { parts, histories, definitions, catalog };
-    const versions = model.aggregates.map((one) => [
-      one.type,
-      one.stateVersion,
-      one.merge,
-      one.retain,
-      [...one.eventVersions],
-    ]);
-    this.job = new SegmentsJob(
-      {
-        ...shared,
-        pace: new EvaluationPace(clock),
-        pages: new Semaphore(PAGES_AT_ONCE_MAX),
-        modelFingerprint: fingerprintOf(MERGE_RULES_VERSION, versions.sort()),
-      },
-      partitions,
-    );
-    partitions.addJob(this.job);
+    const router = new HomeRouter(engine, shared, this.running);
+    const pages = new Semaphore(PAGES_AT_ONCE_MAX);
+    partitions.addJob(new SegmentsJob({ ...shared, router, pages }, partitions, this.running));
     this.calls = new NodeSegments({ ...shared, progress: (names, context) => this.progress(names, context) });
     peers.handle(METHODS.progress, async (bytes, principal, peer) =>
       segmentProgressCoding.encode(
-        await this.progressHere(segmentQuestionCoding.decode(bytes), { ...peer, principal }),
+        await this.progressHere(segmentQuestionCoding.decode(bytes), contextOfPeer(peer, principal)),
       ),
     );
     peers.handle(METHODS.announce, () => definitions.current().then(() => NO_BYTES));
@@ -92,6 +78,8 @@ export class SegmentService {
    * has to ask, and a cluster without segments sends nothing.
    */
   poll(): void {
+    // Nobody announces that the last segment is deleted, and a failed one would be reported for ever.
+    if (this.failedSegments.length > 0) this.definitions.current().catch(() => undefined);
     const partition = this.partitions.ofCustomer(DEFINITIONS_ID);
     const { catalog, ownership } = this.engine;
     if (partition === undefined || this.isAnnouncing || catalog.featureLevel < FEATURE_LEVELS.segments)
@@ -104,6 +92,13 @@ export class SegmentService {
       .finally(() => {
         this.isAnnouncing = false;
       });
+  }
+
+  /** The segments that do not fit this node's model, as of its last read of the definitions. */
+  get failedSegments(): readonly { name: string; reason: string }[] {
+    return this.definitions.latest.segments.flatMap(({ name, rule }) =>
+      rule instanceof RingfoldError ? { name, reason: String(rule.details.reason) } : [],
+    );
   }
 
   private async announce(partition: Partition): Promise<void> {
@@ -168,9 +163,9 @@ export class SegmentService {
 
   private async progressHere(names: readonly string[], context: CallContext): Promise<SegmentProgress> {
     const { clock } = this.sources.parts;
-    const { running } = this.job;
+    const { running } = this;
     const untilMs = clock.monotonicMs() + SETTLE_MS_MAX;
-    await this.definitions.current();
+    const { segments } = await this.definitions.current();
     const owned = this.partitions.owned();
     // The jobs begin now if these are the first segments.
     while (owned.some(({ number }) => !running.has(number)) && clock.monotonicMs() < untilMs)
@@ -182,7 +177,11 @@ export class SegmentService {
       return part === undefined ? [] : this.countedPart(partition, part, keys, context);
     });
     const answers = await Promise.all(reports);
-    return { parts: answers.flatMap(({ parts }) => parts), counts: sumsOf(names, answers) };
+    const counts = sumsOf(names, answers).map((count, at) => {
+      const rule = segments.find(({ name }) => name === names[at])?.rule;
+      return rule instanceof RingfoldError ? { ...count, failure: rule.message } : count;
+    });
+    return { parts: answers.flatMap(({ parts }) => parts), counts };
   }
 
   private async countedPart(
@@ -209,5 +208,9 @@ export class SegmentService {
 function sumsOf(names: readonly string[], answers: readonly SegmentProgress[]): SegmentProgress['counts'] {
   const sum = (at: number, field: 'members' | 'failed') =>
     answers.reduce((total, { counts }) => total + (counts[at]?.[field] ?? 0), 0);
-  return names.map((_, at) => ({ members: sum(at, 'members'), failed: sum(at, 'failed') }));
+  return names.map((_, at) => ({
+    members: sum(at, 'members'),
+    failed: sum(at, 'failed'),
+    failure: answers.map(({ counts }) => counts[at]?.failure).find(Boolean),
+  }));
 }

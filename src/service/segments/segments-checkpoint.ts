@@ -10,16 +10,36 @@ export interface Progress {
   /** A checkpoint that a restore has brought from another cluster does not count. */
   readonly clusterId: string;
   /** All persons were evaluated with this revision of the definitions, and this model. */
-  readonly built: BuildTarget;
-  /** The build that is under way. It has passed all hashes before `nextHash`. */
-  readonly building?: (BuildTarget & { readonly beganAtMs: number; readonly nextHash: number }) | undefined;
+  readonly built: BuildTarget & { readonly gaps?: readonly Gap[] | undefined };
+  readonly building?: Build | undefined;
   /** Every event after the cursor was appended after this time. */
   readonly asOfMs: number;
+}
+
+/** The build that is under way. Earlier releases ignore `endHash` and `next`, and only evaluate more. */
+export interface Build extends BuildTarget {
+  readonly beganAtMs: number;
+  /** It has passed all hashes before this one. */
+  readonly nextHash: number;
+  /** The previous build has covered the hashes from this one on. */
+  readonly endHash?: number | undefined;
+  /** The build of the definitions that have arrived since this one began. */
+  readonly next?: Build | undefined;
 }
 
 export interface BuildTarget {
   readonly revision: number;
   readonly modelFingerprint: string;
+}
+
+/** A time in which a segment's list was not kept by the present model. The end of the next build drops it. */
+export interface Gap {
+  /** The revision of the segment's definition. */
+  readonly revision: number;
+  /** The list has the answers of an earlier model up to this time. */
+  readonly fromMs: number;
+  /** When the present model took over. Absent while the segment has failed. */
+  readonly toMs?: number;
 }
 
 export function hasCheckpoint(scope: PartitionScope): boolean {

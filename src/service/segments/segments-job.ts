@@ -10,12 +10,17 @@ export class SegmentsJob implements Job {
   readonly name = 'segments';
   readonly on = 'leader';
   readonly retryMs = 200;
-  /** By partition. */
-  readonly running = new Map<number, PartitionSegments>();
+  private readonly running: Map<number, PartitionSegments>;
   private readonly environment: SegmentEnvironment;
   private readonly partitions: LocalPartitions;
 
-  constructor(environment: SegmentEnvironment, partitions: LocalPartitions) {
+  /** @param running gets the present run of each partition */
+  constructor(
+    environment: SegmentEnvironment,
+    partitions: LocalPartitions,
+    running: Map<number, PartitionSegments>,
+  ) {
+    this.running = running;
     this.environment = environment;
     this.partitions = partitions;
   }

@@ -4,14 +4,14 @@ import type { RecordedEvent, StreamRemoval } from '../../core/customer-store.js'
 import { segmentEvents } from '../../core/model/segment-events.js';
 import { eventOf } from '../../core/model/stored-json.js';
 import { isReserved, LINK_EVENTS } from '../../core/reserved.js';
+import type { Backfill, Leaving, Trigger } from '../../core/segment-trigger.js';
 import { identity } from '../../features/identity/aggregates.js';
-import type { Backfill, Leaving, Trigger } from '../../features/segments/causes.js';
 import type { Definitions } from '../../features/segments/definitions.js';
 
 /** An event that is this much older than the feed's position comes from a restored history. Clocks differ by less. */
 const RESTORED_AFTER_MS = 60_000;
 
-export interface Concerned extends Omit<Trigger, 'buildOf'> {
+export interface Concerned extends Trigger {
   readonly customerId: string;
 }
 
@@ -34,6 +34,7 @@ export function concernedBy(event: RecordedEvent, definitions: Definitions, afte
   return [customerId, ...(otherId ? [otherId] : [])].map((id) => ({
     customerId: id,
     sinceMs: recordedAtMs,
+    eventAtMs: recordedAtMs,
     backfill,
     leavings: leavingsIn(event),
   }));

@@ -6,7 +6,12 @@ const metadata = {
   customerNumber: { column: 'customerNumber', as: 'code' },
 } as const;
 
-const YES = ['true', 'yes', 'Opted Out'];
+/** A spreadsheet translates `true`. */
+const TRUE = 'true wahr vrai verdadero verdadeiro vero waar sant sand sann tosi prawda pravda igaz'.split(
+  ' ',
+);
+const YES = [...TRUE, 'yes', 'y', 'x', '1', 'ja', 'oui', 'si', 'sim', 'optedout', 'unsubscribed'];
+const RECORD_ID = ['Record ID', 'Record ID - Contact', 'Contact ID', 'Datensatz-ID'];
 
 type Event = ReadyMapping['events'][number];
 
@@ -20,28 +25,40 @@ function optOut(column: string, more: NonNullable<Event['when']>): Event {
   };
 }
 
-/** Contacts as HubSpot exports them. */
+/** Contacts as HubSpot exports them, and those of its CRM API. */
 export const HUBSPOT_CONTACTS: ReadyMapping = {
-  recognisedBy: ['customerNumber', 'email', 'firstName', 'createdAt'],
+  recognisedBy: [
+    [...RECORD_ID, 'properties.createdate', 'properties.hs_object_id'],
+    'email',
+    ['firstName', 'properties.email'],
+    ['createdAt', 'properties.email'],
+  ],
   columns: {
-    customerNumber: ['Record ID', 'Record ID - Contact', 'Contact ID', 'Datensatz-ID'],
-    email: ['Email', 'E-Mail', 'E-Mail-Adresse'],
-    firstName: ['First Name', 'Vorname'],
-    lastName: ['Last Name', 'Nachname'],
-    phone: ['Phone Number', 'Mobile Phone Number', 'Telefonnummer'],
-    createdAt: ['Create Date', 'Created Date', 'Erstellungsdatum'],
-    street: ['Street Address', 'Street Address 1', 'Straße und Hausnummer'],
-    city: ['City', 'Ort', 'Stadt'],
-    region: ['State/Region', 'Bundesland/Region'],
-    country: ['Country/Region', 'Country', 'Land/Region', 'Land'],
-    zip: ['Postal Code', 'Postleitzahl'],
-    stage: ['Lifecycle Stage', 'Lifecycle-Phase'],
-    unsubscribed: 'Unsubscribed from all email',
+    customerNumber: [...RECORD_ID, 'properties.hs_object_id', 'id'],
+    email: ['Email', 'E-Mail', 'E-Mail-Adresse', 'properties.email'],
+    firstName: ['First Name', 'Vorname', 'properties.firstname'],
+    lastName: ['Last Name', 'Nachname', 'properties.lastname'],
+    phone: [
+      'Phone Number',
+      'Mobile Phone Number',
+      'Telefonnummer',
+      'properties.phone',
+      'properties.mobilephone',
+    ],
+    createdAt: ['Create Date', 'Created Date', 'Erstellungsdatum', 'properties.createdate'],
+    street: ['Street Address', 'Street Address 1', 'Straße und Hausnummer', 'properties.address'],
+    city: ['City', 'Ort', 'Stadt', 'properties.city'],
+    region: ['State/Region', 'Bundesland/Region', 'properties.state'],
+    country: ['Country/Region', 'Country', 'Land/Region', 'Land', 'properties.country'],
+    zip: ['Postal Code', 'Postleitzahl', 'properties.zip'],
+    stage: ['Lifecycle Stage', 'Lifecycle-Phase', 'properties.lifecyclestage'],
+    unsubscribed: ['Unsubscribed from all email', 'properties.hs_email_optout'],
     optedOut: 'Opted out of email: Marketing Information',
   },
   customerId: ['email', 'customerNumber'],
   timeZone: 'UTC',
   metadata,
+  consentWords: { unsubscribed: YES, optedOut: YES },
   events: [
     REGISTERED,
     optOut('unsubscribed', []),

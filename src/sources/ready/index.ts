@@ -2,7 +2,7 @@ import type { Columns, Names } from '../columns.js';
 import { MAPPING, type Mapping } from '../mapping.js';
 import { HUBSPOT_CONTACTS } from './hubspot-contacts.js';
 import { HUBSPOT_DEALS } from './hubspot-deals.js';
-import type { ReadyMapping, SalesReader } from './ready-mapping.js';
+import type { ReadyMapping, VendorRules } from './ready-mapping.js';
 import { SHOPIFY_CUSTOMERS } from './shopify-customers.js';
 import { SHOPIFY_ORDERS } from './shopify-orders.js';
 import { STRIPE_CUSTOMERS } from './stripe-customers.js';
@@ -10,12 +10,11 @@ import { STRIPE_PAYMENTS } from './stripe-payments.js';
 import { WOOCOMMERCE_CUSTOMERS } from './woocommerce-customers.js';
 import { WOOCOMMERCE_ORDERS } from './woocommerce-orders.js';
 
-export interface NamedMapping {
+export interface NamedMapping extends VendorRules {
   readonly name: string;
   readonly mapping: Mapping;
   /** The columns that identify its files, or that it cannot work without. */
   readonly needs: readonly Names[];
-  readonly sales?: SalesReader;
   /** Whether `--customer-id` has replaced the mapping's own columns. */
   readonly isIdChosen?: boolean;
 }
@@ -56,12 +55,17 @@ const NOT_IN_CUSTOMER_LISTS = [
 ];
 
 export function readyMappings(): readonly NamedMapping[] {
-  parsed ??= Object.entries(READY).map(([name, { recognisedBy, sales, ...mapping }]) => ({
-    name,
-    needs: recognisedBy,
-    sales,
-    mapping: READY_MAPPING.parse(mapping),
-  }));
+  parsed ??= Object.entries(READY).map(
+    ([name, { recognisedBy, unwrap, reasonToLeaveOut, consentWords, sales, ...mapping }]) => ({
+      name,
+      needs: recognisedBy,
+      unwrap,
+      reasonToLeaveOut,
+      consentWords,
+      sales,
+      mapping: READY_MAPPING.parse(mapping),
+    }),
+  );
   return parsed;
 }
 

@@ -5,19 +5,24 @@ import type { MappedRecord } from '../mapped-record.js';
 import type { MAPPING } from '../mapping.js';
 
 /** A mapping that is chosen automatically when a file has the columns in `recognisedBy`. */
-export type ReadyMapping = z.input<typeof MAPPING> & {
-  readonly recognisedBy: readonly Names[];
+export type ReadyMapping = z.input<typeof MAPPING> &
+  VendorRules & { readonly recognisedBy: readonly Names[] };
+
+/** What a ready mapping knows beyond the mapping language. */
+export interface VendorRules {
+  /** Returns the object to read in place of a JSON record, if there is one. */
+  unwrap?(object: object): object | undefined;
+  /** Says why a record is not of the mapping's kind, in words that read well after "3 rows". @throws BadLine */
+  reasonToLeaveOut?(record: MappedRecord): string | undefined;
+  /** For each column about consent, the known answers besides no, in the form of `plainWord`. */
+  readonly consentWords?: Readonly<Record<string, readonly string[]>>;
   readonly sales?: SalesReader;
-};
+}
 
 /** Derives the money events of a shop's records from statuses and balances, which a mapping cannot express. */
 export interface SalesReader {
   /** Returns the events that come after the ones that the mapping describes. @throws BadLine */
   eventsOf(record: MappedRecord): KeyedEvent[];
-  /** Says why a record is not a sale, in words that read well after "3 rows". @throws BadLine */
-  reasonToLeaveOut?(record: MappedRecord): string | undefined;
-  /** Returns the object to read in place of a JSON record, if there is one. */
-  unwrap?(object: object): object | undefined;
   /** The customer id that the shop gives to all guests. */
   readonly guestId?: string;
   /** The columns that show how the file writes amounts. */

@@ -1,16 +1,19 @@
 import Big from 'big.js';
-import { ITEM_NAME_LENGTH_MAX, type Money } from '../../core/shop/customer-events.js';
+import { customerEvents, ITEM_NAME_LENGTH_MAX, type Money } from '../../core/shop/customer-events.js';
 import { counted } from '../../lib/printable.js';
 import { shorten } from '../../lib/shorten.js';
 import { BadLine } from '../bad-line.js';
+import { CellError } from '../cells.js';
 import type { Names } from '../columns.js';
 import { type KeyedEvent, keyPart } from '../keyed-event.js';
-import type { MappedRecord } from '../mapped-record.js';
+import { type MappedRecord, sumOf } from '../mapped-record.js';
 import { moneyOf, priceOf } from '../minor-units.js';
 import type { Remark } from '../remark.js';
+import { sideField } from '../side-fields.js';
 import { labelOf } from '../words.js';
 
 const SKU_LENGTH_MAX = 256;
+const QUANTITY_MAX = customerEvents.orderPlaced.shape.itemCount.maxValue!;
 
 /** A line of an order. */
 export interface ShopItem {
@@ -138,12 +141,22 @@ export function itemsOfRows(record: MappedRecord, quantity: Names, currency: str
     const item = {
       sku: row.text('sku'),
       name: row.text('itemName'),
-      quantity: row.sum(quantity),
+      quantity: quantityIn(row, quantity),
       price: priceIn(row, 'itemPrice', currency),
       total: priceIn(row, 'itemTotal', currency),
     };
     return Object.values(item).some(Boolean) ? [item] : [];
   });
+}
+
+/** Adds up a column of quantities. Returns undefined if one is unreadable, as for an empty column. */
+export function quantityIn(record: MappedRecord, names: Names): Big | undefined {
+  const parse = (text: string) => {
+    const quantity = record.parseNumber(text, 0);
+    if (quantity.abs().gt(QUANTITY_MAX)) throw new CellError('is too large');
+    return quantity;
+  };
+  return sideField(record, 'items.quantity', () => sumOf(record.each(names, parse)));
 }
 
 /** No sum depends on the price of an item, so an unreadable price does not stop its order. */

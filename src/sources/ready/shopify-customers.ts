@@ -6,6 +6,9 @@ const metadata = {
   customerNumber: { column: 'customerNumber', as: 'code' },
 } as const;
 
+const YES = ['yes', 'true', 'subscribed'];
+const ANSWERS = [...YES, 'pending', 'invalid', 'redacted'];
+
 /** `pending`, `not_subscribed` and the CSV's `no` are not a yes. Only `unsubscribed` says that the customer opted out. */
 function consent(channel: string, column: string, time: string): ReadyMapping['events'] {
   const data = { purpose: { value: `${channel}-marketing` } };
@@ -14,7 +17,7 @@ function consent(channel: string, column: string, time: string): ReadyMapping['e
       type: 'consent-given',
       key: `consent-${channel}`,
       time,
-      when: [{ column, is: ['yes', 'true', 'subscribed'] }],
+      when: [{ column, is: YES }],
       data,
     },
     {
@@ -27,31 +30,48 @@ function consent(channel: string, column: string, time: string): ReadyMapping['e
   ];
 }
 
-/** https://help.shopify.com/en/manual/customers/import-export-customers, and customers of the REST Admin API. */
+/** https://help.shopify.com/en/manual/customers/import-export-customers, and customers of the Admin APIs. */
 export const SHOPIFY_CUSTOMERS: ReadyMapping = {
-  recognisedBy: ['email', 'ofShopify'],
+  recognisedBy: [['email', 'defaultEmailAddress'], 'ofShopify'],
   columns: {
-    customerNumber: ['Customer ID', 'id'],
-    email: 'Email',
+    customerNumber: ['Customer ID', 'id', 'legacyResourceId'],
+    email: ['Email', 'defaultEmailAddress.emailAddress'],
     firstName: 'First Name',
     lastName: 'Last Name',
-    phone: ['Phone', 'Default Address Phone'],
+    phone: ['Phone', 'defaultPhoneNumber.phoneNumber', 'Default Address Phone'],
     street: ['Default Address Address1', 'Address1', 'default_address.address1'],
     street2: ['Default Address Address2', 'Address2', 'default_address.address2'],
     city: ['Default Address City', 'City', 'default_address.city'],
     region: ['Default Address Province Code', 'Province Code', 'default_address.province_code'],
-    country: ['Default Address Country Code', 'Country Code', 'default_address.country_code'],
+    country: [
+      'Default Address Country Code',
+      'Country Code',
+      'default_address.country_code',
+      'defaultAddress.countryCodeV2',
+    ],
     zip: ['Default Address Zip', 'Zip', 'default_address.zip'],
     createdAt: 'created_at',
     acceptsEmail: [
+      'defaultEmailAddress.marketingState',
+      'emailMarketingConsent.marketingState',
       'email_marketing_consent.state',
       'Accepts Email Marketing',
       'Accepts Marketing',
       'email_marketing_consent',
     ],
-    emailAnsweredAt: ['email_marketing_consent.consent_updated_at', 'accepts_marketing_updated_at'],
-    acceptsSms: ['sms_marketing_consent.state', 'Accepts SMS Marketing', 'sms_marketing_consent'],
-    smsAnsweredAt: 'sms_marketing_consent.consent_updated_at',
+    emailAnsweredAt: [
+      'defaultEmailAddress.marketingUpdatedAt',
+      'email_marketing_consent.consent_updated_at',
+      'accepts_marketing_updated_at',
+    ],
+    acceptsSms: [
+      'defaultPhoneNumber.marketingState',
+      'smsMarketingConsent.marketingState',
+      'sms_marketing_consent.state',
+      'Accepts SMS Marketing',
+      'sms_marketing_consent',
+    ],
+    smsAnsweredAt: ['defaultPhoneNumber.marketingUpdatedAt', 'sms_marketing_consent.consent_updated_at'],
     // Older exports have no id, and the template for imports has no totals.
     ofShopify: [
       'Total Orders',
@@ -59,12 +79,18 @@ export const SHOPIFY_CUSTOMERS: ReadyMapping = {
       'Accepts Email Marketing',
       'Accepts SMS Marketing',
       'verified_email',
+      'defaultEmailAddress',
+      'emailMarketingConsent.marketingState',
+      'email_marketing_consent.state',
+      'amountSpent.amount',
+      'legacyResourceId',
     ],
     note: 'Note',
     tags: 'Tags',
   },
   customerId: ['email', 'customerNumber', 'phone'],
   metadata,
+  consentWords: { acceptsEmail: ANSWERS, acceptsSms: ANSWERS },
   events: [
     REGISTERED,
     ...consent('email', 'acceptsEmail', 'emailAnsweredAt'),

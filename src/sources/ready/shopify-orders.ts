@@ -84,10 +84,9 @@ export const SHOPIFY_ORDERS: ReadyMapping = {
       data: { email: { column: 'email', as: 'email' } },
     },
   ],
+  reasonToLeaveOut,
   sales: {
     eventsOf: (record) => orderEvents(record, orderOf(record), ['reference', 'paymentId', 'references']),
-    reasonToLeaveOut,
-    unwrap: withCustomerNumber,
     amounts: ['total', 'refunded', 'outstanding', 'itemPrice'],
     dates: ['createdAt', 'paidAt', 'cancelledAt'],
     facts: ['total', 'status', 'refunded', 'createdAt'],
@@ -119,14 +118,6 @@ const REFUND_CONVERTED: Remark = {
   text: (orders) =>
     `${counted(orders, 'order')} had refunds in the buyer's currency. They were converted to the shop's currency at the rate of the order.`,
 };
-
-/** GraphQL writes a customer number as `gid://shopify/Customer/7`. The other exports have the plain number. */
-function withCustomerNumber(order: {
-  readonly customer?: { readonly id?: unknown } | null;
-}): object | undefined {
-  const id = /^gid:\/\/shopify\/Customer\/(\d+)$/.exec(`${order.customer?.id}`)?.[1];
-  return id === undefined ? undefined : { ...order, customer: { ...order.customer, id } };
-}
 
 function reasonToLeaveOut(record: MappedRecord): string | undefined {
   if (record.text('bulkParent') !== '') return 'with a part of an order from a bulk operation';
@@ -191,7 +182,8 @@ function paidOf(
     record.remark(PART_UNKNOWN);
     return undefined;
   }
-  // Only a partial balance outranks the status: a voided order has none, and an app's paid order has all of it.
+  if (status === 'voided' && refunded === undefined) return undefined;
+  // Only a partial balance outranks the status, because an app's paid order has the whole total as its balance.
   if (outstanding !== undefined && outstanding > 0 && outstanding < total.amountMinor) {
     record.remark(BALANCE_UNPAID);
     const provenMinor = Math.min(refunded?.amountMinor ?? 0, total.amountMinor);

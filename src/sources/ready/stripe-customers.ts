@@ -1,5 +1,6 @@
 import type { ReadyMapping } from './ready-mapping.js';
 import { REGISTERED } from './registered.js';
+import { objectInEvent, otherEvent } from './stripe-events.js';
 
 const metadata = { source: { value: 'stripe' }, customerNumber: 'customerNumber' } as const;
 
@@ -24,4 +25,6 @@ export const STRIPE_CUSTOMERS: ReadyMapping = {
   timeZone: 'UTC',
   metadata,
   events: [REGISTERED],
+  unwrap: (outer) => objectInEvent(outer, /^customer\.(?:created|updated)$/),
+  reasonToLeaveOut: otherEvent,
 };

@@ -10,6 +10,7 @@ import type { Remark } from '../remark.js';
 import { labelOf, plainWord, yesOrNo } from '../words.js';
 import type { ReadyMapping } from './ready-mapping.js';
 import { moneyIn, withFormerAmount } from './shop-order.js';
+import { objectInEvent, otherEvent } from './stripe-events.js';
 
 const RECEIVED = ['paid', 'succeeded', 'refunded', 'partiallyrefunded', 'partialrefund', 'disputed'];
 /** The ends of a dispute that take no money: https://docs.stripe.com/api/disputes/object. */
@@ -57,10 +58,13 @@ export const STRIPE_PAYMENTS: ReadyMapping = {
   timeZone: 'UTC',
   metadata: { source: { value: 'stripe' }, customerNumber: 'customerNumber' },
   events: [],
+  unwrap(outer) {
+    const object = objectInEvent(outer, /^(?:charge|payment_intent)\.\w+$/);
+    return chargeOf(object) ?? object;
+  },
+  reasonToLeaveOut: (record) => otherEvent(record) ?? reasonToLeaveOut(record),
   sales: {
     eventsOf,
-    reasonToLeaveOut,
-    unwrap: chargeOf,
     amounts: ['amount', 'refunded', 'disputedAmount'],
     dates: ['createdAt', 'refundedAt', 'disputedAt'],
   },
@@ -82,7 +86,7 @@ const DISPUTE_LOST: Remark = {
   text: (charges) =>
     `${counted(charges, 'charge')} had a lost dispute. The disputed amount counts as refunded.`,
 };
-const DISPUTE_UNDECIDED: Remark = {
+export const DISPUTE_UNDECIDED: Remark = {
   code: 'dispute-undecided',
   text: (charges) =>
     `${counted(charges, 'charge')} had a dispute whose outcome is not in the file, and counted as paid. Once it is decided, import an export with the column "Dispute Status".`,
@@ -157,7 +161,12 @@ function eventsOf(record: MappedRecord): KeyedEvent[] {
   const amount = { ...paid, amountMinor: refundedMinor + lostMinor };
   if (amount.amountMinor <= 0) return [payment];
   const returnedAt = record.date(refunded ? 'refundedAt' : 'disputedAt') ?? paidAt;
-  return [payment, withFormerAmount(event('payment-refunded', 'refund', returnedAt, { amount }), refunded)];
+  const refund = withFormerAmount(event('payment-refunded', 'refund', returnedAt, { amount }), refunded);
+  // A webhook may report the same dispute by itself.
+  return [
+    payment,
+    lostMinor > 0 ? { ...refund, metadata: { ...metadata, sumWithDispute: amount.amountMinor } } : refund,
+  ];
 }
 
 /** What a lost dispute has returned to the buyer. @param kept the part of the charge that was not refunded */
@@ -192,7 +201,7 @@ function amountsOf(record: MappedRecord): { paid: Money; refundedMinor: number }
 }
 
 /** The dashboard writes major units, and the API its own minor units. */
-function stripeMoneyIn(record: MappedRecord, name: string, currency: string): Money | undefined {
+export function stripeMoneyIn(record: MappedRecord, name: string, currency: string): Money | undefined {
   if (record.hasColumn('createdAt')) return moneyIn(record, name, currency);
   const decimals = NO_DECIMALS.includes(currency) ? 0 : THREE_DECIMALS.includes(currency) ? 3 : 2;
   return record.first(name, (text) =>

@@ -4,7 +4,8 @@ import { CellError } from '../cells.js';
 import { parseDate } from '../dates.js';
 import type { MappedRecord } from '../mapped-record.js';
 import { roundedMoneyOf } from '../minor-units.js';
-import { itemsOfRows, moneyIn, priceIn, type ShopItem } from './shop-order.js';
+import { sideField } from '../side-fields.js';
+import { itemsOfRows, moneyIn, priceIn, quantityIn, type ShopItem } from './shop-order.js';
 
 /** PHP wrote these numbers, so they have a decimal point whatever the rest of the file has. */
 const PLAIN_NUMBER = /^-?\d{1,12}(?:\.\d{1,20})?$/;
@@ -48,7 +49,7 @@ export function packedRefunds(record: MappedRecord, currency: string): { amount:
 function packedItems(record: MappedRecord): ShopItem[] {
   const names = ['packedItems', ...numbered(record, (number) => `line_item_${number}`)];
   return names
-    .flatMap((name) => record.first(name, entriesOf) ?? [])
+    .flatMap((name) => sideField(record, 'items', () => record.first(name, entriesOf)) ?? [])
     .map((entry) => ({
       sku: `${entry.sku ?? ''}`.trim(),
       name: `${entry.name ?? ''}`.trim(),
@@ -64,7 +65,7 @@ function numberedItems(record: MappedRecord, currency: string): ShopItem[] {
     .map((name) => ({
       sku: record.text(name.replace('Name', 'SKU')),
       name: record.text(name),
-      quantity: record.sum(name.replace('Name', 'Quantity')),
+      quantity: quantityIn(record, name.replace('Name', 'Quantity')),
       total: priceIn(record, name.replace('Name', 'Total'), currency),
     }));
 }

@@ -1,11 +1,20 @@
 import type { Money } from '../../core/shop/customer-events.js';
 import { counted } from '../../lib/printable.js';
 import { shorten } from '../../lib/shorten.js';
+import { BadLine } from '../bad-line.js';
 import type { MappedRecord } from '../mapped-record.js';
 import type { Remark } from '../remark.js';
 import { plainWord } from '../words.js';
 import type { ReadyMapping } from './ready-mapping.js';
-import { moneyIn, orderEvents, refundOf, type ShopOrder, totalOf, unknownStatus } from './shop-order.js';
+import {
+  moneyIn,
+  orderEvents,
+  quantityIn,
+  refundOf,
+  type ShopOrder,
+  totalOf,
+  unknownStatus,
+} from './shop-order.js';
 import { itemsOf, packedRefunds } from './woocommerce-items.js';
 
 const metadata = {
@@ -197,10 +206,10 @@ export const WOOCOMMERCE_ORDERS: ReadyMapping = {
       data: { email: { column: 'email', as: 'email' } },
     },
   ],
+  reasonToLeaveOut: (record) =>
+    statusOf(record) === 'notPlaced' ? `with status "${shorten(record.text('status'), 30)}"` : undefined,
   sales: {
     eventsOf: (record) => orderEvents(record, orderOf(record), ['reference']),
-    reasonToLeaveOut: (record) =>
-      statusOf(record) === 'notPlaced' ? `with status "${shorten(record.text('status'), 30)}"` : undefined,
     guestId: '0',
     numberedColumns: /^line_item_\d+$|^Product Item \d+ (?:Name|SKU|Quantity|Total)$/i,
     amounts: ['total', 'refunded', 'itemPrice'],
@@ -221,10 +230,10 @@ function statusOf(record: MappedRecord): Status | undefined {
 }
 
 function orderOf(record: MappedRecord): ShopOrder {
-  const total = totalOf(record);
+  const { total, deducted } = totalsOf(record);
   const status = statusOf(record);
   const paidAt = record.date('paidAt');
-  const refund = refundsOf(record, status, total);
+  const refund = refundsOf(record, status, total, deducted);
   const isPaid = paidAt !== undefined || refund !== undefined || isPaidByStatus(record, status);
   if (status === 'partlyPaid') record.remark(PAID_PART_UNKNOWN);
   if (!isPaid && status === undefined) record.remark(unknownStatus(record.text('status')));
@@ -232,11 +241,30 @@ function orderOf(record: MappedRecord): ShopOrder {
     placedAt: record.date('date'),
     total,
     items: itemsOf(record, total.currency),
-    itemCount: record.sum('quantity'),
+    itemCount: quantityIn(record, 'quantity'),
     payment: isPaid ? { amount: total, at: paidAt } : undefined,
     refund,
     cancellation: status === 'cancelled' ? { at: undefined } : undefined,
   };
+}
+
+/** The currency stands before both amounts, or after both. */
+const TWO_AMOUNTS = [
+  /^(?<total>(?<sign>[^\d\s.,'-]{1,4}) ?\d[\d.,' ]{0,30}?) ?(?<net>\k<sign> ?\d[\d.,' ]{0,30})$/,
+  /^(?<total>\d[\d.,' ]{0,30}(?<sign>[^\d\s.,'-]{1,4})) ?(?<net>\d[\d.,' ]{0,30}\k<sign>)$/,
+];
+
+/** After a refund, the Analytics report has the total and what remains of it in one cell: `€40.00 €30.00`. */
+function totalsOf(record: MappedRecord): { total: Money; deducted?: Money } {
+  const pattern = TWO_AMOUNTS.find((form) => form.test(record.text('total')));
+  if (pattern === undefined) return { total: totalOf(record) };
+  const amountIn = (group: string) =>
+    totalOf(record.withCells('total', (text) => text.replace(pattern, group)));
+  const total = amountIn('$<total>');
+  const amountMinor = total.amountMinor - amountIn('$<net>').amountMinor;
+  if (amountMinor < 0)
+    throw new BadLine(`its total "${record.text('total')}" has two amounts: keep the right one`);
+  return { total, deducted: refundOf([{ ...total, amountMinor }]) };
 }
 
 /** An order is processed once it is paid, unless it is paid on delivery. */
@@ -245,13 +273,19 @@ function isPaidByStatus(record: MappedRecord, status: Status | undefined): boole
   return status === 'completed' || status === 'refunded';
 }
 
-function refundsOf(record: MappedRecord, status: Status | undefined, total: Money): ShopOrder['refund'] {
+function refundsOf(
+  record: MappedRecord,
+  status: Status | undefined,
+  total: Money,
+  deducted: Money | undefined,
+): ShopOrder['refund'] {
   const { currency } = total;
   const packed = packedRefunds(record, currency);
   const amount =
     refundOf([moneyIn(record, 'refunded', currency)]) ??
     refundOf(record.rows.map((row) => moneyIn(row, 'refunds', currency))) ??
     refundOf(packed.map((refund) => refund.amount)) ??
+    deducted ??
     // The status alone means that everything was refunded.
     (status === 'refunded' ? refundOf([total]) : undefined);
   return amount && { amount, at: packed[0]?.at };

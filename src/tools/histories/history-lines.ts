@@ -18,7 +18,7 @@ import { customerHash } from '../../core/hash.js';
 import { REDACTION } from '../../core/redaction-schema.js';
 import { batchesOf } from '../../lib/batches.js';
 import { asBuffer, hexText, NO_BYTES, utf8Bytes, utf8Text } from '../../lib/bytes.js';
-import { utcMoment } from '../../lib/moment.js';
+import { momentText, utcMoment } from '../../lib/moment.js';
 import { uuidBytes, uuidText } from '../../lib/uuid.js';
 import { jsonFields } from './json-fields.js';
 
@@ -38,7 +38,11 @@ export function* linesOf(history: CustomerHistory): Generator<string> {
       );
   }
   for (const value of values) yield valueLine(customerId, value);
-  for (const event of events) yield eventLine(event);
+  let shared: SharedTexts | undefined;
+  for (const event of events) {
+    if (shared === undefined || !isOfSameAppend(shared.event, event)) shared = sharedTextsOf(event);
+    yield eventLine(event, shared);
+  }
   for (const batch of batchesOf(knownAppends, APPENDS_PER_LINE_MAX)) yield appendsLine(history, batch);
 }
 
@@ -48,7 +52,7 @@ function valueLine(customerId: string, { name, value, version, expiresAtMs }: Cu
   const content = isJson(text)
     ? `"json":${compact(text)}`
     : `"base64":"${asBuffer(value).toString('base64')}"`;
-  const end = expiresAtMs === 0 ? '' : `,"expiresAt":"${textOf(expiresAtMs)}"`;
+  const end = expiresAtMs === 0 ? '' : `,"expiresAt":"${momentText(expiresAtMs)}"`;
   const names = `"customerId":${JSON.stringify(customerId)},"name":${JSON.stringify(name)}`;
   return `{"value":{${names},"version":${version}${end},${content}}}`;
 }
@@ -62,27 +66,45 @@ function isJson(text: string): boolean {
   }
 }
 
+/** The parts of a line that all events of an append have in common. */
+type SharedTexts = ReturnType<typeof sharedTextsOf>;
+
+function sharedTextsOf(event: RecordedEvent) {
+  const stream = `"customerId":${JSON.stringify(event.customerId)},"aggregate":${JSON.stringify(event.aggregateType)}`;
+  return { event, stream, recordedAt: momentText(event.recordedAtMs), appendId: uuidText(event.appendId) };
+}
+
+function isOfSameAppend(one: RecordedEvent, other: RecordedEvent): boolean {
+  return (
+    one.recordedAtMs === other.recordedAtMs &&
+    one.customerId === other.customerId &&
+    one.aggregateType === other.aggregateType &&
+    Buffer.compare(one.appendId, other.appendId) === 0
+  );
+}
+
 /** Copies data and metadata as they are stored, so no number is rounded. */
-function eventLine(event: RecordedEvent): string {
-  const { customerId, aggregateType, revision, type, version, data, metadata } = event;
-  const { occurredAtMs, recordedAtMs, appendId, isTimeGiven, stateBefore, actor } = event;
+function eventLine(event: RecordedEvent, { stream, recordedAt, appendId }: SharedTexts): string {
+  const { revision, type, version, data, metadata } = event;
+  const { occurredAtMs, recordedAtMs, isTimeGiven, stateBefore, actor } = event;
+  const occurredAt = occurredAtMs === recordedAtMs ? recordedAt : momentText(occurredAtMs);
   const by = actor === undefined ? '' : `,"actor":${JSON.stringify(actor)}`;
   const mark = event.isImported ? ',"imported":true' : '';
   // For all other events, `isTimeGiven` follows from the two times.
   const isStamped = !isTimeGiven && occurredAtMs !== recordedAtMs;
-  return [
-    `{"customerId":${JSON.stringify(customerId)},"aggregate":${JSON.stringify(aggregateType)}`,
-    `"revision":${revision},"type":${JSON.stringify(type)},"version":${version}`,
-    `"data":${compact(utf8Text(data))},"metadata":${metadata.length === 0 ? '{}' : compact(utf8Text(metadata))}`,
-    `"occurredAt":"${textOf(occurredAtMs)}","recordedAt":"${textOf(recordedAtMs)}"`,
-    `"appendId":"${uuidText(appendId)}"${by}${mark}${isStamped ? ',"isTimeGiven":false' : ''}${stateText(stateBefore)}}`,
-  ].join(',');
+  return (
+    `{${stream},` +
+    `"revision":${revision},"type":${JSON.stringify(type)},"version":${version},` +
+    `"data":${compact(utf8Text(data))},"metadata":${metadata.length === 0 ? '{}' : compact(utf8Text(metadata))},` +
+    `"occurredAt":"${occurredAt}","recordedAt":"${recordedAt}",` +
+    `"appendId":"${appendId}"${by}${mark}${isStamped ? ',"isTimeGiven":false' : ''}${stateText(stateBefore)}}`
+  );
 }
 
 function stateText(before: StateBefore | undefined): string {
   if (before === undefined) return '';
   const { state, stateVersion, recordedAtMs } = before;
-  const facts = `"stateVersion":${stateVersion},"recordedAt":"${textOf(recordedAtMs)}"`;
+  const facts = `"stateVersion":${stateVersion},"recordedAt":"${momentText(recordedAtMs)}"`;
   return `,"stateBefore":{${facts},"state":${compact(utf8Text(state))}}`;
 }
 
@@ -98,8 +120,8 @@ function removalLine(
     streams: removals.map(({ aggregateType, lastRevision, lastRecordedAtMs, audit }) => ({
       aggregate: aggregateType,
       lastRevision,
-      lastRecordedAt: textOf(lastRecordedAtMs),
-      audit: audit && { actor: audit.actor, at: textOf(audit.atMs) },
+      lastRecordedAt: momentText(lastRecordedAtMs),
+      audit: audit && { actor: audit.actor, at: momentText(audit.atMs) },
     })),
     appends: removedAppends.map(({ appendId, firstRevision, lastRevision, requestDigest }) => [
       ...[uuidText(appendId), firstRevision, lastRevision, hexText(requestDigest)],
@@ -124,13 +146,10 @@ function appendsLine(
   return JSON.stringify({ appends: { ...named, ids } });
 }
 
-function textOf(timeMs: number): string {
-  return new Date(timeMs).toISOString();
-}
-
 /** Removes white space between JSON tokens. Numbers and strings stay as written. */
 function compact(json: string): string {
-  if (!/\s/.test(json)) return json;
+  // Space between tokens always touches a structural character or an end. Space within a string rarely does.
+  if (!/\s(?:[[\]{}:,]|$|(?<=(?:^|[[\]{}:,])\s))/.test(json)) return json;
   return json.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|\s+/g, (part) => (part.startsWith('"') ? part : ''));
 }
 
@@ -139,7 +158,7 @@ const time = z.string().transform((text, context) => {
   const usual = text.includes('.') ? utcMoment(text) : undefined;
   if (usual !== undefined) return usual.getTime();
   const timeMs = Date.parse(text);
-  if (!Number.isNaN(timeMs) && textOf(timeMs) === text) return timeMs;
+  if (!Number.isNaN(timeMs) && momentText(timeMs) === text) return timeMs;
   context.addIssue('it is no time of an export');
   return z.NEVER;
 });

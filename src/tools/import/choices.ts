@@ -16,6 +16,8 @@ export const ON_OVERLAP = ['fail', 'merge', 'keep'] as const;
 /** What to do with a payment that another source may have reported, when nothing proves it. */
 export type OnOverlap = (typeof ON_OVERLAP)[number];
 
+export const TRAITS_NEED_LIST = '--traits needs a customer list';
+
 /** Options for files that contain records of another system rather than events. */
 export interface MappingOptions {
   /** The name of a ready mapping, or the path of a mapping file. */
@@ -26,6 +28,8 @@ export interface MappingOptions {
   currency?: string;
   /** The column that identifies the customer. */
   customerId?: string;
+  /** The columns of a customer list to store as traits. `*` stands for those that the mapping does not read. */
+  traits?: readonly string[];
   /** Whether the rows after a bad line are needed. */
   keepGoing?: boolean;
 }

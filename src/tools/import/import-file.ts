@@ -166,11 +166,10 @@ export class FileImport {
   #reconciliation(isWhole: boolean): Reconciliation {
     const { read, resolved, compared, written } = this.#results;
     const { notes, account } = read;
-    const laterRemarks = Remarks.merged([resolved.remarks, compared.remarks, written.remarks]);
     return {
       notes,
       account: isWhole ? account : undefined,
-      remarks: [...notes.remarks.all, ...laterRemarks],
+      remarks: Remarks.merged([notes.remarks, resolved.remarks, compared.remarks, written.remarks]),
     };
   }
 }

@@ -1,8 +1,8 @@
 import type { AppendItem, CustomerHistory, NewEvent } from '../../client/types.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
-import type { ListRow } from './compare/lists/list-row.js';
+import type { ListRow } from '../../core/shop/profile/lists/list-row.js';
+import type { Person } from '../../sources/person.js';
 import type { Movement } from './report/money-sums.js';
-import type { Person } from './resolve/person.js';
 
 /** The append that one line, or several export lines, ask for. */
 export interface ImportedAppend extends Pick<AppendItem, 'customerId' | 'expected'> {

@@ -27,7 +27,7 @@ export function parseCount(text: string): number {
   return count;
 }
 
-export function parseRetries(text: string): number {
+export function parseCountOrZero(text: string): number {
   if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('It must be a whole number of at least 0.');
   return Number(text);
 }

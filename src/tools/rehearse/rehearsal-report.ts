@@ -2,6 +2,7 @@ import type { Colors } from 'picocolors/types.js';
 import type { StateDifference } from '../../core/model/state-differences.js';
 import { counted, printable } from '../../lib/printable.js';
 import { shorten } from '../../lib/shorten.js';
+import { type Consequences, consequencesJson } from './consequences-report.js';
 import type { ChangedState, RehearsalTally } from './rehearsal.js';
 import type { FailedEvent } from './stream-rehearsal.js';
 
@@ -48,7 +49,7 @@ export function totalsText(tally: RehearsalTally, colours: Colors): string {
   const ofStates = (count: number) => `${count.toLocaleString('en-US')} of ${counted(tally.states, 'state')}`;
   const lines = [
     different === 0
-      ? colours.green(`No differences in ${counted(tally.states, 'state')}.`)
+      ? failing === 0 && colours.green(`No differences in ${counted(tally.states, 'state')}.`)
       : colours.yellow(`${ofStates(different)} ${different === 1 ? 'differs' : 'differ'}.`),
     failing > 0 && colours.red(`${ofStates(failing)} cannot be folded with the new model.`),
     ...[...tally.gone].map(([aggregate, { states, events }]) =>
@@ -68,7 +69,7 @@ export function totalsText(tally: RehearsalTally, colours: Colors): string {
   return lines.filter((line) => line !== false).join('\n');
 }
 
-export function totalsJson(tally: RehearsalTally): object {
+export function totalsJson(tally: RehearsalTally, consequences: Consequences): object {
   const { states, events, different, failing, gone, added, sameStateVersion, seconds } = tally;
   return {
     totals: {
@@ -80,6 +81,7 @@ export function totalsJson(tally: RehearsalTally): object {
       newAggregates: [...added],
       sameStateVersion: [...sameStateVersion.keys()],
       seconds: Number(seconds.toFixed(3)),
+      ...consequencesJson(consequences),
     },
   };
 }

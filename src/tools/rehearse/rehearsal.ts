@@ -2,9 +2,11 @@ import { setTimeout } from 'node:timers/promises';
 import type { CallOptions, Client, Lookup } from '../../client/types.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import { authorStateVersion } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { type StateDifference, stateDifferences } from '../../core/model/state-differences.js';
 import { isReserved } from '../../core/reserved.js';
+import type { AppendTrials } from './append-trials.js';
 import { type FailedEvent, StreamRehearsal } from './stream-rehearsal.js';
 
 /** A state that would differ under the new model. */
@@ -47,6 +49,8 @@ export interface RehearsalOptions {
   client: Client;
   callOptions: CallOptions;
   model: Model;
+  /** Gets every stored event. */
+  trials: AppendTrials;
   eventsPerSecond: number;
   /** Called after each batch of streams. */
   onProgress?: (tally: RehearsalTally) => void;
@@ -94,7 +98,7 @@ export class Rehearsal {
     const aggregate = this.options.model.aggregates.find(({ type }) => type === aggregateType);
     return aggregate === undefined
       ? new GoneStream(customerId, aggregateType)
-      : new StreamRehearsal(customerId, aggregate);
+      : new StreamRehearsal(customerId, aggregate, this.options.trials);
   }
 
   private async judgeAll(streams: readonly RehearsedStream[]): Promise<ChangedState[]> {
@@ -148,7 +152,7 @@ export class Rehearsal {
     if (count === 0) return undefined;
     tally.different++;
     if (now.stateVersion === stream.aggregate.stateVersion)
-      tally.sameStateVersion.set(aggregate, now.stateVersion);
+      tally.sameStateVersion.set(aggregate, authorStateVersion(now));
     return { ...changed, differences: shown, differenceCount: count };
   }
 

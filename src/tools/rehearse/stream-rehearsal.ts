@@ -4,6 +4,7 @@ import { LIMITS } from '../../core/limits.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { newestState } from '../../core/model/newest-state.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
+import type { AppendTrials } from './append-trials.js';
 
 /** An event that the new model cannot fold, or does not know. */
 export interface FailedEvent {
@@ -25,8 +26,10 @@ export class StreamRehearsal {
   /** The revision of the last event that was added. */
   revision = -1;
   private state: unknown;
+  readonly #trials: AppendTrials | undefined;
 
-  constructor(customerId: string, aggregate: Aggregate) {
+  constructor(customerId: string, aggregate: Aggregate, trials?: AppendTrials) {
+    this.#trials = trials;
     this.customerId = customerId;
     this.aggregate = aggregate;
     this.state = aggregate.initial;
@@ -42,6 +45,8 @@ export class StreamRehearsal {
     this.eventCount++;
     try {
       if (event.stateBefore !== undefined) this.beginWith(event.stateBefore);
+      const state = this.failedCount === 0 ? this.state : undefined;
+      this.#trials?.add(this.aggregate, state, event, () => foldedEvent(event));
       this.state = this.aggregate.fold(this.state, foldedEvent(event));
     } catch (thrown) {
       this.fail(event.type, this.reasonOf(event, RingfoldError.from(thrown)));

@@ -6,6 +6,8 @@ const STATE = JSON.stringify({
     email: 'VARCHAR',
     phone: 'VARCHAR',
     address: { city: 'VARCHAR', postalCode: 'VARCHAR', country: 'VARCHAR' },
+    // Traits stay JSON: they can have any number of names, and the names of columns would ignore case.
+    traits: 'JSON',
   },
   registeredAtMs: 'BIGINT',
   closed: { atMs: 'BIGINT' },
@@ -13,24 +15,40 @@ const STATE = JSON.stringify({
   tags: ['VARCHAR'],
   points: 'BIGINT',
 });
-const CONSENTS = '"MAP(VARCHAR, STRUCT(withdrawnAtMs DOUBLE))"';
+const CONSENTS = '"MAP(VARCHAR, STRUCT(givenAtMs DOUBLE, withdrawnAtMs DOUBLE))"';
 
-/** Replaces the rows of the touched customers in `customers`. */
+/**
+ * Replaces the rows of the touched customers in `customers`. As in a segment's list, a customer's own consent ends with a
+ * later withdrawal of a linked customer.
+ */
 export async function deriveCustomers(work: Workspace): Promise<void> {
   await work.run(`
     delete from customers where customer_id in (from touched);
     insert into customers
     with own as (
       select customer_id, from_json(state, '${STATE}') as s from touched_states
-    ), linked as (from ringfold_sync.links where customer_id in (from touched))
-    select customer_id, coalesce(person_id, customer_id), s.profile.name, s.profile.email, s.profile.phone,
-      s.profile.address.city, s.profile.address.postalCode, s.profile.address.country,
-      epoch_ms(s.registeredAtMs), epoch_ms(s.closed.atMs),
-      list_sort([
+    ), linked as (
+      from ringfold_sync.links where customer_id in (from touched)
+    ), stated as (
+      select customer_id, person_id, unnest(map_entries(from_json(s.consents, '${CONSENTS}')), recursive := true)
+      from own join linked using (customer_id)
+    ), given as (
+      select customer_id, list(key) as purposes from (
+        from stated qualify withdrawnAtMs is null
+          and coalesce(givenAtMs >= max(withdrawnAtMs) over (partition by person_id, key), true)
+      ) group by customer_id
+    ), joined as (
+      select *, list_sort([
         entry.key
         for entry in map_entries(from_json(if(person_id is null, s.consents, linked.consents), '${CONSENTS}'))
         if entry.value.withdrawnAtMs is null
-      ]),
-      s.tags, s.points
-    from own full join linked using (customer_id)`);
+      ]) as in_force
+      from own full join linked using (customer_id)
+    )
+    select customer_id, coalesce(person_id, customer_id), s.profile.name, s.profile.email, s.profile.phone,
+      s.profile.address.city, s.profile.address.postalCode, s.profile.address.country,
+      epoch_ms(s.registeredAtMs), epoch_ms(s.closed.atMs), in_force, s.tags, s.points,
+      [purpose for purpose in in_force if person_id is null or list_contains(purposes, purpose)],
+      if(person_id is null, s.profile.traits, traits)
+    from joined left join given using (customer_id)`);
 }

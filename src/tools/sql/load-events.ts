@@ -1,11 +1,17 @@
 /** Brings the table `events` up to date, and lists the streams that have changed in the temporary table `changed`. */
 
 import type { DuckDBAppender } from '@duckdb/node-api';
-import type { ReadableModel, RecordedEvent, SubscribeOptions, Subscription } from '../../client/types.js';
+import { GrpcSubscription } from '../../client/calls/subscription.js';
+import type { ReadableModel, SubscribeOptions, Subscription } from '../../client/types.js';
+import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved.js';
 import { batchesOf } from '../../lib/batches.js';
+import { utf8Text } from '../../lib/bytes.js';
+import { parseKeepingDigits } from '../../lib/exact-json.js';
 import { counted } from '../../lib/printable.js';
+import { uuidText } from '../../lib/uuid.js';
+import { FeedFolds, type FoldOptions } from './feed-folds.js';
 import { quoted } from './statements.js';
 import { appendText, jsonText, type Workspace } from './workspace.js';
 
@@ -21,8 +27,15 @@ export interface Followed {
   readonly notices: number;
 }
 
-/** Appends the new events, and lists removals and redactions in the temporary tables of these names. */
-export async function followEvents(work: Workspace, filter: SubscribeOptions): Promise<Followed> {
+/**
+ * Appends the new events, and lists removals and redactions in the temporary tables of these names.
+ * @param folding if set, it also gives the events of all types to `FeedFolds`
+ */
+export async function followEvents(
+  work: Workspace,
+  filter: SubscribeOptions,
+  folding: FoldOptions | undefined,
+): Promise<Followed> {
   const { client, callOptions, report } = work.source;
   const pending = { changed: [] as string[][], removals: [] as string[][], redactions: [] as string[][] };
   const writePending = async () => {
@@ -30,17 +43,23 @@ export async function followEvents(work: Workspace, filter: SubscribeOptions): P
   };
   let [checkpoint, items, notices] = ['', 0, 0];
   const { deadlineMs } = work.lookupOptions;
-  const feed = client.subscribe({ ...filter, signal: callOptions.signal, removals: true, redactions: true });
+  const eventTypes = folding ? undefined : filter.eventTypes;
+  const feed = GrpcSubscription.encoded(
+    client.subscribe({ ...filter, eventTypes, signal: callOptions.signal, removals: true, redactions: true }),
+  );
   const stopWatching = closeWhenStalled(feed, deadlineMs);
-  const fill = async (events: DuckDBAppender) => {
+  const fill = async (events: DuckDBAppender, folds?: FeedFolds) => {
     for await (const item of feed) {
       if (item.kind === 'caughtUp') {
         checkpoint = item.checkpoint;
+        await folds?.writeOrders(work);
         return;
       }
-      if (item.kind === 'event') {
-        const { customerId, aggregate, type } = item.event;
-        if (aggregate !== IDENTITY_AGGREGATE) appendEvent(work, events, item.event);
+      if (item.kind === 'encoded') {
+        const { customerId, aggregateType: aggregate, type } = item.event;
+        folds?.add(item.event, item.partition);
+        if (aggregate !== IDENTITY_AGGREGATE && (filter.eventTypes?.includes(type) ?? true))
+          appendEvent(work, events, item.event);
         const last = pending.changed.at(-1);
         const counts = aggregate !== IDENTITY_AGGREGATE || LINK_EVENTS.includes(type);
         if (counts && (last?.[0] !== customerId || last[1] !== aggregate))
@@ -56,13 +75,18 @@ export async function followEvents(work: Workspace, filter: SubscribeOptions): P
       }
       if (++items % BATCH_ROWS > 0) continue;
       await writePending();
+      await folds?.writeOrders(work);
       report(counted(items, 'event'));
     }
     const message = `the load has made no progress for ${deadlineMs / 1000} s: a node or a partition does not answer`;
     throw new RingfoldError('UNAVAILABLE', message);
   };
   try {
-    await work.append('events', fill);
+    await work.append('events', (events) =>
+      folding
+        ? work.append('states', (states) => fill(events, new FeedFolds(states, folding)))
+        : fill(events),
+    );
   } finally {
     stopWatching();
     feed.close();
@@ -83,19 +107,27 @@ function closeWhenStalled(feed: Subscription<unknown>, stalledMs: number): () =>
 
 function appendEvent({ duckdb }: Workspace, events: DuckDBAppender, event: RecordedEvent): void {
   events.appendVarchar(event.customerId);
-  events.appendVarchar(event.aggregate);
-  events.appendBigInt(event.revision);
+  events.appendVarchar(event.aggregateType);
+  events.appendBigInt(BigInt(event.revision));
   events.appendVarchar(event.type);
-  events.appendVarchar(jsonText(event.data));
-  events.appendVarchar(Object.keys(event.metadata).length === 0 ? '{}' : jsonText(event.metadata));
+  events.appendVarchar(dataText(event));
+  events.appendVarchar(
+    event.metadata.length === 0 ? '{}' : jsonText(parseKeepingDigits(utf8Text(event.metadata))),
+  );
   // `appendTimestampTZ` is several times slower. The connection's time zone is UTC, so the result is the same.
-  events.appendTimestamp(duckdb.timestampValue(BigInt(event.occurredAt.getTime()) * 1000n));
-  events.appendTimestamp(duckdb.timestampValue(BigInt(event.recordedAt.getTime()) * 1000n));
+  events.appendTimestamp(duckdb.timestampValue(BigInt(event.occurredAtMs) * 1000n));
+  events.appendTimestamp(duckdb.timestampValue(BigInt(event.recordedAtMs) * 1000n));
   appendText(events, event.actor);
-  events.appendBoolean(event.imported === true);
-  events.appendVarchar(event.appendId);
-  events.appendBoolean(event.isTimeGiven);
+  events.appendBoolean(event.isImported === true);
+  events.appendVarchar(uuidText(event.appendId));
+  events.appendBoolean(event.isTimeGiven === true);
   events.endRow();
+}
+
+/** Copies the data, unless an escape in it may be half a surrogate pair. */
+function dataText({ data }: RecordedEvent): string {
+  const text = utf8Text(data);
+  return text.includes('\\u') ? jsonText(JSON.parse(text)) : text;
 }
 
 /** Returns the number of deleted events. A removal names its customer by `customerDigest`. */
@@ -105,7 +137,7 @@ export async function applyRemovals(work: Workspace): Promise<number> {
       select customer_id, aggregate, max(last_revision::BIGINT) as last_revision
       from (
         select customer_id from events union select customer_id from ringfold_sync.links
-        union select person_id from segment_members)
+        union select customer_id from states union select person_id from segment_members)
       join removals on digest = left(sha256(chr(0) || customer_id), 32)
       group by all;
     insert into changed select customer_id, aggregate from removed;

@@ -22,7 +22,7 @@ export async function loadPersons(work: Workspace, model: ReadableModel): Promis
   await work.run(`
     create or replace temp table touched as
       select distinct customer_id from changed where aggregate in ('${CUSTOMER}', '${IDENTITY_AGGREGATE}');
-    create or replace temp table members (customer_id VARCHAR, person_id VARCHAR, consents VARCHAR);
+    create or replace temp table members (customer_id VARCHAR, person_id VARCHAR, consents VARCHAR, traits VARCHAR);
     ${WITH_FELLOWS}`);
   const linked = `
     select customer_id from changed where aggregate = '${IDENTITY_AGGREGATE}'
@@ -34,11 +34,14 @@ export async function loadPersons(work: Workspace, model: ReadableModel): Promis
       const ids = batch.flatMap(([id]) => (found.has(id) ? [] : id));
       for (const person of await Promise.all(ids.map((id) => lookUp(work, model, id)))) {
         if (person === undefined || person.customers.length < 2) continue;
-        const { consents } = Object(person.state);
+        const { consents, profile } = Object(person.state);
+        const shared = [consents, profile?.traits].map((value) =>
+          value === undefined ? null : jsonText(value),
+        );
         for (const { customerId } of person.customers) {
           if (found.has(customerId)) continue;
           found.add(customerId);
-          rows.push([customerId, person.id, consents === undefined ? null : jsonText(consents)]);
+          rows.push([customerId, person.id, ...shared]);
         }
       }
     }

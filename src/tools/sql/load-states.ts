@@ -2,19 +2,27 @@ import type { DuckDBAppender } from '@duckdb/node-api';
 import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import { groupBy } from '../../lib/group-by.js';
 import { counted } from '../../lib/printable.js';
-import { jsonText, type Workspace } from './workspace.js';
+import { appendText, jsonText, type Workspace } from './workspace.js';
 
 /** A page is looked up in several batches, so that the node folds one while this process stores another. */
 const BATCH_STATES = 250;
 
-/** Looks up the states of the changed streams. */
-export async function loadStates(work: Workspace): Promise<void> {
+/**
+ * Looks up the states of the changed streams.
+ * @param hasFolded `states` has only what `FeedFolds` has stored. Such a state stands if its stream is listed once, and
+ * the temporary table `folded` then gets its customer.
+ */
+export async function loadStates(work: Workspace, hasFolded: boolean): Promise<void> {
   const { report } = work.source;
-  await work.run(`delete from states s using changed c
+  const outdated = hasFolded
+    ? '(select customer_id, aggregate from changed group by customer_id, aggregate having count(*) > 1)'
+    : 'changed';
+  await work.run(`delete from states s using ${outdated} c
     where s.customer_id = c.customer_id and s.aggregate = c.aggregate`);
+  if (hasFolded) await work.run('insert into folded select customer_id from states');
   // The feed's order is that of the nodes' keys, so neighbouring lookups read the same blocks.
-  const streams = `select customer_id, aggregate from changed where aggregate <> '${IDENTITY_AGGREGATE}'
-    group by all order by min(rowid)`;
+  const streams = `select customer_id, aggregate from changed c anti join states using (customer_id, aggregate)
+    where aggregate <> '${IDENTITY_AGGREGATE}' group by all order by min(c.rowid)`;
   let count = 0;
   await work.append('states', async (states) => {
     for await (const page of work.pages<[string, string]>(streams)) {
@@ -40,18 +48,25 @@ async function load(work: Workspace, states: DuckDBAppender, aggregate: string, 
   const lookups = await work.source.client.getMany(ids, { ...work.lookupOptions, aggregate });
   for (const [at, lookup] of lookups.entries()) {
     if (lookup.status === 'failed' && lookup.error.code !== 'FOLD_FAILED') throw lookup.error;
-    if (lookup.status !== 'found' && lookup.status !== 'failed') continue;
-    states.appendVarchar(ids[at]!);
-    states.appendVarchar(aggregate);
-    if (lookup.status === 'found') {
-      states.appendBigInt(lookup.revision);
-      states.appendVarchar(jsonText(lookup.state));
-    } else {
-      states.appendNull();
-      states.appendNull();
-    }
-    states.endRow();
+    if (lookup.status === 'failed') appendState(states, ids[at]!, aggregate, undefined);
+    else if (lookup.status === 'found')
+      appendState(states, ids[at]!, aggregate, { revision: lookup.revision, json: jsonText(lookup.state) });
   }
+}
+
+/** @param folded undefined if the fold fails */
+export function appendState(
+  states: DuckDBAppender,
+  customerId: string,
+  aggregate: string,
+  folded: { revision: bigint; json: string } | undefined,
+): void {
+  states.appendVarchar(customerId);
+  states.appendVarchar(aggregate);
+  if (folded === undefined) states.appendNull();
+  else states.appendBigInt(folded.revision);
+  appendText(states, folded?.json);
+  states.endRow();
 }
 
 async function warnOfFailedFolds(work: Workspace): Promise<void> {

@@ -10,7 +10,7 @@ import { jsonText, type Workspace } from './workspace.js';
 
 const SALES_PER_BATCH = 2000;
 /** Roughly the memory that a ledger takes for an event, besides the length of its JSON. */
-const EVENT_BYTES = 1400;
+const EVENT_BYTES = 1000;
 
 const EVENT = { customerId: 'VARCHAR', revision: 'BIGINT' };
 const COLUMNS = {
@@ -40,6 +40,8 @@ type Rows = Record<keyof typeof COLUMNS, object[]>;
  * @param whose only linked customers have surplus and adjustments
  */
 export async function readLedgers(work: Workspace, whose: 'all' | 'linked'): Promise<void> {
+  // `FeedFolds` has taken each customer for a whole person.
+  await work.run('delete from folded where customer_id in (select customer_id from ringfold_sync.links)');
   for (const name in COLUMNS) await work.run(`create or replace temp table ${name} (list VARCHAR)`);
   const rows: Rows = { ledger_orders: [], ledger_surplus: [], ledger_adjustments: [] };
   const writeRows = async () => {
@@ -54,9 +56,13 @@ export async function readLedgers(work: Workspace, whose: 'all' | 'linked'): Pro
     }
   await writeRows();
   for (const [name, columns] of Object.entries(COLUMNS))
-    await work.run(`
-      create or replace temp table ${name} as
-      select one.* from (select unnest(from_json(list, '${JSON.stringify([columns])}')) as one from ${name})`);
+    await work.run(`create or replace temp table ${name} as ${unpackedSql(name, columns)}`);
+  await work.run(`insert into ledger_orders
+    ${unpackedSql('folded_orders', COLUMNS.ledger_orders)} where one.customerId in (from folded)`);
+}
+
+function unpackedSql(table: string, columns: object): string {
+  return `select one.* from (select unnest(from_json(list, '${JSON.stringify([columns])}')) as one from ${table})`;
 }
 
 /** Yields one ledger for each person. @throws REQUEST_TOO_LARGE */
@@ -87,7 +93,7 @@ function eventsSql(whose: 'all' | 'linked'): string {
     with sales as not materialized (
       select *, coalesce(person_id, customer_id) as person
       from touched_events ${whose === 'all' ? 'left' : ''} join ringfold_sync.links using (customer_id)
-      where type in (${SALE_EVENTS.map(quoted).join(', ')}))
+      where customer_id not in (from folded) and type in (${SALE_EVENTS.map(quoted).join(', ')}))
     select concat(
       '{"personId":', to_json(person), ',"customerId":', to_json(customer_id), ',"revision":', revision,
       ',"type":"', type, '","appendId":"', append_id, '","isTimeGiven":', time_given,
@@ -105,7 +111,7 @@ function addRows(rows: Rows, { orders, surplus, adjustments }: SalesView): void 
   for (const event of adjustments) rows.ledger_adjustments.push(event);
 }
 
-function orderRow(order: OrderSums): Record<keyof typeof COLUMNS.ledger_orders, unknown> {
+export function orderRow(order: OrderSums): Record<keyof typeof COLUMNS.ledger_orders, unknown> {
   // The amounts of a user's own model may have another form. They are unknown, not zero.
   const ifKnown = (minor: number) => (order.currency === undefined ? undefined : minor);
   return {

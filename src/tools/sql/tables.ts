@@ -33,6 +33,8 @@ export const TABLES = {
       ['consents', 'VARCHAR[]', 'the purposes in force for the whole person'],
       ['tags', 'VARCHAR[]', ''],
       ['points', 'BIGINT', 'loyalty points'],
+      ['own_consents', 'VARCHAR[]', 'the consents that cover this email and phone'],
+      ['traits', 'JSON', "for the whole person, as in traits->>'plan'"],
     ],
   },
   orders: {
@@ -146,6 +148,6 @@ export function createTablesSql(): string {
   });
   return `${tables.join('\n')}
     create schema if not exists ringfold_sync;
-    create or replace table ringfold_sync.links (customer_id VARCHAR, person_id VARCHAR, consents JSON);
+    create or replace table ringfold_sync.links (customer_id VARCHAR, person_id VARCHAR, consents JSON, traits JSON);
     create or replace table ringfold_sync.position (position JSON);`;
 }

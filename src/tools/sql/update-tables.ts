@@ -5,6 +5,7 @@ import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved.js';
 import { SALE_EVENTS } from '../../core/shop/sales/report.js';
 import { deriveCustomers } from './derive-customers.js';
 import { deriveSales } from './derive-sales.js';
+import { canFoldCustomers } from './feed-folds.js';
 import { applyRedactions, applyRemovals, applyRetention, followEvents } from './load-events.js';
 import { loadPersons } from './load-persons.js';
 import { loadSegments } from './load-segments.js';
@@ -43,16 +44,22 @@ async function followFeed(work: Workspace, update: Update): Promise<Updated> {
   // A failed fold is tried again, because the model may have been corrected.
   await work.run(`
     create or replace temp table changed as select customer_id, aggregate from states where revision is null;
+    create or replace temp table folded (customer_id VARCHAR);
+    create or replace temp table folded_orders (list VARCHAR);
     create or replace temp table removals (digest VARCHAR, aggregate VARCHAR, last_revision VARCHAR);
     create or replace temp table redactions (customer_id VARCHAR, aggregate VARCHAR, revision VARCHAR)`);
   const filter = filterOf(update);
-  const { checkpoint, notices } = await followEvents(work, filter);
+  // For `customers` alone, states are less to transfer than events.
+  const needsBoth = isWanted('states') || (isWanted('customers') && isWanted('events', ...SALES_TABLES));
+  const folds = needsBoth && update.checkpoint === undefined && canFoldCustomers(model);
+  const withOrders = isWanted('orders', 'order_items');
+  const { checkpoint, notices } = await followEvents(work, filter, folds ? { withOrders } : undefined);
   let erased = notices === 0 ? 0 : (await applyRemovals(work)) + (await applyRedactions(work));
   if (update.checkpoint !== undefined) erased += await applyRetention(work, model);
-  if (filter.eventTypes !== undefined && isWanted('customers')) await listCustomers(work);
+  if (!folds && filter.eventTypes !== undefined && isWanted('customers')) await listCustomers(work);
 
   if ((await work.rows('from changed limit 1')).length > 0) {
-    if (isWanted('states', 'customers')) await loadStates(work);
+    if (isWanted('states', 'customers')) await loadStates(work, folds);
     if (isWanted('customers', ...SALES_TABLES) && readsCustomers(model)) {
       await loadPersons(work, model);
       work.source.report('building the tables');

@@ -28,7 +28,7 @@ export const EXIT_MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
   storage: 'a full disk, a damaged store or backup, or a store of another format',
   degraded: 'the cluster has a problem (`status`) or outdated nodes (`upgrade`)',
   removed: 'the node was removed from its cluster (`start`)',
-  differs: 'states differ with the new model (`rehearse`)',
+  differs: 'states differ, or the new model has warnings (`rehearse`)',
   denied: 'no valid token, or the account lacks the right',
   interrupted: 'interrupted or cancelled',
 };
@@ -49,6 +49,8 @@ const BY_ERROR_CODE: Readonly<Record<ErrorCode, ExitCode>> = {
   CUSTOMER_REMOVED: EXIT.notFound,
   FOLD_FAILED: EXIT.failed,
   MODEL_OUTDATED: EXIT.failed,
+  RULE_REFUSED: EXIT.conflict,
+  RULE_FAILED: EXIT.failed,
   STAGE_FAILED: EXIT.failed,
   STAGE_UNAVAILABLE: EXIT.unavailable,
   RESOURCE_EXHAUSTED: EXIT.unavailable,

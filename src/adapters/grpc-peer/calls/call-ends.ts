@@ -36,7 +36,8 @@ export class CallEnds {
     const { signal, deadlineMs } = this.options;
     onAbort(signal, this.onAbort);
     if (deadlineMs === Number.POSITIVE_INFINITY) return;
-    const delayMs = deadlineMs - this.clock.monotonicMs();
+    // Node.js keeps a list of timers for each delay, so whole numbers share lists.
+    const delayMs = Math.ceil(deadlineMs - this.clock.monotonicMs());
     this.cancelTimer = this.clock.schedule(Math.max(0, delayMs), () => this.finish(tooLate(this.other)));
   }
 

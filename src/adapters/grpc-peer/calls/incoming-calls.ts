@@ -1,8 +1,9 @@
 import { PART } from '../../../codec/peer-link.js';
-import { encodeError } from '../../../codec/wire/error-detail.js';
+import { encodeErrorForPeer } from '../../../codec/wire/error-detail.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { NO_BYTES } from '../../../lib/bytes.js';
 import { Cancellation } from '../../../lib/cancellation.js';
+import { ChurningMap } from '../../../lib/churning-map.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { PeerCallContext, PeerHandlers } from '../../../ports/peer-transport.js';
@@ -23,15 +24,25 @@ export interface IncomingCallsOptions {
   readonly bounds: PeerBounds;
 }
 
-interface UnderWay {
-  readonly cancellation: Cancellation;
+/** A call in progress, which is also its handler's context. */
+class UnderWay extends Cancellation implements PeerCallContext {
+  readonly id: number;
+  readonly fromNodeId: string;
+  readonly deadlineMs: number;
   items: OutgoingItems | undefined;
+
+  constructor({ id, amount }: PeerMessage, { fromNodeId, clock }: IncomingCallsOptions) {
+    super();
+    this.id = id;
+    this.fromNodeId = fromNodeId;
+    this.deadlineMs = amount === 0 ? Number.POSITIVE_INFINITY : clock.monotonicMs() + amount;
+  }
 }
 
 /** The calls of another node that this one answers, over one link. */
 export class IncomingCalls {
   private readonly options: IncomingCallsOptions;
-  private readonly underWay = new Map<number, UnderWay>();
+  private readonly underWay = new ChurningMap<number, UnderWay>();
   /** Includes calls whose answers are not sent yet, and cancelled calls that are still running. */
   private count = 0;
   private lastId = 0;
@@ -60,7 +71,7 @@ export class IncomingCalls {
 
   /** Cancels all calls, because the link is gone. */
   cancelAll(): void {
-    for (const id of [...this.underWay.keys()]) this.cancel(id);
+    for (const { id } of this.underWay.values()) this.cancel(id);
   }
 
   private begin(message: PeerMessage): void {
@@ -75,7 +86,7 @@ export class IncomingCalls {
   }
 
   private run(message: PeerMessage): void {
-    const call: UnderWay = { cancellation: new Cancellation(), items: undefined };
+    const call = new UnderWay(message, this.options);
     this.underWay.set(message.id, call);
     const answering =
       message.kind === PART.request ? this.answer(message, call) : this.answerMany(message, call);
@@ -83,35 +94,20 @@ export class IncomingCalls {
   }
 
   private async answer(message: PeerMessage, call: UnderWay): Promise<void> {
-    const answer = await this.options.handlers.onCall(message.body, this.contextOf(message, call));
+    const answer = await this.options.handlers.onCall(message.body, call);
     this.checkSize(answer);
     this.finish(message.id, PART.response, answer);
   }
 
   private async answerMany(message: PeerMessage, call: UnderWay): Promise<void> {
     const { id } = message;
-    const items = this.options.handlers.onStream(message.body, this.contextOf(message, call));
+    const items = this.options.handlers.onStream(message.body, call);
     call.items = new OutgoingItems(items, (item) => {
       this.checkSize(item);
       this.options.post({ kind: PART.item, id, body: item, amount: 0 });
     });
     await call.items.sendAll();
     this.finish(id, PART.end, NO_BYTES);
-  }
-
-  private contextOf({ amount }: PeerMessage, { cancellation }: UnderWay): PeerCallContext {
-    const { fromNodeId, clock } = this.options;
-    const deadlineMs = amount === 0 ? Number.POSITIVE_INFINITY : clock.monotonicMs() + amount;
-    return {
-      fromNodeId,
-      deadlineMs,
-      get signal() {
-        return cancellation.signal;
-      },
-      get isCancelled() {
-        return cancellation.isCancelled;
-      },
-    };
   }
 
   /** @throws INTERNAL */
@@ -145,7 +141,7 @@ export class IncomingCalls {
     if (error.code === 'INTERNAL') {
       this.options.logger.error({ error }, `a call of node ${this.options.fromNodeId} failed`);
     }
-    this.finish(id, PART.error, encodeError(error));
+    this.finish(id, PART.error, encodeErrorForPeer(error));
   }
 
   private refuse(id: number): void {
@@ -154,14 +150,14 @@ export class IncomingCalls {
       `more than ${this.options.bounds.callsMax} calls of node ${this.options.fromNodeId} are under way; try again`,
       { retryAfterMs: RETRY_AFTER_MS },
     );
-    this.postLast(id, PART.error, encodeError(error));
+    this.postLast(id, PART.error, encodeErrorForPeer(error));
   }
 
   private cancel(id: number): void {
     const call = this.underWay.get(id);
     if (call === undefined) return;
     this.underWay.delete(id);
-    call.cancellation.cancel();
+    call.cancel();
     call.items?.cancel();
   }
 }

@@ -2,6 +2,7 @@ import { PART } from '../../../codec/peer-link.js';
 import { decodeError } from '../../../codec/wire/error-detail.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { NO_BYTES } from '../../../lib/bytes.js';
+import { ChurningMap } from '../../../lib/churning-map.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { PeerCallOptions } from '../../../ports/peer-transport.js';
 import { LinkViolation } from '../inbox.js';
@@ -29,7 +30,7 @@ interface Awaiting {
 /** The calls that this node has under way over one link. */
 export class OutgoingCalls {
   private readonly options: OutgoingCallsOptions;
-  private readonly awaiting = new Map<number, Awaiting>();
+  private readonly awaiting = new ChurningMap<number, Awaiting>();
   private lastId = 0;
 
   constructor(options: OutgoingCallsOptions) {
@@ -110,7 +111,7 @@ export class OutgoingCalls {
   }
 
   failAll(error: RingfoldError): void {
-    for (const one of [...this.awaiting.values()]) one.fail(error);
+    for (const one of this.awaiting.values()) one.fail(error);
   }
 
   private begin(

@@ -43,8 +43,8 @@ export function balancesOf(sale: Sale): Balance[] {
       balances.push({ fact: 'cancellation', claims: cancelling, target: cancelled, value, warnings: [] });
   }
   for (const fact of ['payment', 'refund'] as const) {
-    const claims = ofFact(sale.claims, fact);
-    if (claims.length > 0) balances.push(moneyBalanceOf(fact, claims, values));
+    if (sale.claims.some((claim) => claim.fact === fact))
+      balances.push(moneyBalanceOf(fact, sale.claims, values));
   }
   return balances;
 }
@@ -54,7 +54,8 @@ export function ofFact(claims: readonly Claim[], fact: Fact): Claim[] {
 }
 
 /** The source that reports the most is right: it has the newer export, or knows of a second charge or a gift card. */
-export function moneyBalanceOf(fact: Fact, claims: readonly Claim[], values: readonly OrderValue[]): Balance {
+export function moneyBalanceOf(fact: Fact, ofSale: readonly Claim[], values: readonly OrderValue[]): Balance {
+  const claims = ofFact(ofSale, fact);
   const value = values.find(({ winner }) => winner !== undefined) ?? values[0];
   // A program's correction belongs to its own payments, if it has any.
   const hasOwn = claims.some((claim) => isLoose(claim) && !isManual(claim)) || claims.every(isManual);
@@ -67,7 +68,10 @@ export function moneyBalanceOf(fact: Fact, claims: readonly Claim[], values: rea
       voiceOf,
     ).values(),
   ];
-  const sums = voices.map((own) => sumsOfVoice(own, values)).filter(({ amounts }) => amounts.length > 0);
+  const payments = ofFact(ofSale, 'payment');
+  const sums = voices
+    .map((own) => sumsOfVoice(own, values, payments))
+    .filter(({ amounts }) => amounts.length > 0);
   const warnings: WarningCode[] = [];
   let target = sums[0] ?? NOTHING;
   if (sums.length > 1) {
@@ -125,7 +129,11 @@ function hasEqualLines(claims: readonly Claim[]): boolean {
   );
 }
 
-function sumsOfVoice(claims: readonly Claim[], values: readonly OrderValue[]): Sums {
+function sumsOfVoice(
+  claims: readonly Claim[],
+  values: readonly OrderValue[],
+  payments: readonly Claim[] = [],
+): Sums {
   const [first] = claims as [Claim];
   if (isLoose(first))
     return looseSums(
@@ -134,7 +142,7 @@ function sumsOfVoice(claims: readonly Claim[], values: readonly OrderValue[]): S
     );
   const latest = latestOfEach(claims);
   if (first.entrance !== 'tracking' || first.fact !== 'refund' || values.length === 0)
-    return providerSums(latest);
+    return providerSums(latest, payments);
   const counting = new Set(latest);
   return total(
     values.map((value) =>

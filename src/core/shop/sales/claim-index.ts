@@ -1,3 +1,4 @@
+import { CompactMultimap } from '../../../lib/compact-multimap.js';
 import { type Claim, isLoose, voiceOf } from './claim.js';
 import { isMoney } from './report.js';
 import { Timeline } from './timeline.js';
@@ -5,12 +6,10 @@ import { Timeline } from './timeline.js';
 /** @limit write Payments of a person with one reference. A reference that more share is a placeholder, and proves nothing. */
 export const CLAIMS_PER_REFERENCE_MAX = 200;
 
-const NONE: readonly Claim[] = [];
-
 /** Finds the claims that may be about the same sale, so that the work for one order does not grow with the history. */
 export class ClaimIndex {
   readonly all: Claim[] = [];
-  readonly #byKey = new Map<string, Claim[]>();
+  readonly #byKey = new CompactMultimap<Claim>();
   /** By voice. Amounts are indexed only once another voice asks for them. */
   readonly #money = new Map<
     string,
@@ -28,18 +27,14 @@ export class ClaimIndex {
     const known = keysOf(claim);
     const all = keysOf(next);
     const keys = all.filter((key) => !known.includes(key));
-    for (const key of known.filter((one) => !all.includes(one)))
-      this.#byKey.set(
-        key,
-        this.#byKey.get(key)!.filter((other) => other !== claim),
-      );
+    for (const key of known.filter((one) => !all.includes(one))) this.#byKey.delete(key, claim);
     const knownAmount = amountKey(claim);
     this.#enter(Object.assign(claim, next), keys, knownAmount);
     return claim;
   }
 
   withId(id: string): Claim[] {
-    return (this.#byKey.get(id) ?? NONE).filter((claim) => claim.id === id);
+    return this.#byKey.get(id).filter((claim) => claim.id === id);
   }
 
   /** Returns the stored claims that ids, references and order numbers connect with these, or undefined if there are too many. */
@@ -47,7 +42,7 @@ export class ClaimIndex {
     const found = new Set<Claim>();
     const keys = new Set(claims.flatMap(keysOf));
     for (const key of keys) {
-      const sharing = this.#byKey.get(key) ?? NONE;
+      const sharing = this.#byKey.get(key);
       if (sharing.length > CLAIMS_PER_REFERENCE_MAX && key.startsWith('reference ')) continue;
       if (sharing.length > countMax) return undefined;
       for (const claim of sharing) {
@@ -86,11 +81,7 @@ export class ClaimIndex {
   }
 
   #enter(claim: Claim, keys: readonly string[], knownAmount?: string): void {
-    for (const key of keys) {
-      const sharing = this.#byKey.get(key);
-      if (sharing === undefined) this.#byKey.set(key, [claim]);
-      else sharing.push(claim);
-    }
+    for (const key of keys) this.#byKey.add(key, claim);
     if (!isMoney(claim.fact) || (knownAmount !== undefined && knownAmount === amountKey(claim))) return;
     const voice = voiceOf(claim);
     if (!this.#money.has(voice)) this.#money.set(voice, { waiting: [], byAmount: new Map() });

@@ -65,6 +65,7 @@ export function claimOf(
   report: Omit<Report, 'lines'>,
   line: Line,
   arrival: Arrival & Pick<SaleEvent, 'customerId' | 'occurredAtMs'>,
+  events: SaleEvent[] = [],
 ): Claim {
   const { entrance, source, shop, asOfMs, move } = report;
   const { id, metadata = {} } = line;
@@ -72,6 +73,7 @@ export function claimOf(
   const orderId = textOf(Object(line.data).orderId);
   const key = orderId === undefined ? undefined : orderKey(orderId);
   const amount = moneyIn(line.data);
+  const references = referencesIn(metadata);
   return {
     id,
     customerId: arrival.customerId,
@@ -92,13 +94,13 @@ export function claimOf(
       key === undefined ? NO_IDS : [key.toLowerCase()],
       isMoney(fact) ? mentionsIn(metadata) : NO_IDS,
     ),
-    references: referencesIn(metadata),
+    references: references.length === 0 ? NO_IDS : references,
     sameAs: idsIn(metadata[SAME_AS]),
     separateFrom: idsIn(metadata[SEPARATE_FROM]),
     move,
     first: arrival,
     changed: arrival,
-    events: [],
+    events,
   };
 }
 
@@ -142,6 +144,7 @@ export function restated(stored: Claim, fresh: Claim): Claim {
   const isReassigned = stored.key !== undefined && fresh.key !== undefined && stored.key !== fresh.key;
   const { orderId, key } = isReassigned ? current : stored;
   const atMs = stored.atMs ?? fresh.atMs;
+  const { sumWithDispute: _, ...lasting } = other.line.metadata ?? {};
   return {
     ...stored,
     entrance,
@@ -151,7 +154,7 @@ export function restated(stored: Claim, fresh: Claim): Claim {
     line: {
       ...current.line,
       data: itemCount === undefined ? current.line.data : { ...Object(current.line.data), itemCount },
-      metadata: { ...other.line.metadata, ...current.line.metadata },
+      metadata: { ...lasting, ...current.line.metadata },
     },
     amount: current.amount,
     asOfMs: current.asOfMs ?? stored.asOfMs,
@@ -191,7 +194,7 @@ export function isCharge(claim: Claim): boolean {
 
 /** Each shop may number its payments from one. Stripe's ids are the same everywhere. */
 export function referenceName({ shop = '' }: Claim, reference: string): string {
-  return /^(?:refund:)?(?:ch|pi|py|re|pyr)_/.test(reference) ? reference : `${reference} ${shop}`;
+  return /^(?:refund:)?(?:ch|pi|py|re|pyr|dp|du|pdp)_/.test(reference) ? reference : `${reference} ${shop}`;
 }
 
 /** The claims of one voice add up. Different voices describe the same money. */

@@ -13,13 +13,6 @@ export function ledgerOf(events: Iterable<SaleEvent>, sha256: Sha256): Ledger {
   return ledger;
 }
 
-/** The append that began a claim, and the number of its next correction. */
-interface Chain {
-  readonly claim: Claim;
-  readonly appendId: string;
-  readonly number: number;
-}
-
 /** Reads stored events as claims. It stores no matches: they follow from the set of claims, whatever their order. */
 export class Ledger {
   readonly index = new ClaimIndex();
@@ -27,8 +20,9 @@ export class Ledger {
   /** By customer. */
   readonly #previous = new Map<string, { readonly event: SaleEvent; readonly claim: Claim }>();
   /** An import's correction names its claim only by a derived append id. Most streams never need these digests. */
-  readonly #unhashed: Chain[] = [];
-  readonly #byNextId = new Map<string, Chain>();
+  readonly #unhashed: Claim[] = [];
+  readonly #byNextId = new Map<string, Claim>();
+  readonly #correctionCounts = new Map<Claim, number>();
 
   constructor(sha256: Sha256) {
     this.#sha256 = sha256;
@@ -40,10 +34,13 @@ export class Ledger {
     const report = this.#reportOf(event);
     const [line, ...companions] = report.lines as [Line, ...Line[]];
     const known = this.#claimBehind(event, report);
-    const claim = known !== undefined && report.isMend ? known : this.#state(event, report, line, known);
-    if (claim.events.push(event) === 1) this.#unhashed.push({ claim, appendId: event.appendId, number: 1 });
+    // A new claim starts with its event, because `push` would reserve room for 16 more.
+    const claim =
+      known !== undefined && report.isMend ? known : this.#state(event, report, line, known, [event]);
+    known?.events.push(event);
+    if (claim.events.length === 1) this.#unhashed.push(claim);
     for (const other of companions)
-      this.#state(event, report, other, this.find(event.customerId, report, other));
+      this.#state(event, report, other, this.find(event.customerId, report, other), []);
     this.#previous.set(event.customerId, { event, claim });
   }
 
@@ -92,18 +89,27 @@ export class Ledger {
   }
 
   #correctedBy({ customerId, appendId }: SaleEvent): Claim | undefined {
-    for (const chain of this.#unhashed.splice(0)) {
-      const nextId = derivedId(this.#sha256, followingName(chain.appendId, 'correction', chain.number));
-      this.#byNextId.set(nextId + chain.claim.customerId, chain);
+    for (const claim of this.#unhashed.splice(0)) {
+      const number = (this.#correctionCounts.get(claim) ?? 0) + 1;
+      const nextId = derivedId(this.#sha256, followingName(claim.events[0]!.appendId, 'correction', number));
+      this.#byNextId.set(nextId + claim.customerId, claim);
     }
-    const chain = this.#byNextId.get(appendId + customerId);
+    const claim = this.#byNextId.get(appendId + customerId);
+    if (claim === undefined) return undefined;
     this.#byNextId.delete(appendId + customerId);
-    if (chain !== undefined) this.#unhashed.push({ ...chain, number: chain.number + 1 });
-    return chain?.claim;
+    this.#correctionCounts.set(claim, (this.#correctionCounts.get(claim) ?? 0) + 1);
+    this.#unhashed.push(claim);
+    return claim;
   }
 
-  #state(event: SaleEvent, report: StoredReport, line: Line, known: Claim | undefined): Claim {
-    const fresh = claimOf(report, line, event);
+  #state(
+    event: SaleEvent,
+    report: StoredReport,
+    line: Line,
+    known: Claim | undefined,
+    eventsIfNew: SaleEvent[],
+  ): Claim {
+    const fresh = claimOf(report, line, event, eventsIfNew);
     if (known === undefined) return this.index.add(this.#inContext(fresh, event, report));
     // Earlier releases marked a charge that had moved to another customer only by its amount.
     const hasLeft = !report.isNamed && isCharge(known) && fresh.amount?.amountMinor === 0;

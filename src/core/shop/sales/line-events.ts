@@ -37,11 +37,12 @@ function hasNewDate({ claim, stored }: Entry): boolean {
 
 /** Whether the event of the report's first line can keep this line's date, so that the line needs no event. */
 export function isCompanion(entry: Entry, head: Entry): boolean {
-  const { asOfMs, amount, move, key } = entry.claim;
+  const { asOfMs, amount, move, key, line } = entry.claim;
   const fitsHead =
     asOfMs === head.claim.asOfMs &&
     amount?.currency === head.claim.amount?.currency &&
-    key === head.claim.key;
+    key === head.claim.key &&
+    line.metadata?.sumWithDispute === undefined;
   return (
     fitsHead &&
     head.isAccepted &&

@@ -65,6 +65,13 @@ export function searchKeysOf(report: Report): { orders: string[]; payments: stri
   };
 }
 
+/** Whether the customer has placed the order that the report is about. */
+export function hasOrderOf(report: Report, { customerId, ledger }: Omit<Holder, 'isLinked'>): boolean {
+  const fresh = claimsOf(report, { customerId, nowMs: 0 });
+  const stored = ledger.index.around(fresh, CLAIMS_PER_SALE_MAX) ?? [];
+  return stored.some((claim) => isHead(claim) && isAffirming(claim) && claim.key === fresh[0]!.key);
+}
+
 /** The claims of one customer that the report touches. */
 interface Holding extends Holder {
   readonly claims: readonly Claim[];

@@ -1,8 +1,10 @@
 /** The request of the call `report`, and its lines. They have the ids that an import of the same source gives them. */
+
 import type { OrderItem } from '../customer-events.js';
 import { derivedId, keyName, type Sha256 } from './derived-ids.js';
 import { type Fact, type Line, type Report, STATING_EVENTS } from './report.js';
 import { companionOf } from './stored-report.js';
+import { isShop } from './vendors.js';
 
 export interface ReportedOrder {
   readonly id: string;
@@ -69,6 +71,22 @@ export function reportOf(given: SaleReport, sha256: Sha256): Report {
         ? paymentLines(given.payment, idOf)
         : [moneyLine('refund', given.refund, given.refund.refundedAtMs, idOf)];
   return { entrance: 'report', source, shop, asOfMs, lines };
+}
+
+/** A shop's dated export also says what an order lacks: a payment, a refund, a cancellation. */
+export function denialsOf(
+  { source, shop, asOfMs }: Omit<Report, 'lines'>,
+  head: Line,
+  statedTypes: readonly string[],
+  sha256: Sha256,
+): Line[] {
+  if (asOfMs === undefined || !isShop(source) || head.type !== STATING_EVENTS.order) return [];
+  const facts: Fact[] = ['payment', 'refund', 'cancellation'];
+  return facts
+    .filter((fact) => !statedTypes.includes(STATING_EVENTS[fact]))
+    .map((fact) =>
+      companionOf(head, claimId(sha256, shop, fact, Object(head.data).orderId), STATING_EVENTS[fact]),
+    );
 }
 
 /** An order counts at least one item, even if all were returned or the quantity is half a kilo. */

@@ -1,7 +1,9 @@
 /** What readers take from a ledger: the orders with their sums, and the events that count for a person. */
+
 import { groupBy } from '../../../lib/group-by.js';
 import { type Balance, balancesOf, moneyBalanceOf, ofFact } from './balances.js';
 import { type Claim, countedBy, isAffirming } from './claim.js';
+import { correctedCopies } from './corrected-copies.js';
 import { differenceEvents, placementsOf } from './differences.js';
 import type { Ledger } from './ledger.js';
 import { itemsEventOf, type OrderValue } from './order-value.js';
@@ -51,12 +53,29 @@ export interface SalesView {
   readonly adjustments: readonly SaleEvent[];
   /** The `order-placed` events that a later event of their stream, or an adjustment, has voided. */
   readonly voided: readonly SaleEvent[];
+  /** Returns the copies of payments and refunds that were taken back, with their corrections. A fold needs both. */
+  correctedCopies(): SaleEvent[];
 }
 
+/** `exceptions` is for a reader that needs only surplus events, adjustments and voided orders. Other views are then empty. */
+export type WantedSales = 'all' | 'exceptions';
+
+const EMPTY_VIEW: SalesView = {
+  orders: [],
+  surplus: [],
+  adjustments: [],
+  voided: [],
+  correctedCopies: () => [],
+};
+
 /** Yields small parts, so that a node can let other calls run in between. A single stream always counts as it is stored. */
-export function* viewsOf(ledger: Ledger): Generator<SalesView> {
+export function* viewsOf(ledger: Ledger, wanted: WantedSales = 'all'): Generator<SalesView> {
   for (const group of ledger.index.groups()) {
     const isShared = group.some(({ customerId }) => customerId !== group[0]!.customerId);
+    if (wanted === 'exceptions' && !isShared && !group.some(hasVoid)) {
+      yield EMPTY_VIEW;
+      continue;
+    }
     for (const sale of salesOf(group)) {
       const balances = balancesOf(sale).map((one) =>
         isShared ? one : { ...one, target: countedBy(one.claims) },
@@ -74,9 +93,14 @@ export function* viewsOf(ledger: Ledger): Generator<SalesView> {
         voided: eventsOf(sale.claims).filter(
           (event) => event.type === 'order-placed' && !placements.has(event),
         ),
+        correctedCopies: () => balances.flatMap((balance) => correctedCopies(balance, surplus)),
       };
     }
   }
+}
+
+function hasVoid({ events }: Claim): boolean {
+  return events.some(({ type }) => type === 'order-voided');
 }
 
 function netSalesMinor(totalMinor: number, cancelledMinor: number, refundedMinor: number): number {
@@ -154,7 +178,7 @@ function ordersOf(sale: Sale, balances: readonly Balance[]): OrderSums[] {
 function sharesOf(fact: Fact, whole: Sums, values: readonly OrderValue[]): Sums[] {
   let rest = whole;
   const others = values.slice(1).map((value) => {
-    const { amounts } = moneyBalanceOf(fact, ofFact(value.order.claims, fact), [value]).target;
+    const { amounts } = moneyBalanceOf(fact, value.order.claims, [value]).target;
     const share = total(
       amounts.map(({ amountMinor, currency }) =>
         sumsOf({ amountMinor: Math.min(amountMinor, minorIn(rest, currency)), currency }),

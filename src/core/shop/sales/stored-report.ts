@@ -113,8 +113,13 @@ export function companionOf(head: Line, id: string, type: string, amountMinor?: 
 }
 
 /** Returns the metadata without free text, so that a repeated statement does not bring a redacted value back. */
-export function evidenceIn({ source, paymentReference, orderReference }: Metadata = {}): Metadata {
-  return withoutAbsent({ source, paymentReference, orderReference });
+export function evidenceIn({
+  source,
+  paymentReference,
+  orderReference,
+  sumWithDispute,
+}: Metadata = {}): Metadata {
+  return withoutAbsent({ source, paymentReference, orderReference, sumWithDispute });
 }
 
 /**

@@ -4,8 +4,10 @@ import { type Claim, isLoose, rankByDate, referenceName, statedBy } from './clai
 import { shares } from './evidence.js';
 import { best } from './rank.js';
 import { SAME_ORDER_WITHIN_MS } from './same-order.js';
-import { NOTHING, plus, type Sums, total } from './sums.js';
+import { minorIn, NOTHING, plus, type Sums, total } from './sums.js';
 import { Timeline } from './timeline.js';
+
+const STRIPE_DISPUTE = /^refund:(?:dp|du|pdp)_/;
 
 /** Keeps one of the claims that a source has made about the same thing, in several streams or through two entrances. */
 export function latestOfEach(claims: readonly Claim[]): Claim[] {
@@ -48,18 +50,36 @@ export function mayBeNewer(undated: Claim, { asOfMs = Number.NEGATIVE_INFINITY }
 }
 
 /** A provider may state the sum of a payment's refunds, and each refund too. */
-export function providerSums(claims: readonly Claim[]): Sums {
-  const sumOf = (some: readonly Claim[]) => total(some.map(statedBy));
+export function providerSums(claims: readonly Claim[], payments: readonly Claim[]): Sums {
   const running = claims.filter(({ scope }) => scope === 'payment');
   if (running.length === 0) return sumOf(claims);
   const singles = claims.filter(({ scope }) => scope !== 'payment');
   const parts = groupBy(singles, (single) =>
     running.find(({ references }) => shares(references, single.references)),
   );
-  const ofPayments = running.map((sum) => highest([statedBy(sum), sumOf(parts.get(sum) ?? [])]));
+  const ofPayments = running.map((sum) => refundsOfPayment(sum, parts.get(sum) ?? [], payments));
   // The first reference is the refund's own id. Without a second, it may be part of any of the sums.
   const ofOthers = (parts.get(undefined) ?? []).filter(({ references }) => references.length > 1);
   return highest([plus(total(ofPayments), sumOf(ofOthers)), sumOf(singles)]);
+}
+
+/** Stripe's sum of refunds leaves out a lost dispute, unless an import has added it. A bank may dispute the refunded part too. */
+function refundsOfPayment(sum: Claim, parts: readonly Claim[], payments: readonly Claim[]): Sums {
+  const stated = highest([statedBy(sum), sumOf(parts)]);
+  const disputes = parts.filter(({ references: [own = ''] }) => STRIPE_DISPUTE.test(own));
+  if (disputes.length === 0 || sum.line.metadata?.sumWithDispute === sum.amount?.amountMinor) return stated;
+  const both = plus(statedBy(sum), sumOf(disputes));
+  const paid = highest(
+    payments
+      .filter(({ source, references }) => source === sum.source && shares(references, sum.references))
+      .map(statedBy),
+  );
+  const exceedsPaid = paid.amounts.some(({ amountMinor, currency }) => minorIn(both, currency) > amountMinor);
+  return highest([stated, exceedsPaid ? paid : both]);
+}
+
+function sumOf(claims: readonly Claim[]): Sums {
+  return total(claims.map(statedBy));
 }
 
 /**

@@ -31,6 +31,14 @@ const NOT_DECIDED_HERE: ReadonlySet<ErrorCode> = new Set([
   'STORAGE_FULL',
 ]);
 
+/** A leader answers before it has written the record, and the callers of these commands read it next. */
+const READ_NEXT: ReadonlySet<ClusterCommand['kind']> = new Set([
+  'change_access',
+  'finish_restore',
+  'set_session_key',
+  'sign_out',
+]);
+
 /** Proposes changes to the cluster record: locally if this node leads the cluster group, otherwise at the leader. */
 export class ClusterProposals {
   private readonly options: ClusterProposalsOptions;
@@ -92,8 +100,7 @@ export class ClusterProposals {
     const deadlineMs = this.options.clock.monotonicMs() + TIMEOUT_MS;
     const outcome = await log.propose(command, { deadlineMs });
     if (outcome.kind === 'refused') throw outcome.error;
-    // A leader answers before it has written the record, and a caller that changes accounts reads them next.
-    if (command.kind === 'change_access' || command.kind === 'finish_restore') await log.readBarrier();
+    if (READ_NEXT.has(command.kind)) await log.readBarrier();
     return this.options.cluster.record?.index ?? 0;
   }
 }

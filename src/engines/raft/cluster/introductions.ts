@@ -77,13 +77,14 @@ export class Introductions {
 
   /** Older versions send an empty model, which has no gaps. */
   private compareModels({ nodeId, model }: IdentityAnswer): void {
+    if (this.options.model.length === 0) return;
     const gaps = modelGaps(this.options.model, model);
     const lacking = gapsText(gaps);
     if (lacking === '' || this.loggedGaps.has(lacking) || this.loggedGaps.size >= WARNINGS_MAX) return;
     this.loggedGaps.add(lacking);
     const effect = gaps.some(({ stage }) => stage !== undefined)
       ? 'Events are stored here without passing that stage'
-      : 'Appends and lookups that need it fail here';
+      : 'Appends and queries that need it fail here';
     this.options.parts.logger.error(
       { otherNodeId: nodeId },
       `the model of this node lacks ${lacking}, which node ${nodeId} has. ${effect}: ` +

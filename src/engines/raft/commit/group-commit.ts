@@ -32,6 +32,11 @@ const BATCHES_PASSED_MAX = 4;
 const SMALL_BATCH_MEMBERS = 3;
 /** This many commits in a row, with pauses shorter than `PATIENCE_MS`, count as load. */
 const LOAD_COMMITS_MIN = 4;
+/**
+ * After this many lookups between two batches, more will probably come during the commit, so it must not block them.
+ * A lone caller that reads before it writes makes fewer.
+ */
+const BUSY_LOOKUPS_MIN = 8;
 
 /**
  * The node's single write loop. It collects the work of all members into one batch, makes it durable with one fsync,
@@ -52,6 +57,7 @@ export class GroupCommit {
   private cancelTimer: Cancel | undefined;
   private isScheduled = false;
   private wantsEntryLog = false;
+  #lookupsSinceBatch = 0;
   private turn: Promise<void> = Promise.resolve();
   private failure: RingfoldError | undefined;
   /** Set once the node has metrics. */
@@ -101,6 +107,10 @@ export class GroupCommit {
     if (this.failure !== undefined || this.due.has(member) || this.patient.has(member)) return;
     this.patient.set(member, this.batches);
     if (!this.isScheduled) this.scheduleNextPatient();
+  }
+
+  recordLookup(): void {
+    this.#lookupsSinceBatch++;
   }
 
   /** Starts the store's write-ahead log before the next batch. Older software must be kept out by now. */
@@ -170,6 +180,8 @@ export class GroupCommit {
         await storage.entryLog.begin();
       }
       const batch = storage.batch();
+      batch.mustNotBlock = this.#lookupsSinceBatch >= BUSY_LOOKUPS_MIN;
+      this.#lookupsSinceBatch = 0;
       this.collect(batch, batchSizeBytesMax, contributors);
       const hasSent = frames.flush();
       // An empty batch needs no commit: its decisions depend only on rows that are already durable.

@@ -104,9 +104,9 @@ export class StorageSupervisor implements Storage {
     return this.current.commit(batch);
   }
 
-  async compact(range: ByteRange): Promise<void> {
+  async compact(range: ByteRange, skipsLog?: boolean): Promise<void> {
     try {
-      await this.current.compact(range);
+      await this.current.compact(range, skipsLog);
     } catch (error) {
       throw this.translate(error);
     }

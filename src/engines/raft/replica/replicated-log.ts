@@ -50,7 +50,7 @@ export interface ReplicatedLogOptions<Value, Outcome> {
   waitingMax: number;
   /** The size of the log that is kept for lagging replicas. */
   tailSizeBytesMax: number;
-  loop: Pick<GroupCommit, 'wake' | 'wakeSoon' | 'isUnderLoad' | 'stoppedBy'>;
+  loop: Pick<GroupCommit, 'wake' | 'wakeSoon' | 'recordLookup' | 'isUnderLoad' | 'stoppedBy'>;
   host: LogHost;
 }
 
@@ -165,7 +165,8 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return () => this.listeners.delete(listener);
   }
 
-  readBarrier(): Promise<void> | undefined {
+  readBarrier(hash?: number): Promise<void> | undefined {
+    if (hash !== undefined) this.options.loop.recordLookup();
     const { isOnlyVoter } = this;
     const { configurationIndex } = this.raft;
     const hasAppliedAlone = isOnlyVoter && configurationIndex <= this.applied.index;
@@ -179,8 +180,28 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     if (hasAppliedAlone) return undefined;
     if (isOnlyVoter) return this.caughtUp(configurationIndex);
     const { host } = this.options;
-    if (host.useLease(this)) return read.index <= this.applied.index ? undefined : this.caughtUp(read.index);
-    return host.confirmLeadership(this.group, read.term).then(() => this.caughtUp(read.index));
+    if (host.useLease(this)) return this.#whenVisible(read.index, hash);
+    return host.confirmLeadership(this.group, read.term).then(() => this.#whenVisible(read.index, hash));
+  }
+
+  /**
+   * Every entry up to the result is committed, so it is durable on a majority. The machine has applied it, and has either
+   * published it or found that it leaves the customer alone. The published rows are therefore the customer's rows at that
+   * index. A read index covers all that any replica has acknowledged or shown, so a lookup is linearizable as soon as the
+   * result has reached its read index.
+   */
+  visibleIndexOf(hash: number): number {
+    const published = this.applied.index;
+    const decided = Math.min(this.raft.commit, this.applying.index);
+    // After a failure, the machine has forgotten its unpublished entries.
+    if (decided <= published || this.isAtRest) return published;
+    const firstHidden = this.machine.firstUnpublishedIndex?.(hash) ?? 0;
+    return Math.max(published, Math.min(decided, firstHidden - 1));
+  }
+
+  #whenVisible(index: number, hash: number | undefined): Promise<void> | undefined {
+    const visibleIndex = hash === undefined ? this.applied.index : this.visibleIndexOf(hash);
+    return index <= visibleIndex ? undefined : this.caughtUp(index);
   }
 
   whenApplied(index: number): Promise<void> | undefined {
@@ -431,6 +452,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.waitingRows.moveTo(batch);
     this.machine.seal();
     if (lastApplied === undefined) return this.raft.applied;
+    this.machine.putJournal?.(batch, lastApplied.index);
     this.rows.putApplied(batch, lastApplied, this.machine.appendIdsUntilMs);
     this.lastApplied = undefined;
     return lastApplied.index;

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { z } from 'zod';
 import type { Account } from '../../../core/access/account.js';
+import { PEOPLE_KINDS } from '../../../core/access/account.js';
 import type { Origin } from '../../../core/cluster/origin.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
@@ -31,9 +32,14 @@ const ACCOUNT: z.ZodType<Account> = z.object({
     consumers: names,
     operate: z.boolean(),
     masked: z.boolean(),
+    // Backups of earlier releases lack these.
+    writeValues: names.default([]),
+    links: z.boolean().default(false),
+    segments: z.boolean().default(false),
   }),
   tokens: z.array(z.object({ hash: z.string(), expiresAtMs: count })),
   commonName: z.string(),
+  people: z.array(z.object({ kind: z.enum(PEOPLE_KINDS), name: z.string(), grantedAtMs: count })).optional(),
 });
 
 const views = z.array(z.object({ name: z.string(), version: count }));

@@ -1,6 +1,7 @@
 import type { NewEvent } from '../../../client/types.js';
 import type { Address, CustomerEventData, Money } from '../../../core/shop/customer-events.js';
-import { isSame, type Statement } from './event-difference.js';
+import { isSame } from '../../../lib/is-same.js';
+import type { Statement } from './event-difference.js';
 
 /**
  * Returns the built-in customer events that turn the recorded version into the file's version, such as the difference

@@ -1,4 +1,4 @@
-import { canonicalJson } from '../../../lib/canonical-json.js';
+import { isSame } from '../../../lib/is-same.js';
 import { shorten } from '../../../lib/shorten.js';
 
 /** The content of an event, without its time and metadata. */
@@ -53,11 +53,6 @@ function* fieldDifferences(path: string, before: unknown, now: unknown): Generat
   } else if (!isSame(before, now)) {
     yield `${path === '' ? 'data' : path}: ${shown(before)} became ${shown(now)}`;
   }
-}
-
-export function isSame(before: unknown, now: unknown): boolean {
-  if (before === undefined || now === undefined) return before === now;
-  return canonicalJson(before) === canonicalJson(now);
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {

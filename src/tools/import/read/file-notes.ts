@@ -11,8 +11,8 @@ export class FileNotes {
   readonly columns = new ColumnUse();
   /** The lines taken from the input, including lines that were read ahead and are not imported yet. */
   linesRead = 0;
-  /** The file is one page of an API response, and says that more pages follow. */
-  hasMorePages = false;
+  /** The words in which an API response says that more pages follow. */
+  nextPageMark: string | undefined;
   /** Further lists of records in a JSON file, which are not read. */
   otherLists: readonly string[] = [];
   /** The first line that was read as Windows-1252 because it is not UTF-8. */

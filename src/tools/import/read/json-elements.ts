@@ -7,7 +7,9 @@ const NAME_BYTES_MAX = 100;
 
 const [QUOTE, BACKSLASH, COMMA, NEWLINE, RETURN] = [0x22, 0x5c, 0x2c, 0x0a, 0x0d];
 const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d];
-const [TRUE, FALSE] = [0x74, 0x66];
+const TRUE = 0x74;
+/** The fields by which Stripe, GraphQL and others announce another page. */
+const HAS_MORE = /^has[-_]?(?:more|next_?page)$/i;
 /** Spaces, the record separator of RFC 7464, and a byte-order mark. */
 const BLANKS: ReadonlySet<number> = new Set([0x20, 0x09, NEWLINE, RETURN, 0x1e, 0xef, 0xbb, 0xbf]);
 
@@ -16,8 +18,8 @@ const BLANKS: ReadonlySet<number> = new Set([0x20, 0x09, NEWLINE, RETURN, 0x1e, 
  * inside an object, or consecutive objects. Each is returned as a `Line` with the number of its first line.
  */
 export class JsonElements implements AsyncIterable<Line[]> {
-  /** The last envelope says `"has_more": true`, as all but the last page from Stripe's API do. */
-  hasMore = false;
+  /** How the last envelope says that more pages follow, such as `"has_more": true`. */
+  nextPageMark: string | undefined;
   /** Lists of records other than the one that is read. */
   readonly otherLists = new Set<string>();
   readonly #input: AsyncIterable<Uint8Array>;
@@ -120,12 +122,8 @@ export class JsonElements implements AsyncIterable<Line[]> {
       this.#depth = Math.max(0, this.#depth - 1);
       if (this.#element !== undefined) return !this.#element.isLoose && this.#depth === this.#elementDepth;
       if (this.#depth < this.#elementDepth) this.#elementDepth = 0;
-    } else if (
-      this.#element === undefined &&
-      (byte === TRUE || byte === FALSE) &&
-      this.#field() === 'has_more'
-    ) {
-      this.hasMore = byte === TRUE;
+    } else if (this.#element === undefined && byte === TRUE && HAS_MORE.test(this.#field())) {
+      this.nextPageMark = `"${this.#field()}": true`;
     }
     return false;
   }
@@ -134,8 +132,13 @@ export class JsonElements implements AsyncIterable<Line[]> {
   #enter(byte: number): void {
     if (this.#envelope === undefined) {
       if (byte === OPEN_ARRAY && this.#depth === 1) this.#elementDepth = 1;
-    } else if (this.#depth === 1) this.#listlessLine = this.#lineNumber;
-    else if (byte === OPEN_ARRAY && this.#depth === this.#envelope.depth + 1) {
+    } else if (this.#depth === 1) {
+      this.#listlessLine = this.#lineNumber;
+      this.nextPageMark = undefined;
+    } else if (byte === OPEN_OBJECT && this.#field() === 'next') {
+      // HubSpot writes `"paging": { "next": { … } }`.
+      this.nextPageMark = '"next"';
+    } else if (byte === OPEN_ARRAY && this.#depth === this.#envelope.depth + 1) {
       const field = this.#field();
       if (field === this.#envelope.field) {
         this.#elementDepth = this.#depth;

@@ -5,12 +5,12 @@ import { canonicalJson } from '../../../lib/canonical-json.js';
 import { uuidBytes } from '../../../lib/uuid.js';
 import { BadLine } from '../../../sources/bad-line.js';
 import type { DateRules } from '../../../sources/dates.js';
+import { parseRecord } from '../../../sources/json-record.js';
 import { EVENT_INPUT, EVENT_INPUT_SHAPE, firstIssue, newEventOf } from '../../input/event-input.js';
 import type { AppendIds } from '../append-ids.js';
 import type { ImportedAppend, LineParser } from '../imported-append.js';
 import { storedAppend } from './export-line.js';
 import { foreignJsonReason } from './foreign-json.js';
-import { parseRecord } from './json-record.js';
 import { plainLine, withPlainTimes } from './plain-line.js';
 
 const KEY_LENGTH_MAX = 512;

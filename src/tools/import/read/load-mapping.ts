@@ -1,7 +1,8 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { similarName } from '../../../lib/similar-name.js';
+import { timeZone } from '../../../lib/time-zone.js';
 import { columnsOf } from '../../../sources/column-roles.js';
-import { MAPPING } from '../../../sources/mapping.js';
+import { MAPPING, type Mapping } from '../../../sources/mapping.js';
 import { type NamedMapping, READY_MAPPING_NAMES, readyMappings } from '../../../sources/ready/index.js';
 import { firstIssue } from '../../input/event-input.js';
 import { jsonFaultOf } from '../../input/json-fault.js';
@@ -33,6 +34,18 @@ export async function loadMapping(nameOrPath: string): Promise<NamedMapping> {
     throw new RingfoldError('INVALID_ARGUMENT', `${nameOrPath}: ${firstIssue(result.error)}`);
   // Require every column that the mapping names. Otherwise a misspelt name would silently drop data.
   return { name: nameOrPath, mapping: result.data, needs: columnsOf(result.data) };
+}
+
+/** Reads the mapping of a write key. @throws INVALID_ARGUMENT */
+export async function loadWebhookMapping(path: string): Promise<Mapping> {
+  const invalid = (reason: string) => new RingfoldError('INVALID_ARGUMENT', `${path}: ${reason}`);
+  if (READY_MAPPING_NAMES.includes(path))
+    throw invalid('webhooks use the ready mappings by themselves. --mapping takes a file for other topics');
+  const { mapping } = await loadMapping(path);
+  if (mapping.rowsOf !== undefined) throw invalid('each webhook is one record: remove "rowsOf"');
+  if (mapping.timeZone !== undefined && timeZone(mapping.timeZone) === undefined)
+    throw invalid(`there is no time zone ${mapping.timeZone}`);
+  return mapping;
 }
 
 function parseJson(text: string, path: string): unknown {

@@ -1,19 +1,19 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { utf8Text } from '../../../lib/bytes.js';
 import { BadLine } from '../../../sources/bad-line.js';
+import { parseRecord } from '../../../sources/json-record.js';
 import { decompressed, isZip, peek } from '../../input/decompressed.js';
 import { LineDecoder } from '../../input/line-decoder.js';
 import { type Line, LineReader } from '../../input/line-reader.js';
 import { checkEncoding, utf8Input } from '../../input/utf8-input.js';
 import { AppendIds } from '../append-ids.js';
-import type { ImportFormat } from '../choices.js';
+import { type ImportFormat, TRAITS_NEED_LIST } from '../choices.js';
 import { cdnowParser } from './cdnow.js';
 import type { FileNotes } from './file-notes.js';
 import { foreignJsonReason } from './foreign-json.js';
 import { cleaned, guessFormat } from './format.js';
 import { JsonElements } from './json-elements.js';
 import { envelopeOf, unwrapped } from './json-envelope.js';
-import { parseRecord } from './json-record.js';
 import { jsonlParser } from './jsonl.js';
 import { allOf, lookAhead } from './look-ahead.js';
 import { type ReadLines, readLines } from './read-lines.js';
@@ -73,7 +73,7 @@ async function* readText(options: FileOptions, notes: FileNotes): AsyncGenerator
         : some;
     }
     if (!(lines instanceof JsonElements)) return;
-    notes.hasMorePages = lines.hasMore;
+    notes.nextPageMark = lines.nextPageMark;
     notes.otherLists = [...lines.otherLists];
   }
   yield* await linesOf(recorded(), format, options, notes);
@@ -87,7 +87,10 @@ async function linesOf(
   notes: FileNotes,
 ): Promise<AsyncIterable<ReadLines>> {
   const appendIds = new AppendIds(options.source);
-  if (format === 'cdnow') return readLines(lines, cdnowParser(appendIds));
+  if (format === 'cdnow') {
+    refuseTraits(options);
+    return readLines(lines, cdnowParser(appendIds));
+  }
   if (format === 'csv') {
     const { readMappedTable } = await import('./read-mapped.js');
     return await readMappedTable(lines, options, appendIds, notes);
@@ -99,8 +102,17 @@ async function linesOf(
     const mapped = await readMappedRecords(seen, first ?? '', options, appendIds, notes);
     if (mapped !== undefined) return mapped;
   }
-  refuseForeignJson(seen.seen.filter(isRecord), options.fileName);
+  if (first !== undefined) refuseTraits(options);
+  await refuseForeignJson(seen.seen.filter(isRecord), options);
   return readLines(allOf(seen), jsonlParser(appendIds, { order: options.dates, zone: options.timeZone }));
+}
+
+function refuseTraits({ traits, fileName }: FileOptions): void {
+  if (traits === undefined) return;
+  throw new RingfoldError(
+    'INVALID_ARGUMENT',
+    `${TRAITS_NEED_LIST}, and ${fileName} has events; leave out the option, or read it with --mapping`,
+  );
 }
 
 function isRecord({ text }: Line): boolean {
@@ -123,7 +135,7 @@ async function recordFieldsOf({ named, customerId }: FileOptions): Promise<strin
 }
 
 /** Refuses a file as a whole if none of its first records was meant as an event. */
-function refuseForeignJson(lines: readonly Line[], fileName: string): void {
+async function refuseForeignJson(lines: readonly Line[], options: FileOptions): Promise<void> {
   const reasonOf = ({ text }: Line) => {
     try {
       return foreignJsonReason(parseRecord(text));
@@ -132,11 +144,13 @@ function refuseForeignJson(lines: readonly Line[], fileName: string): void {
       throw thrown;
     }
   };
-  if (lines.length > 0 && lines.every(reasonOf))
-    throw new RingfoldError(
-      'INVALID_ARGUMENT',
-      `${fileName} line ${lines[0]!.number}: ${reasonOf(lines[0]!)}`,
-    );
+  const [first] = lines;
+  if (first === undefined || !lines.every(reasonOf)) return;
+  const { missingFieldsOf } = await import('./read-mapped.js');
+  throw new RingfoldError(
+    'INVALID_ARGUMENT',
+    `${options.fileName} line ${first.number}: ${reasonOf(first)}${missingFieldsOf(first.text, options)}`,
+  );
 }
 
 /** Only Ringfold's own event lines have this field. */

@@ -1,9 +1,9 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { BadLine } from '../../../sources/bad-line.js';
+import { onOneLine } from '../../../sources/json-record.js';
 import type { Line } from '../../input/line-reader.js';
 import type { LineParser, NumberedAppend, SourceRecord } from '../imported-append.js';
 import type { MoneyEvent } from '../report/money-sums.js';
-import { onOneLine } from './json-record.js';
 
 /** A line that cannot be imported. */
 export class RefusedLine {

@@ -1,20 +1,24 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { shorten } from '../../../lib/shorten.js';
 import { type TimeZone, timeZone } from '../../../lib/time-zone.js';
+import type { Columns } from '../../../sources/columns.js';
 import type { Spelling } from '../../../sources/mapped-record.js';
 import { type NamedMapping, READY_MAPPING_NAMES, readyMappings } from '../../../sources/ready/index.js';
+import { nearMissOf } from '../../../sources/ready/near-miss.js';
 import { plainWord } from '../../../sources/words.js';
 import type { Line } from '../../input/line-reader.js';
 import type { AppendIds } from '../append-ids.js';
 import type { MappingOptions } from '../choices.js';
 import type { FileNotes } from './file-notes.js';
-import { allOf, type Seen } from './look-ahead.js';
+import { allOf, lookAhead, type Seen } from './look-ahead.js';
 import type { ReadLines } from './read-lines.js';
 import { columnsOfRecords, mappingOf, readRecords } from './read-records.js';
+import { TraitColumns } from './rows/trait-columns.js';
 import { readTable } from './table/read-table.js';
 
-/** How many records are searched for the customer's field. */
+/** How many records are searched for the fields that options name. */
 const FIRST_RECORDS = 1000;
+const FIRST_RECORDS_LENGTH_MAX = 16 * 1024 * 1024;
 
 export interface MappedOptions extends MappingOptions {
   /** The mapping that `mapping` names. */
@@ -36,6 +40,7 @@ export async function readMappedTable(
     appendIds,
     notes,
     keepGoing: options.keepGoing,
+    traits: options.traits,
     spellingOf: spellingFor,
   });
 }
@@ -49,11 +54,17 @@ export async function readMappedRecords(
   notes: FileNotes,
 ): Promise<AsyncIterable<ReadLines> | undefined> {
   const mappings = mappingsFor(options);
-  const chosen = options.mapping === undefined ? mappingOf(first, mappings) : mappings[0];
+  const chosen =
+    options.mapping === undefined
+      ? mappingOf(first, seen.seen.slice(0, FIRST_RECORDS), mappings)
+      : mappings[0];
   if (chosen === undefined) return undefined;
   checkCustomerField(seen, chosen, options);
   const { decimal = 'point', ...spelling } = spellingOf(chosen, options, notes);
-  return readRecords(allOf(seen), {
+  const sample = options.traits === undefined ? seen : await firstRecords(seen);
+  return readRecords(allOf(sample), {
+    traitColumns:
+      options.traits && new TraitColumns(options.traits, chosen, firstColumns(sample, chosen), notes.columns),
     chosen,
     spelling: { ...spelling, decimal },
     appendIds,
@@ -62,17 +73,40 @@ export async function readMappedRecords(
   });
 }
 
-/** Records without a customer are left out, so a misspelt field would leave out all of them. @throws INVALID_ARGUMENT */
-function checkCustomerField({ seen }: Seen, chosen: NamedMapping, options: MappingOptions): void {
-  if (options.customerId === undefined && READY_MAPPING_NAMES.includes(chosen.name)) return;
-  const columns = columnsOfRecords(
+function firstRecords(seen: Seen): Promise<Seen> {
+  let count = 0;
+  let length = 0;
+  return lookAhead(allOf(seen), (lines) => {
+    count += lines.length;
+    for (const { text } of lines) length += text.length;
+    return count >= FIRST_RECORDS || length >= FIRST_RECORDS_LENGTH_MAX;
+  });
+}
+
+function firstColumns({ seen }: Seen, chosen: NamedMapping): Columns {
+  return columnsOfRecords(
     seen.slice(0, FIRST_RECORDS).map(({ text }) => text),
     chosen,
   );
+}
+
+/** Records without a customer are left out, so a misspelt field would leave out all of them. @throws INVALID_ARGUMENT */
+function checkCustomerField(seen: Seen, chosen: NamedMapping, options: MappingOptions): void {
+  if (options.customerId === undefined && READY_MAPPING_NAMES.includes(chosen.name)) return;
+  const columns = firstColumns(seen, chosen);
   const { customerId } = chosen.mapping;
   if (columns.names.length === 0 || columns.has(customerId)) return;
   const message = `the first records have no field "${[customerId].flat().join('" or "')}" for the customer: name it with --customer-id. Their fields are ${shorten(columns.names.join(', '), 300)}`;
   throw new RingfoldError('INVALID_ARGUMENT', message);
+}
+
+/** Returns a sentence that names the fields that a record lacks for a ready mapping, or an empty string. */
+export function missingFieldsOf(text: string, options: MappedOptions): string {
+  const mappings = mappingsFor(options);
+  return nearMissOf(
+    [...new Set(mappings.flatMap((named) => columnsOfRecords([text], named).names))],
+    mappings,
+  );
 }
 
 export function mappingsFor({ named: given, customerId }: MappedOptions): readonly NamedMapping[] {

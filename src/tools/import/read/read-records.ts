@@ -1,10 +1,10 @@
 import { BadLine } from '../../../sources/bad-line.js';
 import { Columns } from '../../../sources/columns.js';
+import { onOneLine, parseRecord, withLongNumbersQuoted } from '../../../sources/json-record.js';
+import { jsonTableOf } from '../../../sources/json-table.js';
 import { isRecognised, type NamedMapping } from '../../../sources/ready/index.js';
 import type { Line } from '../../input/line-reader.js';
-import { onOneLine, parseRecord, withLongIntegersQuoted } from './json-record.js';
 import type { ReadLines } from './read-lines.js';
-import { jsonTableOf } from './rows/json-table.js';
 import { mapRows, type TableChunk } from './rows/map-rows.js';
 import type { MapperOptions, RowFormat } from './rows/record-mapper.js';
 
@@ -38,14 +38,22 @@ export function columnsOfRecords(texts: readonly string[], chosen: NamedMapping)
   return new Columns(jsonTableOf(objects).names, chosen.mapping);
 }
 
-/** Returns the mapping that recognises the fields of a record, if there is one. */
-export function mappingOf(text: string, mappings: readonly NamedMapping[]): NamedMapping | undefined {
-  return mappings.find((named) => isRecognised(named, columnsOfRecords([text], named)));
+const STRIPE_EVENT = /"object"\s*:\s*"event"/;
+
+/** Returns the mapping that recognises the first record, if there is one. */
+export function mappingOf(
+  first: string,
+  sample: readonly Line[],
+  mappings: readonly NamedMapping[],
+): NamedMapping | undefined {
+  // A log of Stripe's events may begin with any type.
+  const texts = STRIPE_EVENT.test(first) ? sample.map(({ text }) => text) : [first];
+  return mappings.find((named) => texts.some((text) => isRecognised(named, columnsOfRecords([text], named))));
 }
 
-function objectOf(text: string, { sales }: NamedMapping): object {
-  const object = parseRecord(withLongIntegersQuoted(text));
-  return sales?.unwrap?.(object) ?? object;
+function objectOf(text: string, { unwrap }: NamedMapping): object {
+  const object = parseRecord(withLongNumbersQuoted(text));
+  return unwrap?.(object) ?? object;
 }
 
 async function* rowsOf(chunks: AsyncIterable<readonly Line[]>): AsyncGenerator<TableChunk> {

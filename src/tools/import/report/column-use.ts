@@ -5,17 +5,24 @@ const COLUMNS_MAX = 10_000;
 const EXAMPLES_MAX = 3;
 const EXAMPLE_LENGTH_MAX = 20;
 const WORD = /\p{Lu}?\p{Ll}+|\p{Lu}+(?!\p{Ll})/gu;
+const CONSENT =
+  /consent|marketing|newsletter|subscri|\bunsub|\bopt(?:ed)? ?(?:in|out)\b|opt(?:in|out)\b|gdpr|dsgvo|rgpd|\bdnc\b|do ?not ?(?:e?mail|contact|call|sms|sell)|suppress|(?:black|block) ?list|(?:e?mail|sms) permission|(?:accepts?|allows?|can) (?:e?mail|sms|contact)|einwillig|zustimm|werbung|abgemeldet|abonn|consens|toestemming|nieuwsbrief|suscri/;
 /** Words in the names of columns, the most important topic first. */
 const TOPICS = [
-  /consent|marketing|newsletter|subscri|\bopt(?:ed)? ?(?:in|out)\b|gdpr|do not (?:e?mail|contact|call)|einwillig|werbung/,
+  CONSENT,
   /refund|\b(?:un)?paid\b|balance|outstanding|chargeback|disput|captured|erstatt|bezahlt|rembours|reembols/,
   /status|statut|\bestado\b|\bcancel|\bvoid|storn/,
-  /amount|total|price|discount|revenue|spent|\b(?:fees?|tax|taxes|vat|costs?|tip)\b|betrag|summe|preis|rabatt|montant|\bprix\b|importe\b|precio/,
+  /amount|total|price|discount|revenue|spen[dt]\b|money|(?:net|gross) sales|(?:lifetime|order) value|\b(?:fees?|tax|taxes|vat|costs?|tip|cents|ltv|clv|mrr)\b|betrag|summe|preis|rabatt|umsatz|montant|\bprix\b|importe\b|precio/,
 ];
 /** Values like these mark a column of money, whatever its name is. */
 const AMOUNT = /^[-\p{Sc} ]*\d[\d.,' ]*[.,]\d{2}[\p{Sc} ]*$/u;
 const DOTTED_DATE = /^\d\d?\.\d\d?\.\d\d$/;
 const NO_VALUE = /^(?:[\s0.,\p{Sc}-]*|\[\]|\{\})$/u;
+
+/** Shops keep custom fields as pairs: `"meta_data": [{ "key": "newsletter", "value": "yes" }]`. */
+const PAIR_KEY = /\.(?:key|name)$/;
+const PAIR_KEY_LENGTH_MAX = 100;
+const PAIR_SUFFIX = /\.value\[.*\]$/s;
 
 export interface UnusedColumn {
   readonly name: string;
@@ -35,20 +42,34 @@ export class ColumnUse {
 
   /** Records the values in one row of the file. */
   see(names: readonly string[], cells: readonly string[]): void {
-    for (let at = 0; at < cells.length && at < names.length; at++) {
-      const cell = cells[at]!;
-      if (cell === '') continue;
-      const examples = this.#examples.get(names[at]!) ?? new Set();
-      if (examples.size === EXAMPLES_MAX || examples.has(cell) || NO_VALUE.test(cell)) continue;
-      examples.add(shorten(cell.trim(), EXAMPLE_LENGTH_MAX));
-      if (this.#examples.size < COLUMNS_MAX) this.#examples.set(names[at]!, examples);
+    for (let at = 0; at < cells.length && at < names.length; at++) this.#add(names[at]!, cells[at]!);
+  }
+
+  /** Like `see`, for a sparse row of a JSON record. The value of a pair gets a name like `meta_data.value[newsletter]`. */
+  seeJson(names: readonly string[], cells: readonly string[]): void {
+    const texts = new Map(Object.entries(cells).map(([place, text]) => [names[Number(place)]!, text]));
+    for (const [name, text] of texts) {
+      this.#add(name, text);
+      if (!PAIR_KEY.test(name)) continue;
+      const valueName = name.replace(PAIR_KEY, '.value');
+      this.#add(`${valueName}[${shorten(text, PAIR_KEY_LENGTH_MAX)}]`, texts.get(valueName) ?? '');
     }
+  }
+
+  #add(name: string, cell: string): void {
+    if (cell === '') return;
+    const examples = this.#examples.get(name) ?? new Set();
+    if (examples.size === EXAMPLES_MAX || examples.has(cell)) return;
+    // Zero is no money, but it is an answer.
+    if (NO_VALUE.test(cell) && (cell !== '0' || !isAboutConsent(name))) return;
+    examples.add(shorten(cell.trim(), EXAMPLE_LENGTH_MAX));
+    if (this.#examples.size < COLUMNS_MAX) this.#examples.set(name, examples);
   }
 
   /** The most important ones first. */
   get unused(): UnusedColumn[] {
     return [...this.#examples]
-      .filter(([name]) => !this.#used.has(name))
+      .filter(([name]) => !this.#used.has(name.replace(PAIR_SUFFIX, '.value')))
       .map(([name, examples]) => ({ name, examples: [...examples] }))
       .map((column) => ({ column, topic: topicOf(column) }))
       .filter(({ topic }) => topic !== -1)
@@ -59,8 +80,16 @@ export class ColumnUse {
 
 /** Returns -1 for a column about something else. */
 function topicOf({ name, examples }: UnusedColumn): number {
-  const words = (name.match(WORD) ?? []).join(' ').toLowerCase();
+  const words = wordsOf(name);
   const topic = TOPICS.findIndex((pattern) => pattern.test(words));
   const isMoney = examples.every((text) => AMOUNT.test(text) && !DOTTED_DATE.test(text));
   return topic === -1 && isMoney ? TOPICS.length : topic;
+}
+
+export function isAboutConsent(name: string): boolean {
+  return CONSENT.test(wordsOf(name));
+}
+
+function wordsOf(name: string): string {
+  return (name.match(WORD) ?? []).join(' ').toLowerCase();
 }

@@ -3,7 +3,10 @@ import type { AppendItem, CallOptions, Client, NewEvent } from '../../../client/
 import { accepts, type FilteredEvent } from '../../../core/consumer-filter.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
+import { eventTypeOf } from '../../../core/shop/profile/change.js';
+import { factsOf } from '../../../core/shop/profile/lists/dated-row.js';
 import { IMPOSSIBLE_REVISION } from '../../../core/stream/expected-revision.js';
+import { statementIn } from '../compare/lists/row-statement.js';
 import type { ImportStore } from '../import-store.js';
 
 /** Listing consumers waits for every node, and a hanging node must not stop the import. */
@@ -49,6 +52,20 @@ export class ImportAudience {
           options,
         );
       },
+      report: async (report, options) => {
+        cluster ??= this.#askCluster(client, callOptions);
+        const possible = factsOf(statementIn(report)).map((fact) => importedEvent(eventTypeOf(fact)));
+        // Most statements write nothing, so the node is asked before a consumer is named.
+        if ([...(await cluster).unnamed].some((consumer) => firstFor(consumer, possible))) {
+          const { events } = await store.report(
+            { ...report, import: { ...report.import, isDryRun: true } },
+            options,
+          );
+          await announce(events.map(({ type }) => importedEvent(type)));
+        }
+        await this.#notified;
+        return await store.report(report, options);
+      },
       restore: async (histories, options) => {
         await announce(histories.flatMap(({ events }) => events));
         return await store.restore(histories, options);
@@ -62,9 +79,8 @@ export class ImportAudience {
         'The events are not marked as imported, so consumers cannot leave them out. The cluster keeps such marks after `ringfold upgrade`.',
       );
     for (const consumer of unnamed) {
-      const { name, aggregates: aggregateTypes, eventTypes, imported } = consumer;
-      const filter = { aggregateTypes, eventTypes, skipsImported: imported === false };
-      const event = events.find((one) => accepts(filter, one));
+      const { name } = consumer;
+      const event = firstFor(consumer, events);
       if (event === undefined) continue;
       unnamed.delete(consumer);
       this.consumers.push(name);
@@ -100,6 +116,18 @@ export class ImportAudience {
   }
 }
 
+function firstFor(
+  { aggregates: aggregateTypes, eventTypes, imported }: ConsumerStatus,
+  events: readonly FilteredEvent[],
+): FilteredEvent | undefined {
+  const filter = { aggregateTypes, eventTypes, skipsImported: imported === false };
+  return events.find((event) => accepts(filter, event));
+}
+
+function importedEvent(type: string, aggregateType = 'customer'): FilteredEvent {
+  return { aggregateType, type, isImported: true };
+}
+
 function announcementOf(
   consumer: string,
   { type, isImported }: FilteredEvent,
@@ -114,10 +142,10 @@ function announcementOf(
 /** Skips appends that expect an impossible revision, because they write nothing. */
 function eventsOf(items: readonly AppendItem[]): FilteredEvent[] {
   const filtered: FilteredEvent[] = [];
-  for (const { aggregate: aggregateType = 'customer', events, expected } of items) {
+  for (const { aggregate, events, expected } of items) {
     if (expected === IMPOSSIBLE_REVISION) continue;
     const all: readonly NewEvent[] = Array.isArray(events) ? events : [events];
-    for (const { type } of all) filtered.push({ aggregateType, type, isImported: true });
+    for (const { type } of all) filtered.push(importedEvent(type, aggregate));
   }
   return filtered;
 }

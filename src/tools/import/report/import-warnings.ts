@@ -42,8 +42,8 @@ export function warningsOf({
       `The workbook has ${counted(otherSheets.length, 'other sheet')}, not imported: ${shorten(`"${otherSheets.join('", "')}"`, 200)}.`,
     legacyLine !== undefined &&
       `The file is not UTF-8 (line ${legacyLine}) and was read as Windows-1252. If letters are wrong, set --encoding.`,
-    notes.hasMorePages &&
-      'The file says "has_more": true, so it is only a part of the list. Import the next pages too.',
+    notes.nextPageMark &&
+      `The file says ${notes.nextPageMark}, so it is only a part of the list. Import the next pages too.`,
     assumedZone !== undefined &&
       `Times without a time zone were read as ${assumedZone}. To change that, set --time-zone.`,
     mended &&

@@ -1,15 +1,20 @@
 /** The report at the end of an import, as text and as JSON. */
+
+import { groupBy } from '../../../lib/group-by.js';
 import { moneyText } from '../../../lib/money.js';
 import { printable } from '../../../lib/printable.js';
 import { shorten } from '../../../lib/shorten.js';
 import type { FileNotes } from '../read/file-notes.js';
+import { isAboutConsent, type UnusedColumn } from './column-use.js';
 import type { FileAccount } from './file-account.js';
 import { MONEY_KINDS, type MoneySums, type Sums } from './money-sums.js';
 import type { CountedRemark } from './remarks.js';
 
 const COLUMNS = 80;
 const INDENT = ' '.repeat(10);
-const UNUSED_COLUMNS_SHOWN_MAX = 12;
+const UNUSED_SAMPLES_MAX = 12;
+const UNUSED_COLUMNS_SHOWN_MAX = 200;
+const COLUMN_NAME_LENGTH_MAX = 120;
 
 export interface Reconciliation {
   readonly notes: FileNotes;
@@ -26,7 +31,7 @@ export function reconciliationLines({ notes, account }: Reconciliation): string[
     const rows = `${numberText(rowCount)} ${rowCount === 1 ? 'row' : 'rows'} ${reason} (first in line ${firstLine})`;
     return [rows, ...sumTexts(sums)];
   });
-  const unused = notes.columns.unused.map(({ name, examples }) => `${shorten(name, 40)} (${examples[0]})`);
+  const unused = unusedTexts(notes.columns.unused);
   const more = unused.splice(UNUSED_COLUMNS_SHOWN_MAX).length;
   return [
     ...section('Mapping', [chosen]),
@@ -73,6 +78,20 @@ export function remarkText({ remark, count, firstLine, firstCustomerId, sums }: 
   const money = sumTexts(sums);
   const place = `${count === 1 ? 'See' : 'The first is in'} line ${firstLine}${firstCustomerId && ` (${firstCustomerId})`}.`;
   return `${remark.text(count)} ${place}${money.length === 0 ? '' : ` In all: ${money.join(', ')}.`}`;
+}
+
+/** An API's order has dozens of nested amounts. After the first few columns, the fields of one object share an entry. */
+function unusedTexts(columns: readonly UnusedColumn[]): string[] {
+  const sampleCount = Math.max(
+    UNUSED_SAMPLES_MAX,
+    columns.findLastIndex(({ name }) => isAboutConsent(name)) + 1,
+  );
+  const others = groupBy(columns.slice(sampleCount), ({ name }) => name.split('.', 2).join('.'));
+  const shown = (name: string) => shorten(name, COLUMN_NAME_LENGTH_MAX);
+  return [
+    ...columns.slice(0, sampleCount).map(({ name, examples }) => `${shown(name)} (${examples[0]})`),
+    ...[...others].map(([outer, fields]) => shown(fields.length === 1 ? fields[0]!.name : `${outer}.*`)),
+  ];
 }
 
 function rowsLeftOut({ rowsRead, rowsUsed, rowsBad }: FileAccount): number {

@@ -40,7 +40,7 @@ export class Remarks {
       firstCustomerId,
     };
     // Batches are answered in any order.
-    if (firstLine < counted.firstLine) Object.assign(counted, { firstLine, firstCustomerId });
+    if (firstLine < counted.firstLine) Object.assign(counted, { remark, firstLine, firstCustomerId });
     counted.count += count;
     this.#byCode.set(remark.code, counted);
     return counted.sums;

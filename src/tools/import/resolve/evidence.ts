@@ -1,20 +1,15 @@
 import type { CallOptions, Client } from '../../../client/types.js';
 import { LIMITS } from '../../../core/limits.js';
 import { normalEmail, normalOrderId } from '../../../core/model/normal-forms.js';
-import { fieldOf } from '../compare/lists/list-history.js';
+import { fieldOf } from '../../../core/shop/profile/lists/list-history.js';
+import { hasOnlyPhone } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
-import type { NumberedAppend } from '../imported-append.js';
 import { type CustomerNumbers, isNamedByNumber, readCustomerNumbers } from './customer-numbers.js';
 import { IndexLookup } from './index-lookup.js';
 import { type KnownCustomer, storedCustomer } from './known-customer.js';
-import type { Person } from './person.js';
+import type { PersonRecord } from './person-record.js';
 import { phoneEnding } from './phone-numbers.js';
-
-/** The appends of one record of the file. */
-export interface PersonRecord {
-  readonly person: Person;
-  readonly appends: NumberedAppend[];
-}
+import { idOf, orderOf } from './record-facts.js';
 
 /** The stored customers that a record may belong to. */
 export interface Evidence {
@@ -26,6 +21,8 @@ export interface Evidence {
   /** Other customers with the number that the record's own customer has too. */
   readonly doubles: readonly KnownCustomer[];
   readonly byEmail: readonly KnownCustomer[];
+  /** The customer who has the email address as an identifier, if none has it as its id. */
+  readonly addressHolder?: KnownCustomer;
   readonly byPhone: readonly KnownCustomer[];
 }
 
@@ -38,8 +35,17 @@ export const NO_EVIDENCE: Evidence = {
   byPhone: [],
 };
 
-export function orderOf({ appends }: PersonRecord): NumberedAppend | undefined {
-  return appends.find(({ events }) => events[0]?.type === 'order-placed');
+export function customersIn({
+  own,
+  byNumber,
+  byOrder,
+  doubles,
+  byEmail,
+  byPhone,
+}: Evidence): KnownCustomer[] {
+  return [own, byNumber, ...byOrder, ...doubles, ...byEmail, ...byPhone].filter(
+    (one) => typeof one === 'object',
+  );
 }
 
 /** Looks up what the store knows about the persons of many records at once. */
@@ -65,6 +71,10 @@ export class EvidenceFinder {
 
   get hasPhoneIndex(): boolean {
     return this.#phones.refusal === undefined;
+  }
+
+  get hasEmailIndex(): boolean {
+    return this.#emails.refusal === undefined;
   }
 
   async find(records: readonly PersonRecord[]): Promise<Evidence[]> {
@@ -139,15 +149,28 @@ export class EvidenceFinder {
       ids.map((customerId) => ({ customerId, aggregate: 'customer' })),
     );
     this.isIncomplete ||= streams === undefined;
-    for (const [{ customerId }, { status, events }] of streams ?? []) {
-      const customer = status === 'found' ? storedCustomer(customerId, events, vendor) : undefined;
+    for (const [{ customerId }, stream] of streams ?? []) {
+      const { status } = stream;
+      const customer = status === 'found' ? storedCustomer(customerId, stream, vendor) : undefined;
       customers.set(customerId, status === 'removed' ? status : customer);
     }
   }
 }
 
-function idOf({ appends }: PersonRecord): string {
-  return appends[0]!.customerId;
+/** A customer without events is in the result too. The result is empty for an account that may not read. */
+export async function readCustomers(
+  streams: StoredStreams,
+  customerIds: readonly string[],
+  vendor: string | undefined,
+): Promise<Map<string, KnownCustomer>> {
+  const ids = [...new Set(customerIds)].filter(isCustomerId);
+  const read = await streams.readIfAllowed(ids.map((customerId) => ({ customerId, aggregate: 'customer' })));
+  return new Map(
+    [...(read ?? [])].map(([{ customerId }, stream]) => [
+      customerId,
+      storedCustomer(customerId, stream, vendor),
+    ]),
+  );
 }
 
 /** Other ids are not looked up. The node refuses their lines when they are sent, and says why. */
@@ -166,8 +189,8 @@ function keysToLookUp(record: PersonRecord, own: KnownCustomer | undefined) {
   const key = (text: unknown) => (typeof text === 'string' && isCustomerId(text) ? text : '');
   return {
     order: hasOrder && !mayBeDouble ? '' : key(orderId),
-    email: own === undefined ? key(email) : '',
-    phone: own === undefined || mayBeDouble ? key(phone) : '',
+    email: own?.email === email ? '' : key(email),
+    phone: own === undefined || mayBeDouble || (hasOnlyPhone(record.person) && !hasOrder) ? key(phone) : '',
     number: own?.numbers.includes(number) ? '' : number,
     ownNumber: mayBeDouble && own.numbers.includes(number) ? number : '',
   };

@@ -3,8 +3,8 @@ import type { CallOptions, Client } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { Semaphore } from '../../../lib/semaphore.js';
+import type { Occurrence } from '../../../sources/occurrence.js';
 import { recentEntries } from '../recent-entries.js';
-import type { Occurrence } from './record-facts.js';
 
 const CALLS_AT_ONCE_MAX = 256;
 const REMEMBERED_MAX = 200_000;
@@ -24,6 +24,7 @@ export class Identities {
   readonly #calls = new Semaphore(CALLS_AT_ONCE_MAX);
   /** Removed persons who have begun anew in this dry run, which the node cannot know. */
   readonly #begunAnew = recentEntries<true>(REMEMBERED_MAX);
+  #hasProfiles: Promise<boolean> | undefined;
   #existed: Promise<boolean> | undefined;
 
   constructor(client: Client, callOptions: CallOptions, isDryRun: boolean) {
@@ -58,6 +59,16 @@ export class Identities {
     return answer;
   }
 
+  /**
+   * Returns the ids for a call after which a customer keeps the address that is its id, whatever its profile says later.
+   * If the address has a holder, the node's own rule decides. Undefined if the address cannot be used.
+   */
+  async idsToKeepAddress(email: string): Promise<Identifiers | undefined> {
+    const holder = await this.ask({ email });
+    if (!isUsable(holder)) return undefined;
+    return { customerId: holder.status === 'found' ? undefined : email, email };
+  }
+
   /** Claims the identifiers in a customer's own stream again. */
   reclaim(ids: Identifiers): Promise<Answer> {
     return this.#identify(ids, {});
@@ -67,6 +78,12 @@ export class Identities {
   async customersOf(customerId: string): Promise<readonly PersonCustomer[]> {
     const person = await this.#calls.run(() => this.#client.person(customerId, this.#callOptions));
     return person?.customers ?? [];
+  }
+
+  async areLinked(customerIds: readonly string[]): Promise<boolean> {
+    if (!(await this.#hasLevel(FEATURE_LEVELS.reservedAggregates))) return false;
+    const customers = await this.customersOf(customerIds[0]!);
+    return customerIds.every((id) => customers.some(({ customerId }) => customerId === id));
   }
 
   async identifiersOf(customerId: string): Promise<PersonCustomer['identifiers']> {
@@ -87,16 +104,23 @@ export class Identities {
 
   /** Whether the cluster can guard a write against a removal. A dry run writes nothing. */
   async hasGuards(): Promise<boolean> {
-    return (
-      !this.isDryRun && (await this.#client.featureLevel(this.#callOptions)) >= FEATURE_LEVELS.removalGuards
-    );
+    return !this.isDryRun && (await this.#hasLevel(FEATURE_LEVELS.removalGuards));
+  }
+
+  /** Whether every node lets a customer hold the address that is its id, and a person have several ids at Stripe. */
+  hasProfiles(): Promise<boolean> {
+    this.#hasProfiles ??= this.#hasLevel(FEATURE_LEVELS.profiles);
+    return this.#hasProfiles;
+  }
+
+  async #hasLevel(level: number): Promise<boolean> {
+    return (await this.#client.featureLevel(this.#callOptions)) >= level;
   }
 
   /** As `existed`, but asks again. */
   async exist(): Promise<boolean> {
     try {
-      if ((await this.#client.featureLevel(this.#callOptions)) < FEATURE_LEVELS.reservedAggregates)
-        return false;
+      if (!(await this.#hasLevel(FEATURE_LEVELS.reservedAggregates))) return false;
       const answer = await this.ask(ANY_ID);
       // Only a block list can refuse that id.
       return answer instanceof RingfoldError || answer.hasIdentities;
@@ -110,6 +134,11 @@ export class Identities {
 
 export function isUsable(answer: Answer): answer is Identified {
   return !(answer instanceof RingfoldError) && answer.status !== 'suppressed';
+}
+
+/** The customer that the ids name; empty if there is none. */
+export function holderIdOf(answer: Answer | undefined): string {
+  return answer instanceof RingfoldError || answer?.status !== 'found' ? '' : answer.customerId;
 }
 
 /** When the person was removed; 0 if never. */

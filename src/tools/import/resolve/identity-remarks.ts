@@ -9,6 +9,20 @@ export const LINKED: Remark = {
     '`ringfold person ID` shows them, and `ringfold unlink` takes one back.',
 };
 
+export const NOT_CLAIMED: Remark = {
+  code: 'address-not-claimed',
+  text: (count) =>
+    `Tracking and reports will not find ${counted(count, 'customer')} by the email address in the file, because that ` +
+    'needs `ringfold upgrade` and an account that is not masked. To mend it, import the file with --identify.',
+};
+
+export const PAYER_NOT_STORED: Remark = {
+  code: 'payer-not-stored',
+  text: (count) =>
+    `Stripe's customer id or the payer's email address in ${counted(count, 'record')} needs a newer feature level. ` +
+    'Run `ringfold upgrade`, and import the file again.',
+};
+
 const REASONS: Record<RefusalReason, string> = {
   junk: 'it is a placeholder or malformed',
   blocked: 'it is on the block list',

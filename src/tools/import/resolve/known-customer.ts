@@ -1,16 +1,31 @@
 import type { RecordedEvent } from '../../../client/types.js';
-import { normalPhone } from '../../../core/model/normal-forms.js';
+import { normalEmail, normalPhone } from '../../../core/model/normal-forms.js';
+import { REDACTED } from '../../../core/redaction.js';
+import { fieldOf, isAboutProfile } from '../../../core/shop/profile/lists/list-history.js';
+import { storedNumber } from '../../../core/shop/profile/lists/shopify-ids.js';
+import type { Person } from '../../../sources/person.js';
 import { plainWord } from '../../../sources/words.js';
-import { fieldOf, isAboutProfile } from '../compare/lists/list-history.js';
-import type { Person } from './person.js';
+import type { StoredStream } from '../compare/stored-streams.js';
+import type { PersonRecord } from './person-record.js';
 import { mayBeSamePhone } from './phone-numbers.js';
+import { isListRow, mainAppendOf } from './record-facts.js';
+
+/** A till's customer may have a new name and phone number in each of a million orders. */
+const UNITED_VALUES_MAX = 100;
 
 /** A customer that a record may belong to: a stored one, or one from an earlier record of the file. */
 export interface KnownCustomer {
   readonly customerId: string;
   /** All names that the customer has had. */
   readonly names: readonly string[];
+  /** Whether the customer has ever had an email address. */
   readonly hasEmail: boolean;
+  /** The addresses in its stored events, in normal form. */
+  readonly storedEmails: readonly string[];
+  /** The current address in normal form, or empty. */
+  readonly email: string;
+  /** Whether a list or a program has registered the customer. */
+  readonly isRegistered: boolean;
   /** All phone numbers that the customer has had, in normal form. */
   readonly phones: readonly string[];
   /** The customer's numbers at the vendor of the file. */
@@ -24,18 +39,24 @@ export interface KnownCustomer {
 
 export function storedCustomer(
   customerId: string,
-  events: readonly RecordedEvent[],
+  { events, state }: StoredStream,
   vendor: string | undefined,
 ): KnownCustomer {
   const profile = events.filter(isAboutProfile);
   const numbers = events.map(({ metadata }) =>
-    metadata.source === vendor ? metadata.customerNumber : undefined,
+    metadata.source === vendor ? storedNumber(metadata) : undefined,
   );
   const merge = events.findLast(({ type }) => type === 'merged-into');
   return {
     customerId,
-    names: texts(profile.map((event) => fieldOf(event, 'name'))),
+    // As another name, a redacted one would make its record a second customer.
+    names: texts(profile.map((event) => fieldOf(event, 'name'))).filter(
+      (name) => JSON.stringify(name) !== REDACTED,
+    ),
     hasEmail: customerId.includes('@') || profile.some((event) => fieldOf(event, 'email') !== undefined),
+    email: normalEmail(String(Object(state).profile?.email ?? (customerId.includes('@') ? customerId : ''))),
+    storedEmails: texts(texts(profile.map((event) => fieldOf(event, 'email'))).map(normalEmail)),
+    isRegistered: profile.some(({ type }) => type === 'registered'),
     // Older versions stored the phone number of an order only as the customer id.
     phones: texts([
       ...profile.map((event) => fieldOf(event, 'phone')),
@@ -50,19 +71,51 @@ export function storedCustomer(
   };
 }
 
-export function customerOfFile(customerId: string, { name, email, phone, number }: Person): KnownCustomer {
+export function customerOfFile(customerId: string, record: PersonRecord): KnownCustomer {
+  const { name, email, phone, number } = record.person;
   return {
     customerId,
     names: texts([name]),
     hasEmail: email !== '',
+    email,
+    storedEmails: [],
+    isRegistered: isListRow(record),
     phones: texts([phone]),
     numbers: texts([number]),
     events: [],
   };
 }
 
+/** Adds what a later record says about the same customer. */
+export function united(known: KnownCustomer, later: KnownCustomer): KnownCustomer {
+  const all = (field: 'names' | 'phones' | 'numbers') =>
+    known[field].length >= UNITED_VALUES_MAX ? known[field] : texts([...known[field], ...later[field]]);
+  return {
+    ...known,
+    names: all('names'),
+    phones: all('phones'),
+    numbers: all('numbers'),
+    hasEmail: known.hasEmail || later.hasEmail,
+    email: known.email || later.email,
+    isRegistered: known.isRegistered || later.isRegistered,
+  };
+}
+
+/** Whether an earlier import has stored the record for this customer. All rows of a list have one key, so the name counts. */
+export function hasRecord(customer: KnownCustomer, record: PersonRecord): boolean {
+  const { appendId, row } = mainAppendOf(record);
+  if (row === undefined) return customer.events.some((event) => event.appendId === appendId);
+  if (!customer.events.some(({ type }) => type === 'registered')) return false;
+  if (record.person.name !== '') return hasName(customer, record.person);
+  const isNameless = (event: RecordedEvent) =>
+    event.type === 'registered' &&
+    fieldOf(event, 'name') === undefined &&
+    fieldOf(event, 'phone') !== undefined;
+  return customer.names.length === 0 || customer.events.some(isNameless);
+}
+
 /** Whether the customer has had this name. `W. Claes` and `Claes, Wim` are both Wim Claes. */
-export function hasName({ names }: KnownCustomer, { name }: Person): boolean {
+export function hasName({ names }: Pick<KnownCustomer, 'names'>, { name }: Person): boolean {
   const words = wordsOf(name);
   const isWithin = (some: string[], all: string[]) =>
     some.length > 0 && some.every((word) => all.some((other) => isSameWord(word, other)));

@@ -1,16 +1,19 @@
 import type { Identifiers } from '../../../client/people-types.js';
+import { isEmail } from '../../../core/email-address.js';
 import { RingfoldError } from '../../../core/errors.js';
 import type { RefusalReason } from '../../../core/people.js';
+import { accountOf, hasOnlyPhone, type Person, payerOf } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { recentEntries } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
-import type { PersonRecord } from './evidence.js';
-import { type Answer, type Identities, removedAtMs } from './identities.js';
+import { readCustomers } from './evidence.js';
+import { type Answer, holderIdOf, type Identities, removedAtMs } from './identities.js';
 import { refusedIdentifier } from './identity-remarks.js';
-import { type KnownCustomer, storedCustomer } from './known-customer.js';
-import { accountOf, type Person } from './person.js';
-import { isEmail, isGuestId, PHONE_ID, personOf } from './record-facts.js';
+import { hasRecord, type KnownCustomer } from './known-customer.js';
+import type { PersonRecord } from './person-record.js';
+import { unnamedCustomerId, withoutEmail } from './placeholders.js';
+import { isGuestId, PHONE_ID, personOf } from './record-facts.js';
 
 const REMEMBERED_MAX = 200_000;
 
@@ -24,6 +27,8 @@ export interface NamedRecord extends PersonRecord {
   readonly removedAtMs: number;
   /** The customer that has the phone number. Empty if it is free. */
   readonly phoneHolderId: string;
+  /** That customer, if the record has no email address. Its profile may lack the number. */
+  readonly phoneHolder: KnownCustomer | undefined;
   /** Why the record names nobody. */
   readonly failure: RingfoldError | undefined;
 }
@@ -37,7 +42,11 @@ interface Holders {
   readonly ownId: string;
   readonly byAccount: string;
   readonly byEmail: string;
+  readonly byPayer: string;
   readonly byPhone: string;
+  readonly removedAtMs: number;
+  /** A ready mapping has made the file's id from an address or a phone number that identifies nobody. */
+  readonly isIdUnusable: boolean;
   readonly refusal: RingfoldError | undefined;
 }
 
@@ -71,22 +80,25 @@ export class RecordNames {
     const all = await Promise.all(records.map((appends) => this.#holdersOf(appends, ask)));
     const stored = await this.#storedCustomers(all);
     return all.map((holders) => {
-      const { appends, person, ofId, byPhone, refusal } = holders;
+      const { appends, person, ofId, byPhone, refusal, removedAtMs } = holders;
       const fileId = appends[0]!.customerId;
       const holderId = this.#holderOf(holders, stored);
       const madeId = holderId === undefined ? this.#newId(holders, stored) : provisionalIdOf(holderId);
-      const customerId = madeId ?? holderId ?? fileId;
+      const namedId = madeId ?? holderId ?? (holders.isIdUnusable ? unnamedCustomerId(holders) : undefined);
+      const customerId = namedId ?? fileId;
+      const phoneHolder = person.email === '' ? stored.get(byPhone) : undefined;
       if (accountOf(person) !== undefined && !this.#accounts.has(customerId))
         this.#accounts.set(customerId, person.number);
-      const isNameless = holderId === undefined && madeId === undefined;
+      const isNameless = namedId === undefined;
       const failure = ofId instanceof RingfoldError ? ofId : refusal;
       return {
         person,
         fileId,
-        removedAtMs: removedAtMs(ofId),
+        removedAtMs,
         isProvisional: madeId !== undefined,
         appends: customerId === fileId ? appends : appends.map((append) => ({ ...append, customerId })),
         phoneHolderId: provisionalIdOf(byPhone) ?? byPhone,
+        phoneHolder: phoneHolder && { ...phoneHolder, phones: [...phoneHolder.phones, person.phone] },
         failure: isNameless && (isAddress(fileId, person) || failure === ofId) ? failure : undefined,
       };
     });
@@ -103,7 +115,7 @@ export class RecordNames {
     const person = personOf(appends, this.#source);
     const [ofId, ...others] = await Promise.all([
       ask({ customerId: appends[0]!.customerId }),
-      ...[accountOf(person), { email: person.email }, { phone: person.phone }].map((ids) =>
+      ...[accountOf(person), { email: person.email }, { phone: person.phone }, payerOf(person)].map((ids) =>
         ids === undefined || Object.values(ids)[0] === '' ? undefined : ask(ids),
       ),
     ]);
@@ -111,41 +123,52 @@ export class RecordNames {
     const refusal = refusals.find((error) => error !== undefined);
     if (refusal !== undefined)
       this.#remarks.add(refusedIdentifier((refusal.details.reason ?? 'junk') as RefusalReason), appends[0]!);
-    const [ownId = '', byAccount = '', byEmail = '', byPhone = ''] = [ofId, ...others].map((answer) =>
-      answer instanceof RingfoldError || answer?.status !== 'found' ? '' : answer.customerId,
+    const [ownId = '', byAccount = '', byEmail = '', byPhone = '', byPayer = ''] = [ofId, ...others].map(
+      holderIdOf,
     );
     const usable = {
       ...person,
-      ...(refusals[0] && { number: '' }),
+      ...((refusals[0] ?? refusals[3]) && { number: '' }),
       ...(refusals[1] && { email: '' }),
       ...(refusals[2] && { phone: '' }),
     };
-    return { appends, person: usable, ofId, ownId, byAccount, byEmail, byPhone, refusal };
+    const fileId = appends[0]!.customerId;
+    const isPlaceholder = person.vendor !== undefined && refusals[1]?.details.reason === 'junk';
+    return {
+      appends: isPlaceholder ? withoutEmail(appends) : appends,
+      person: usable,
+      ofId,
+      ownId,
+      byAccount,
+      byEmail,
+      byPayer,
+      byPhone,
+      removedAtMs: Math.max(removedAtMs(ofId), hasOnlyPhone(usable) ? removedAtMs(others[2]!) : 0),
+      isIdUnusable:
+        person.vendor !== undefined &&
+        !(ofId instanceof RingfoldError) &&
+        isAddress(fileId, person) &&
+        refusals[isEmail(fileId) ? 1 : 2] !== undefined,
+      refusal,
+    };
   }
 
   /** Reads only the customers whose shop accounts or email addresses matter. */
   async #storedCustomers(all: readonly Holders[]): Promise<Map<string, KnownCustomer>> {
-    const ids = all.flatMap(({ person, ownId, byEmail, byPhone }) => [
+    const ids = all.flatMap(({ person, ownId, byEmail, byPhone, isIdUnusable }) => [
+      isIdUnusable ? ownId : '',
       ...(accountOf(person) === undefined ? [] : [ownId, byEmail]),
       person.email === '' ? byPhone : '',
     ]);
-    const streams = await this.#streams.readIfAllowed(
-      [...new Set(ids)]
-        .filter((id) => id !== '')
-        .map((customerId) => ({ customerId, aggregate: 'customer' })),
-    );
-    const { vendor } = all[0]!.person;
-    return new Map(
-      [...(streams ?? [])].map(([{ customerId }, { events }]) => [
-        customerId,
-        storedCustomer(customerId, events, vendor),
-      ]),
-    );
+    return await readCustomers(this.#streams, ids, all[0]!.person.vendor);
   }
 
   /** The customer with the file's own id comes first, because an earlier import has stored the record there. */
   #holderOf(holders: Holders, stored: ReadonlyMap<string, KnownCustomer>): string | undefined {
-    const { appends, person, ownId, byAccount, byEmail, byPhone } = holders;
+    const { appends, person, byAccount, byEmail, byPayer, byPhone } = holders;
+    // An earlier import may have stored many people under one placeholder. Only their stored records stay there.
+    const shared = holders.isIdUnusable ? stored.get(holders.ownId) : undefined;
+    const ownId = shared === undefined || hasRecord(shared, holders) ? holders.ownId : '';
     const fileId = appends[0]!.customerId;
     if (!isGuestId(fileId, person)) return ownId || undefined;
     // The resolver decides on a phone number by the name, unless the number is all that names its holder.
@@ -153,7 +176,7 @@ export class RecordNames {
     const isPhoneAlone = person.number === '' && ofPhone?.hasEmail === false && ofPhone.numbers.length === 0;
     const fits = (id: string) =>
       id === byAccount || !this.isRival(stored.get(id) ?? { customerId: id, numbers: [] }, person);
-    return [ownId, byAccount, byEmail, person.email === '' && isPhoneAlone ? byPhone : ''].find(
+    return [ownId, byAccount, byEmail, byPayer, person.email === '' && isPhoneAlone ? byPhone : ''].find(
       (id) => id !== '' && fits(id),
     );
   }
@@ -167,7 +190,7 @@ export class RecordNames {
     if (isUsable && !this.isRival(stored.get(fileId) ?? { customerId: fileId, numbers: [] }, person))
       return fileId;
     if (hasAccount) return `${person.vendor} ${person.number}`;
-    return person.email || person.phone || undefined;
+    return person.email || (person.number === '' && person.phone) || undefined;
   }
 }
 

@@ -1,16 +1,19 @@
 import type { CallOptions, Client } from '../../../client/types.js';
-import type { OnRemoved } from '../choices.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import type { ImportTarget } from '../import-target.js';
 import type { PeopleChecks } from '../write/guarded-writes.js';
+import { AddressHolders } from './address-holders.js';
+import { ChargeStage } from './charge-stage.js';
 import { EvidenceFinder } from './evidence.js';
 import { ExportedIdentities } from './exported-identities.js';
-import { IdentifyingTarget } from './identifying-target.js';
+import { GlobalIdStage } from './global-id-stage.js';
+import { IdentifyStage } from './identify-stage.js';
 import { Identities } from './identities.js';
-import { JoiningTarget } from './joining-target.js';
+import { MatchStage } from './match-stage.js';
 import { RecordNames } from './named-records.js';
+import { PersonResolver, type ResolverOptions } from './person-resolver.js';
 import type { ResolveOutput, ResolveResult } from './resolve-result.js';
-import { SuppressingTarget } from './suppressing-target.js';
+import { SuppressStage } from './suppress-stage.js';
 import { Suppressions } from './suppressions.js';
 
 interface Parts {
@@ -22,11 +25,9 @@ interface Parts {
   readonly output: ResolveOutput;
 }
 
-interface Options {
+interface Options extends ResolverOptions {
   readonly source: string;
-  readonly identify?: boolean;
   readonly dryRun?: boolean;
-  readonly onRemoved?: OnRemoved;
 }
 
 export function peopleChecks(
@@ -40,28 +41,40 @@ export function peopleChecks(
 }
 
 /** Puts the steps that decide on each record's customer in front of the sender. */
-export function peopleTarget(
+export function peopleTarget(sender: ImportTarget, parts: Parts, options: Options): ImportTarget {
+  const { people, output, streams } = parts;
+  const target = resolvingTarget(new ChargeStage(sender, output.result.remarks), parts, options);
+  return people === undefined ? target : new GlobalIdStage(target, output, people.identities, streams);
+}
+
+function resolvingTarget(
   sender: ImportTarget,
   { client, people, callOptions, streams, output }: Parts,
-  { source, identify, onRemoved }: Options,
+  options: Options,
 ): ImportTarget {
-  if (client === undefined || people === undefined)
-    return new JoiningTarget(sender, output, undefined, onRemoved);
+  const { source, identify, onRemoved, asOf } = options;
+  const { remarks } = output.result;
+  const resolver = new PersonResolver(remarks, people?.identities, options);
+  if (client === undefined || people === undefined) return new MatchStage(sender, output, resolver);
   const { identities, suppressions } = people;
   const finder = new EvidenceFinder(client, callOptions, streams);
-  const unidentified = new SuppressingTarget(
+  const unidentified = new SuppressStage(
     new ExportedIdentities(sender, output, identities),
     output,
     identities,
     suppressions,
   );
-  if (identify !== true) return new JoiningTarget(unidentified, output, finder, onRemoved);
-  const names = new RecordNames(identities, streams, output.result.remarks, source);
-  return new IdentifyingTarget(unidentified, output, {
+  if (identify !== true) {
+    const holders = new AddressHolders(identities, streams, remarks, asOf !== undefined);
+    return new MatchStage(unidentified, output, resolver, { finder, suppressions, holders });
+  }
+  const names = new RecordNames(identities, streams, remarks, source);
+  return new IdentifyStage(unidentified, output, {
     identities,
     suppressions,
     names,
     finder,
+    resolver,
     sender,
     onRemoved,
   });

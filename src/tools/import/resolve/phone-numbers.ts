@@ -1,7 +1,6 @@
 import { normalPhone } from '../../../core/model/normal-forms.js';
+import { PHONE_DIGITS_MIN } from '../../../sources/person.js';
 
-/** Fewer digits are a placeholder or an extension. */
-export const PHONE_DIGITS_MIN = 7;
 const COUNTRY_CODE_DIGITS_MAX = 3;
 
 /** What all spellings of a number have in common, with or without its country code. */

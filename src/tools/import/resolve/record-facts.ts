@@ -1,30 +1,42 @@
 /** What `identify` must know about a record. */
-import { normalEmail } from '../../../core/model/normal-forms.js';
-import { UNDATED_AT_MS } from '../../../lib/undated.js';
-import type { NumberedAppend } from '../imported-append.js';
-import type { Person } from './person.js';
 
-const EMAIL = /^[^\s@]+@[^\s@]+$/;
+import { isEmail } from '../../../core/email-address.js';
+import { normalEmail } from '../../../core/model/normal-forms.js';
+import { plainNumber } from '../../../core/shop/profile/lists/shopify-ids.js';
+import { type Occurrence, occurrenceIn } from '../../../sources/occurrence.js';
+import type { Person } from '../../../sources/person.js';
+import type { NumberedAppend } from '../imported-append.js';
+import type { PersonRecord } from './person-record.js';
+
 /** A phone number that became the customer id of an order without an email address. Customer numbers have only digits. */
 export const PHONE_ID = /^[+(0][\d ()./-]+$/;
 /** The form of the ids that `identify` makes for known customers. */
 const OPAQUE_ID = /^cus_[0-9a-f]{32}$/;
 
-export interface Occurrence {
-  readonly atMs: number;
-  /** The record is neither an order nor a registration, so it does not let a removed person begin anew. */
-  readonly isPassive: boolean;
+export function idOf({ appends }: PersonRecord): string {
+  return appends[0]!.customerId;
 }
 
-/** A later refund does not make an old order new, so the order's time counts for the whole record. */
+export function orderOf({ appends }: PersonRecord): NumberedAppend | undefined {
+  return appends.find(({ events }) => events[0]?.type === 'order-placed');
+}
+
+export function isListRow({ appends }: PersonRecord): boolean {
+  return appends[0]!.row !== undefined;
+}
+
+/** Whether the record is a list's row with a customer id of the user's choice, other than an address. */
+export function isAccountRow(record: PersonRecord): boolean {
+  return isListRow(record) && record.person.isIdChosen && !isEmail(idOf(record));
+}
+
+/** The record's order, or else its payment or its row. */
+export function mainAppendOf(record: PersonRecord): NumberedAppend {
+  return orderOf(record) ?? record.appends[0]!;
+}
+
 export function occurrenceOf(appends: readonly NumberedAppend[]): Occurrence {
-  const events = appends.flatMap((append) => append.events);
-  const beginnings = events.filter(({ type }) => type === 'order-placed' || type === 'registered');
-  const times = (beginnings.length > 0 ? beginnings : events).map(({ occurredAt }) =>
-    occurredAt === undefined ? UNDATED_AT_MS : new Date(occurredAt).getTime(),
-  );
-  const atMs = times.reduce((one, other) => Math.min(one, other), times[0] ?? UNDATED_AT_MS);
-  return { atMs: Math.max(atMs, UNDATED_AT_MS), isPassive: beginnings.length === 0 };
+  return occurrenceIn(appends.flatMap((append) => append.events));
 }
 
 /** Without a ready mapping, only the customer id and the profile events say who the person is. */
@@ -48,10 +60,6 @@ export function personOf(appends: readonly NumberedAppend[], source: string): Pe
   };
 }
 
-export function isEmail(text: string): boolean {
-  return EMAIL.test(text);
-}
-
 /** Whether the id stands for an email address, rather than for an account. */
 export function standsForAddress(customerId: string): boolean {
   return customerId.includes('@') || OPAQUE_ID.test(customerId);
@@ -60,6 +68,7 @@ export function standsForAddress(customerId: string): boolean {
 /** Whether an import has made the id from an address, a phone number or a shop's number. Other ids are accounts. */
 export function isGuestId(customerId: string, { number, isIdChosen }: Person): boolean {
   return (
-    standsForAddress(customerId) || (!isIdChosen && (customerId === number || PHONE_ID.test(customerId)))
+    standsForAddress(customerId) ||
+    (!isIdChosen && (plainNumber(customerId) === number || PHONE_ID.test(customerId)))
   );
 }

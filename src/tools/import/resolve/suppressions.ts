@@ -1,11 +1,14 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { HIDDEN_ID_PREFIX } from '../../../core/reserved.js';
+import { accountOf, payerOf } from '../../../sources/person.js';
 import type { Remark } from '../../../sources/remark.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
 import type { Remarks } from '../report/remarks.js';
+import type { Evidence } from './evidence.js';
 import { type Answer, type Identities, isUsable, removedAtMs } from './identities.js';
-import { accountOf } from './person.js';
-import { isGuestId, occurrenceOf, personOf } from './record-facts.js';
+import { hasRecord } from './known-customer.js';
+import type { PersonRecord, Resolution } from './person-record.js';
+import { idOf, isGuestId, occurrenceOf, personOf } from './record-facts.js';
 
 const IDS_ONLY: Remark = {
   code: 'removed-persons-by-id-only',
@@ -50,12 +53,41 @@ export class Suppressions {
     );
   }
 
+  /**
+   * Finds the records that only a removed person's address has led to another customer. That customer is not suppressed,
+   * so the later check would let the person's data come back there.
+   */
+  async misdirected(
+    records: readonly PersonRecord[],
+    evidence: readonly Evidence[],
+    resolutions: readonly (Resolution | RingfoldError)[],
+  ): Promise<ReadonlySet<PersonRecord>> {
+    const matched = records.filter((record, at) =>
+      isMatchedByAddress(record, evidence[at]!, resolutions[at]!),
+    );
+    if (matched.length === 0 || !(await this.#identities.existed())) return new Set();
+    const answers = await Promise.all(
+      matched.map((record) =>
+        this.#ask({ customerId: idOf(record), email: record.person.email }, record.appends[0]!),
+      ),
+    );
+    return new Set(
+      matched.filter(({ appends }, at) => occurrenceOf(appends).atMs <= removedAtMs(answers[at]!)),
+    );
+  }
+
   /** Undefined for a line of an export that has no personal data. */
   #idsOf(appends: readonly NumberedAppend[]) {
     const { customerId, stored, aggregate, events } = appends[0]!;
     if (stored === undefined) {
       const person = personOf(appends, this.#source);
-      return { customerId, email: person.email, phone: person.phone, ...accountOf(person) };
+      return {
+        customerId,
+        email: person.email,
+        phone: person.phone,
+        ...accountOf(person),
+        ...payerOf(person),
+      };
     }
     // The claim of an identifier and the record of a removal name their customer.
     if (aggregate === '$claim' || aggregate === '$removal')
@@ -64,7 +96,7 @@ export class Suppressions {
     return hasData && !customerId.startsWith(HIDDEN_ID_PREFIX) ? { customerId } : undefined;
   }
 
-  async #ask(ids: { customerId: string }, append: NumberedAppend): Promise<Answer> {
+  async #ask(ids: { customerId: string; email?: string }, append: NumberedAppend): Promise<Answer> {
     try {
       if (this.#maySearch) return await this.#identities.ask(ids);
     } catch (thrown) {
@@ -111,4 +143,14 @@ export class Suppressions {
     const named = this.#maySearch || !this.#identities.isDryRun ? ids : { customerId };
     return !isUsable(await this.#identities.identify(named, isGuestId(customerId, person), when, customerId));
   }
+}
+
+function isMatchedByAddress(
+  record: PersonRecord,
+  { byEmail, addressHolder, byNumber }: Evidence,
+  resolution: Resolution | RingfoldError,
+): boolean {
+  if (resolution instanceof RingfoldError || byNumber?.customerId === resolution.customerId) return false;
+  const customer = [...byEmail, addressHolder].find((one) => one?.customerId === resolution.customerId);
+  return customer !== undefined && !hasRecord(customer, record);
 }

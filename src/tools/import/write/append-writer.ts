@@ -1,5 +1,6 @@
 import type { AppendItem, AppendOutcome, CallOptions } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { LIST_FIELD } from '../../../core/shop/profile/lists/list-row.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { followingId } from '../append-ids.js';
 import { alreadyRecorded } from '../compare/already-recorded.js';
@@ -17,8 +18,11 @@ import type { Fates } from '../fate.js';
 import type { ImportStore } from '../import-store.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { GuardedWrites, type PeopleChecks } from './guarded-writes.js';
+import { RefusedOrders, withdrawalsLeftBy } from './rule-refusals.js';
+import { StatementWriter } from './statement-writer.js';
 import { StoredAppends } from './stored-appends.js';
 import { explained } from './values/explain-refusal.js';
+import { SideFieldMender } from './values/side-field-mender.js';
 import { ValueMender } from './values/value-mender.js';
 
 /** Rounds in a row that may finish no append, because other writers keep changing the streams. */
@@ -34,13 +38,17 @@ export class AppendWriter {
   readonly #writes: GuardedWrites;
   readonly #policy: WritePolicy;
   readonly #mender: ValueMender;
+  readonly #sideFields: SideFieldMender;
   readonly #earlierImports: EarlierImports;
   readonly #removedStreams: RemovedStreams;
   readonly #changedLines: ChangedLines;
   readonly #storedAppends: StoredAppends;
+  readonly #lists: ListComparison;
+  readonly #statements: StatementWriter;
   readonly #sales: SalesComparison;
   /** Each comparison gets the appends that the previous one left to send. */
   readonly #comparisons: readonly Comparison[];
+  readonly #refusedOrders = new RefusedOrders();
   readonly #filteredEvents = new WeakMap<NumberedAppend, number>();
 
   constructor(
@@ -56,6 +64,7 @@ export class AppendWriter {
     this.#writes = new GuardedWrites(client, callOptions, people);
     this.#storedAppends = new StoredAppends(this.#writes);
     this.#mender = new ValueMender(client, callOptions);
+    this.#sideFields = new SideFieldMender(client, callOptions, compared);
     this.#earlierImports = new EarlierImports(client, callOptions);
     this.#removedStreams = new RemovedStreams(client, callOptions);
     this.#changedLines = new ChangedLines(
@@ -67,22 +76,19 @@ export class AppendWriter {
     );
     this.streams = new StoredStreams(client, callOptions);
     this.#sales = new SalesComparison(client, callOptions, policy, compared.remarks);
-    this.#comparisons = [
-      new UndatedConsents(compared),
-      new ListComparison(client, callOptions, policy, compared),
-      this.#sales,
-    ];
+    this.#lists = new ListComparison(client, callOptions, policy, compared);
+    this.#statements = new StatementWriter(this.#writes, this.streams, compared);
+    this.#comparisons = [new UndatedConsents(compared), this.#lists, this.#sales];
   }
 
   async write(batch: readonly NumberedAppend[]): Promise<Fates> {
     const fates = await this.#storedAppends.restore(batch);
-    const others = batch.filter(
-      (append) => !fates.has(append) && (append.events.length > 0 || append.row !== undefined),
-    );
+    const others = batch.filter((append) => !fates.has(append) && hasContent(append));
     const restoredNot = [...fates].filter(([, fate]) => fate === 'removed').map(([append]) => append);
     if (restoredNot.length > 0) await this.#followRemoved(restoredNot, fates);
     await this.#mender.mend(others);
-    let left: readonly NumberedAppend[] = others;
+    await this.#sideFields.mend(others);
+    let left: readonly NumberedAppend[] = others.filter(hasContent);
     const written = new Set<NumberedAppend>();
     let perStreamMax = left.length;
     for (let round = 1; left.length > 0; ) {
@@ -95,6 +101,7 @@ export class AppendWriter {
       // A filtered line makes all later appends of its stream conflict. Sending them all each time would be quadratic.
       perStreamMax = Math.max(RETRIED_APPENDS_MIN, 2 * done.size);
     }
+    await this.#statements.write(this.#lists.statementsOf(others), fates);
     return fates;
   }
 
@@ -109,7 +116,7 @@ export class AppendWriter {
     mayRepeat: boolean,
   ): Promise<NumberedAppend[]> {
     const originals = new Map<NumberedAppend, NumberedAppend>();
-    let toSend = batch;
+    let toSend = batch.filter((append) => !this.#refusedOrders.excludes(append));
     for (const comparison of this.#comparisons) {
       const decisions = await comparison.decide(toSend, this.streams);
       if (decisions.size === 0) continue;
@@ -128,6 +135,10 @@ export class AppendWriter {
     const overtaken = new Set<NumberedAppend>();
     const changedStreams = new Set<string>();
     const outcomes = await this.#append(toSend);
+    this.#refusedOrders.record(outcomes);
+    const withdrawals = withdrawalsLeftBy(outcomes);
+    if (withdrawals.length > 0)
+      for (const [append, fate] of await this.#append(withdrawals)) outcomes.set(append, fate);
     for (const append of toSend) {
       const fate = outcomes.get(append)!;
       const original = originals.get(append);
@@ -242,8 +253,7 @@ export class AppendWriter {
         if (this.#countFiltered(append, outcome)) fates.set(append, 'filtered');
         else if (outcome.ok && outcome.repeated) known.set(append, outcome.firstRevision);
         else if (outcome.ok) fates.set(append, 'written');
-        // A dated line has other metadata in each export.
-        else if (this.#policy.asOfMs !== undefined && outcome.error.details.firstRevision !== undefined)
+        else if (this.#differsByExport(append) && outcome.error.details.firstRevision !== undefined)
           known.set(append, firstRevisionOf(outcome)!);
         else fates.set(append, isToRestore ? outcome.error : 'removed');
         if (outcome.ok && !outcome.repeated) this.#removedStreams.forget(append);
@@ -253,6 +263,11 @@ export class AppendWriter {
       for (const append of known.keys()) if (!removedAgain.has(append)) fates.set(append, 'repeated');
       left = [...removedAgain];
     }
+  }
+
+  /** A dated line has other metadata in each export, and any list may have been imported with a date before. */
+  #differsByExport({ events }: NumberedAppend): boolean {
+    return this.#policy.asOfMs !== undefined || events[0]?.metadata?.[LIST_FIELD] !== undefined;
   }
 }
 
@@ -264,4 +279,8 @@ function firstOfEachStream(appends: readonly NumberedAppend[], countMax: number)
 
 function requestOf({ customerId, aggregate, appendId, expected, events }: NumberedAppend): AppendItem {
   return { customerId, aggregate, appendId, expected, events };
+}
+
+function hasContent({ events, row }: NumberedAppend): boolean {
+  return events.length > 0 || row !== undefined;
 }

@@ -1,4 +1,5 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
+import type { ImportedProfileReport, ReportResult } from '../../../client/report-types.js';
 import type {
   AppendItem,
   AppendOutcome,
@@ -12,13 +13,17 @@ import type {
 } from '../../../client/types.js';
 import type { ExpectedRevision } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { fieldOf } from '../../../core/shop/profile/lists/list-history.js';
+import { decideFromEvents } from '../../../core/shop/profile/lists/statement-outcome.js';
 import { expectationFailure } from '../../../core/stream/expected-revision.js';
 import { parseJsonBytes } from '../../../lib/bytes.js';
 import { groupBy } from '../../../lib/group-by.js';
+import { isSame } from '../../../lib/is-same.js';
 import { uuidText } from '../../../lib/uuid.js';
 import { EventCache } from '../compare/event-cache.js';
-import { isSame } from '../compare/event-difference.js';
 import { question } from '../compare/impossible-revision.js';
+import { newEventOf, storedEventOf } from '../compare/lists/list-events.js';
+import { statementIn } from '../compare/lists/row-statement.js';
 import { streamOf } from '../compare/removed-streams.js';
 import { asRecorded, type StoredStream, StoredStreams } from '../compare/stored-streams.js';
 import type { ImportStore } from '../import-store.js';
@@ -119,6 +124,27 @@ export class DryRunStore implements ImportStore {
 
   async restore(histories: readonly CustomerHistory[]): Promise<RestoreOutcome[]> {
     return await foreseeRestore(this.#stored, histories);
+  }
+
+  /** The node knows the times of repeats, and this store the planned events. An event must be new to both. */
+  async report(report: ImportedProfileReport, options?: CallOptions): Promise<ReportResult> {
+    const { metadata, isDryRun } = report.import;
+    const result = await this.#node.report({ ...report, import: { metadata, isDryRun: true } }, options);
+    if (result.events.length === 0) return result;
+    const name = { customerId: report.customerId, aggregate: 'customer' };
+    const stream = (await this.#stored.read([name])).get(name)!;
+    const known = [...stream.events, ...(this.#planned.get(nameOf(name)) ?? [])].map(storedEventOf);
+    const { events: lacking, outdated } = decideFromEvents(known, statementIn(report));
+    const events = result.events.flatMap((event) => {
+      const same = lacking.find(
+        (one) => one.type === event.type && fieldOf(one, 'purpose') === fieldOf(event, 'purpose'),
+      );
+      return same === undefined ? [] : [newEventOf({ ...same, data: event.data, metadata })];
+    });
+    const head = { isLive: stream.status === 'found', revision: stream.revision ?? -1n };
+    if (events.length > 0 && !isDryRun) this.#plan({ ...name, appendId: randomUUID(), events }, head);
+    const lost = outdated.length === 0 ? [] : [{ code: 'outdated', message: outdated.join(', ') }];
+    return { ...result, events, warnings: [...result.warnings, ...lost] };
   }
 
   async *#events(customerId: string, options: ReadOptions): AsyncGenerator<RecordedEvent> {

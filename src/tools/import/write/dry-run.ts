@@ -1,6 +1,8 @@
 import type { AppendItem, CallOptions, Client } from '../../../client/types.js';
 import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
 import { customer } from '../../../core/shop/customer.js';
+import { decideFromEvents } from '../../../core/shop/profile/lists/statement-outcome.js';
+import { statementIn } from '../compare/lists/row-statement.js';
 import type { Connection, ImportStore } from '../import-store.js';
 import { DryRunStore } from './dry-run-store.js';
 
@@ -14,6 +16,12 @@ const EMPTY_STORE: ImportStore = {
   read: () => Object.assign(nothing(), { lastRevision: undefined }),
   find: () => Object.assign(nothing(), { toArray: async () => [], nextPageToken: undefined }),
   subscribe: () => Object.assign(nothing(), { checkpoint: '', close: () => {} }),
+  report: async (report) => ({
+    status: 'stored',
+    customerId: report.customerId,
+    events: decideFromEvents([], statementIn(report)).events,
+    warnings: [],
+  }),
   restore: async () => [],
   person: async () => undefined,
   readableModel: async () => ({ account: '', aggregates: [] }),

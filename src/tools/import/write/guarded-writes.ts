@@ -1,6 +1,9 @@
 import type { AppendItem, AppendOutcome, CallOptions, RestoreOutcome } from '../../../client/types.js';
+import { RingfoldError } from '../../../core/errors.js';
+import type { ReportResult } from '../../../core/reports.js';
 import { NEVER_REMOVED, removalPositionOf } from '../../../core/stream/removal-guard.js';
 import { groupBy } from '../../../lib/group-by.js';
+import { type RowStatement, reportOf } from '../compare/lists/row-statement.js';
 import type { ImportStore } from '../import-store.js';
 import { type NumberedAppend, recordOf } from '../imported-append.js';
 import type { Identities } from '../resolve/identities.js';
@@ -56,6 +59,19 @@ export class GuardedWrites {
       (attempts) => this.#store.restore(attempts.map(guarded), this.#callOptions),
       removalPositionOf,
     );
+  }
+
+  async report({ append, statement, metadata }: RowStatement): Promise<ReportResult | RingfoldError> {
+    const send = ({ notRemovedAfter }: Attempt) =>
+      this.#store
+        .report(reportOf(append.customerId, statement, { metadata, notRemovedAfter }), this.#callOptions)
+        .catch(RingfoldError.from);
+    const [outcome] = await this.#send(
+      [append],
+      (attempts) => Promise.all(attempts.map(send)),
+      removalPositionOf,
+    );
+    return outcome!;
   }
 
   /** Each further round takes another removal of the customer. */

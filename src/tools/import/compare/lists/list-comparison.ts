@@ -1,7 +1,22 @@
-import type { CallOptions, NewEvent, RecordedEvent } from '../../../../client/types.js';
-import { canonicalJson } from '../../../../lib/canonical-json.js';
-import { UNDATED_AT_MS } from '../../../../lib/undated.js';
-import { followingId } from '../../append-ids.js';
+import type { CallOptions, RecordedEvent } from '../../../../client/types.js';
+import { customerEvents } from '../../../../core/shop/customer-events.js';
+import {
+  compareRow,
+  mayBeErased,
+  renewedConsents,
+  withConsentsStated,
+} from '../../../../core/shop/profile/lists/compare-row.js';
+import { compareDatedRow } from '../../../../core/shop/profile/lists/dated-row.js';
+import {
+  isAboutProfile,
+  isAboutTraits,
+  ListHistory,
+} from '../../../../core/shop/profile/lists/list-history.js';
+import { LIST_FIELD, type ListRow } from '../../../../core/shop/profile/lists/list-row.js';
+import { withStoredValues } from '../../../../core/shop/profile/lists/redacted-values.js';
+import type { ComparedRow, RowDifference } from '../../../../core/shop/profile/lists/row-difference.js';
+import { setsTraits } from '../../../../core/shop/profile/lists/trait-difference.js';
+import { labelOf } from '../../../../sources/words.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../../occurrence-counter.js';
@@ -9,14 +24,12 @@ import type { CompareResult } from '../compare-result.js';
 import type { Comparison, Decision, WritePolicy } from '../comparison.js';
 import { isKnownIn, question } from '../impossible-revision.js';
 import { asRecorded, type StoredStreams } from '../stored-streams.js';
-import { compareConsents, GIVEN, WITHDRAWN } from './consent-difference.js';
-import { isAboutProfile, ListHistory } from './list-history.js';
-import { NOT_COMPARED, UNDATED } from './list-remarks.js';
-import { LIST_FIELD, type ListRow, REFUSED_FIELD } from './list-row.js';
-import { compareNotes, compareProfile, compareTags } from './profile-difference.js';
-import { noDifference, type RowDifference } from './row-difference.js';
-
-const UNDATED_AT = new Date(UNDATED_AT_MS);
+import { findRedacted } from './find-redacted.js';
+import { rowEventsOf, storedEventOf } from './list-events.js';
+import { listRemark } from './list-remarks.js';
+import { ListSupport } from './list-support.js';
+import { rowAppends } from './row-appends.js';
+import type { RowStatement } from './row-statement.js';
 
 /** Turns each row of a customer list into the events by which it differs from the store. */
 export class ListComparison implements Comparison {
@@ -24,8 +37,10 @@ export class ListComparison implements Comparison {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
   readonly #policy: WritePolicy;
+  readonly #support: ListSupport;
   /** Prevents double counting, because a row is compared again if another writer was faster. */
   readonly #counted = new WeakSet<NumberedAppend>();
+  readonly #statements = new WeakMap<NumberedAppend, RowStatement>();
   readonly #occurrences = new OccurrenceCounter();
 
   constructor(store: ImportStore, callOptions: CallOptions, policy: WritePolicy, result: CompareResult) {
@@ -33,43 +48,115 @@ export class ListComparison implements Comparison {
     this.#callOptions = callOptions;
     this.#result = result;
     this.#policy = policy;
+    this.#support = new ListSupport(store, callOptions, policy.asOfMs);
   }
 
   async decide(batch: readonly NumberedAppend[], streams: StoredStreams) {
     const decisions = new Map<NumberedAppend, Decision>();
     const rows = batch.filter(({ row }) => row !== undefined);
+    if (rows.length === 0) return decisions;
+    const isDated = this.#policy.asOfMs !== undefined && (await this.#support.hasStatements(rows[0]!));
     const stored = await streams.readIfAllowed(rows);
     const removed = rows.filter((append) => stored?.get(append)?.status === 'removed');
-    for (const append of await this.#importedBefore(removed)) decisions.set(append, 'removed');
+    for (const append of await this.#importedBefore(removed, isDated)) decisions.set(append, 'removed');
+    const histories = new Map<NumberedAppend, ListHistory>();
+    for (const append of rows.filter((one) => !decisions.has(one))) {
+      if (!this.#counted.has(append)) this.#markRepeat(append);
+      const events = stored?.get(append)?.events ?? [];
+      if (events.length > 0) histories.set(append, new ListHistory(events.map(storedEventOf), append.row!));
+    }
+    const redacted = await findRedacted(this.#store, this.#callOptions, histories, isDated);
+    // For a dated row, the writer of statements does this.
+    const erased = new Set(isDated ? [] : await this.#erasedBeforeReturn(histories));
     // By customer: the stored events, and the events that earlier rows of this batch will add.
     const foreseen = new Map<string, readonly RecordedEvent[]>();
     for (const append of rows) {
+      this.#statements.delete(append);
       if (decisions.has(append)) continue;
       const stream = stored?.get(append);
       const events = foreseen.get(append.customerId) ?? stream?.events ?? [];
-      if (!this.#counted.has(append)) this.#markRepeat(append);
-      const difference = this.#compare(append, events);
-      if (stream === undefined) difference.remarks.push(NOT_COMPARED);
-      const appends = this.#appendsFor(append, difference, events);
+      const row = isDated ? datedRow(append.row!, this.#policy.asOfMs!) : append.row!;
+      const history = new ListHistory(events.map(storedEventOf), row);
+      const replaced = redacted.get(append) ?? [];
+      const standing = replaced.filter(({ isSuperseded }) => !isSuperseded);
+      const stated = withStoredValues(rowEventsOf(append), standing);
+      const withheld = erased.has(append) ? stated.filter((event) => mayBeErased(event, history)) : [];
+      const compared = {
+        events: stated.filter((event) => !withheld.includes(event)),
+        row,
+        history,
+        onChange: this.#policy.onChange,
+      };
+      const difference = isDated
+        ? compareDatedRow(compared, this.#policy.asOfMs!, Date.now())
+        : await this.#compareUndated(append, compared);
+      for (const event of withheld) difference.skipped.push(['erased-row', event]);
+      if (standing.length > 0) difference.remarks.push('redaction-stands');
+      if (replaced.length > standing.length && difference.changes.length > 0)
+        difference.remarks.push('may-undo-redaction');
+      if (stream === undefined) difference.remarks.push('not-compared');
+      const sent = rowAppends(append, compared, difference, events);
+      const { statement } = difference;
+      if (statement !== undefined)
+        this.#statements.set(append, {
+          append,
+          statement,
+          sent,
+          metadata: { ...row.metadata, [LIST_FIELD]: row.list },
+        });
       this.#count(append, difference);
-      decisions.set(append, appends);
+      decisions.set(append, sent);
       const all = [...events];
-      for (const next of appends)
+      for (const next of sent)
         all.push(...asRecorded(next, (all.at(-1)?.revision ?? stream?.revision ?? -1n) + 1n));
       foreseen.set(append.customerId, all);
     }
     return decisions;
   }
 
+  /** Returns what the last comparison of these rows has left for the node to decide. */
+  statementsOf(batch: readonly NumberedAppend[]): RowStatement[] {
+    return batch.flatMap((append) => this.#statements.get(append) ?? []);
+  }
+
   /**
    * Finds rows whose customers were in a list before their removal. New data in such a row must not bring them back.
+   * Traits and dated consents have no key that could show this, so they never bring a customer back.
    */
-  async #importedBefore(removed: readonly NumberedAppend[]): Promise<NumberedAppend[]> {
-    const rows = removed.filter(({ events }) => events.length > 0);
-    if (rows.length === 0 || this.#policy.onRemoved === 'restore') return [];
-    const questions = rows.map((append) => question(append, append.row!.appendIds[0]!));
-    const outcomes = await this.#store.appendMany(questions, this.#callOptions);
-    return rows.filter((_, at) => isKnownIn(outcomes[at]!));
+  async #importedBefore(removed: readonly NumberedAppend[], isDated: boolean): Promise<NumberedAppend[]> {
+    if (this.#policy.onRemoved === 'restore') return [];
+    const known = new Set<NumberedAppend>();
+    const asked = removed.flatMap((append) => {
+      const { events, row } = append;
+      const registrationAt = events.findIndex(({ type }) => type === 'registered');
+      if (registrationAt < 0 && (isDated || events.some(isAboutTraits))) known.add(append);
+      if (known.has(append) || events.length === 0) return [];
+      const places = new Set([0, Math.max(registrationAt, 0)]);
+      return [...places].map((at) => ({
+        append,
+        item: question({ ...append, events: events[at]! }, row!.appendIds[at]!),
+      }));
+    });
+    const outcomes =
+      asked.length === 0
+        ? []
+        : await this.#store.appendMany(
+            asked.map(({ item }) => item),
+            this.#callOptions,
+          );
+    for (const [at, { append }] of asked.entries()) if (isKnownIn(outcomes[at]!)) known.add(append);
+    return [...known];
+  }
+
+  /** Finds rows whose registration was removed, and whose customer has come back in another way. */
+  #erasedBeforeReturn(histories: ReadonlyMap<NumberedAppend, ListHistory>): Promise<NumberedAppend[]> {
+    const returned = [...histories].flatMap(([append, { events, own }]) => {
+      const isListed =
+        own.some(isAboutProfile) ||
+        events.some((event) => isAboutProfile(event) && append.row!.hasKeyOf(event));
+      return events[0]!.revision > 0 && !isListed && append.events.some(isAboutProfile) ? [append] : [];
+    });
+    return this.#importedBefore(returned, false);
   }
 
   /** Two rows of one customer get separate histories. Otherwise each import would undo one row with the other. */
@@ -79,80 +166,18 @@ export class ListComparison implements Comparison {
     if (occurrence > 1) row!.list.repeat = occurrence;
   }
 
-  #compare({ events, row }: NumberedAppend, stored: readonly RecordedEvent[]): RowDifference {
-    const history = new ListHistory(stored, row!);
-    const compared = { events, row: row!, history, onChange: this.#policy.onChange };
-    const difference = noDifference();
-    if (history.isMasked) {
-      for (const [at, event] of events.entries()) {
-        if (event.type === GIVEN || event.type === WITHDRAWN) continue;
-        const isStored = stored.some(({ appendId }) => appendId === row!.appendIds[at]);
-        (isStored ? difference.repeated : difference.added).push(event);
-      }
-      difference.remarks.push(NOT_COMPARED);
-      compareConsents(events, row!, history, difference);
-    } else {
-      compareProfile(compared, difference);
-      compareConsents(events, row!, history, difference);
-      compareTags(compared, difference);
-      compareNotes(compared, difference);
-    }
-    return difference;
-  }
-
-  /**
-   * An event is stored under its key if that is free, so the node still knows it after a removal. The other events form
-   * one append, which is valid only for the revision that it was computed from.
-   */
-  #appendsFor(
-    original: NumberedAppend,
-    { added, changes, remarks }: RowDifference,
-    stored: readonly RecordedEvent[],
-  ): NumberedAppend[] {
-    const { row, ...append } = original as NumberedAppend & { row: ListRow };
-    const taken = new Set(stored.map(({ appendId }) => appendId));
-    const since = append.events.find(({ type }) => type === 'registered')?.occurredAt ?? UNDATED_AT;
-    const refused = [...row.refusals].flatMap(([purpose, answer]) => (answer === 'no' ? [purpose] : []));
-    const marked = (event: NewEvent): NewEvent => ({
-      ...event,
-      metadata: {
-        ...row.metadata,
-        ...event.metadata,
-        [LIST_FIELD]: row.list,
-        ...(event.type === 'registered' && refused.length > 0 && { [REFUSED_FIELD]: refused }),
-      },
+  async #compareUndated(append: NumberedAppend, compared: ComparedRow): Promise<RowDifference> {
+    const traits = compared.events.find(isAboutTraits);
+    const unstored = traits && !(await this.#support.hasTraits(append)) ? traits : undefined;
+    const difference = compareRow({
+      ...compared,
+      events: compared.events.filter((event) => event !== unstored),
     });
-    const keyed: NumberedAppend[] = [];
-    const others: NewEvent[] = [];
-    for (const event of added) {
-      const appendId = row.appendIds[append.events.indexOf(event)]!;
-      // An undated opt-out must override every consent that is stored later with a past date.
-      const dated = marked(
-        event.type === WITHDRAWN ? event : { ...event, occurredAt: event.occurredAt ?? since },
-      );
-      if (taken.has(appendId)) others.push(dated);
-      else keyed.push({ ...append, appendId, events: [dated], sizeBytes: 0 });
-      taken.add(appendId);
-    }
-    if (
-      since === UNDATED_AT &&
-      added.some(({ type, occurredAt }) => type !== WITHDRAWN && occurredAt === undefined)
-    )
-      remarks.push(UNDATED);
-    const events = [...others, ...changes.map(marked)];
-    if (events.length === 0) return keyed;
-    const revision = stored.at(-1)?.revision;
-    const appendId = followingId(
-      `${append.appendId}\0${canonicalJson(events)}`,
-      'list',
-      Number(revision ?? -1),
-    );
-    const isCorrection = this.#policy.onChange === 'correct' && changes.some(isAboutProfile);
-    const expected = revision ?? 'any';
-    return [
-      { ...append, appendId, events, expected, ...(isCorrection && { writtenAs: 'corrected' }) },
-      ...keyed,
-    ];
+    if (unstored && setsTraits(unstored)) difference.skipped.push(['traits-not-stored', unstored]);
+    if (this.#policy.asOfMs !== undefined) difference.remarks.push('list-date-not-kept');
+    const renewed = renewedConsents(compared, difference, Date.now());
+    const isForNode = renewed.length > 0 && (await this.#support.hasStatements(append));
+    return isForNode ? withConsentsStated(difference, renewed) : difference;
   }
 
   #count(append: NumberedAppend, { repeated, kept, skipped, remarks }: RowDifference): void {
@@ -160,7 +185,23 @@ export class ListComparison implements Comparison {
     this.#counted.add(append);
     if (repeated.length > 0) this.#result.unsent.add('repeated', append, repeated.length);
     if (kept.length > 0) this.#result.unsent.add('changed', append, kept.length);
-    for (const [remark, event] of skipped) this.#result.skip(remark, { ...append, events: [event] });
-    for (const remark of remarks) this.#result.remarks.add(remark, append);
+    for (const [remark, event] of skipped)
+      this.#result.skip(listRemark(remark), { ...append, events: [event] });
+    for (const remark of remarks) this.#result.remarks.add(listRemark(remark), append);
   }
+}
+
+/** A refusal has no event, so its purpose was not mended like that of a yes. */
+function datedRow(row: ListRow, asOfMs: number): ListRow {
+  const { purpose: label } = customerEvents.consentWithdrawn.shape;
+  const mended = <Value>(byPurpose: ReadonlyMap<string, Value>) =>
+    new Map(
+      [...byPurpose].map(([purpose, value]) => [label.safeParse(purpose).data ?? labelOf(purpose), value]),
+    );
+  return {
+    ...row,
+    list: { ...row.list, asOfMs },
+    refusals: mended(row.refusals),
+    refusedAtMs: mended(row.refusedAtMs),
+  };
 }

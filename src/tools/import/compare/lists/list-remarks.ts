@@ -1,67 +1,71 @@
+import type { RowRemark } from '../../../../core/shop/profile/lists/row-difference.js';
+import { TRAITS_BYTES_MAX, TRAITS_MAX } from '../../../../core/shop/profile/traits.js';
 import { counted } from '../../../../lib/printable.js';
 import type { Remark } from '../../../../sources/remark.js';
 
-export const WITHDRAWAL_STANDS: Remark = {
-  code: 'withdrawal-stands',
-  text: (count) =>
+const TEXTS: Record<RowRemark, Remark['text']> = {
+  'withdrawal-stands': (count) =>
     `${counted(count, 'consent')} not given: the customer has withdrawn it, and the file has no later date for the yes. ` +
-    'If the customer has agreed again, append consent-given.',
-};
-
-export const REFUSAL_STANDS: Remark = {
-  code: 'refusal-stands',
-  text: (count) =>
+    'If the customer has agreed again, append consent-given, or import a newer export with its time as --as-of.',
+  'refusal-stands': (count) =>
     `${counted(count, 'consent')} not given: another list or row says no, and the file has no date for the yes. ` +
     'If the customer has agreed since, append consent-given, or import a file with the date.',
-};
-
-export const GIVEN_AFTER_NO: Remark = {
-  code: 'given-after-no',
-  text: (count) =>
+  'given-after-no': (count) =>
     `${counted(count, 'consent')} given, although this list said no when it was last imported. If this file is older ` +
     'than that one, import the newer file again to withdraw it.',
-};
-
-export const CONSENT_STANDS: Remark = {
-  code: 'consent-stands',
-  text: (count) =>
+  'given-again': (count) =>
+    `${counted(count, 'withdrawn consent')} given again, because the list's yes has a later date. ` +
+    "If the list's source did not know of the withdrawal, append consent-withdrawn.",
+  'consent-stands': (count) =>
     `${counted(count, 'consent')} not withdrawn: it was given elsewhere after this list first said no. ` +
     'If the list is right, append consent-withdrawn.',
-};
-
-export const CONSENT_WITHDRAWN: Remark = {
-  code: 'consent-withdrawn',
-  text: (count) => `${counted(count, 'consent')} withdrawn, because the list says no.`,
-};
-
-export const WITHDRAWAL_RESTORED: Remark = {
-  code: 'withdrawal-restored',
-  text: (count) =>
+  'consent-withdrawn': (count) => `${counted(count, 'consent')} withdrawn, because the list says no.`,
+  'withdrawal-restored': (count) =>
     `${counted(count, 'consent')} withdrawn again: an earlier import of a row without a date had overridden the withdrawal.`,
-};
-
-export const STORED_VALUE_STANDS: Remark = {
-  code: 'stored-value-stands',
-  text: (count) =>
-    `${counted(count, 'change')} of a name, email address, phone number or address not applied: a program has set ` +
+  'stored-value-stands': (count) =>
+    `${counted(count, 'change')} of a name, email address, phone number, address or trait not applied: a program or another list has set ` +
     'the stored value, and the row has no date. To apply it, use --on-change correct.',
-};
-
-export const TAG_STANDS: Remark = {
-  code: 'tag-stands',
-  text: (count) =>
+  'tag-stands': (count) =>
     `${counted(count, 'tag')} left as stored: a program or another list has set or removed it, and the row has no date.`,
-};
-
-export const UNDATED: Remark = {
-  code: 'undated',
-  text: (count) =>
+  'redaction-stands': (count) =>
+    `A value of ${counted(count, 'row')} was left as stored, because a redaction or a stage of the model has changed its event. ` +
+    'If the value is new, append it.',
+  'may-undo-redaction': (count) =>
+    `${counted(count, 'row')} changed a field whose earlier value may have been redacted. If this is an old export, ` +
+    'the erased value is back: redact it again, and import the newest export.',
+  'erased-row': (count) =>
+    `${counted(count, 'event')} with traits or a consent left out, because the row was removed with its customer. ` +
+    'To import it again, use --on-removed restore.',
+  'surplus-trait': (count) =>
+    `${counted(count, 'trait')} left out, because a profile holds at most ${TRAITS_MAX} traits, of ${TRAITS_BYTES_MAX} bytes in all. ` +
+    'Name fewer columns with --traits.',
+  'traits-masked': (count) =>
+    `The traits of ${counted(count, 'row')} were left out, because a masked account cannot compare them.`,
+  'traits-not-stored': (count) =>
+    `The traits of ${counted(count, 'row')} were left out, because the cluster cannot store traits-changed. ` +
+    'Run `ringfold upgrade`, or add that event to your model, and import the file again.',
+  'blank-consent': (count) =>
+    `${counted(count, 'consent')} of this list not withdrawn: the cell is empty, which states nothing in a dated list. ` +
+    'If it means no, write "no" in it, or import the file without --as-of.',
+  'older-export': (count) =>
+    `${counted(count, 'change')} of a tag or note not applied, because a later export of this list was imported before.`,
+  'value-deleted': (count) =>
+    `${counted(count, 'value')} deleted, because the cell of a phone number, address or trait is empty.`,
+  'later-value-stands': (count) =>
+    `${counted(count, 'change')} of a name, email address, phone number, address or trait not applied: the stored ` +
+    'value is at least as recent as --as-of.',
+  'later-answer-stands': (count) =>
+    `${counted(count, 'consent')} left as stored, although the list says otherwise: the stored answer is at least as recent.`,
+  'list-date-not-kept': (count) =>
+    `The cluster cannot keep the date of --as-of, so it has compared ${counted(count, 'row')} as undated. ` +
+    'A dated list needs `ringfold upgrade` and the built-in customer.',
+  undated: (count) =>
     `${counted(count, 'row')} without a date stored as of 1970-01-01, so that every dated event counts as newer.`,
-};
-
-export const NOT_COMPARED: Remark = {
-  code: 'not-compared',
-  text: (count) =>
+  'not-compared': (count) =>
     `${counted(count, 'row')} not fully compared with the store, so changes may be missing. ` +
     'Import the file with an account that has --read customer and is not masked.',
 };
+
+export function listRemark(code: RowRemark): Remark {
+  return { code, text: TEXTS[code] };
+}

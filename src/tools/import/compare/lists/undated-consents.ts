@@ -1,11 +1,12 @@
+import { consentEvents } from '../../../../core/shop/profile/lists/consent-difference.js';
+import { deciding, fieldOf, GIVEN, WITHDRAWN } from '../../../../core/shop/profile/lists/list-history.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { recentEntries } from '../../recent-entries.js';
 import type { CompareResult } from '../compare-result.js';
 import type { Comparison, Decision } from '../comparison.js';
 import type { StoredStreams } from '../stored-streams.js';
-import { consentEvents, deciding, GIVEN, WITHDRAWN } from './consent-difference.js';
-import { fieldOf } from './list-history.js';
-import { WITHDRAWAL_STANDS } from './list-remarks.js';
+import { storedEventOf } from './list-events.js';
+import { listRemark } from './list-remarks.js';
 
 const WITHDRAWALS_REMEMBERED_MAX = 100_000;
 
@@ -31,9 +32,9 @@ export class UndatedConsents implements Comparison {
         this.#withdrawalsOfFile.set(customerId + appendId, true);
       const stream = stored?.get(append);
       if (stream === undefined || stream.events.some((event) => event.appendId === appendId)) continue;
-      const last = deciding(consentEvents(stream.events, fieldOf(events[0]!, 'purpose')));
+      const last = deciding(consentEvents(stream.events.map(storedEventOf), fieldOf(events[0]!, 'purpose')));
       if (last?.type !== WITHDRAWN || this.#withdrawalsOfFile.has(customerId + last.appendId)) continue;
-      this.#result.skip(WITHDRAWAL_STANDS, append);
+      this.#result.skip(listRemark('withdrawal-stands'), append);
       decisions.set(append, []);
     }
     return decisions;

@@ -1,13 +1,10 @@
-import { LIMITS } from '../../../../core/limits.js';
-import { customerEvents, ORDER_ITEMS_MAX } from '../../../../core/shop/customer-events.js';
+import { customerEvents } from '../../../../core/shop/customer-events.js';
+import { areTooMany } from '../../../../sources/item-limits.js';
 import type { Remark } from '../../../../sources/remark.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { withoutItems } from '../event-difference.js';
 import type { ModelProbe } from './model-probe.js';
 import { ITEMS_LEFT_OUT, TOO_MANY_ITEMS } from './sales-remarks.js';
-
-/** Leaves room in a request for the rest of the order and its metadata. */
-const ITEMS_BYTES_MAX = LIMITS.requestBytesMax - 64 * 1024;
 
 /** Undefined unless the append is one order with items. */
 export function itemsOf({ events }: NumberedAppend): unknown {
@@ -40,11 +37,6 @@ export async function unstorableItems(
   for (const [at, answer] of answers.entries())
     if (answer !== 'yes') unstorable.set(valid[at]!, ITEMS_LEFT_OUT[answer]);
   return unstorable;
-}
-
-function areTooMany(items: unknown): boolean {
-  if (!Array.isArray(items)) return false;
-  return items.length > ORDER_ITEMS_MAX || Buffer.byteLength(JSON.stringify(items)) > ITEMS_BYTES_MAX;
 }
 
 function areBuiltInItems(items: unknown): boolean {

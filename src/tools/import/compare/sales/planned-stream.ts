@@ -2,10 +2,11 @@ import type { Expected, NewEvent, RecordedEvent } from '../../../../client/types
 import { Ledger } from '../../../../core/shop/sales/ledger.js';
 import { factOf, isStating, type NewSaleEvent, type SaleEvent } from '../../../../core/shop/sales/report.js';
 import { quoteIn } from '../../../../core/shop/sales/stored-report.js';
+import { isSame } from '../../../../lib/is-same.js';
 import { shortSha256 } from '../../../../lib/sha256.js';
 import { followingId } from '../../append-ids.js';
 import type { NumberedAppend } from '../../imported-append.js';
-import { isSame, type Statement } from '../event-difference.js';
+import type { Statement } from '../event-difference.js';
 import { asRecorded, type StoredStream } from '../stored-streams.js';
 
 /** A customer who was removed and imported again more often than this is compared by append ids alone. */

@@ -1,18 +1,9 @@
 import type { Claim } from '../../../../core/shop/sales/claim.js';
-import {
-  type Fact,
-  factOf,
-  isMoney,
-  isStating,
-  type Line,
-  type Report,
-  STATING_EVENTS,
-} from '../../../../core/shop/sales/report.js';
-import { claimId } from '../../../../core/shop/sales/sale-report.js';
+import { factOf, isMoney, isStating, type Line, type Report } from '../../../../core/shop/sales/report.js';
+import { denialsOf } from '../../../../core/shop/sales/sale-report.js';
 import type { Standing } from '../../../../core/shop/sales/standing.js';
-import { companionOf } from '../../../../core/shop/sales/stored-report.js';
 import { moneyIn } from '../../../../core/shop/sales/sums.js';
-import { isKnownSource, isShop, sourceOf } from '../../../../core/shop/sales/vendors.js';
+import { isKnownSource, sourceOf } from '../../../../core/shop/sales/vendors.js';
 import { shortSha256 } from '../../../../lib/sha256.js';
 import type { Remark } from '../../../../sources/remark.js';
 import type { Fate } from '../../fate.js';
@@ -97,22 +88,8 @@ export class SaleRecord {
     if (!this.#lines.some(({ id }) => id === append.appendId)) this.#lines.push(lineOf(append));
   }
 
-  /** A shop's dated export also says what an order lacks: a payment, a refund, a cancellation. */
   denials(head: Line, { recordTypes, person }: NumberedAppend): Line[] {
-    const { source, shop, asOfMs } = this.report;
-    if (
-      asOfMs === undefined ||
-      person?.vendor === undefined ||
-      !isShop(source) ||
-      head.type !== STATING_EVENTS.order
-    )
-      return [];
-    const facts: Fact[] = ['payment', 'refund', 'cancellation'];
-    return facts
-      .filter((fact) => !recordTypes?.includes(STATING_EVENTS[fact]))
-      .map((fact) =>
-        companionOf(head, claimId(shortSha256, shop, fact, Object(head.data).orderId), STATING_EVENTS[fact]),
-      );
+    return person?.vendor === undefined ? [] : denialsOf(this.report, head, recordTypes ?? [], shortSha256);
   }
 
   /** Counts a remark once for a line, however often the line is compared. */

@@ -18,10 +18,10 @@ import {
 import { standingOf } from '../../../../core/shop/sales/standing.js';
 import { mendOf, storedReportOf } from '../../../../core/shop/sales/stored-report.js';
 import { isKnownSource } from '../../../../core/shop/sales/vendors.js';
+import { isSame } from '../../../../lib/is-same.js';
 import type { OnOverlap } from '../../choices.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import type { Decision, WritePolicy } from '../comparison.js';
-import { isSame } from '../event-difference.js';
 import type { ChangedSales } from './changed-sales.js';
 import { appendFor, asGiven, extraAppend } from './ledger-appends.js';
 import type { ModelProbe } from './model-probe.js';

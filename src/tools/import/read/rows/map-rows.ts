@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { RingfoldError } from '../../../../core/errors.js';
 import { BadLine } from '../../../../sources/bad-line.js';
-import { recordAmountsOf } from '../../../../sources/column-roles.js';
+import { recordAmountsOf, termsOf } from '../../../../sources/column-roles.js';
 import type { Names } from '../../../../sources/columns.js';
 import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import type { ReadItem, ReadLines } from '../read-lines.js';
@@ -98,10 +98,10 @@ async function* mapRecords(
   mapper: RecordMapper,
   { chosen }: MapperOptions,
 ): AsyncGenerator<ReadLines> {
-  const open = recordAmountsOf(chosen.mapping).filter(
-    ({ per, times }) => per === undefined && times === undefined,
-  );
-  const evidence = new AmountEvidence(open.map(({ amount }) => amount));
+  const open = recordAmountsOf(chosen.mapping)
+    .filter(({ per }) => per === undefined)
+    .flatMap((value) => [...(value.times === undefined ? [value.amount] : []), ...termsOf(value)]);
+  const evidence = new AmountEvidence(open);
   for (const records of open.length === 0 ? [] : chunksOf(gatherer)) {
     for (const { rows } of records) {
       const record = rows.length > 1 ? readableRecordOf(rows, mapper) : undefined;

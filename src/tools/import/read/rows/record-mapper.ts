@@ -1,14 +1,16 @@
 import { BadLine } from '../../../../sources/bad-line.js';
-import { columnsOf, summedColumnsOf } from '../../../../sources/column-roles.js';
+import { columnsOf, copiedColumnsOf, summedColumnsOf } from '../../../../sources/column-roles.js';
 import type { Columns } from '../../../../sources/columns.js';
 import { BadCell, MappedRecord, type RecordTable, type Spelling } from '../../../../sources/mapped-record.js';
 import type { Per } from '../../../../sources/mapping.js';
+import { withUsableIds } from '../../../../sources/ready/id-cells.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
 import type { AppendIds } from '../../append-ids.js';
 import type { FileNotes } from '../file-notes.js';
 import { LeftOut, type ReadItem, RefusedLine } from '../read-lines.js';
 import { mapRecord } from './map-record.js';
 import { type GatheredRecord, ROWS_OF_RECORD_MAX, type Row } from './row-gatherer.js';
+import type { TraitColumns } from './trait-columns.js';
 
 /** What differs between tables and JSON. */
 export interface RowFormat {
@@ -25,6 +27,7 @@ export interface MapperOptions {
   readonly spelling: Spelling;
   readonly appendIds: AppendIds;
   readonly notes: FileNotes;
+  readonly traitColumns?: TraitColumns;
   /** Whether the import continues after a bad line. */
   readonly keepGoing?: boolean;
 }
@@ -37,6 +40,7 @@ export class RecordMapper {
   readonly #options: MapperOptions;
   readonly #usedColumns: readonly string[];
   readonly #summedColumns: readonly string[];
+  readonly #copiedColumns: readonly string[];
   #marked: Columns | undefined;
 
   constructor(format: RowFormat, options: MapperOptions) {
@@ -47,6 +51,7 @@ export class RecordMapper {
       ...new Set([...columnsOf(mapping).flat(), ...Object.keys(sales ? mapping.columns : {})]),
     ];
     this.#summedColumns = summedColumnsOf(mapping);
+    this.#copiedColumns = sales === undefined ? copiedColumnsOf(mapping) : [];
     options.notes.mapping = name;
   }
 
@@ -101,23 +106,25 @@ export class RecordMapper {
         columns.placesOf(name).some((place) => columns.names[place] === column),
       );
     const perOf = (column: string) => (isOneObject || isSummed(column) ? 'row' : perOfFile(column));
-    const record = new MappedRecord(table, spelling);
-    return { mapped: mapRecord({ record, perOf }, chosen, appendIds), remarks: record.remarks };
+    const record = withUsableIds(new MappedRecord(table, spelling), chosen);
+    const traits = this.#options.traitColumns?.read(table, record);
+    return { mapped: mapRecord({ record, perOf }, chosen, appendIds, traits), remarks: record.remarks };
   }
 
   #account({ columns, rows, values }: RecordTable): void {
     const use = this.#options.notes.columns;
-    // JSON rows are sparse and may be as numerous as the columns, so they are merged into one.
-    for (const cells of values === undefined
-      ? rows
-      : [Object.assign([], ...rows.slice(0, ROWS_OF_RECORD_MAX))])
-      use.see(columns.names, cells);
+    for (const cells of rows) {
+      if (values === undefined) use.see(columns.names, cells);
+      else use.seeJson(columns.names, cells);
+    }
     if (columns === this.#marked) return;
     this.#marked = columns;
     const places = this.#usedColumns.flatMap((name) => columns.placesOf(name));
     const used = places.map((place) => columns.names[place]!);
     // If an object is kept whole, its fields count as used.
-    const kept = this.#options.chosen.sales === undefined && values !== undefined ? used : [];
+    const kept = (values === undefined ? [] : this.#copiedColumns)
+      .flatMap((name) => columns.placesOf(name))
+      .map((place) => columns.names[place]!);
     const inner = columns.names.filter((name) => kept.some((outer) => name.startsWith(`${outer}.`)));
     const numbered = columns.names.filter((name) => this.#options.chosen.sales?.numberedColumns?.test(name));
     for (const name of [...used, ...inner, ...numbered]) use.markUsed(name);

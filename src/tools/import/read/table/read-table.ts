@@ -15,6 +15,7 @@ import type { ReadLines } from '../read-lines.js';
 import { mapRows, type TableChunk } from '../rows/map-rows.js';
 import type { MapperOptions, RowFormat } from '../rows/record-mapper.js';
 import type { Row } from '../rows/row-gatherer.js';
+import { TraitColumns } from '../rows/trait-columns.js';
 import { type Layout, layoutOf } from './layout.js';
 import { TableRecords } from './table-records.js';
 
@@ -28,7 +29,8 @@ const SAMPLE_LINES_MAX = 400_000;
 /** After this many lines of the sample, the event loop gets a turn to handle signals and the progress bar. */
 const LINES_PER_CHUNK = 2000;
 
-export interface TableOptions extends Omit<MapperOptions, 'chosen' | 'spelling'> {
+export interface TableOptions extends Omit<MapperOptions, 'chosen' | 'spelling' | 'traitColumns'> {
+  readonly traits?: readonly string[];
   readonly fileName: string;
   readonly mappings: readonly NamedMapping[];
   /** The formats that the user and the mapping state. They take precedence over the ones inferred from the file. */
@@ -50,6 +52,8 @@ export async function* readTable(
   const { chosen, columns } = layout;
   options.notes.header = headerOf(sample, layout);
   checkCustomerColumn(layout, options.fileName);
+  const traitColumns =
+    options.traits && new TraitColumns(options.traits, chosen, columns, options.notes.columns);
   const body = sample.filter(({ number }) => number > layout.headerLine);
   const spelling = await spellingFor(layout, body, options);
   const format: RowFormat = {
@@ -57,7 +61,7 @@ export async function* readTable(
     problemOf: (row) => problemOf(row, columns.names.length),
     tableOf: (rows) => ({ columns, rows: rows.map(({ cells }) => cells) }),
   };
-  yield* mapRows(rowsOf(layout, body, rest), format, { ...options, chosen, spelling });
+  yield* mapRows(rowsOf(layout, body, rest), format, { ...options, chosen, spelling, traitColumns });
 }
 
 /** Sales without a customer are left out, but a whole file of them is a mistake. @throws INVALID_ARGUMENT */
@@ -122,7 +126,7 @@ const TOTALS: ReadonlySet<string> = new Set(
   'total totals grandtotal subtotal sum summe gesamt gesamtsumme totale somme'.split(' '),
 );
 
-/** Missing cells at the end count as empty. Extra cells have no column, so they must be empty. */
+/** A row may lack cells at its end. Extra cells have no column, so they must be empty. */
 function problemOf({ cells, problem }: Row, columnCount: number): string | undefined {
   const first = cells.find(Boolean) ?? '';
   if (/^\D{3,20}$/.test(first) && TOTALS.has(plainWord(first)))

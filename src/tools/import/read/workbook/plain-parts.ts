@@ -4,9 +4,7 @@
  */
 import { setImmediate } from 'node:timers/promises';
 import { workbookError } from './archive.js';
-
-/** The text of a cell whose formula has no saved result. */
-export const NOT_CALCULATED = '#NOT_CALCULATED!';
+import { NOT_CALCULATED } from './not-calculated.js';
 
 /**
  * The library fills the whole rectangle, however few of its cells have values.

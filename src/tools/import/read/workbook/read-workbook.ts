@@ -11,7 +11,7 @@ import type { ReadLines } from '../read-lines.js';
 import { type MappedOptions, mappingsFor, readMappedTable } from '../read-mapped.js';
 import { type Layout, layoutOf } from '../table/layout.js';
 import { workbookError } from './archive.js';
-import { NOT_CALCULATED } from './plain-parts.js';
+import { NOT_CALCULATED } from './not-calculated.js';
 import { type Cell, readSheets, type Sheet } from './sheets.js';
 
 /** Spreadsheets calculate with this many digits. Further digits are floating-point noise. */

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { customerEvents } from '../../../../core/shop/customer-events.js';
-import { countryCode } from '../../../../sources/countries.js';
+import { countryCode } from '../../../../lib/countries.js';
 import { labelOf } from '../../../../sources/words.js';
 
 const SCHEMAS: ReadonlyMap<string, z.ZodType> = new Map(
@@ -35,6 +35,11 @@ export function mendedData(type: string, data: unknown): unknown {
     }
   }
   return undefined;
+}
+
+/** What the built-in model finds wrong with an event's data. Empty for a type that it does not have. */
+export function issuesOf(type: string, data: unknown): readonly z.core.$ZodIssue[] {
+  return SCHEMAS.get(type)?.safeParse(data).error?.issues ?? [];
 }
 
 /** Whether an event's data may need mending. This is far quicker than validating it against the model. */

@@ -1,0 +1,119 @@
+/** Turns the forms for contact data and traits into events, and checks what they have achieved. */
+import { isSameJson } from '../../../src/core/model/json-value.js';
+import type { Profile } from '../../../src/core/shop/customer-state.js';
+import { TRAITS_BYTES_MAX, TRAITS_MAX, withTraits } from '../../../src/core/shop/profile/trait-limits.js';
+import { rawText, sizeText, valueAt } from '../../format.js';
+
+export interface ProfileChange {
+  /** Within the profile. */
+  readonly path: readonly [field: string, trait?: string] & readonly string[];
+  /** Null deletes the value. */
+  readonly value: unknown;
+}
+
+export const ADDRESS_FIELDS = ['street', 'postalCode', 'city', 'region', 'country'] as const;
+export const TRAIT_TYPES = { text: 'Text', number: 'Number', boolean: 'True or false', list: 'List' };
+export type TraitType = keyof typeof TRAIT_TYPES;
+
+/** Returns only the edited fields, because others may have changed since the page was loaded. */
+export function contactChanges(shown: Profile, typed: (field: string) => string): ProfileChange[] {
+  // An input field drops line ends.
+  const isEdited = (owner: unknown, field: string) =>
+    typed(field) !==
+    rawText(valueAt(owner, field))
+      .replace(/[\r\n]/g, '')
+      .trim();
+  const changes = ['name', 'email', 'phone']
+    .filter((field) => isEdited(shown, field))
+    .map((field): ProfileChange => {
+      if (typed(field) === '' && field !== 'phone')
+        throw new Error(`the ${field} cannot be empty: to erase it, redact it in the timeline`);
+      return { path: [field], value: typed(field) || null };
+    });
+  if (!ADDRESS_FIELDS.some((field) => isEdited(shown.address, field))) return changes;
+  const address = Object.fromEntries(ADDRESS_FIELDS.filter(typed).map((field) => [field, typed(field)]));
+  const { street, city, country } = address;
+  if (Object.keys(address).length > 0 && !(street && city && country))
+    throw new Error('an address needs a street, a city and a country: fill them in, or empty all its fields');
+  return [
+    ...changes,
+    { path: ['address'], value: country ? { ...address, country: country.toUpperCase() } : null },
+  ];
+}
+
+export function traitTypeOf(value: unknown): TraitType {
+  if (Array.isArray(value)) return 'list';
+  if (typeof value === 'number') return 'number';
+  return typeof value === 'boolean' ? 'boolean' : 'text';
+}
+
+const EXAMPLES = {
+  number: 'a number, such as 12.5',
+  boolean: 'true or false',
+  list: 'a list, such as ["tea", "coffee"]',
+};
+
+export function traitValueOf(type: TraitType, text: string): unknown {
+  if (type === 'text') return text;
+  const value = jsonIn(text);
+  if (traitTypeOf(value) !== type) throw new Error(`the value must be ${EXAMPLES[type]}`);
+  if ([value].flat().some((item) => typeof item === 'number' && Math.abs(item) > Number.MAX_SAFE_INTEGER))
+    throw new Error('such a large number would lose digits: save it as text');
+  return value;
+}
+
+function jsonIn(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Returns the events for each customer. A change goes to the customers that have the person's value, and a deletion to all
+ * that have any, because links may end. A linked customer's other address stays, since a consent may rest on it.
+ * @param mainId gets the values that no customer has yet
+ * @throws if a trait does not fit, because its event would delete the old value
+ */
+export function eventsFor(
+  changes: readonly ProfileChange[],
+  person: Profile,
+  customers: ReadonlyMap<string, Profile>,
+  mainId: string,
+): Map<string, object[]> {
+  const events = new Map<string, object[]>();
+  for (const change of changes) {
+    const { path, value } = change;
+    const [field, trait] = path;
+    const holders = [...customers.keys()].filter((id) => {
+      const own = valueAt(customers.get(id), ...path);
+      return own !== undefined && (value === null || isSameJson(own, valueAt(person, ...path)));
+    });
+    const event = {
+      type: `${field}-changed`,
+      data: { [field]: trait === undefined ? value : { [trait]: value } },
+    };
+    checkFits(change, person);
+    for (const id of holders.length > 0 ? holders : [mainId]) {
+      checkFits(change, customers.get(id) ?? {});
+      events.set(id, [...(events.get(id) ?? []), event]);
+    }
+  }
+  return events;
+}
+
+function checkFits({ path: [, name], value }: ProfileChange, { traits }: Profile): void {
+  if (name === undefined || value === null || withTraits<unknown>(traits, [[name, value]]).has(name)) return;
+  throw new Error(
+    `the trait does not fit, so nothing was saved. A profile holds ${TRAITS_MAX} traits, of ` +
+      `${sizeText(TRAITS_BYTES_MAX)} in all: remove or shorten another one`,
+  );
+}
+
+/** Returns the names of the changes that the profile does not show. */
+export function missingIn(profile: Profile, changes: readonly ProfileChange[]): string[] {
+  return changes
+    .filter(({ path, value }) => !isSameJson(valueAt(profile, ...path) ?? null, value))
+    .map(({ path }) => path.at(-1)!);
+}

@@ -1,0 +1,20 @@
+/** What the console reads of write keys. It cannot import the API's schemas, whose module needs Node.js. */
+
+export interface Key {
+  readonly name: string;
+  readonly webhook?: { readonly vendor: string; readonly shop?: string };
+  readonly deliveries?: { readonly lastAt?: string; readonly counts: Readonly<Record<string, number>> };
+}
+
+export interface Notice {
+  readonly at: string;
+  readonly detail: string;
+  readonly excerpt: string;
+}
+
+export interface Deletion {
+  readonly at: string;
+  readonly keyName: string;
+  readonly personId: string;
+  readonly identifier: string;
+}

@@ -1,0 +1,116 @@
+import { readFileSync, realpathSync, statSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, extname, join, resolve, sep } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+
+/** Polling also sees files that are replaced by a rename, or that lie on a container's or a network's mount. */
+const POLL_INTERVAL_MS = 200;
+
+const EXTENSIONS = ['.ts', '.mts', '.cts', '.tsx', '.js', '.mjs', '.cjs', '.json'];
+const RELATIVE_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"`](\.\.?(?:\/[^'"`\n]*)?)['"`]/g;
+const ABSENT = '';
+
+/** The model loader keeps its modules here too. */
+const moduleCache = createRequire(import.meta.url).cache;
+
+/**
+ * Model files and the local files that they import. Relative imports are read from the source text, because a file
+ * that is missing or does not compile never reaches the module cache. The cache adds aliases and computed imports.
+ */
+export class WatchedFiles {
+  readonly #roots: readonly string[];
+  /** The local modules that loading has ever put into the cache. */
+  readonly #modules = new Set<string>();
+  /** By path, as of the last load. */
+  #stamps = new Map<string, string>();
+
+  constructor(paths: readonly string[]) {
+    this.#roots = paths.map((path) => resolve(path));
+  }
+
+  /** Runs `load` so that it reads the files again. A change from this call on counts as new. */
+  async reload<Result>(load: () => Promise<Result>): Promise<Result> {
+    this.#stamps = new Map();
+    for (const path of [...this.#roots, ...this.#modules]) this.#add(path);
+    for (const path of this.#stamps.keys()) delete moduleCache[path];
+    const cached = new Set(Object.keys(moduleCache));
+    try {
+      return await load();
+    } finally {
+      for (const path of Object.keys(moduleCache)) {
+        if (cached.has(path) || !isLocalSource(path)) continue;
+        this.#modules.add(path);
+        this.#add(path);
+      }
+    }
+  }
+
+  /** Returns the files that have changed since the last load, once writing has paused. Empty after `stopped`. */
+  async nextChange(stopped: AbortSignal): Promise<string[]> {
+    let lastSeen = '';
+    for (;;) {
+      await setTimeout(POLL_INTERVAL_MS, undefined, { signal: stopped }).catch(() => undefined);
+      if (stopped.aborted) return [];
+      const changed = [...this.#stamps].flatMap(([path, stamp]) => (stampOf(path) === stamp ? [] : [path]));
+      const seen = changed.map((path) => `${path} ${stampOf(path)}`).join('\n');
+      if (changed.length > 0 && seen === lastSeen) return changed;
+      lastSeen = seen;
+    }
+  }
+
+  /** Whether the last load has passed this JavaScript file by. Node.js itself imports a module only once. */
+  mayBeStale(path: string): boolean {
+    const isImported = /\.m?js$/.test(path) && (this.#stamps.get(path) ?? ABSENT) !== ABSENT;
+    return isImported && !(path in moduleCache) && !(realPathOf(path) in moduleCache);
+  }
+
+  #add(path: string): void {
+    if (this.#stamps.has(path)) return;
+    const stamp = stampOf(path);
+    this.#stamps.set(path, stamp);
+    if (stamp === ABSENT) return;
+    this.#add(realPathOf(path));
+    for (const [, specifier] of sourceOf(path).matchAll(RELATIVE_IMPORT)) {
+      const candidates = candidatesOf(resolve(dirname(path), specifier!));
+      const existing = candidates.filter((candidate) => stampOf(candidate) !== ABSENT);
+      for (const candidate of existing.length > 0 ? existing : candidates) this.#add(candidate);
+    }
+  }
+}
+
+function isLocalSource(path: string): boolean {
+  return EXTENSIONS.includes(extname(path)) && !path.split(sep).includes('node_modules');
+}
+
+/** The files that an import of this path may mean. */
+function candidatesOf(path: string): string[] {
+  const completed = EXTENSIONS.flatMap((extension) => [path + extension, join(path, `index${extension}`)]);
+  return [path, path.replace(/\.([cm]?)js$/, '.$1ts'), ...completed].filter(isLocalSource);
+}
+
+// A file may vanish at any moment. The loader reports it if that matters.
+
+function stampOf(path: string): string {
+  try {
+    const stat = statSync(path, { throwIfNoEntry: false });
+    return stat?.isFile() ? `${stat.ino} ${stat.size} ${stat.mtimeMs} ${stat.ctimeMs}` : ABSENT;
+  } catch {
+    return ABSENT;
+  }
+}
+
+function realPathOf(path: string): string {
+  try {
+    return realpathSync(path);
+  } catch {
+    return path;
+  }
+}
+
+function sourceOf(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,101 @@
+import { type Command, Option } from 'commander';
+import { RingfoldError } from '../../core/errors.js';
+import { checkConsumerName } from '../../core/names.js';
+import { forward } from '../../tools/forward/forward.js';
+import { sampleMessage } from '../../tools/forward/messages.js';
+import { Receiver } from '../../tools/forward/receiver.js';
+import { type Selection, type SelectionOptions, selectionOf } from '../../tools/forward/selection.js';
+import { parseSigningKeys } from '../../tools/forward/signature.js';
+import { collect, parseCount, parseCountOrZero } from '../../tools/input/arguments.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
+import type { Connect, ProgramParts } from '../program-parts.js';
+import { setAction } from '../session.js';
+
+interface ForwardOptions extends SelectionOptions {
+  url: string;
+  imported?: boolean;
+  fromBeginning?: boolean;
+  concurrency?: number;
+  retries?: number;
+  test?: boolean;
+}
+
+const RETRIES = 9;
+
+export function addForwardCommand(program: Command, parts: ProgramParts): void {
+  const command = program
+    .command('forward')
+    .description("Post events, or a segment's new members, to a URL.")
+    .argument('<name>', "the consumer's name; processes with the same name share the events")
+    .requiredOption('--url <url>', 'where to post the messages')
+    .addOption(
+      new Option('--segment <name>', 'send the persons who enter this segment').conflicts([
+        'aggregate',
+        'imported',
+      ]),
+    )
+    .option('--type <eventType>', 'only events of this type; may be repeated', collect)
+    .option('--aggregate <type>', 'events of this aggregate; may be repeated (default: customer)', collect)
+    .option('--imported', 'also send imported events')
+    .option('--from-beginning', 'start with the stored events, if the name is new')
+    .option('--concurrency <count>', 'events that are sent at a time (default: 16)', parseCount)
+    .option(
+      '--retries <count>',
+      `retries before a refused message is parked (default: ${RETRIES})`,
+      parseCountOrZero,
+    )
+    .option('--test', 'send one sample and exit; needs no node')
+    .addHelpText('after', EXAMPLES);
+  setAction<ForwardOptions, [string]>(command, parts, (session, options, name) =>
+    run(session, parts.connect, options, name),
+  );
+}
+
+const EXAMPLES = `
+Examples:
+  $ ringfold forward win-back --url https://example.com/in --segment lapsed
+  $ ringfold forward orders --url https://example.com/in --type order-placed
+  $ ringfold forward orders --url https://example.com/in --test
+
+Messages are signed with RINGFOLD_WEBHOOK_SECRET, as Standard Webhooks
+describes. Removals are always sent too. With --segment, --type chooses among
+entered (the default), left, backfill-entered and backfill-left.
+See docs/guides/forward-events.md.`;
+
+async function run(
+  session: Session,
+  connect: Connect,
+  options: ForwardOptions,
+  name: string,
+): Promise<ExitCode> {
+  checkConsumerName(name);
+  const selection = selectionOf(options);
+  const keys = parseSigningKeys(session.terminal.environment.RINGFOLD_WEBHOOK_SECRET);
+  const receiver = new Receiver(options.url, keys);
+  try {
+    if (options.test) return await sendSample(session, receiver, selection);
+    await session.notes.release();
+    const { imported = false, retries = RETRIES, concurrency } = options;
+    const from = options.fromBeginning ? 'beginning' : 'now';
+    const client = await connectToNodes(session, connect);
+    const settings = { ...selection, name, from, imported, concurrency, retries } as const;
+    return await forward(session, client, receiver, settings).finally(() => client.close());
+  } finally {
+    receiver.close();
+  }
+}
+
+/** Unlike other commands, this one takes several addresses, because it must outlast a node. */
+async function connectToNodes(session: Session, connect: Connect) {
+  const { address: _, ...options } = await session.connectOptions(session.settings.address);
+  return await connect({ ...options, addresses: session.settings.address.split(','), discover: false });
+}
+
+async function sendSample(session: Session, receiver: Receiver, selection: Selection): Promise<ExitCode> {
+  const message = sampleMessage(selection);
+  const { kind, text } = await receiver.post(message);
+  if (kind !== 'accepted') throw new RingfoldError('UNAVAILABLE', `the sample was not accepted: ${text}`);
+  await session.out.line(session.settings.json ? JSON.stringify(message) : `Sent a sample: ${text}.`);
+  return EXIT.ok;
+}

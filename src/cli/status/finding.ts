@@ -1,0 +1,42 @@
+/** A problem makes the cluster degraded; a warning is worth knowing. */
+export interface Finding {
+  readonly severity: 'problem' | 'warning';
+  /** For programs. */
+  readonly kind: FindingKind;
+  /** For people. */
+  readonly message: string;
+}
+
+export type FindingKind =
+  | 'no_tolerance'
+  | 'too_few_nodes'
+  | 'critical_zone'
+  | 'no_leader'
+  | 'no_majority'
+  | 'too_few_voters'
+  | 'even_voters'
+  | 'member_failed'
+  | 'member_dead'
+  | 'member_suspect'
+  | 'member_silent'
+  | 'replica_problem'
+  | 'being_restored'
+  | 'model_lacks'
+  | 'models_differ'
+  | 'model_rollout'
+  | 'model_unreadable'
+  | 'customer_replaced'
+  | 'segment_failed'
+  | 'derived_being_built'
+  | 'derived_failing'
+  | 'derived_changed'
+  | 'derived_slow'
+  | 'derived_clashing'
+  | 'consumer_blocked'
+  | 'consumer_lagging'
+  | 'consumer_parked'
+  | 'backups_left'
+  | 'ports_unprotected'
+  | 'database_unavailable'
+  | 'database_unsafe'
+  | 'upgrade_waits';

@@ -1,0 +1,119 @@
+import type { UnreadableData } from '../../core/cluster-admin.js';
+import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
+import { gapsText, lossesText, type ModelSummary } from '../../core/model/model-summary.js';
+import { groupBy } from '../../lib/group-by.js';
+import { counted } from '../../lib/printable.js';
+import type { ClusterStatus, MemberStatusView } from './cluster-status.js';
+import type { Finding } from './finding.js';
+
+type Members = readonly MemberStatusView[];
+/** For example, `nodes 1a2b, 3c4d`. */
+type NameNodes = (members: Members) => string;
+
+/** All that a rollout in two steps can cause is a warning, because scripts wait for the problems to end. */
+export function modelFindings({ members }: ClusterStatus, idOf: (nodeId: string) => string): Finding[] {
+  const name: NameNodes = (some) =>
+    `${some.length === 1 ? 'node' : 'nodes'} ${some.map(({ member }) => idOf(member.nodeId)).join(', ')}`;
+  const reporting = members.filter(({ node }) => node?.modelStatus !== undefined);
+  const gaps = lacking(members, name);
+  return [
+    ...(gaps.length > 0 ? gaps : differing(reporting, name)),
+    ...rollout(reporting, name),
+    ...unreadable(members, name),
+    ...failedSegments(reporting, name),
+    ...replaced(reporting, name),
+  ];
+}
+
+function statusOf({ node }: MemberStatusView) {
+  return node!.modelStatus!;
+}
+
+function lacking(members: Members, name: NameNodes): Finding[] {
+  return members.flatMap((view): Finding[] => {
+    const { modelLacks = [], modelAwaits = [] } = view;
+    const subject = `the model of ${name([view])}`;
+    if (modelLacks.length > 0) {
+      const message = `${subject} lacks ${gapsText(modelLacks)}. Restart it with the same --model files as the others`;
+      return [{ severity: 'problem', kind: 'model_lacks', message }];
+    }
+    if (modelAwaits.length === 0) return [];
+    const message = `${subject} lacks ${gapsText(modelAwaits)}. Give it the new model before any node drops --previous-model`;
+    return [{ severity: 'warning', kind: 'model_lacks', message }];
+  });
+}
+
+/** Compares only nodes in the same step, because those in the first one also have parts of the previous model. */
+function differing(members: Members, name: NameNodes): Finding[] {
+  return [...groupBy(members, (view) => statusOf(view).hasPrevious).values()].flatMap((inStep): Finding[] => {
+    const groups = [...groupBy(inStep, (view) => statusOf(view).fingerprint)];
+    if (groups.length < 2) return [];
+    const models = groups.map(([fingerprint, some]) => `${fingerprint} on ${name(some)}`).join('; ');
+    const message = `the models differ, such as in rules, masks or retention: ${models}. Give all nodes the same model files`;
+    return [{ severity: 'warning', kind: 'models_differ', message }];
+  });
+}
+
+function rollout(members: Members, name: NameNodes): Finding[] {
+  const inStepOne = members.filter((view) => statusOf(view).hasPrevious);
+  if (inStepOne.length === 0) return [];
+  const message =
+    `a rollout is in its first step on ${name(inStepOne)}: appends follow the previous model, and retention is paused. ` +
+    'Once all nodes have the new model, restart each without --previous-model';
+  return [{ severity: 'warning', kind: 'model_rollout', message }];
+}
+
+function unreadable(members: Members, name: NameNodes): Finding[] {
+  const reports = members.flatMap(({ node }) => node?.modelStatus?.unreadable ?? []);
+  const withModel = members.filter(({ node }) => node?.model.length);
+  return [...groupBy(reports, unreadableText)].flatMap(([what, parts]): Finding[] => {
+    const outdated = withModel.filter(({ node }) => !canRead(node!.model, parts[0]!));
+    if (outdated.length === 0) return [];
+    const failed = parts.reduce((sum, { failedLookups }) => sum + failedLookups, 0);
+    const hasNoReader = outdated.length === members.length;
+    const outlook = hasNoReader ? 'the next lookup will fail' : 'other nodes have answered the lookups';
+    const effect = failed > 0 ? `${counted(failed, 'lookup')} failed` : outlook;
+    const message =
+      `${name(outdated)} cannot read ${what}: ${effect}. ` +
+      `Restart ${outdated.length === 1 ? 'it' : 'them'} with the model that wrote this data`;
+    const isOutage = hasNoReader || (failed > 0 && outdated.length === withModel.length);
+    return [{ severity: isOutage ? 'problem' : 'warning', kind: 'model_unreadable', message }];
+  });
+}
+
+function canRead(model: ModelSummary, { aggregate, event, version }: UnreadableData): boolean {
+  const known = model.find(({ type }) => type === aggregate);
+  if (known === undefined) return false;
+  if (event === '') return known.stateVersion >= version;
+  return known.events.some((one) => one.type === event && one.version >= version);
+}
+
+function unreadableText({ aggregate, event, version }: UnreadableData): string {
+  if (event !== '') return gapsText([{ aggregate, event, eventVersion: version }]);
+  const stateVersion = hasBuiltInFields({ stateVersion: version })
+    ? 'a built-in state version'
+    : `state version ${version}`;
+  return `truncated streams of aggregate '${aggregate}' with ${stateVersion}`;
+}
+
+function failedSegments(members: Members, name: NameNodes): Finding[] {
+  const reports = members.flatMap((view) =>
+    statusOf(view).failedSegments.map((segment) => ({ view, ...segment })),
+  );
+  return [...groupBy(reports, (report) => report.name)].map(([segment, parts]) => ({
+    severity: 'warning',
+    kind: 'segment_failed',
+    message:
+      `segment '${segment}' has failed on ${name(parts.map(({ view }) => view))}, so nobody enters or leaves it there: ` +
+      `${parts[0]!.reason}. Define it again, or delete it`,
+  }));
+}
+
+function replaced(members: Members, name: NameNodes): Finding[] {
+  const replacing = members.filter((view) => statusOf(view).losses.length > 0);
+  return [...groupBy(replacing, (view) => lossesText(statusOf(view).losses))].map(([text, some]) => ({
+    severity: 'warning',
+    kind: 'customer_replaced',
+    message: `the model of ${name(some)} ${text}`,
+  }));
+}

@@ -1,0 +1,7 @@
+import type { ListedOrder } from '../core/reports.js';
+
+/** An order in one currency. */
+export interface Order extends Omit<ListedOrder, 'placedAtMs' | 'cancelledAtMs'> {
+  readonly placedAt?: Date;
+  readonly cancelledAt?: Date;
+}

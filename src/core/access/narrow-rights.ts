@@ -1,0 +1,60 @@
+/** The parts of `--append` that can be granted by themselves. The console shares these rules with the node. */
+import { ALL, covers, type ListedRight, type Rights } from './account.js';
+
+/** Values, links, segments and the list of customers belong to no aggregate. The rights for this aggregate include them. */
+export const CUSTOMER = 'customer';
+
+/** The name in `append` for one event type. No aggregate has a colon in its name. */
+export function eventRight(aggregateType: string, eventType: string): string {
+  return `${aggregateType}:${eventType}`;
+}
+
+export function parseAppendRight(name: string): { aggregateType: string; eventType?: string } {
+  const colon = name.indexOf(':');
+  if (colon === -1) return { aggregateType: name };
+  return { aggregateType: name.slice(0, colon), eventType: name.slice(colon + 1) };
+}
+
+/** Whether a name in a list of rights allows everything that another one does. */
+export function includesName(right: ListedRight, wide: string, name: string): boolean {
+  return (
+    wide === ALL || wide === name || (right === 'append' && wide === parseAppendRight(name).aggregateType)
+  );
+}
+
+export function allowsEvent({ append }: Rights, aggregateType: string, eventType: string): boolean {
+  return covers(append, aggregateType) || append.includes(eventRight(aggregateType, eventType));
+}
+
+export function allowsSomeEvent({ append }: Rights, aggregateType: string): boolean {
+  return covers(append, aggregateType) || append.some((name) => includesName('append', aggregateType, name));
+}
+
+export function allowsValue({ append, writeValues }: Rights, name: string): boolean {
+  return covers(append, CUSTOMER) || covers(writeValues, name);
+}
+
+export function allowsChanging(rights: Rights, what: 'links' | 'segments'): boolean {
+  return rights[what] || covers(rights.append, CUSTOMER);
+}
+
+/** Whether the rights name links, segments or values to write. */
+export function hasCustomerParts({ links, segments, writeValues }: Rights): boolean {
+  return links || segments || writeValues.length > 0;
+}
+
+/** Whether the rights need the feature level `narrowRights`. */
+export function hasNarrowRights(rights: Rights): boolean {
+  return (
+    hasCustomerParts(rights) || rights.append.some((name) => parseAppendRight(name).eventType !== undefined)
+  );
+}
+
+/** Returns the name in `held.append` that includes one of these narrow rights, and more. */
+export function widerAppendRight(held: Rights, narrow: Rights): string | undefined {
+  const aggregateTypes = narrow.append
+    .map(parseAppendRight)
+    .flatMap(({ aggregateType, eventType }) => (eventType === undefined ? [] : [aggregateType]));
+  if (hasCustomerParts(narrow)) aggregateTypes.push(CUSTOMER);
+  return held.append.find((wide) => aggregateTypes.some((type) => includesName('append', wide, type)));
+}

@@ -1,0 +1,12 @@
+const EMAIL = /^[^\s@]+@[^\s@]+$/;
+/** What clerks type when a form demands an address. */
+const PLACEHOLDER = /^(?:no-?reply|no-?e?mail|none|null|undefined|unknown)@|^test@test\./;
+
+export function isEmail(text: string): boolean {
+  return EMAIL.test(text);
+}
+
+/** Whether the address is malformed or a placeholder. @param address in its normal form */
+export function isJunkEmail(address: string): boolean {
+  return !isEmail(address) || PLACEHOLDER.test(address);
+}

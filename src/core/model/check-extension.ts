@@ -1,0 +1,93 @@
+import { similarName } from '../../lib/similar-name.js';
+import { EXTENSION_VERSION_MAX } from './built-in-versions.js';
+import { type CheckedDefinition, checkEventDefinition, foldOf, ruleOf } from './check-definition.js';
+import { frozenJson, integer, invalidModel, object, onlyFields } from './check-fields.js';
+import type { JsonObject } from './json-value.js';
+import { type KnownEvent, UNLISTED } from './known-events.js';
+import { ANY_FIELD, checkedMasks, type MaskPath, type Masks } from './mask.js';
+
+/** Persons, lists and the console take such a field for a contact detail if the profile has none. */
+const CONTACT_FIELDS = ['name', 'email', 'phone'];
+
+/** What an extension adds to a built-in aggregate. */
+export interface CheckedExtension {
+  readonly stateVersion: number;
+  readonly initial: JsonObject;
+  readonly events: readonly ExtensionEvent[];
+  readonly masks: Masks;
+}
+
+/** A new event, or a built-in one. `fold` is always the author's, so a built-in event may have none. */
+type ExtensionEvent = Omit<KnownEvent, 'fold'> & { readonly fold: KnownEvent['fold'] | undefined };
+
+/**
+ * Checks every field, because the definition may come from plain JavaScript.
+ * @throws INVALID_MODEL naming the place, what is wrong and what is right
+ */
+export function checkExtension(builtIn: CheckedDefinition, definition: unknown): CheckedExtension {
+  const where = `the extension of '${builtIn.type}'`;
+  const fields = object(where, definition);
+  onlyFields(where, fields, ['stateVersion', 'initial', 'mask', 'events']);
+  const stateVersion = integer(where, 'stateVersion', fields.stateVersion, EXTENSION_VERSION_MAX);
+  const initial = addedFields(where, fields.initial ?? {}, builtIn);
+  const definitions = object(`${where}: events`, fields.events);
+  const events = Object.entries(definitions).map(([type, event]) => {
+    const known = builtIn.events.byType.get(type);
+    return known ? extendedEvent(where, known, event) : addedEvent(where, type, event, builtIn);
+  });
+  const masks = checkedMasks(where, fields.mask, definitions);
+  const state = (masks?.state ?? []).flatMap((path) => ownPaths(where, path, Object.keys(initial)));
+  return { stateVersion, initial, events, masks: { state, events: masks?.events ?? new Map() } };
+}
+
+function addedFields(where: string, initial: unknown, builtIn: CheckedDefinition): JsonObject {
+  for (const [field, value] of Object.entries(object(`${where}: initial`, initial))) {
+    if (Object.hasOwn(builtIn.initial as JsonObject, field))
+      throw invalidModel(where, `initial has '${field}', which is a built-in field: give yours another name`);
+    if (CONTACT_FIELDS.includes(field))
+      throw invalidModel(
+        where,
+        `initial has '${field}', which is built in as profile.${field}: give yours another name`,
+      );
+    if (value === undefined) throw invalidModel(where, `initial.${field} is undefined: use null`);
+  }
+  return frozenJson(where, 'initial', initial) as JsonObject;
+}
+
+function extendedEvent(extension: string, builtIn: KnownEvent, event: unknown): ExtensionEvent {
+  const where = `${extension}, event '${builtIn.type}'`;
+  const fields = object(where, event);
+  if ('schema' in fields)
+    throw invalidModel(
+      where,
+      'a built-in event has this name. Give yours another name, or leave out schema to add a rule or a fold to the built-in one',
+    );
+  onlyFields(where, fields, ['allow', 'fold']);
+  const allow = ruleOf(where, fields);
+  const fold = fields.fold === undefined ? undefined : foldOf(where, fields);
+  if (!allow && !fold)
+    throw invalidModel(where, 'it adds nothing to the built-in event: give it allow or fold');
+  return { ...builtIn, allow, fold };
+}
+
+function addedEvent(extension: string, type: string, event: unknown, builtIn: CheckedDefinition): KnownEvent {
+  const where = `${extension}, event '${type}'`;
+  // It would store unchecked data under names that a later built-in version may use.
+  if (type === UNLISTED)
+    throw invalidModel(where, "an extension must list its events; the aggregate 'activity' takes any event");
+  if (object(where, event).schema !== undefined) return checkEventDefinition(extension, type, event);
+  const meant = similarName(type, [...builtIn.events.byType.keys()]);
+  const hint = meant === undefined ? '' : `. Did you mean '${meant}'?`;
+  throw invalidModel(where, `no built-in event has this name, so it needs a schema${hint}`);
+}
+
+/** A mistyped name would hide nothing, and built-in events would reveal a hidden built-in field. */
+function ownPaths(where: string, path: MaskPath, fields: readonly string[]): MaskPath[] {
+  const [first, ...rest] = path;
+  if (first === ANY_FIELD) return fields.map((field) => [field, ...rest]);
+  if (fields.includes(first!)) return [path];
+  throw invalidModel(
+    where,
+    `mask has '${path.join('.')}', but it can hide only the fields of initial: ${fields.join(', ') || 'none'}`,
+  );
+}

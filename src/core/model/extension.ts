@@ -1,0 +1,95 @@
+import type {
+  Allow,
+  AppendableEvent,
+  DefinedAggregate,
+  EventDefinition,
+  EventOfType,
+  ReadableEvent,
+  SchemaOf,
+} from './definition.js';
+
+interface TypedData {
+  readonly type: string;
+  readonly data: unknown;
+}
+
+/** A built-in aggregate that a model file can add to. */
+export interface ExtensibleAggregate<Type extends string, State, Event, Stored extends TypedData>
+  extends DefinedAggregate<Type, State, Event, Stored> {
+  /**
+   * Returns this aggregate with more fields, events and rules. Export the result from a model file:
+   *
+   *     export const myCustomer = customer.extend({
+   *       stateVersion: 1,
+   *       initial: { tier: 'basic' },
+   *       events: {
+   *         'shop.tier-changed': {
+   *           schema: z.strictObject({ tier: z.string() }),
+   *           fold: (_, { data }) => ({ tier: data.tier }),
+   *         },
+   *         'loyalty-points-spent': {
+   *           allow: (state, { data }) => data.points <= state.points || 'not enough points',
+   *         },
+   *       },
+   *     });
+   *
+   * @throws INVALID_MODEL naming the place in the definition and what is wrong there
+   */
+  extend<
+    Schemas extends Record<string, unknown> = Record<never, never>,
+    Fields extends object = Record<never, never>,
+  >(
+    definition: ExtensionDefinition<State, Stored, Fields, Schemas>,
+  ): DefinedAggregate<
+    Type,
+    State & Fields,
+    Event | AppendableEvent<Omit<Schemas, Stored['type']>>,
+    Stored | ReadableEvent<Omit<Schemas, Stored['type']>>
+  >;
+}
+
+/** What `extend` takes. `State` and `Stored` are the built-in state and events. `Fields` is inferred from `initial`. */
+export interface ExtensionDefinition<State, Stored extends TypedData, Fields, Schemas> {
+  /** Raise it whenever one of your folds or fields changes. */
+  stateVersion: number;
+  /** All of your fields before the first event, as JSON. None may be optional or have a built-in name. */
+  initial?: Fields & NoInfer<Required<Fields>> & { readonly [Name in keyof State]?: never };
+  /** Paths in your fields that are hidden from masked accounts. The built-in masks always apply. */
+  mask?: readonly string[];
+  /** Your own events, and your rules and folds for built-in events. */
+  events: NoInfer<BuiltInEventExtensions<State & Fields, Fields, Stored>> & {
+    [Name in keyof Schemas]: Name extends Stored['type']
+      ? unknown
+      : EventDefinition<
+          NoInfer<State & Fields>,
+          Name & string,
+          SchemaOf<Schemas[Name]>,
+          Changes<NoInfer<Fields>>
+        >;
+  };
+}
+
+type Changes<Fields> = Partial<Fields> | KeepLiterals;
+
+/** No value has this type. Without it, the compiler widens the result of `() => ({ tier: 'gold' })` to a string. */
+interface KeepLiterals {
+  readonly '~never': never;
+  readonly [field: string]: '' | 0 | true | KeepLiterals;
+}
+
+type BuiltInEventExtensions<State, Fields, Stored extends TypedData> = {
+  [Event in Stored as Event['type']]?: BuiltInEventExtension<
+    State,
+    Fields,
+    EventOfType<Event['type'], Event['data']>
+  >;
+};
+
+interface BuiltInEventExtension<State, Fields, Event> {
+  /** Decides whether the event may be appended. */
+  allow?: Allow<State, Event>;
+  /** Gets the state after the built-in fold, and returns your changed fields. */
+  fold?: (state: State, event: Event) => Changes<Fields>;
+  /** The event keeps its built-in schema. An event of your own needs another name. */
+  schema?: never;
+}

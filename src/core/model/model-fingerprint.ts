@@ -1,0 +1,38 @@
+import type { Aggregate } from './aggregate.js';
+import { authorStateVersion, BUILT_IN_STATE_VERSIONS_FROM, hasAuthorCode } from './built-in-versions.js';
+import { fingerprintOf } from './fingerprint.js';
+import type { Model } from './model.js';
+import { listedEvents } from './model-summary.js';
+
+/**
+ * Hashes the versions, masks, rules, views and stages of the model files. It leaves out built-in parts, so that an
+ * upgrade of Ringfold does not change it. Folds and schemas count only by their versions.
+ */
+export function modelFingerprint({ aggregates, indexes, projections, intake }: Model): string {
+  const views = [...indexes, ...projections].filter(({ version }) => version < BUILT_IN_STATE_VERSIONS_FROM);
+  return fingerprintOf(
+    aggregates.filter(hasAuthorCode).map(aggregateFingerprint).sort(),
+    views.map(({ name, version }) => [name, version]).sort(),
+    intake.map(({ name, fingerprint }) => [name, fingerprint]),
+  );
+}
+
+function aggregateFingerprint(aggregate: Aggregate): string {
+  const { type, merge, retain, masks, rules = [], defaultVersions, extension } = aggregate;
+  const events = listedEvents(aggregate).map(({ type, version }) => [
+    type,
+    version,
+    defaultVersions?.get(type),
+    masks?.events.get(type),
+  ]);
+  const stateMask: unknown = extension === undefined ? masks?.state : Object(extension).mask;
+  return fingerprintOf(
+    type,
+    authorStateVersion(aggregate),
+    merge,
+    retain,
+    stateMask,
+    events.sort(),
+    [...rules].sort(),
+  );
+}

@@ -1,0 +1,51 @@
+import { shorten } from '../../lib/shorten.js';
+import { type ErrorCode, type ErrorDetails, RingfoldError } from '../errors.js';
+
+/** @limit write Length of the reason that a rule returns. The reason is shortened. */
+const REASON_LENGTH_MAX = 300;
+
+/** A rule has kept a write out of the store. */
+export const RULE_CODES: readonly ErrorCode[] = ['RULE_REFUSED', 'RULE_FAILED'];
+
+const NOTHING_STORED = 'nothing was stored';
+
+/** The event that a rule was asked about. */
+export type RuledEvent = {
+  readonly aggregate: string;
+  readonly eventType: string;
+  /** Its position among the request's events of this aggregate, after the stages. */
+  readonly eventIndex: number;
+};
+
+export function ruleError(
+  code: 'RULE_REFUSED' | 'RULE_FAILED',
+  event: RuledEvent,
+  wholeReason: string,
+): RingfoldError {
+  const reason = shorten(wholeReason, REASON_LENGTH_MAX);
+  const message = `${verdictText(code, event)}: ${reason}; ${NOTHING_STORED}`;
+  return new RingfoldError(code, message, { details: { ...event, reason } });
+}
+
+export function isRuleError(thrown: unknown): thrown is RingfoldError {
+  return thrown instanceof RingfoldError && RULE_CODES.includes(thrown.code);
+}
+
+/** A rule's reason may quote the state. Other errors are returned unchanged. */
+export function withoutRuleReason(error: RingfoldError): RingfoldError {
+  if (!RULE_CODES.includes(error.code)) return error;
+  const { reason: _, ...details } = error.details;
+  const message =
+    `${verdictText(error.code, details)}; ${NOTHING_STORED}. Only a caller that may read ` +
+    `'${details.aggregate}' without masks gets the reason`;
+  return new RingfoldError(error.code, message, { details });
+}
+
+/** For a call of several writes, of which the rule has stopped only some. */
+export function withOutcome({ code, message, details }: RingfoldError, outcome: string): RingfoldError {
+  return new RingfoldError(code, message.replace(NOTHING_STORED, outcome), { details });
+}
+
+function verdictText(code: ErrorCode, { eventType }: ErrorDetails): string {
+  return `the rule of event '${eventType}' ${code === 'RULE_REFUSED' ? 'refused it' : 'failed'}`;
+}

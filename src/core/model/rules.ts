@@ -1,0 +1,114 @@
+import { deepFreeze } from '../../lib/deep-freeze.js';
+import { RingfoldError } from '../errors.js';
+import type { Aggregate, EventRule, FoldedEvent } from './aggregate.js';
+import { FoldGuard, type Folding, FROZEN } from './fold-guard.js';
+import { type RuledEvent, ruleError } from './rule-errors.js';
+
+/** An event that a request would add to a stream. */
+export interface NewEvent {
+  readonly type: string;
+  /** Returns a new copy each time, because a rule gets a frozen event and a fold does not. */
+  read(): FoldedEvent;
+}
+
+const CHANGES_ARGUMENT = 'it tried to change the state or the event, which are frozen';
+
+const RULES = new WeakMap<Aggregate, Rules>();
+
+/** Undefined if no event of the aggregate has `allow`. */
+export function rulesOf(aggregate: Aggregate): Rules | undefined {
+  if (aggregate.rules !== undefined && !RULES.has(aggregate)) RULES.set(aggregate, new Rules(aggregate));
+  return RULES.get(aggregate);
+}
+
+/** Runs the `allow` functions of one aggregate. See docs/reference/intake.md. */
+export class Rules {
+  readonly #aggregate: Aggregate;
+  readonly #guard = new FoldGuard();
+
+  constructor(aggregate: Aggregate) {
+    this.#aggregate = aggregate;
+  }
+
+  has(eventType: string): boolean {
+    return this.#ruleOf(eventType) !== undefined;
+  }
+
+  /**
+   * Asks about each event in turn, on the state that includes the earlier ones.
+   * @param before the stream's state, which this call freezes
+   * @throws RULE_REFUSED, RULE_FAILED
+   */
+  check(before: unknown, events: readonly NewEvent[]): void {
+    let state = before;
+    let foldedCount = 0;
+    for (let at = 0; at < events.length; at++) {
+      const rule = this.#ruleOf(events[at]!.type);
+      if (rule === undefined) continue;
+      try {
+        while (foldedCount < at) state = this.#aggregate.fold(state, events[foldedCount++]!.read());
+      } catch (thrown) {
+        throw this.withoutState(thrown, events, at);
+      }
+      this.#ask(rule, deepFreeze(state), events[at]!.read(), this.#place(events, at));
+    }
+  }
+
+  /** Turns a failed fold into the failure of the rule that needed its state. Other errors stay as they are. */
+  withoutState(
+    thrown: unknown,
+    events: readonly { type: string }[],
+    at = events.findIndex(({ type }) => this.has(type)),
+  ): RingfoldError {
+    const error = RingfoldError.from(thrown);
+    if (error.code !== 'FOLD_FAILED') return error;
+    return ruleError('RULE_FAILED', this.#place(events, at), error.message);
+  }
+
+  #ruleOf(eventType: string): EventRule | undefined {
+    const { rules, eventVersions } = this.#aggregate;
+    return rules?.get(eventVersions.has(eventType) ? eventType : '*');
+  }
+
+  #place(events: readonly { type: string }[], eventIndex: number): RuledEvent {
+    return { aggregate: this.#aggregate.type, eventType: events[eventIndex]!.type, eventIndex };
+  }
+
+  #ask(rule: EventRule, state: unknown, stored: FoldedEvent, place: RuledEvent): void {
+    const event = deepFreeze(this.#newest(stored, place));
+    let verdict: unknown;
+    try {
+      verdict = rule(state, event);
+    } catch (thrown) {
+      throw ruleError('RULE_FAILED', place, thrownText(thrown));
+    }
+    if (typeof verdict === 'string' && verdict !== '') throw ruleError('RULE_REFUSED', place, verdict);
+    // A rejection that nobody handles would end the process.
+    if (verdict instanceof Promise) verdict.catch(() => undefined);
+    if (verdict !== true) throw ruleError('RULE_FAILED', place, wrongVerdictText(verdict));
+    // Outside strict mode, a change to the frozen state throws nothing.
+    if (this.#guard.faultOf(verdict, { fold: rule } as Folding, state, event) !== undefined)
+      throw ruleError('RULE_FAILED', place, CHANGES_ARGUMENT);
+  }
+
+  /** In the first step of a rollout, an event is stored in the previous model's shape. */
+  #newest(event: FoldedEvent, place: RuledEvent): FoldedEvent {
+    const { type, version, data } = event;
+    if (this.#aggregate.isNewest(type, version)) return event;
+    const shape = this.#aggregate.newest(type, version, data);
+    if (shape.version !== version) return { ...event, ...shape };
+    throw ruleError('RULE_FAILED', place, `the event cannot be upcast from version ${version}`);
+  }
+}
+
+function thrownText(thrown: unknown): string {
+  if (thrown instanceof TypeError && FROZEN.test(thrown.message)) return CHANGES_ARGUMENT;
+  if (thrown instanceof Error) return `it threw ${thrown.name}: ${thrown.message}`;
+  return typeof thrown === 'string' ? `it threw: ${thrown}` : 'it threw';
+}
+
+function wrongVerdictText(verdict: unknown): string {
+  if (verdict instanceof Promise) return 'it returned a promise, but allow must be synchronous';
+  const what = verdict ? `a value of type ${typeof verdict}` : String(verdict) || 'an empty text';
+  return `it returned ${what}, but allow must return true or the reason for a refusal`;
+}

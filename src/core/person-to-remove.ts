@@ -1,0 +1,16 @@
+import { CUSTOMER } from './access/caller.js';
+import { RingfoldError } from './errors.js';
+import { IDENTITY_AGGREGATE } from './reserved.js';
+
+/** Lists a person before its removal. That needs no state, so a model that cannot fold one does not prevent it. */
+export async function personToRemove<Person>(
+  lookUp: (aggregateType: string) => Person | Promise<Person>,
+): Promise<Person> {
+  try {
+    return await lookUp(CUSTOMER);
+  } catch (thrown) {
+    const { code } = RingfoldError.from(thrown);
+    if (code !== 'FOLD_FAILED' && code !== 'MODEL_OUTDATED') throw thrown;
+    return await lookUp(IDENTITY_AGGREGATE);
+  }
+}

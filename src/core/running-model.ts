@@ -1,0 +1,37 @@
+import type { Aggregate } from './model/aggregate.js';
+import { hasBuiltInFields } from './model/built-in-versions.js';
+import type { Model } from './model/model.js';
+import {
+  type ModelOutline,
+  outlineOf,
+  type RunningModel,
+  type SchemaOutline,
+} from './model/model-outline.js';
+import { isOutgoing } from './model/rollout.js';
+import { schemaOutline } from './model/schema-outline.js';
+import { isReserved } from './reserved.js';
+import { builtInModel } from './shop/built-in-model.js';
+
+/** Describes a node's model for `ringfold rehearse`. */
+export function runningModel(model: Model, sinceMs: number): RunningModel {
+  const indexes = model.indexes.filter((view) => !isOutgoing(model, view));
+  const projections = model.projections.filter((view) => !isOutgoing(model, view));
+  return {
+    sinceMs,
+    current: outlineWithSchemas({ ...model, indexes, projections }),
+    previous: model.previous && outlineWithSchemas(model.previous),
+  };
+}
+
+/** Leaves out what a node adds to every model for its own use. */
+export function outlineWithSchemas(model: Model): ModelOutline {
+  const indexes = model.indexes.filter(({ aggregateType }) => !isReserved(aggregateType));
+  return outlineOf({ ...model, indexes }, authorSchema);
+}
+
+function authorSchema(aggregate: Aggregate, event: string): SchemaOutline | undefined {
+  const builtIn = builtInModel.aggregates.find(({ type }) => type === aggregate.type);
+  if (hasBuiltInFields(aggregate) && builtIn?.schemaOf?.(event) !== undefined) return undefined;
+  const schema = aggregate.schemaOf?.(event);
+  return schema === undefined ? { fingerprint: '', transforms: false } : schemaOutline(schema);
+}

@@ -1,0 +1,50 @@
+import { groupBy } from '../../../lib/group-by.js';
+import { type Fact, type StatedTimes, type StoredFact, timeKeyOf } from './facts.js';
+
+export interface ProfileEvent {
+  readonly type: string;
+  readonly data: object;
+  readonly occurredAtMs: number;
+}
+
+/** What to write for one customer, atomically. */
+export interface ProfileChange {
+  readonly events: readonly ProfileEvent[];
+  readonly times: StatedTimes;
+}
+
+/** A fact that needs an event. */
+export interface NewFact extends Fact {
+  readonly eventAtMs: number;
+}
+
+export function eventTypeOf({ kind, name, value }: Fact): string {
+  if (kind === 'consents') return value ? 'consent-given' : 'consent-withdrawn';
+  return kind === 'traits' ? 'traits-changed' : `${name}-changed`;
+}
+
+/** Traits with the same time share an event. */
+export function eventsOf(facts: readonly NewFact[]): ProfileEvent[] {
+  const eventOf = (fact: NewFact, data: object) => ({
+    type: eventTypeOf(fact),
+    data,
+    occurredAtMs: fact.eventAtMs,
+  });
+  const ofKind = (kind: Fact['kind']) => facts.filter((fact) => fact.kind === kind);
+  const traits = [...groupBy(ofKind('traits'), ({ eventAtMs }) => eventAtMs).values()];
+  return [
+    ...ofKind('contact').map((fact) => eventOf(fact, valuesOf([fact]))),
+    ...traits.map((same) => eventOf(same[0]!, { traits: valuesOf(same) })),
+    ...ofKind('consents').map((fact) =>
+      eventOf(fact, { purpose: fact.name, ...(fact.evidence && { source: fact.evidence }) }),
+    ),
+  ];
+}
+
+export function valuesOf(facts: readonly Fact[]): Record<string, unknown> {
+  return Object.fromEntries(facts.map(({ name, value }) => [name, value]));
+}
+
+export function timesOf(facts: readonly (NewFact | StoredFact)[]): StatedTimes {
+  return Object.fromEntries(facts.map((fact) => [timeKeyOf(fact), [fact.eventAtMs, fact.statedAtMs]]));
+}

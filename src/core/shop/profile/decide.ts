@@ -1,0 +1,221 @@
+/** Decides what a customer's stream lacks of a statement. Reports, `identify` messages and dated lists all come here. */
+import { UNDATED_AT_MS } from '../../../lib/undated.js';
+import {
+  eventsOf,
+  eventTypeOf,
+  type NewFact,
+  type ProfileChange,
+  type ProfileEvent,
+  timesOf,
+  valuesOf,
+} from './change.js';
+import {
+  compareFacts,
+  type Fact,
+  isRedacted,
+  isSameValue,
+  pathOf,
+  type StoredFact,
+  type StoredProfile,
+  storedFact,
+} from './facts.js';
+import type { StatedProfile } from './fields.js';
+import { DELETED_TRAITS_MAX, type TraitValue, withTraits } from './traits.js';
+
+/** Systems record one registration at slightly different times, and some only by its day. */
+const SAME_REGISTRATION_MS_MAX = 86_400_000;
+
+/** What one source says about one customer. */
+export interface ProfileStatement {
+  readonly profile: StatedProfile;
+  readonly consents: readonly StatedConsent[];
+  readonly asOfMs: number;
+  /** If false, `asOfMs` is the time of arrival, and the statement overrides whatever is stored. */
+  readonly isDated: boolean;
+  /** Registers a customer who was never registered or closed, or corrects a later registration. */
+  readonly registeredAtMs?: number | undefined;
+}
+
+export interface StatedConsent {
+  readonly purpose: string;
+  readonly isGiven: boolean;
+  /** Takes precedence over `asOfMs`. */
+  readonly atMs?: number | undefined;
+  readonly evidence?: string | undefined;
+}
+
+export interface ProfilePolicy {
+  canStore(eventType: string): boolean;
+  /** Whether a stored value can be appended again. */
+  canRestate(fact: NewFact): boolean;
+  /** If false, the change's `times` are lost. An event then has its statement's time, and the later arrival wins a tie. */
+  readonly keepsTimes: boolean;
+  /** The person's other customers, whose facts a statement without a date overrides too. */
+  readonly linked: readonly StoredProfile[];
+  /** Whether outdated contact data becomes an event. Only a writer that recognises retries by their ids may ask for it. */
+  readonly keepsHistory: boolean;
+}
+
+/** Its lists have the paths of fields. */
+export interface ProfileDecision extends ProfileChange {
+  /** A later statement has another value. */
+  readonly outdated: readonly string[];
+  /** Traits for which the profile has no room. */
+  readonly surplus: readonly string[];
+  /** The model or the feature level lacks their event. */
+  readonly unsupported: readonly string[];
+}
+
+/** Returns the part of a statement that counts even if the rest is refused. Undefined if it withdraws no consent. */
+export function withdrawalsOf(statement: ProfileStatement): ProfileStatement | undefined {
+  const consents = statement.consents.filter(({ isGiven }) => !isGiven);
+  return consents.length === 0
+    ? undefined
+    : { ...statement, profile: {}, consents, registeredAtMs: undefined };
+}
+
+export function decideProfile(
+  stored: StoredProfile,
+  statement: ProfileStatement,
+  policy: ProfilePolicy,
+): ProfileDecision {
+  const all = comparisonsOf(stored, statement, policy);
+  const outdated = all.filter(({ verdict }) => verdict === 'outdated');
+  const repeats = all.filter(({ verdict }) => verdict === 'repeat');
+  const differing = all.filter(({ verdict }) => verdict === 'change');
+  const registeredAtMs = registrationTime(stored, statement, policy);
+  const inRegistration = ({ kind, value, eventAtMs }: NewFact) =>
+    kind === 'contact' && value !== null && eventAtMs === registeredAtMs;
+  const isSupported = (fact: NewFact) => policy.canStore(eventTypeOf(fact));
+  const wanted = differing.map((one) => asNewFact(one, registeredAtMs));
+  const { changes, surplus } = withinLimits(stored, wanted.filter(isSupported));
+  const history = policy.keepsHistory
+    ? outdated.map(historyOf).filter((facts) => facts.slice(1).every(policy.canRestate))
+    : [];
+  const restated = history.flatMap((facts) => facts.slice(1));
+
+  const events: ProfileEvent[] = eventsOf([
+    ...history.flat(),
+    ...changes.filter((fact) => !inRegistration(fact)),
+  ]);
+  if (registeredAtMs !== undefined)
+    events.unshift({
+      type: 'registered',
+      data: valuesOf(changes.filter(inRegistration)),
+      occurredAtMs: registeredAtMs,
+    });
+  if (policy.canStore('registration-corrected')) events.push(...registrationCorrection(stored, statement));
+  return {
+    events,
+    times: timesOf([...repeatedFacts(repeats), ...restated, ...changes]),
+    outdated: outdated.map(({ fact }) => pathOf(fact)),
+    surplus: surplus.map(pathOf),
+    unsupported: wanted.filter((fact) => !isSupported(fact)).map(pathOf),
+  };
+}
+
+interface Comparison {
+  readonly fact: Fact;
+  readonly known: StoredFact;
+  readonly verdict: 'repeat' | 'change' | 'outdated';
+}
+
+function comparisonsOf(
+  stored: StoredProfile,
+  { profile, consents, asOfMs, isDated }: ProfileStatement,
+  { keepsTimes, linked }: ProfilePolicy,
+): Comparison[] {
+  const compare = (stated: Omit<Fact, 'statedAtMs'>, ownAtMs?: number): Comparison => {
+    const atMs = ownAtMs ?? (isDated ? asOfMs : undefined);
+    const known = storedFact(stored, stated);
+    const after = (other: StoredFact) => other.statedAtMs + (isSameValue(stated.value, other.value) ? 0 : 1);
+    const statedAtMs =
+      atMs ?? Math.max(asOfMs, after(known), ...linked.map((one) => after(storedFact(one, stated))));
+    const fact = { ...stated, statedAtMs };
+    const hasNewEvidence = fact.evidence !== undefined && ownAtMs !== undefined && ownAtMs > known.statedAtMs;
+    if (isSameValue(fact.value, known.value) && !hasNewEvidence) return { fact, known, verdict: 'repeat' };
+    const winsByArrival =
+      !keepsTimes && fact.kind !== 'consents' && statedAtMs === known.statedAtMs && !isRedacted(known);
+    return { fact, known, verdict: winsByArrival || compareFacts(fact, known) > 0 ? 'change' : 'outdated' };
+  };
+  const { traits = {}, ...contact } = profile;
+  return [
+    ...Object.entries(contact).map(([name, value]) => compare({ kind: 'contact', name, value })),
+    ...Object.entries(traits).map(([name, value]) => compare({ kind: 'traits', name, value })),
+    ...consents.map(({ purpose, isGiven, atMs, evidence }) =>
+      compare(
+        { kind: 'consents', name: purpose, value: isGiven, evidence: isGiven ? evidence : undefined },
+        atMs,
+      ),
+    ),
+  ];
+}
+
+/** A second registration would reopen a closed customer, and set off the consumers that greet new ones. */
+function registrationTime(
+  { state }: StoredProfile,
+  { registeredAtMs, asOfMs }: ProfileStatement,
+  { keepsTimes }: ProfilePolicy,
+): number | undefined {
+  const isUnregistered = state === undefined || (state?.registeredAtMs === null && state.closed === null);
+  if (!isUnregistered || registeredAtMs === undefined) return undefined;
+  return keepsTimes ? registeredAtMs : asOfMs;
+}
+
+function registrationCorrection(
+  { state }: StoredProfile,
+  { registeredAtMs = UNDATED_AT_MS }: ProfileStatement,
+): ProfileEvent[] {
+  const isEarlier =
+    registeredAtMs > UNDATED_AT_MS &&
+    registeredAtMs < (state?.registeredAtMs ?? 0) - SAME_REGISTRATION_MS_MAX;
+  return isEarlier ? [{ type: 'registration-corrected', data: {}, occurredAtMs: registeredAtMs }] : [];
+}
+
+/** Consumers expect contact data in the registration. No event precedes the stored one, or the fold would ignore it. */
+function asNewFact({ fact, known }: Comparison, registeredAtMs = fact.statedAtMs): NewFact {
+  const knownAtMs = known.eventAtMs ?? Number.NEGATIVE_INFINITY;
+  const fitsRegistration = fact.kind === 'contact' && fact.value !== null && knownAtMs <= registeredAtMs;
+  return { ...fact, eventAtMs: fitsRegistration ? registeredAtMs : Math.max(fact.statedAtMs, knownAtMs) };
+}
+
+function withinLimits(
+  { state }: StoredProfile,
+  facts: readonly NewFact[],
+): { changes: NewFact[]; surplus: NewFact[] } {
+  const traits = facts.filter(({ kind }) => kind === 'traits');
+  if (traits.length === 0) return { changes: [...facts], surplus: [] };
+  const known = state?.profile?.traits ?? {};
+  const fitting = withTraits(
+    known,
+    traits.map(({ name, value }) => [name, value as TraitValue | null]),
+  );
+  const isSurplus = ({ kind, name, value }: Fact) =>
+    kind === 'traits' && value !== null && !fitting.has(name);
+  const changes = facts.flatMap((fact) => {
+    if (!isSurplus(fact)) return [fact];
+    return Object.hasOwn(known, fact.name) ? [{ ...fact, value: null }] : [];
+  });
+  return { changes, surplus: facts.filter(isSurplus) };
+}
+
+/** Returns an outdated fact, followed by the current one if the fold would otherwise take the outdated one for the latest. */
+function historyOf({ fact, known }: Comparison): NewFact[] {
+  if (fact.kind !== 'contact' || isRedacted(known)) return [];
+  const earlier = { ...fact, eventAtMs: Math.min(fact.statedAtMs, known.statedAtMs - 1) };
+  const isIgnored = known.eventAtMs !== null && earlier.eventAtMs < known.eventAtMs;
+  return isIgnored ? [earlier] : [earlier, { ...known, eventAtMs: known.statedAtMs }];
+}
+
+function repeatedFacts(repeats: readonly Comparison[]): StoredFact[] {
+  const isAbsentTrait = ({ fact }: Comparison) => fact.kind === 'traits' && fact.value === null;
+  return [
+    ...repeats.filter((one) => !isAbsentTrait(one)),
+    ...repeats.filter(isAbsentTrait).slice(0, DELETED_TRAITS_MAX),
+  ]
+    .filter(
+      ({ fact, known }) =>
+        fact.statedAtMs > known.statedAtMs || (fact.statedAtMs === known.statedAtMs && !known.isStated),
+    )
+    .map(({ fact, known }) => ({ ...known, statedAtMs: fact.statedAtMs }));
+}

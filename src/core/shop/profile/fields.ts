@@ -1,0 +1,101 @@
+/** Reads profile fields as sources write them. Each function returns the mended value, or undefined if it is unusable. */
+import { countryCode } from '../../../lib/countries.js';
+import { trimmed } from '../../model/normal-forms.js';
+import { type Address, customerEvents } from '../customer-events.js';
+import { type TraitChanges, type TraitValue, traitName, traitValue } from './traits.js';
+
+const { shape } = customerEvents.registered;
+const addressShape = shape.address.unwrap().shape;
+
+export function readName(value: unknown): string | undefined {
+  return shape.name.safeParse(textOf(value)).data;
+}
+
+/** An address decides identity, so only the space around it is mended. */
+export function readEmail(value: unknown): string | undefined {
+  return typeof value === 'string' ? shape.email.safeParse(trimmed(value)).data : undefined;
+}
+
+export function readPhone(value: unknown): string | undefined {
+  const text = textOf(value)
+    ?.normalize('NFKC')
+    .replace(/\p{Cf}/gu, '')
+    .replace(/\p{Pd}/gu, '-')
+    // A spreadsheet needs the apostrophe to keep the plus sign.
+    .replace(/^(?:'|tel:) */i, '');
+  return shape.phone.safeParse(text).data;
+}
+
+/** An unusable postal code or region is dropped. Street, city and country are required. */
+export function readAddress(value: unknown): Address | undefined {
+  const given = Object(value);
+  const postalCode = addressShape.postalCode.safeParse(textOf(given.postalCode)).data;
+  const region = addressShape.region.safeParse(textOf(given.region)).data;
+  const country = textOf(given.country) ?? '';
+  return shape.address.safeParse({
+    street: textOf(given.street),
+    city: textOf(given.city),
+    ...(postalCode && { postalCode }),
+    ...(region && { region }),
+    country: countryCode(country) ?? country.toUpperCase(),
+  }).data;
+}
+
+/** Returns the traits that have a usable name and value, and the names of the others. */
+export function readTraits(given: object): { traits: TraitChanges; leftOut: string[] } {
+  const traits: Record<string, TraitValue | null> = {};
+  const leftOut: string[] = [];
+  for (const [name, value] of Object.entries(given)) {
+    const usable = value === null ? null : traitValue.safeParse(value).data;
+    if (usable === undefined || !traitName.safeParse(name).success) leftOut.push(name);
+    else traits[name] = Array.isArray(usable) ? usable.map(wellFormed) : wellFormed(usable);
+  }
+  return { traits, leftOut };
+}
+
+/** Null deletes a value. */
+export interface StatedProfile {
+  readonly name?: string;
+  readonly email?: string;
+  readonly phone?: string | null;
+  readonly address?: Address | null;
+  readonly traits?: TraitChanges;
+}
+
+const CONTACT_READERS = { name: readName, email: readEmail, phone: readPhone, address: readAddress };
+
+/** Returns the usable part of a profile, and the paths of the rest. Empty contact data states nothing. */
+export function readProfile(given: Partial<Record<keyof StatedProfile, unknown>>): {
+  profile: StatedProfile;
+  leftOut: string[];
+} {
+  const contact: Record<string, unknown> = {};
+  const leftOut: string[] = [];
+  for (const [field, read] of Object.entries(CONTACT_READERS)) {
+    const value = given[field as keyof StatedProfile];
+    if (value === null && (field === 'phone' || field === 'address')) contact[field] = null;
+    if (isEmpty(value)) continue;
+    const usable = read(value);
+    if (usable === undefined) leftOut.push(field);
+    else contact[field] = usable;
+    if (typeof usable !== 'object') continue;
+    for (const part of ['postalCode', 'region'] as const)
+      if (usable[part] === undefined && !isEmpty(Object(value)[part])) leftOut.push(`address.${part}`);
+  }
+  const { traits, leftOut: names } = readTraits(Object(given.traits));
+  return { profile: { ...contact, traits }, leftOut: [...leftOut, ...names.map((name) => `traits.${name}`)] };
+}
+
+export function textOf(value: unknown): string | undefined {
+  const isText = typeof value === 'string' || typeof value === 'number';
+  return isText ? wellFormed(String(value)).trim() || undefined : undefined;
+}
+
+function isEmpty(value: unknown): boolean {
+  return value == null || (typeof value === 'string' && value.trim() === '');
+}
+
+/** Replaces half of a surrogate pair, which is what remains when a sender truncates an emoji. */
+function wellFormed<Value>(value: Value): Value {
+  return typeof value === 'string' ? (value.replace(/\p{Cs}/gu, '\uFFFD') as Value) : value;
+}

@@ -1,0 +1,135 @@
+import {
+  deciding,
+  fieldOf,
+  GIVEN,
+  isAboutConsent,
+  isFromTable,
+  type ListHistory,
+  listDateOf,
+  WITHDRAWN,
+} from './list-history.js';
+import { REFUSED_FIELD, type RowEvent, type StoredEvent } from './list-row.js';
+import type { ComparedRow, RowDifference } from './row-difference.js';
+
+/** Returns the consent events for one purpose. */
+export function consentEvents(events: readonly StoredEvent[], purpose: unknown): StoredEvent[] {
+  return events.filter((event) => isAboutConsent(event) && fieldOf(event, 'purpose') === purpose);
+}
+
+/** Compares the consents of a row with the stored ones. If their order in time is unknown, a refusal wins. */
+export function compareConsents({ events, row, history }: ComparedRow, difference: RowDifference): void {
+  const stated = events.filter(isAboutConsent);
+  for (const event of stated) {
+    const purpose = fieldOf(event, 'purpose');
+    const consent = new StoredConsent(purpose, history, difference);
+    const isContradicted = stated.some(
+      (other) => other.type === WITHDRAWN && fieldOf(other, 'purpose') === purpose,
+    );
+    if (event.type === WITHDRAWN) consent.withdraw(event);
+    else if (isContradicted && event.occurredAtMs === undefined)
+      difference.skipped.push(['withdrawal-stands', event]);
+    else consent.give(event);
+  }
+  for (const [purpose, answer] of row.refusals) {
+    if (stated.some((event) => fieldOf(event, 'purpose') === purpose)) continue;
+    new StoredConsent(purpose, history, difference).refuse(answer);
+  }
+}
+
+class StoredConsent {
+  readonly #history: ListHistory;
+  readonly #difference: RowDifference;
+  readonly #events: readonly StoredEvent[];
+  readonly #own: readonly StoredEvent[];
+  readonly #deciding: StoredEvent | undefined;
+  readonly #withdrawal: RowEvent;
+
+  constructor(purpose: unknown, history: ListHistory, difference: RowDifference) {
+    this.#history = history;
+    this.#difference = difference;
+    this.#events = consentEvents(history.events, purpose);
+    this.#own = this.#events.filter((event) => history.isOwn(event));
+    this.#deciding = deciding(this.#events);
+    this.#withdrawal = { type: WITHDRAWN, data: { purpose } };
+  }
+
+  give(event: RowEvent): void {
+    const { added, changes, repeated, skipped, remarks } = this.#difference;
+    const last = this.#deciding;
+    const wasOverridden = last !== undefined && isUndatedYes(last);
+    const withdrawal = deciding(this.#events.filter((other) => !isUndatedYes(other)));
+    if (withdrawal?.type === WITHDRAWN && !isAfter(event, withdrawal)) {
+      skipped.push(['withdrawal-stands', event]);
+      if (!wasOverridden) return;
+      changes.push(this.#withdrawal);
+      remarks.push('withdrawal-restored');
+    } else if (event.occurredAtMs === undefined ? this.#own.at(-1)?.type === GIVEN : this.#has(event))
+      repeated.push(event);
+    else if (event.occurredAtMs === undefined && last === undefined) this.#giveFirst(event);
+    else added.push(event);
+  }
+
+  /** Exports of the same list are ordered by their imports. Different lists have no order, so a refusal wins. */
+  #giveFirst(event: RowEvent): void {
+    const { added, skipped, remarks } = this.#difference;
+    const refusals = this.#history.events.filter(({ metadata }) =>
+      [metadata[REFUSED_FIELD]].flat().includes(fieldOf(event, 'purpose')),
+    );
+    const hasChanged = refusals.some((refusal) => this.#history.isOwn(refusal));
+    if (hasChanged) remarks.push('given-after-no');
+    if (hasChanged || refusals.length === 0) added.push(event);
+    else skipped.push(['refusal-stands', event]);
+  }
+
+  /**
+   * The row says that the customer opted out. This is stored even without a consent, so it holds against other lists.
+   */
+  withdraw(event: RowEvent): void {
+    const { added, changes, repeated, remarks } = this.#difference;
+    const last = this.#deciding;
+    if (event.occurredAtMs === undefined) {
+      if (last?.type === GIVEN) this.refuse('no');
+      else (last === undefined ? added : repeated).push(event);
+      return;
+    }
+    const isNew = !this.#has(event);
+    (isNew ? added : repeated).push(event);
+    if (last?.type !== GIVEN) return;
+    const isOlder = event.occurredAtMs < last.occurredAtMs;
+    if (isOlder && isUndatedYes(last)) changes.push(this.#withdrawal);
+    if (isOlder ? isUndatedYes(last) : isNew) remarks.push('consent-withdrawn');
+  }
+
+  /** The row does not say yes. This ends a consent, but the customer can give a new one later. */
+  refuse(answer: 'no' | 'blank'): void {
+    const last = this.#deciding;
+    if (last?.type !== GIVEN) return;
+    const lastOwn = this.#own.at(-1);
+    if (lastOwn?.type !== GIVEN) {
+      if (answer === 'blank') return;
+      // A dated yes leaves no event if it is a repeat, so the lack of one shows a no only in an undated list.
+      const saidNo = lastOwn ?? (this.#history.latestDateMs === undefined ? this.#history.own[0] : undefined);
+      const isOldNo =
+        saidNo !== undefined && listDateOf(saidNo) === undefined && saidNo.revision < last.revision;
+      if (isOldNo && !this.#history.isMasked) {
+        this.#difference.skipped.push(['consent-stands', this.#withdrawal]);
+        return;
+      }
+    }
+    this.#difference.changes.push(this.#withdrawal);
+    this.#difference.remarks.push('consent-withdrawn');
+  }
+
+  #has({ type, occurredAtMs }: RowEvent): boolean {
+    return this.#events.some((event) => event.type === type && event.occurredAtMs === occurredAtMs);
+  }
+}
+
+/** Older versions stored an undated consent with the time of the import. */
+function isUndatedYes(event: StoredEvent): boolean {
+  return event.type === GIVEN && !event.isTimeGiven && isFromTable(event);
+}
+
+function isAfter({ occurredAtMs }: RowEvent, stored: StoredEvent): boolean {
+  return occurredAtMs !== undefined && occurredAtMs > stored.occurredAtMs;
+}

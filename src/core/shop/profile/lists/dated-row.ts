@@ -1,0 +1,138 @@
+/** A row of a dated list is a statement, which `decideProfile` judges. Only its registration, tags and notes are compared here. */
+import { CONTACT_FIELDS } from '../../customer-profile.js';
+import type { CustomerState } from '../../customer-state.js';
+import { eventsOf, valuesOf } from '../change.js';
+import type { ProfileStatement, StatedConsent } from '../decide.js';
+import { type Fact, isSameValue, storedFact } from '../facts.js';
+import { readEmail } from '../fields.js';
+import type { TraitChanges } from '../traits.js';
+import { consentEvents } from './consent-difference.js';
+import {
+  deciding,
+  fieldOf,
+  GIVEN,
+  isAboutConsent,
+  isAboutProfile,
+  isAboutTraits,
+  profileStateOf,
+} from './list-history.js';
+import type { ListRow, RowEvent } from './list-row.js';
+import { compareNotes, compareTags, contactOf } from './profile-difference.js';
+import { type ComparedRow, noDifference, type RowDifference } from './row-difference.js';
+import { traitsIn } from './trait-difference.js';
+
+export function compareDatedRow(compared: ComparedRow, asOfMs: number, nowMs: number): RowDifference {
+  const { events, row, history, onChange } = compared;
+  const difference = noDifference();
+  const registration = events.find(({ type }) => type === 'registered');
+  if (registration !== undefined && !history.own.some(isAboutProfile))
+    difference.added.push(withoutContact(registration));
+  compareTagsAndNotes(compared, asOfMs, difference);
+
+  const consents = consentsOf(events, row, nowMs);
+  for (const purpose of row.refusals.keys()) {
+    if (consents.some((consent) => consent.purpose === purpose)) continue;
+    const stored = deciding(consentEvents(history.events, purpose));
+    if (stored?.type === GIVEN && history.isOwn(stored)) difference.remarks.push('blank-consent');
+  }
+  const profile = {
+    ...(registration && contactOf(registration, row)),
+    traits: traitsIn(events.find(isAboutTraits)),
+  };
+  const statement = { profile, consents, asOfMs, isDated: true };
+  return {
+    ...difference,
+    statement:
+      onChange === 'skip' ? withoutChanges(statement, profileStateOf(history.events), difference) : statement,
+  };
+}
+
+/** The contact data is as of the list's date. At the time of the registration, it could override a newer statement. */
+function withoutContact(registration: RowEvent): RowEvent {
+  // An invalid address that identifies the customer makes the row bad, as in an undated list.
+  const email = fieldOf(registration, 'email');
+  if (email !== undefined && readEmail(email) === undefined) return registration;
+  const fields = Object.entries(Object(registration.data)).filter(
+    ([name]) => !CONTACT_FIELDS.some((field) => field === name),
+  );
+  return { ...registration, data: Object.fromEntries(fields) };
+}
+
+function compareTagsAndNotes(compared: ComparedRow, asOfMs: number, difference: RowDifference): void {
+  const isOlder = asOfMs < (compared.history.latestDateMs ?? asOfMs);
+  const found = isOlder ? { ...difference, added: [], changes: [] } : difference;
+  compareTags(compared, found);
+  compareNotes(compared, found);
+  if (isOlder)
+    for (const event of [...found.added, ...found.changes]) difference.skipped.push(['older-export', event]);
+}
+
+/** An empty cell states nothing. A date in the future would outrank every answer until then, so the list's date replaces it. */
+export function consentsOf(
+  events: readonly RowEvent[],
+  row: Pick<ListRow, 'refusals' | 'refusedAtMs'>,
+  nowMs: number,
+): StatedConsent[] {
+  const plausible = (atMs: number | undefined) => (atMs !== undefined && atMs <= nowMs ? atMs : undefined);
+  const byPurpose = new Map<string, StatedConsent>();
+  for (const event of events.filter(isAboutConsent)) {
+    const consent = { ...consentIn(event), atMs: plausible(event.occurredAtMs) };
+    const other = byPurpose.get(consent.purpose);
+    if (other === undefined || outranks(consent, other)) byPurpose.set(consent.purpose, consent);
+  }
+  for (const [purpose, answer] of row.refusals) {
+    if (answer === 'no' && !byPurpose.has(purpose))
+      byPurpose.set(purpose, { purpose, isGiven: false, atMs: plausible(row.refusedAtMs.get(purpose)) });
+  }
+  return [...byPurpose.values()];
+}
+
+/** If a row says both yes and no, only two dates can show that the yes is later. */
+function outranks(one: StatedConsent, other: StatedConsent): boolean {
+  const areOrdered = one.atMs !== undefined && other.atMs !== undefined && one.atMs !== other.atMs;
+  return areOrdered ? one.atMs! > other.atMs! : !one.isGiven;
+}
+
+export function consentIn(event: RowEvent): StatedConsent {
+  return {
+    purpose: String(fieldOf(event, 'purpose') ?? ''),
+    isGiven: event.type === GIVEN,
+    atMs: event.occurredAtMs,
+    evidence: fieldOf(event, 'source') as string | undefined,
+  };
+}
+
+/** Leaves out the fields and traits that have another stored value. */
+function withoutChanges(
+  statement: ProfileStatement,
+  state: CustomerState,
+  { kept }: RowDifference,
+): ProfileStatement {
+  const isChange = (fact: Fact) => {
+    const { value } = storedFact({ state, times: {} }, fact);
+    return fact.kind !== 'consents' && value !== null && !isSameValue(value, fact.value);
+  };
+  const facts = factsOf(statement);
+  const rest = (kind: Fact['kind']) =>
+    valuesOf(facts.filter((fact) => fact.kind === kind && !isChange(fact)));
+  kept.push(...eventsOf(facts.filter(isChange).map((fact) => ({ ...fact, eventAtMs: fact.statedAtMs }))));
+  return { ...statement, profile: { ...rest('contact'), traits: rest('traits') as TraitChanges } };
+}
+
+export function factsOf({
+  profile: { traits = {}, ...contact },
+  consents,
+  asOfMs,
+}: ProfileStatement): Fact[] {
+  const factOf = (kind: Fact['kind'], name: string, value: unknown, statedAtMs = asOfMs) => ({
+    kind,
+    name,
+    value,
+    statedAtMs,
+  });
+  return [
+    ...Object.entries(contact).map(([name, value]) => factOf('contact', name, value)),
+    ...Object.entries(traits).map(([name, value]) => factOf('traits', name, value)),
+    ...consents.map(({ purpose, isGiven, atMs }) => factOf('consents', purpose, isGiven, atMs)),
+  ];
+}

@@ -1,0 +1,126 @@
+import { isOutdated } from '../../../model/is-outdated.js';
+import { CORRECTED_TO_FIELD } from '../../../names.js';
+import { customer } from '../../customer.js';
+import { type CustomerState, noCustomer } from '../../customer-state.js';
+import { isDerivedId } from '../../sales/derived-ids.js';
+import { LIST_FIELD, type ListName, type ListRow, type StoredEvent } from './list-row.js';
+import { storedNumber } from './shopify-ids.js';
+
+export const TRAITS_CHANGED = 'traits-changed';
+export const GIVEN = 'consent-given';
+export const WITHDRAWN = 'consent-withdrawn';
+const PROFILE_TYPES = ['registered', 'name-changed', 'email-changed', 'phone-changed', 'address-changed'];
+
+/** A customer's stored events, and which of them came from the list that is being imported. */
+export class ListHistory {
+  readonly events: readonly StoredEvent[];
+  /** The events that earlier imports of this list wrote for this row, oldest first. */
+  readonly own: readonly StoredEvent[];
+  /** Masked accounts see neither profiles nor metadata, so they cannot tell who wrote an event. */
+  readonly isMasked: boolean;
+
+  constructor(events: readonly StoredEvent[], row: ListRow) {
+    this.events = events;
+    const profile = events.filter((event) => isAboutProfile(event) || isAboutTraits(event));
+    this.isMasked =
+      profile.length > 0 &&
+      profile.every(({ data }) => isEmpty(data)) &&
+      events.every(({ metadata }) => isEmpty(metadata));
+    const isKeyed = (event: StoredEvent) => isFirstRelease(event, row) && row.hasKeyOf(event);
+    const hasKeyed = events.some(isKeyed);
+    this.own = events.filter((event) => {
+      if (this.isMasked) return row.hasKeyOf(event);
+      if (CORRECTED_TO_FIELD in event.metadata) return hasKeyed && isAboutRow(event);
+      return isOfList(event, row) || isKeyed(event);
+    });
+  }
+
+  /** The date of this list's latest dated export that has left an event. */
+  get latestDateMs(): number | undefined {
+    const dates = this.own.flatMap((event) => listDateOf(event) ?? []);
+    return dates.length === 0 ? undefined : dates.reduce((one, other) => Math.max(one, other));
+  }
+
+  isOwn(event: StoredEvent): boolean {
+    return this.own.includes(event);
+  }
+}
+
+export function isAboutProfile({ type }: { type: string }): boolean {
+  return PROFILE_TYPES.includes(type);
+}
+
+export function isAboutTraits({ type }: { type: string }): boolean {
+  return type === TRAITS_CHANGED;
+}
+
+export function isAboutConsent({ type }: { type: string }): boolean {
+  return type === GIVEN || type === WITHDRAWN;
+}
+
+/** Whether a dated row states this kind of event. Tags and notes have no statements. */
+export function isStated(event: { type: string }): boolean {
+  return isAboutProfile(event) || isAboutTraits(event) || isAboutConsent(event);
+}
+
+/** Folds the profile and the consents. A lookup would lack the events that are planned but not written. */
+export function profileStateOf(events: readonly StoredEvent[]): CustomerState {
+  return events
+    .filter(isStated)
+    .reduce((state, event) => customer.fold(state, { ...event, version: 1 }) as CustomerState, noCustomer);
+}
+
+/** Whether an event came from a row of a file rather than from a program. */
+export function isFromTable(event: StoredEvent): boolean {
+  const { metadata, appendId } = event;
+  if (listDateOf(event) !== undefined) return true;
+  return isDerivedId(appendId) && (LIST_FIELD in metadata || 'source' in metadata);
+}
+
+export function listDateOf({ metadata }: StoredEvent): number | undefined {
+  return Object(metadata[LIST_FIELD]).asOfMs;
+}
+
+export function fieldOf({ data }: { data: unknown }, field: string): unknown {
+  return Object(data)[field];
+}
+
+/** Returns the event that decides a fact: the newest by time, as in the built-in folds. */
+export function deciding(events: readonly StoredEvent[]): StoredEvent | undefined {
+  let newest: StoredEvent | undefined;
+  for (const event of events) if (!isOutdated(event, newest?.occurredAtMs)) newest = event;
+  return newest;
+}
+
+function isOfList(event: StoredEvent, row: ListRow): boolean {
+  const { name, source, repeat }: Partial<ListName> = Object(event.metadata[LIST_FIELD]);
+  const { list } = row;
+  return name === list.name && source === list.source && repeat === list.repeat && hasNumberOf(event, row);
+}
+
+/** Older versions did not name the list in the metadata. */
+function isFirstRelease(event: StoredEvent, row: ListRow): boolean {
+  const { metadata } = event;
+  return (
+    !(LIST_FIELD in metadata) &&
+    row.list.repeat === undefined &&
+    metadata.source === row.metadata.source &&
+    hasNumberOf(event, row)
+  );
+}
+
+/** Corrections by older versions lack the list's metadata, but record what they corrected. */
+function isAboutRow({ metadata }: StoredEvent): boolean {
+  const [corrected] = [metadata[CORRECTED_TO_FIELD]].flat();
+  return ['registered', 'note-added'].includes(Object(corrected).type);
+}
+
+/** Some exports of a list have customer numbers and some do not. */
+function hasNumberOf({ metadata }: StoredEvent, row: ListRow): boolean {
+  const [stored, number] = [metadata, row.metadata].map(storedNumber);
+  return stored === undefined || number === undefined || stored === number;
+}
+
+function isEmpty(value: unknown): boolean {
+  return Object.keys(Object(value)).length === 0;
+}

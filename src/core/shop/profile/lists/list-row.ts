@@ -1,0 +1,52 @@
+import type { FoldedEvent } from '../../../model/aggregate.js';
+
+/** The metadata field by which later imports recognise the events of a list. */
+export const LIST_FIELD = 'list';
+/** The metadata field of a registration that lists the purposes its row refused. No event type records a refusal. */
+export const REFUSED_FIELD = 'refused';
+
+export interface StoredEvent extends FoldedEvent {
+  readonly appendId: string;
+}
+
+/** An event that a row states, or that follows from it. */
+export interface RowEvent {
+  readonly type: string;
+  readonly data: unknown;
+  readonly metadata?: Record<string, unknown>;
+  readonly occurredAtMs?: number;
+  /** Derived from the event's key in the mapping, if it has one. */
+  readonly appendId?: string;
+}
+
+export interface ListName {
+  /** The name of the mapping. */
+  readonly name: string;
+  /** The value of `--source`. */
+  readonly source?: string;
+  /** 2 or more if the customer occurred earlier in the file. Set when the row is compared. */
+  repeat?: number;
+  /** The value of `--as-of`. It is no part of the name. */
+  readonly asOfMs?: number;
+}
+
+/** What a row of a customer list says besides its events. */
+export interface ListRow {
+  readonly list: ListName;
+  /** The metadata of the mapping, without `list`. */
+  readonly metadata: Readonly<Record<string, unknown>>;
+  /** For each event of the row but its traits, the append id derived from its key. */
+  readonly appendIds: readonly string[];
+  /** Purposes without consent: the cell has something other than a yes (`no`), or is empty (`blank`). */
+  readonly refusals: ReadonlyMap<string, 'no' | 'blank'>;
+  /** By purpose: when the customer said no, if the row has the date of the answer. */
+  readonly refusedAtMs: ReadonlyMap<string, number>;
+  /** Parts of the profile whose columns exist but are empty. */
+  readonly blanks: readonly ('phone' | 'address')[];
+  /** Parts of the profile with a cell beyond the end of the row. They change no stored value. */
+  readonly truncated: readonly string[];
+  /** Whether the row names all tags that the list gives the customer. */
+  readonly hasAllTags: boolean;
+  /** Whether an event was stored under one of the mapping's keys. */
+  hasKeyOf(event: StoredEvent): boolean;
+}

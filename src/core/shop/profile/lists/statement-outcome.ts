@@ -1,0 +1,56 @@
+import { ownField } from '../../../model/by-label.js';
+import { eventTypeOf } from '../change.js';
+import { decideProfile, type ProfileDecision, type ProfileStatement } from '../decide.js';
+import { type Fact, isSameValue, pathOf, storedFact } from '../facts.js';
+import { factsOf } from './dated-row.js';
+import { fieldOf, profileStateOf } from './list-history.js';
+import type { RowEvent, StoredEvent } from './list-row.js';
+import { traitsIn } from './trait-difference.js';
+
+/** What became of one fact of a dated row. `takenBack` is a withdrawal or a deletion that ended something. */
+export interface FactOutcome extends Fact {
+  readonly fate: 'written' | 'takenBack' | 'givenAgain' | 'repeated' | 'outdated' | 'surplus';
+}
+
+/** Decides without the times of repeats, which only a node knows. So it may find more events than a node does. */
+export function decideFromEvents(
+  stored: readonly StoredEvent[],
+  statement: ProfileStatement,
+): ProfileDecision {
+  const policy = {
+    canStore: () => true,
+    canRestate: () => true,
+    keepsTimes: true,
+    linked: [],
+    keepsHistory: false,
+  };
+  return decideProfile({ state: profileStateOf(stored), times: {} }, statement, policy);
+}
+
+/** @param written the events that the node has appended to `stored` for the statement */
+export function outcomesOf(
+  statement: ProfileStatement,
+  stored: readonly StoredEvent[],
+  written: readonly RowEvent[],
+): FactOutcome[] {
+  const before = { state: profileStateOf(stored), times: {} };
+  const surplus = new Set(decideFromEvents(stored, statement).surplus);
+  const fateOf = (fact: Fact): FactOutcome['fate'] => {
+    const { value } = storedFact(before, fact);
+    const isConsent = fact.kind === 'consents';
+    const endsSomething = isConsent ? value === true && fact.value === false : fact.value === null;
+    if (written.some((event) => storesFact(event, fact)))
+      return endsSomething ? 'takenBack' : isConsent && value === false ? 'givenAgain' : 'written';
+    if (isSameValue(value, fact.value)) return 'repeated';
+    return surplus.has(pathOf(fact)) ? 'surplus' : 'outdated';
+  };
+  return factsOf(statement).map((fact) => ({ ...fact, fate: fateOf(fact) }));
+}
+
+export function storesFact(event: RowEvent, fact: Fact): boolean {
+  if (event.type !== eventTypeOf(fact)) return false;
+  if (fact.kind === 'consents') return fieldOf(event, 'purpose') === fact.name;
+  if (fact.kind === 'contact') return true;
+  const value = ownField(traitsIn(event), fact.name);
+  return value !== undefined && isSameValue(value, fact.value);
+}

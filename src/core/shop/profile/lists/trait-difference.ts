@@ -1,0 +1,71 @@
+import { type TraitChanges, type TraitValue, withTraits } from '../traits.js';
+import { fieldOf, isAboutTraits, type ListHistory, profileStateOf, TRAITS_CHANGED } from './list-history.js';
+import type { RowEvent, StoredEvent } from './list-row.js';
+import { verdictOnChange } from './profile-difference.js';
+import type { ComparedRow, RowDifference } from './row-difference.js';
+
+type Trait = [name: string, value: TraitValue | null];
+
+export function traitsIn(event: { data: unknown } | undefined): TraitChanges {
+  return Object(event && fieldOf(event, 'traits'));
+}
+
+/** Whether a row's event has more than empty cells. */
+export function setsTraits(event: { data: unknown }): boolean {
+  return Object.values(traitsIn(event)).some((value) => value !== null);
+}
+
+/** Compares each trait as a phone number is compared, and leaves out those for which the profile has no room. */
+export function compareTraits(compared: ComparedRow, difference: RowDifference): void {
+  const stated = compared.events.find(isAboutTraits);
+  if (stated === undefined) return;
+  const { history } = compared;
+  const stored = eventsByTrait(history);
+  const traits: Record<ReturnType<typeof verdictOn>, Trait[]> = {
+    same: [],
+    first: [],
+    change: [],
+    kept: [],
+    stands: [],
+  };
+  for (const trait of Object.entries(traitsIn(stated)))
+    traits[verdictOn(trait, stored.get(trait[0]) ?? [], compared)].push(trait);
+
+  const known = profileStateOf(history.events).profile.traits ?? {};
+  const fitting = withTraits(known, [...traits.change, ...traits.first]);
+  const fits = ([name, value]: Trait) => value === null || fitting.has(name);
+  const surplus = [...traits.change, ...traits.first].filter((trait) => !fits(trait));
+  difference.remarks.push(...surplus.map(() => 'surplus-trait' as const));
+  const untrue = traits.change.filter((trait) => !fits(trait) && Object.hasOwn(known, trait[0]));
+  difference.changes.push(
+    ...asEvents([...traits.change.filter(fits), ...untrue.map(([name]): Trait => [name, null])]),
+  );
+  difference.added.push(...asEvents(traits.first.filter(fits)));
+  difference.kept.push(...asEvents(traits.kept));
+  for (const trait of traits.stands) difference.skipped.push(['stored-value-stands', asEvents([trait])[0]!]);
+  const isRepeat = traits.same.length + surplus.length === Object.keys(traitsIn(stated)).length;
+  if (isRepeat && traits.same.some(([, value]) => value !== null)) difference.repeated.push(stated);
+}
+
+/** A list can gain a column, so any import may be the first of a trait. */
+function verdictOn([name, value]: Trait, events: readonly StoredEvent[], compared: ComparedRow) {
+  const verdict = verdictOnChange(value, events, (event) => traitsIn(event)[name], compared);
+  if (value === null || events.some((event) => compared.history.isOwn(event))) return verdict;
+  const isAmongLists = verdict === 'change' && compared.onChange !== 'correct';
+  return events.length === 0 || isAmongLists ? 'first' : verdict;
+}
+
+function eventsByTrait({ events }: ListHistory): Map<string, StoredEvent[]> {
+  const byName = new Map<string, StoredEvent[]>();
+  for (const event of events.filter(isAboutTraits)) {
+    for (const name of Object.keys(traitsIn(event))) {
+      if (!byName.has(name)) byName.set(name, []);
+      byName.get(name)!.push(event);
+    }
+  }
+  return byName;
+}
+
+function asEvents(traits: readonly Trait[]): RowEvent[] {
+  return traits.length === 0 ? [] : [{ type: TRAITS_CHANGED, data: { traits: Object.fromEntries(traits) } }];
+}

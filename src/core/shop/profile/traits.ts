@@ -1,0 +1,50 @@
+/** Traits: the profile fields that users name themselves. */
+import { z } from 'zod';
+import { TRAITS_BYTES_MAX, TRAITS_MAX, withTraits } from './trait-limits.js';
+
+export { TRAITS_BYTES_MAX, TRAITS_MAX, withTraits };
+
+/** @limit write Length of a trait's name. `INVALID_EVENT`. Reports, tracking and imports leave the trait out. */
+export const TRAIT_NAME_LENGTH_MAX = 100;
+/** @limit write Length of a text in a trait. `INVALID_EVENT`. Reports, tracking and imports leave the trait out. */
+export const TRAIT_TEXT_LENGTH_MAX = 1000;
+/** @limit write Items of a list in a trait. `INVALID_EVENT`. Reports, tracking and imports leave the trait out. */
+export const TRAIT_ITEMS_MAX = 50;
+/** @limit write Deleted traits whose times a state keeps. A late event can restore a trait that was deleted before those. */
+export const DELETED_TRAITS_MAX = 100;
+
+/** A name is a key of the state and a step of a path, such as `profile.traits.plan`. */
+export const traitName = z
+  .string()
+  .regex(
+    new RegExp(`^(?!__proto__$)(?=\\S)[^\\p{Cc}\\p{Cs}.*[\\]]{1,${TRAIT_NAME_LENGTH_MAX}}(?<=\\S)$`, 'u'),
+  );
+const NAME_RULE = `must have a name of 1 to ${TRAIT_NAME_LENGTH_MAX} characters on one line, without . * [ ], and not __proto__`;
+
+const scalars = [z.string().max(TRAIT_TEXT_LENGTH_MAX), z.number(), z.boolean()] as const;
+export const traitValue = z.union(
+  [...scalars, z.array(z.union(scalars)).max(TRAIT_ITEMS_MAX)],
+  'must be text, a number, a boolean, a list of those, or null',
+);
+
+export type TraitValue = z.output<typeof traitValue>;
+export type Traits = Readonly<Record<string, TraitValue>>;
+/** Null deletes a trait. */
+export type TraitChanges = Readonly<Record<string, TraitValue | null>>;
+
+/** The names are checked first, because a record drops `__proto__` in silence. */
+export const traitChanges = z
+  .preprocess(
+    (given: TraitChanges, context) => {
+      const name = Object.keys(Object(given)).find((one) => !traitName.safeParse(one).success);
+      if (name !== undefined) context.addIssue({ code: 'custom', path: [name], message: NAME_RULE });
+      return given;
+    },
+    z.record(z.string(), traitValue.nullable()),
+  )
+  .refine(fitsEmptyProfile, `must set at most ${TRAITS_MAX} traits, of ${TRAITS_BYTES_MAX} bytes in all`);
+
+function fitsEmptyProfile(changes: TraitChanges): boolean {
+  const set = Object.entries(changes).filter(([, value]) => value !== null);
+  return withTraits(undefined, set).size === set.length;
+}

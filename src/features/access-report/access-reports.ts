@@ -1,0 +1,67 @@
+import type { Calls, Composite } from '../../api/calls.js';
+import type { AccessReport, CustomerRequest } from '../../core/access-report.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { counted } from '../../lib/printable.js';
+import { Semaphore } from '../../lib/semaphore.js';
+import type { Clock } from '../../ports/clock.js';
+import type { Catalog } from '../../ports/engine.js';
+import { TimeSlice } from '../../ports/time-slice.js';
+import { isByBrowser } from '../identity/unconfirmed-links.js';
+import { InnerContext } from '../own-streams.js';
+import { reportDocument } from './document.js';
+import { checkSize } from './limits.js';
+import { RecordsReader } from './person-records.js';
+
+interface AccessReportParts {
+  readonly catalog: Pick<Catalog, 'featureLevel'>;
+  readonly clock: Clock;
+}
+
+/** Answers the call `getAccessReport`. */
+export class AccessReports implements Composite<CustomerRequest, AccessReport> {
+  readonly #parts: AccessReportParts;
+  /** A report is built in memory, so a node builds one at a time. */
+  readonly #building = new Semaphore(1);
+
+  constructor(parts: AccessReportParts) {
+    this.#parts = parts;
+  }
+
+  /** The document is empty if there is no such person. */
+  compose(calls: Calls, { customerId }: CustomerRequest, context: CallContext): Promise<AccessReport> {
+    return this.#building.run(() => this.#build(calls, customerId, new InnerContext(context)));
+  }
+
+  /** @throws INVALID_ARGUMENT while an owner may lack the call `getConsumerStates` */
+  checkConsumerStates(): void {
+    const neededFeatureLevel = FEATURE_LEVELS.consumerStates;
+    if (this.#parts.catalog.featureLevel >= neededFeatureLevel) return;
+    const message =
+      "this cluster cannot read consumers' states yet: run `ringfold upgrade` once all its nodes have the new software";
+    throw new RingfoldError('INVALID_ARGUMENT', message, { details: { neededFeatureLevel } });
+  }
+
+  async #build(calls: Calls, customerId: string, context: CallContext): Promise<AccessReport> {
+    const { clock } = this.#parts;
+    const records = await new RecordsReader(calls, context).read(customerId);
+    if (records === undefined) return { html: '', warnings: [] };
+    const slice = new TimeSlice(clock, context);
+    const lines: string[] = [];
+    let sizeBytes = 0;
+    for (const { text } of reportDocument(records, clock.nowMs())) {
+      sizeBytes += Buffer.byteLength(text) + 1;
+      checkSize(sizeBytes);
+      lines.push(text);
+      if (slice.isOver) await slice.next();
+    }
+    const warnings = [...records.failures].map(([part, reason]) => `The report lacks ${part}: ${reason}`);
+    const unconfirmed = records.person.links.filter(isByBrowser).length;
+    if (unconfirmed > 0)
+      warnings.push(
+        `The report includes ${counted(unconfirmed, 'device')} that only a browser has linked. Somebody else may have used such a device: check its activity, and unlink it if so.`,
+      );
+    return { html: lines.join('\n'), warnings };
+  }
+}

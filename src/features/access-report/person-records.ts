@@ -1,0 +1,137 @@
+import type { Calls } from '../../api/calls.js';
+import type { ConsumerState } from '../../core/access-report.js';
+import type { CallContext, CustomerValue, RecordedEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
+import type { Person } from '../../core/people.js';
+import type { ListedOrder } from '../../core/reports.js';
+import { IDENTITY_AGGREGATE, isReserved } from '../../core/reserved.js';
+import { NO_BYTES } from '../../lib/bytes.js';
+import { counted } from '../../lib/printable.js';
+import { checkSize, REPORT_EVENTS_MAX, tooLarge } from './limits.js';
+
+type OfCustomer<Item> = Item & { readonly customerId: string };
+
+interface StoredRecords {
+  /** In order of occurrence, as they are stored. */
+  readonly events: RecordedEvent[];
+  readonly values: OfCustomer<CustomerValue>[];
+}
+
+/** What the store has about a person. A part is undefined if it could not be read. */
+export interface PersonRecords extends StoredRecords {
+  readonly person: Pick<Person, 'personId' | 'customers' | 'links'>;
+  /** For each aggregate that has events. */
+  readonly states: ReadonlyMap<string, Person | undefined>;
+  readonly orders: readonly ListedOrder[] | undefined;
+  readonly segments: readonly string[] | undefined;
+  readonly consumers: readonly OfCustomer<ConsumerState>[] | undefined;
+  /** The reason for each part that could not be read. */
+  readonly failures: ReadonlyMap<string, string>;
+}
+
+/** A second attempt would fail again, so these must not keep the rest of the data from the person. */
+const LASTING_FAILURES = [
+  'FOLD_FAILED',
+  'MODEL_OUTDATED',
+  'UNKNOWN_AGGREGATE',
+  'UNKNOWN_EVENT',
+  'INVALID_ARGUMENT',
+];
+
+/** Reads the records for one report, through the caller's own calls. */
+export class RecordsReader {
+  readonly #calls: Calls;
+  readonly #context: CallContext;
+  readonly #failures = new Map<string, string>();
+  #sizeBytes = 0;
+
+  constructor(calls: Calls, context: CallContext) {
+    this.#calls = calls;
+    this.#context = context;
+  }
+
+  /** Returns undefined if there is no such person. @throws REQUEST_TOO_LARGE */
+  async read(who: string): Promise<PersonRecords | undefined> {
+    const lookUp = async (aggregateType: string) =>
+      await this.#calls.getPerson({ who, aggregateType }, this.#context);
+    // This lists the customers without folding their events, which may fail or be too many.
+    const person = await lookUp(IDENTITY_AGGREGATE);
+    if (person.personId === '') return undefined;
+    const stored = await this.#stored(person);
+    const states = new Map<string, Person | undefined>();
+    for (const { aggregateType: type } of stored.events) {
+      if (isReserved(type) || states.has(type)) continue;
+      const found = await this.#attempt(`the summary of “${type}”`, () => lookUp(type));
+      if (found !== undefined) this.#count([found, ...found.customers].map(({ state }) => state));
+      states.set(type, found);
+    }
+    return {
+      ...stored,
+      person,
+      states,
+      orders: await this.#attempt('the list of orders', () => this.#orders(who)),
+      segments: await this.#attempt('the current segments', () =>
+        this.#calls.getPersonSegments({ customerId: who }, this.#context),
+      ),
+      consumers: await this.#attempt('the data of automated processes', () => this.#consumers(person)),
+      failures: this.#failures,
+    };
+  }
+
+  /** An export also has the streams of aggregates that the model no longer knows. */
+  async #stored({ customers }: Person): Promise<StoredRecords> {
+    const stored: StoredRecords = { events: [], values: [] };
+    for (const { customerId } of customers)
+      for await (const chunk of this.#calls.export({ customerId, after: NO_BYTES }, this.#context))
+        for (const { events, values = [] } of chunk.customers) {
+          if (stored.events.length + events.length > REPORT_EVENTS_MAX)
+            throw tooLarge(counted(REPORT_EVENTS_MAX, 'event'));
+          this.#count(events.flatMap((one) => [one.data, one.metadata, one.stateBefore?.state ?? NO_BYTES]));
+          this.#count(values.map(({ value }) => value));
+          stored.events.push(...events);
+          stored.values.push(...values.map((value) => ({ ...value, customerId })));
+        }
+    stored.events.sort((one, other) => one.occurredAtMs - other.occurredAtMs);
+    return stored;
+  }
+
+  async #orders(who: string): Promise<ListedOrder[]> {
+    const orders: ListedOrder[] = [];
+    let pageToken = '';
+    do {
+      const page = await this.#calls.listOrders(
+        { who, limit: LIMITS.pageItemsMax, pageToken },
+        this.#context,
+      );
+      orders.push(...page.orders);
+      pageToken = page.nextPageToken;
+    } while (pageToken !== '');
+    return orders;
+  }
+
+  async #consumers({ customers }: Person): Promise<OfCustomer<ConsumerState>[]> {
+    const all: OfCustomer<ConsumerState>[] = [];
+    for (const { customerId } of customers)
+      for (const kept of await this.#calls.getConsumerStates({ customerId }, this.#context)) {
+        this.#count([kept.state, ...kept.timers.map(({ data }) => data)]);
+        all.push({ ...kept, customerId });
+      }
+    return all;
+  }
+
+  #count(contents: readonly Uint8Array[]): void {
+    for (const { length } of contents) this.#sizeBytes += length;
+    checkSize(this.#sizeBytes);
+  }
+
+  async #attempt<Part>(name: string, read: () => Promise<Part>): Promise<Part | undefined> {
+    try {
+      return await read();
+    } catch (thrown) {
+      if (!(thrown instanceof RingfoldError && LASTING_FAILURES.includes(thrown.code))) throw thrown;
+      this.#failures.set(name, thrown.message);
+      return undefined;
+    }
+  }
+}

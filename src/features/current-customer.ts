@@ -1,0 +1,36 @@
+import { CUSTOMER } from '../core/access/caller.js';
+import type { CallContext } from '../core/customer-store.js';
+import { foldedEvent } from '../core/model/folded-event.js';
+import type { Model } from '../core/model/model.js';
+import { builtInPart, isExtensionFailure } from '../core/shop/built-in-part.js';
+import type { CustomerState } from '../core/shop/customer-state.js';
+import { type CurrentState, currentState, LINEARIZABLE } from './current-state.js';
+import { type FeatureCalls, unchanged } from './own-streams.js';
+
+export interface CustomerParts {
+  readonly calls: Pick<FeatureCalls, 'get' | 'read'>;
+  readonly model: Model;
+}
+
+/** Returns the built-in fields of a customer, even if an extension's fold fails. A replaced aggregate may lack them. */
+export async function currentCustomer(
+  { calls, model }: CustomerParts,
+  customerId: string,
+  context: CallContext,
+): Promise<CurrentState<Partial<CustomerState>>> {
+  const stream = { customerId, aggregateType: CUSTOMER };
+  try {
+    return await currentState(calls, stream, context);
+  } catch (thrown) {
+    if (!isExtensionFailure(thrown, model.aggregate(CUSTOMER))) throw thrown;
+  }
+  const all = { ...stream, ...LINEARIZABLE, direction: 'forwards', limit: Number.POSITIVE_INFINITY } as const;
+  let state: CustomerState | undefined;
+  let revision: number | undefined;
+  for await (const { events } of calls.read(all, context))
+    for (const event of events) {
+      state = builtInPart.fold(state ?? builtInPart.initial, foldedEvent(event)) as CustomerState;
+      revision = event.revision;
+    }
+  return { state, expected: unchanged({ revision }) };
+}

@@ -1,0 +1,51 @@
+import type { Calls } from '../../api/calls.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
+import type { Person } from '../../core/people.js';
+import type { IncludedAggregate, OverviewRequest, PersonOverview } from '../../core/person-overview.js';
+
+/** @limit people Further aggregates that one `person` call includes. `INVALID_ARGUMENT`. */
+const INCLUDED_AGGREGATES_MAX = 16;
+
+/** Reads each part through its own call, so the right, the mask and the read log of that call apply. */
+export async function personOverview(
+  calls: Calls,
+  request: OverviewRequest,
+  context: CallContext,
+): Promise<PersonOverview> {
+  const { aggregateTypes, withSegments, orderLimit } = request;
+  checkCount(aggregateTypes.length, INCLUDED_AGGREGATES_MAX, 'further aggregates');
+  checkCount(orderLimit ?? 0, LIMITS.pageItemsMax, 'orders');
+  const person = await calls.getPerson(request.person, context);
+  if (person.personId === '') return { person, aggregates: [], segments: [], orders: undefined };
+  // After a concurrent unlink, the person's id may name somebody other than the requested customer.
+  const who = typeof request.person.who === 'string' ? request.person.who : person.personId;
+  // These functions are async because a call may throw at once, which would leave the other promises unhandled.
+  const readAggregate = async (aggregateType: string) =>
+    included(aggregateType, await calls.getPerson({ who, aggregateType }, context));
+  const readSegments = async () => await calls.getPersonSegments({ customerId: who }, context);
+  const readOrders = async (limit: number) => {
+    const page = await calls.listOrders({ who, limit: Math.max(limit, 1), pageToken: '' }, context);
+    return { ...page, orders: page.orders.slice(0, limit), copies: [], nextPageToken: '' };
+  };
+  const [aggregates, segments, orders] = await Promise.all([
+    Promise.all([...new Set(aggregateTypes)].map(readAggregate)),
+    withSegments ? readSegments() : [],
+    orderLimit === undefined ? undefined : readOrders(orderLimit),
+  ]);
+  return { person, aggregates, segments, orders };
+}
+
+function included(aggregateType: string, { state, customers }: Person): IncludedAggregate {
+  const own = customers.filter((customer) => customer.state.length > 0);
+  return { aggregateType, state, customers: own.map(({ customerId, state }) => ({ customerId, state })) };
+}
+
+function checkCount(count: number, max: number, what: string): void {
+  if (count > max)
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      `a person can include at most ${max} ${what}, not ${count}: read the others in a separate call`,
+    );
+}

@@ -1,0 +1,154 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
+import { normalEmail } from '../../core/model/normal-forms.js';
+import type { Identifier } from '../../core/people.js';
+import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
+import { utf8SizeBytes } from '../../lib/bytes.js';
+import { type CustomerParts, currentCustomer } from '../current-customer.js';
+import type { OwnStreams } from '../own-streams.js';
+import { identity } from './aggregates.js';
+import type { Claims } from './claims.js';
+import { CUSTOMER_ID, EMAIL, isJunk } from './identifiers.js';
+import type { Links } from './links.js';
+import { areLinked, halfOf, type Member, type Members } from './members.js';
+import { hasAddress } from './person-graph.js';
+import type { RemovalGuards } from './removal-guards.js';
+
+/** The link only records what stored data already implies, so segments take it for a backfill. */
+export const SAME_ADDRESS = { by: EMAIL, evidence: '', isImported: true } as const;
+
+interface Parts extends CustomerParts {
+  readonly streams: OwnStreams;
+  readonly members: Members;
+  readonly claims: Claims;
+  readonly links: Links;
+}
+
+/**
+ * A customer whose id is an email address holds that address without a claim: see docs/reference/people.md. Imports
+ * create such customers. Identifiers are in their normal form, and the keys of `HiddenIds` are loaded.
+ */
+export class Addresses {
+  readonly #parts: Parts;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Returns the customer that an identifier of any kind belongs to. It stores nothing. */
+  async holder(
+    identifier: Identifier,
+    context: CallContext,
+    lookup = this.#parts.claims.lookUp(identifier, context),
+  ): Promise<Member | undefined> {
+    return (await lookup.holder()) ?? (await this.holderById(identifier, context));
+  }
+
+  /** Returns the customer whose id entitles it to the address, whether or not another one has the claim. */
+  async holderById(address: Identifier, context: CallContext): Promise<Member | undefined> {
+    const { members, claims } = this.#parts;
+    const { kind, value } = address;
+    if (kind !== EMAIL || !isAddressId(value) || !(await this.#profileAgrees(value, context)))
+      return undefined;
+    const [member, ...rules] = await Promise.all([
+      members.read(value, context),
+      claims.ruleOf(address, context),
+      claims.ruleOf({ kind: CUSTOMER_ID, value }, context),
+    ]);
+    if (rules.some(({ isBlocked, removedAtMs }) => isBlocked || removedAtMs > member.removedAtMs))
+      return undefined;
+    return (await this.#hasReleasedAddress(member, context)) ? undefined : member;
+  }
+
+  /**
+   * Stores what the rule implies: the customer with the address as its id gets the claim, or a link to the claim's holder.
+   * Returns the ids of the two customers if it has linked them.
+   * @throws CUSTOMER_REMOVED
+   */
+  async settle(
+    { kind, value }: Identifier,
+    guards: RemovalGuards,
+    context: CallContext,
+    lookup = this.#parts.claims.lookUp({ kind, value }, context),
+  ): Promise<string[]> {
+    const { members, claims, links } = this.#parts;
+    const address = { kind, value };
+    const claimant = await lookup.holder();
+    if (claimant?.customerId === value) return [];
+    if (claimant && halfOf(claimant, value) && areLinked(claimant, await members.read(value, context)))
+      return [];
+    const named = await this.holderById(address, context);
+    if (named === undefined) return [];
+    const rule = await claims.ruleOf(address, context);
+    if (rule.isBlocked || rule.removedAtMs > named.removedAtMs) return [];
+    lookup.invalidate();
+    await members.adopt(named, guards, context);
+    const { customerId } = claimant ?? (await claims.take(address, rule, { customerId: value }, context));
+    if (customerId === value) return [];
+    return (await links.join(customerId, value, SAME_ADDRESS, context)) === 'linked'
+      ? [customerId, value]
+      : [];
+  }
+
+  /** As `Claims.release`. Only a claim leaves a record of its release, so a holder without one gets it first. */
+  async release(
+    identifier: Identifier,
+    guards: RemovalGuards,
+    context: CallContext,
+  ): Promise<string | undefined> {
+    const { claims } = this.#parts;
+    const claimantId = await claims.release(identifier, context);
+    await this.settle(identifier, guards, context);
+    const namedId = await claims.release(identifier, context);
+    return claimantId ?? namedId;
+  }
+
+  /** Whether one of the customers has an email address: as its id, as an identifier, or in its profile. */
+  async isAnyKnown(person: readonly Member[], context: CallContext): Promise<boolean> {
+    if (person.some(hasAddress)) return true;
+    return (await Promise.all(person.map(({ customerId }) => this.#inProfile(customerId, context)))).some(
+      Boolean,
+    );
+  }
+
+  /** Activity does not count, because a browser's key can store it under any id. */
+  async #profileAgrees(customerId: string, context: CallContext): Promise<boolean> {
+    const email = await this.#inProfile(customerId, context);
+    return email === '' || email === customerId;
+  }
+
+  /** Returns the profile's address. It is empty if there is none, and undefined if there is no readable state. */
+  async #inProfile(customerId: string, context: CallContext): Promise<string | undefined> {
+    try {
+      const { state } = await currentCustomer(this.#parts, customerId, context);
+      // A model file may have replaced the aggregate, so the state can be anything.
+      const email = Object(state).profile?.email ?? Object(state).email;
+      return state === undefined ? undefined : normalEmail(String(email || ''));
+    } catch (thrown) {
+      if (['FOLD_FAILED', 'UNKNOWN_AGGREGATE'].includes(RingfoldError.from(thrown).code)) return undefined;
+      throw thrown;
+    }
+  }
+
+  /** A release erases the value, so any released address may have been the customer's id. */
+  async #hasReleasedAddress({ customerId, revision }: Member, context: CallContext): Promise<boolean> {
+    if (revision === undefined) return false;
+    const claimIds = new Set<string>();
+    for await (const { type, data } of this.#parts.streams.events(customerId, identity, context)) {
+      if (type === 'identifier-added' && data.kind === EMAIL) claimIds.add(data.claimId);
+      if (type === 'identifier-released' && claimIds.has(data.claimId)) return true;
+    }
+    return false;
+  }
+}
+
+/** Whether the text is both a valid customer id and a usable email address in its normal form. */
+export function isAddressId(text: string): boolean {
+  return (
+    !isJunk({ kind: EMAIL, value: text }) &&
+    text === normalEmail(text) &&
+    utf8SizeBytes(text) <= LIMITS.customerIdBytesMax &&
+    !text.startsWith(HIDDEN_ID_PREFIX)
+  );
+}

@@ -1,0 +1,129 @@
+/**
+ * One customer may have claimed an email address that is another's id, for example before an import. The next `identify`
+ * with that address links them. Until then, readers presume the link, so that an export or a removal covers both.
+ */
+import type { CallContext } from '../../core/customer-store.js';
+import { isAddressId, SAME_ADDRESS } from './addresses.js';
+import { EMAIL } from './identifiers.js';
+import { verdictOf } from './links.js';
+import type { Member } from './members.js';
+import type { IdentityParts } from './parts.js';
+import { isKnown } from './person-graph.js';
+import type { RemovalGuards } from './removal-guards.js';
+
+export interface PresumedPerson {
+  /** They have the halves of the presumed links too. */
+  readonly members: Member[];
+  /** The address behind each presumed link. */
+  readonly addresses: readonly string[];
+}
+
+/** As `Members.walk`, and also follows presumed links. It stores nothing. */
+export async function presumedPerson(
+  parts: IdentityParts,
+  start: Member,
+  context: CallContext,
+): Promise<PresumedPerson> {
+  const stored = start.links.length === 0 ? [start] : await parts.members.walk(start, context);
+  return await withPresumedLinks(parts, stored, context);
+}
+
+/** @param stored as `Members.walk` returns them */
+export async function withPresumedLinks(
+  parts: IdentityParts,
+  stored: Member[],
+  context: CallContext,
+): Promise<PresumedPerson> {
+  const person = new Map(stored.map((member) => [member.customerId, member]));
+  const addresses: string[] = [];
+  const groups = [stored];
+  for (const group of groups) {
+    for (const [ownId, address] of unmatchedAddresses(group)) {
+      const other = await counterpart(parts, ownId, address, context);
+      if (other === undefined || person.has(other.customerId)) continue;
+      const others = await parts.members.walk(other, context);
+      if (!mayJoin(group, others)) continue;
+      // Two presumed links exclude each other. Choosing one would give each customer another person.
+      if (!mayJoin([...person.values()], others)) return { members: stored, addresses: [] };
+      for (const member of others) person.set(member.customerId, member);
+      for (const member of await asLinked(parts, [person.get(ownId)!, other], context))
+        person.set(member.customerId, member);
+      groups.push(others);
+      addresses.push(address);
+    }
+  }
+  return { members: [...person.values()], addresses };
+}
+
+/** @throws CUSTOMER_REMOVED */
+export async function storePresumedLinks(
+  parts: IdentityParts,
+  { addresses }: PresumedPerson,
+  guards: RemovalGuards,
+  context: CallContext,
+): Promise<void> {
+  for (const value of addresses) await parts.addresses.settle({ kind: EMAIL, value }, guards, context);
+}
+
+/** As `storePresumedLinks`, for the link between two customers. */
+export async function storePresumedLinkOf(
+  parts: IdentityParts,
+  pair: readonly Member[],
+  guards: RemovalGuards,
+  context: CallContext,
+): Promise<void> {
+  await parts.hiddenIds.load(context);
+  for (const identifier of pair.flatMap(({ identifiers }) => identifiers))
+    if (pair.some(({ customerId }) => customerId === identifier.value))
+      await parts.addresses.settle(identifier, guards, context);
+}
+
+/** Returns the addresses that the customers have either as an id or as a claim, but not as both. */
+function unmatchedAddresses(group: readonly Member[]): (readonly [customerId: string, address: string])[] {
+  const ids = new Set(group.map(({ customerId }) => customerId).filter(isAddressId));
+  const claimed = group.flatMap(({ customerId, identifiers }) =>
+    identifiers.filter(({ kind }) => kind === EMAIL).map(({ value }) => [customerId, value] as const),
+  );
+  const onlyClaimed = claimed.filter(([, address]) => !ids.has(address));
+  for (const [, address] of claimed) ids.delete(address);
+  return [...onlyClaimed, ...[...ids].map((id) => [id, id] as const)];
+}
+
+/** Returns the other one of the address's claimant and the customer with that id. */
+async function counterpart(
+  { hiddenIds, claims, addresses }: IdentityParts,
+  ownId: string,
+  value: string,
+  context: CallContext,
+): Promise<Member | undefined> {
+  if (!(await hiddenIds.load(context))) return undefined;
+  const address = { kind: EMAIL, value };
+  // Most addresses have no counterpart, so each branch looks for it first.
+  if (ownId === value) {
+    const claimant = await claims.holder(address, context);
+    return claimant && (await addresses.holderById(address, context)) && claimant;
+  }
+  const named = await addresses.holderById(address, context);
+  return named && (await claims.holder(address, context))?.customerId === ownId ? named : undefined;
+}
+
+function mayJoin(one: readonly Member[], other: readonly Member[]): boolean {
+  return verdictOf(one.filter(isKnown), other.filter(isKnown), SAME_ADDRESS) === undefined;
+}
+
+/** The ages are those that storing the link would give, so the person keeps its id then. */
+async function asLinked(
+  { members }: IdentityParts,
+  pair: readonly [Member, Member],
+  context: CallContext,
+): Promise<Member[]> {
+  const timesMs = await Promise.all(
+    pair.map(({ customerId, sinceMs }) => sinceMs || members.firstSeenMs(customerId, context)),
+  );
+  const half = { by: EMAIL, evidence: '', actor: '', isAnonymous: false, atMs: Math.max(...timesMs) };
+  return pair.map((member, at) => {
+    const { customerId } = pair[1 - at]!;
+    const links = member.links.filter((link) => link.customerId !== customerId);
+    return { ...member, sinceMs: timesMs[at]!, links: [...links, { ...half, customerId }] };
+  });
+}

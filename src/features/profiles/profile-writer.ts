@@ -1,0 +1,149 @@
+import type { CallContext, StreamEvents, WriteRequest } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import {
+  decideProfile,
+  type ProfileDecision,
+  type ProfileStatement,
+} from '../../core/shop/profile/decide.js';
+import type { StoredProfile } from '../../core/shop/profile/facts.js';
+import { NO_BYTES } from '../../lib/bytes.js';
+import { KeyedQueue } from '../../lib/keyed-queue.js';
+import { UNDATED_AT_MS } from '../../lib/undated.js';
+import { untilUnchanged } from '../current-state.js';
+import { type ProfileParts, ProfileStreams } from './profile-streams.js';
+import { canRestate, withStagedTraits } from './staged-values.js';
+
+export interface ProfileRequest extends Pick<WriteRequest, 'customerId' | 'notRemovedAfter' | 'isImported'> {
+  readonly statement: ProfileStatement;
+  /** An account is registered by its first statement, even if that has no `registeredAtMs`. */
+  readonly isAccount: boolean;
+  readonly metadata: object;
+  /** A tracked message, which is stored in the same write. */
+  readonly message?: { readonly appendId: Uint8Array; readonly activity: StreamEvents };
+  readonly isDryRun?: boolean | undefined;
+}
+
+export interface ProfileOutcome extends ProfileDecision {
+  /** The message was stored before, and nothing was written. */
+  readonly isRepeat: boolean;
+  /** The aggregates whose streams this write has begun. */
+  readonly began: readonly string[];
+  /** One of those streams had been removed. */
+  readonly wasRemoved: boolean;
+  /** A stage has dropped events. */
+  readonly isFiltered: boolean;
+}
+
+const NOT_WRITTEN = { isRepeat: false, began: [], wasRemoved: false, isFiltered: false };
+
+export interface WriterParts extends ProfileParts {
+  /** Returns the ids of all customers of a customer's person. */
+  customerIdsOf(customerId: string, context: CallContext): Promise<string[]>;
+  /** Stores the person's presumed links, which the counts and events of segments do not follow. */
+  settleLinks(customerId: string, context: CallContext): Promise<void>;
+}
+
+/** Stores the statements of all entrances of a node. */
+export class ProfileWriter {
+  readonly streams: ProfileStreams;
+  readonly #parts: WriterParts;
+  /** Statements about one customer would only make each other start over. */
+  readonly #writes = new KeyedQueue();
+
+  constructor(parts: WriterParts) {
+    this.#parts = parts;
+    this.streams = new ProfileStreams(parts);
+  }
+
+  /** Decides what the customer's stream lacks, and writes that at the revision that was read. @throws as `write` */
+  async write(request: ProfileRequest, context: CallContext): Promise<ProfileOutcome> {
+    const { customerId, isDryRun, isImported } = request;
+    const outcome = await this.#writes.run(customerId, () =>
+      untilUnchanged(() => this.#attempt(request, context)),
+    );
+    // Also after a repeat, because the first attempt may have failed here.
+    if (!isDryRun) await this.restate(customerId, context, isImported);
+    if (!isDryRun && request.statement.consents.some(({ isGiven }) => !isGiven))
+      await this.#parts.settleLinks(customerId, context);
+    return outcome;
+  }
+
+  /** As `ProfileStreams.restate`, for the person of a customer. */
+  async restate(customerId: string, context: CallContext, isImported?: boolean): Promise<void> {
+    if (this.streams.keepsTimes)
+      await this.streams.restate(await this.#parts.customerIdsOf(customerId, context), context, isImported);
+  }
+
+  async #attempt(request: ProfileRequest, context: CallContext): Promise<ProfileOutcome> {
+    const { customerId, notRemovedAfter, isImported, message } = request;
+    const read = await this.streams.read(customerId, context);
+    const decision = await this.#decide(read, request, context);
+    const streams = [
+      ...(message ? [message.activity] : []),
+      ...this.streams.streamsOf(read, decision, request.metadata),
+    ];
+    if (streams.length === 0 || request.isDryRun) return { ...decision, ...NOT_WRITTEN };
+    const write = {
+      customerId,
+      appendId: message?.appendId ?? NO_BYTES,
+      streams,
+      values: [],
+      notRemovedAfter,
+      isImported,
+    };
+    try {
+      const result = await this.#parts.calls.write(write, context);
+      return {
+        ...decision,
+        isRepeat: result.repeated,
+        began: streams
+          .filter((_, at) => result.streams[at]?.beganStream)
+          .map(({ aggregateType }) => aggregateType),
+        // Revisions go on after a removal.
+        wasRemoved: result.streams.some(({ beganStream, firstRevision }) => beganStream && firstRevision > 0),
+        isFiltered: result.streams.some(({ filteredEvents }) => filteredEvents),
+      };
+    } catch (thrown) {
+      // A retry is decided on another state, so it has other events.
+      if (RingfoldError.from(thrown).code !== 'APPEND_ID_REUSED') throw thrown;
+      return { ...decision, ...NOT_WRITTEN, isRepeat: true };
+    }
+  }
+
+  async #decide(
+    read: StoredProfile,
+    { customerId, statement, isAccount, message }: ProfileRequest,
+    context: CallContext,
+  ): Promise<ProfileDecision> {
+    const { model, customerIdsOf } = this.#parts;
+    const { keepsTimes } = this.streams;
+    const isFirstLogIn = isAccount && statement.registeredAtMs === undefined && !read.state?.registeredAtMs;
+    const ids =
+      keepsTimes && (isFirstLogIn || !statement.isDated) ? await customerIdsOf(customerId, context) : [];
+    const linked = await this.streams.readAll(
+      ids.filter((id) => id !== customerId),
+      context,
+    );
+    const registeredAtMs = isFirstLogIn ? firstRegistration(statement, linked) : statement.registeredAtMs;
+    const profile = message
+      ? withStagedTraits(model, customerId, statement.profile, message.activity.events[0]!)
+      : statement.profile;
+    return decideProfile(
+      read,
+      { ...statement, profile, registeredAtMs },
+      {
+        canStore: (type) => this.streams.canStore(type),
+        canRestate: (fact) => canRestate(model, customerId, fact),
+        keepsTimes,
+        keepsHistory: message !== undefined,
+        linked,
+      },
+    );
+  }
+}
+
+/** A person's state shows its latest registration, so the first log-in of a known person must not add a later one. */
+function firstRegistration({ asOfMs }: ProfileStatement, linked: readonly StoredProfile[]): number {
+  const timesMs = linked.map(({ state }) => state?.registeredAtMs ?? 0);
+  return Math.min(asOfMs, ...timesMs.filter((atMs) => atMs > UNDATED_AT_MS));
+}

@@ -1,0 +1,220 @@
+/** An `identify` message is stored in `activity` and in `customer`. The redaction of a trait reaches both. */
+import { CUSTOMER } from '../../core/access/caller.js';
+import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { ACTIVITY } from '../../core/model/check-event.js';
+import { type ValuePath, valueAt } from '../../core/model/json-value.js';
+import type { Model } from '../../core/model/model.js';
+import { rewritingModel } from '../../core/model/rollout.js';
+import { metadataOf } from '../../core/model/stored-json.js';
+import { eventPath, REDACTED, type RedactRequest, type RedactResult } from '../../core/redaction.js';
+import { CONTACT_FIELDS } from '../../core/shop/customer-profile.js';
+import { timesOf } from '../../core/shop/profile/change.js';
+import { type Fact, type Field, isSameValue, pathOf, storedFact } from '../../core/shop/profile/facts.js';
+import { readTraits } from '../../core/shop/profile/fields.js';
+import { TRACKING_SOURCE } from '../../core/write-keys.js';
+import { NO_BYTES, parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { spliceJson } from '../../lib/splice-json.js';
+import { LINEARIZABLE, untilUnchanged } from '../current-state.js';
+import { type FeatureCalls, InnerContext } from '../own-streams.js';
+import type { ProfileStreams } from './profile-streams.js';
+
+interface RedactionParts {
+  readonly calls: Pick<FeatureCalls, 'read' | 'write'>;
+  readonly profiles: ProfileStreams;
+  readonly model: Model;
+  /** Redacts one event on this node, which owns the customer if that succeeds. */
+  redactOne(request: RedactRequest, context: CallContext): Promise<RedactResult>;
+}
+
+/** A profile's value within an event. */
+interface Placed extends Field {
+  readonly value: unknown;
+  readonly path: ValuePath;
+  readonly isRestated?: boolean;
+}
+
+/** @limit write Copies of a profile's value that one redaction reaches. `REQUEST_TOO_LARGE`. Remove the stream `activity` first. */
+const COPIES_MAX = 1000;
+const CONTACT_EVENTS = ['registered', ...CONTACT_FIELDS.map((field) => `${field}-changed`)];
+
+/** The named event comes last. Until then it has the value, by which a retry finds the remaining copies. */
+export async function redactWithCopies(
+  parts: RedactionParts,
+  request: RedactRequest,
+  caller: CallContext,
+): Promise<RedactResult> {
+  const context = new InnerContext(caller);
+  const erased = await erasedBy(parts, request, context);
+  const copies = erased.length === 0 ? [] : await copiesOf(parts, request, erased, context);
+  // An event of `activity` from which no trait has come is redacted alone, like any other.
+  if (erased.length === 0 || [request, ...copies].every(({ aggregateType }) => aggregateType !== CUSTOMER))
+    return await parts.redactOne(request, caller);
+  if (copies.length > COPIES_MAX) throw tooManyCopies(copies.length);
+  const current = (await parts.profiles.readAll([request.customerId], context)).flatMap((read) =>
+    erased.flatMap((one) =>
+      [storedFact(read, one)].filter(({ isStated, value }) => isStated && isSameValue(value, one.value)),
+    ),
+  );
+  await outdateStatements(parts, request.customerId, current, context);
+  for (const copy of copies) await parts.redactOne(copy, caller);
+  const result = await parts.redactOne(request, caller);
+  // If the event has lost a field, another event decides that field now.
+  await outdateStatements(parts, request.customerId, current, context);
+  return result;
+}
+
+function tooManyCopies(count: number): RingfoldError {
+  const message =
+    `nothing was redacted: identify messages have ${count} copies of the value, and a redaction reaches ${COPIES_MAX}. ` +
+    "Remove the customer's stream activity (--aggregate activity), then redact the value in customer";
+  return new RingfoldError('REQUEST_TOO_LARGE', message);
+}
+
+/** Returns the values that the request replaces. A wrong request has none, and `redactOne` names its fault. */
+async function erasedBy(
+  parts: RedactionParts,
+  request: RedactRequest,
+  context: CallContext,
+): Promise<Placed[]> {
+  const { aggregateType, revision, replacement } = request;
+  const [part, ...path] = eventPath(request.path);
+  const mayHaveValues =
+    parts.profiles.keepsTimes && part === 'data' && [CUSTOMER, ACTIVITY].includes(aggregateType);
+  if (!mayHaveValues || request.path.length === 0 || !Number.isSafeInteger(revision) || revision < 0)
+    return [];
+  for await (const event of eventsOf(parts, request, context, revision)) {
+    let data: unknown;
+    try {
+      data = JSON.parse(spliceJson(utf8Text(event.data), path, utf8Text(replacement) || REDACTED));
+      rewritingModel(parts.model, aggregateType, event)
+        .aggregate(aggregateType)
+        .check(event.type, event.version, data);
+    } catch {
+      return [];
+    }
+    const before = parseJsonBytes(event.data);
+    const isRestated = metadataOf(event).restated === true;
+    return valuesIn(event)
+      .map((one) => ({ ...one, isRestated }))
+      .filter((one) => !isSameValue(valueAt(before, one.path), valueAt(data, one.path)));
+  }
+  return [];
+}
+
+/** Finds the events in which Ringfold itself has stored one of these values again. */
+async function copiesOf(
+  parts: RedactionParts,
+  request: RedactRequest,
+  erased: readonly Placed[],
+  context: CallContext,
+): Promise<RedactRequest[]> {
+  const { customerId } = request;
+  const byPath = new Map(erased.map((one) => [pathOf(one), one]));
+  const copies: RedactRequest[] = [];
+  const hasTraits =
+    erased.some(({ kind }) => kind === 'traits') &&
+    parts.model.aggregates.some(({ type }) => type === ACTIVITY);
+  for (const aggregateType of hasTraits ? [CUSTOMER, ACTIVITY] : [CUSTOMER])
+    for await (const event of eventsOf(parts, { customerId, aggregateType }, context)) {
+      const { revision } = event;
+      if (aggregateType === request.aggregateType && revision === request.revision) continue;
+      for (const copy of valuesIn(event)) {
+        const original = byPath.get(pathOf(copy));
+        if (
+          original === undefined ||
+          !isSameValue(original.value, copy.value) ||
+          !(original.isRestated || isCopy(event))
+        )
+          continue;
+        copies.push({ customerId, aggregateType, revision, ...replacementOf(copy, original, request) });
+      }
+    }
+  return copies;
+}
+
+function isCopy(event: RecordedEvent): boolean {
+  const { source, restated } = metadataOf(event);
+  return restated === true || source === TRACKING_SOURCE;
+}
+
+/** A caller who names `activity` may lack the right to put values of its own choice into `customer`. */
+function replacementOf(
+  copy: Placed,
+  original: Placed,
+  request: RedactRequest,
+): Pick<RedactRequest, 'path' | 'replacement'> {
+  const path = eventPath(request.path).slice(1);
+  const within = path.slice(original.path.length);
+  const chosen =
+    request.aggregateType === CUSTOMER && request.replacement.length > 0
+      ? valueAt(parseJsonBytes(request.replacement), original.path.slice(path.length))
+      : undefined;
+  const json =
+    chosen === undefined
+      ? copy.kind === 'contact' && within.length === 0
+        ? CONTACT_REPLACEMENTS[copy.name]
+        : undefined
+      : JSON.stringify(chosen);
+  return { path: ['data', ...copy.path, ...within], replacement: utf8Bytes(json ?? '') };
+}
+
+/** For fields whose schema refuses the default replacement. RFC 2606 reserves the domain. */
+const CONTACT_REPLACEMENTS: Record<string, string> = {
+  email: '"redacted@example.invalid"',
+  phone: 'null',
+  address: 'null',
+};
+
+/** Dates the current values a moment later, so that a repeat of their statement does not bring them back. */
+async function outdateStatements(
+  { profiles, calls }: RedactionParts,
+  customerId: string,
+  erased: readonly Fact[],
+  context: CallContext,
+): Promise<void> {
+  await untilUnchanged(async () => {
+    for (const read of await profiles.readAll([customerId], context)) {
+      const facts = erased.flatMap(({ statedAtMs, ...field }) => {
+        const fact = storedFact(read, field);
+        return fact.statedAtMs > statedAtMs || read.state === undefined
+          ? []
+          : [{ ...fact, statedAtMs: statedAtMs + 1 }];
+      });
+      const streams = profiles.streamsOf(read, { events: [], times: timesOf(facts) }, {});
+      if (streams.length > 0)
+        await calls.write({ customerId, appendId: NO_BYTES, streams, values: [] }, context);
+    }
+    return true;
+  });
+}
+
+function valuesIn({ aggregateType, type, data }: RecordedEvent): Placed[] {
+  const placed = (kind: Field['kind'], values: object, ...path: string[]) =>
+    Object.entries(values).map(([name, value]) => ({ kind, name, value, path: [...path, name] }));
+  const parsed = () => Object(parseJsonBytes(data));
+  if (aggregateType === ACTIVITY)
+    return type === 'identify' ? placed('traits', readTraits(parsed()).traits) : [];
+  if (type === 'traits-changed') return placed('traits', Object(parsed().traits), 'traits');
+  return CONTACT_EVENTS.includes(type) ? placed('contact', parsed()) : [];
+}
+
+/** @param revision if given, only that event */
+async function* eventsOf(
+  { calls }: RedactionParts,
+  { customerId, aggregateType }: Pick<RedactRequest, 'customerId' | 'aggregateType'>,
+  context: CallContext,
+  revision?: number,
+): AsyncGenerator<RecordedEvent> {
+  const range = {
+    fromRevision: revision,
+    toRevision: revision,
+    direction: 'forwards',
+    limit: Number.POSITIVE_INFINITY,
+  } as const;
+  for await (const { events } of calls.read(
+    { customerId, aggregateType, asStored: true, ...range, ...LINEARIZABLE },
+    context,
+  ))
+    yield* events;
+}

@@ -1,0 +1,28 @@
+import { z } from 'zod';
+import { defineReserved } from '../../core/model/define-aggregate.js';
+import type { StatedTimes } from '../../core/shop/profile/facts.js';
+
+/** @limit write Fields of a profile whose repeats are remembered. Fields that never had a value are forgotten first, then the oldest. */
+const FIELDS_MAX = 512;
+
+/** When each field of a profile was last stated. It holds no values, and is removed with the stream `customer`. */
+export const statedTimes = defineReserved({
+  type: 'profile',
+  stateVersion: 1,
+  initial: {} as StatedTimes,
+  mask: ['*'],
+  events: {
+    stated: {
+      schema: z.record(z.string(), z.tuple([z.int().nullable(), z.int()])),
+      fold: (state, { data }) => bounded({ ...state, ...data }),
+    },
+  },
+});
+
+function bounded(times: StatedTimes): StatedTimes {
+  if (Object.keys(times).length <= FIELDS_MAX) return times;
+  const ranked = Object.entries(times).sort(
+    ([, one], [, other]) => Number(one[0] === null) - Number(other[0] === null) || other[1] - one[1],
+  );
+  return Object.fromEntries(ranked.slice(0, FIELDS_MAX));
+}

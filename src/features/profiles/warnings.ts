@@ -1,0 +1,34 @@
+import type { ProfileDecision } from '../../core/shop/profile/decide.js';
+import { TRAITS_BYTES_MAX, TRAITS_MAX } from '../../core/shop/profile/traits.js';
+import { shorten } from '../../lib/shorten.js';
+
+const NAMED_FIELDS_MAX = 10;
+const PATH_LENGTH_MAX = 60;
+
+const CAUSES = {
+  'left-out': 'These fields are left out, because their name or value is unusable',
+  'too-many-traits': `These traits are left out, because a profile holds ${TRAITS_MAX} traits and ${TRAITS_BYTES_MAX} bytes`,
+  'not-stored':
+    'These fields are left out until you run `ringfold upgrade`, or add their events to your own model',
+  outdated: 'These fields keep their values, because a later statement has set them',
+} as const;
+
+/** It names fields, and never their values. */
+export interface FieldWarning {
+  readonly code: keyof typeof CAUSES;
+  readonly message: string;
+}
+
+/** Returns no warning if there are no paths. */
+export function fieldWarning(code: FieldWarning['code'], paths: readonly string[]): FieldWarning[] {
+  if (paths.length === 0) return [];
+  const named = paths
+    .slice(0, NAMED_FIELDS_MAX)
+    .map((path) => JSON.stringify(shorten(path, PATH_LENGTH_MAX)));
+  const rest = paths.length > named.length ? ` and ${paths.length - named.length} more` : '';
+  return [{ code, message: `${CAUSES[code]}: ${named.join(', ')}${rest}.` }];
+}
+
+export function unstoredWarnings({ surplus, unsupported }: ProfileDecision): FieldWarning[] {
+  return [...fieldWarning('too-many-traits', surplus), ...fieldWarning('not-stored', unsupported)];
+}

@@ -1,0 +1,171 @@
+/** Finds the customers that the report of a profile is about, and stores it. */
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { isRuleError, withOutcome } from '../../core/model/rule-errors.js';
+import type { Identifier, IdentifyRequest } from '../../core/people.js';
+import type { NodeReportResult } from '../../core/reports.js';
+import { type ProfileStatement, withdrawalsOf } from '../../core/shop/profile/decide.js';
+import type { ProfileOutcome } from '../profiles/profile-writer.js';
+import { fieldWarning, unstoredWarnings } from '../profiles/warnings.js';
+import { completeProfile } from './buyer-address.js';
+import type { CheckedProfile } from './check-report.js';
+import { searchProfiles } from './holder-search.js';
+import type { SalesParts } from './parts.js';
+import { SUPPRESSED, takeBack, withCustomer } from './reported-customer.js';
+import { SALE_WARNINGS, type SaleWarning } from './warnings.js';
+
+interface Addressed extends Pick<CheckedProfile, 'source' | 'statement'> {
+  readonly customer: IdentifyRequest;
+  /** The report itself has named this customer id. */
+  readonly isNamed: boolean;
+}
+
+/** A rule that refuses another part of a report, or another customer, must not leave a consent standing. */
+export async function reportProfile(
+  parts: SalesParts,
+  checked: CheckedProfile & { readonly optOutPhone?: string | undefined },
+  customer: IdentifyRequest,
+  context: CallContext,
+): Promise<NodeReportResult> {
+  const { source, statement, import: imported } = checked;
+  const write = (addressed: Addressed) =>
+    imported === undefined ? store(parts, addressed, context) : storeRow(parts, addressed, imported, context);
+  const whole: Addressed = { source, statement, customer, isNamed: true };
+  const withdrawing = withdrawalsOf(statement);
+  if (withdrawing === undefined) return await write(whole);
+
+  const withdrawal: Addressed = {
+    source,
+    statement: withdrawing,
+    customer: { ...customer, occurredAtMs: statement.asOfMs, isPassive: true },
+    isNamed: false,
+  };
+  let refusal: RingfoldError | undefined;
+  const tryWrite = (addressed: Addressed) =>
+    write(addressed).catch((thrown) => {
+      if (!isRuleError(thrown)) throw thrown;
+      refusal ??= thrown;
+      return undefined;
+    });
+  let result = (await tryWrite(whole)) ?? (await tryWrite(withdrawal));
+  // A person who has come back can withdraw a consent, even in a record whose registration precedes the removal.
+  if (result?.status === 'suppressed' && !customer.isPassive) {
+    result = await tryWrite(withdrawal);
+    if (result && result.status !== 'suppressed') result = withWarnings(result, ['before-removal']);
+  }
+  const named = customer.customerId === undefined ? customer.identifiers[0] : undefined;
+  const address = checked.optOutPhone === undefined ? named : { kind: 'phone', value: checked.optOutPhone };
+  const warnings = address
+    ? await withdrawAtAddress(parts, withdrawal, address, result?.customerId ?? '', tryWrite, context)
+    : [];
+  if (refusal !== undefined) throw withOutcome(refusal, 'the withdrawals that no rule refuses were stored');
+  return withWarnings(result!, warnings);
+}
+
+async function storeRow(
+  { people: { profiles } }: SalesParts,
+  { source, statement, customer }: Addressed,
+  imported: NonNullable<CheckedProfile['import']>,
+  context: CallContext,
+): Promise<NodeReportResult> {
+  if (!profiles.streams.keepsTimes) throw keepsNoTimes();
+  const customerId = customer.customerId!;
+  const metadata = { source, ...imported.metadata };
+  const request = { ...imported, customerId, statement, metadata, isAccount: false, isImported: true };
+  return profileResult(customerId, await profiles.write(request, context), []);
+}
+
+/** A withdrawal by email address or phone number applies to every customer with that address or number. */
+async function withdrawAtAddress(
+  parts: SalesParts,
+  withdrawal: Addressed,
+  address: Identifier,
+  holderId: string,
+  write: (withdrawal: Addressed) => Promise<unknown>,
+  context: CallContext,
+): Promise<SaleWarning[]> {
+  const { customerIds, lacksIndex, hasMore } = await searchProfiles(parts, address, context);
+  const ownIds = holderId === '' ? [] : await parts.people.customersOf(holderId, context);
+  const otherIds = customerIds.filter((id) => !ownIds.includes(id));
+  for (const customerId of otherIds)
+    await write({ ...withdrawal, customer: { ...withdrawal.customer, customerId, identifiers: [] } });
+  if (lacksIndex || hasMore) return ['address-not-searched'];
+  return otherIds.length > 0 ? ['shared-address'] : [];
+}
+
+function store(
+  parts: SalesParts,
+  { source, statement, customer, isNamed }: Addressed,
+  context: CallContext,
+): Promise<NodeReportResult> {
+  const { people } = parts;
+  return withCustomer(parts, customer, context, async (identified, notRemovedAfter) => {
+    const { customerId, removedAtMs } = identified;
+    const identifiers = furtherIdentifiers(statement, customer);
+    const further =
+      identifiers.length === 0
+        ? identified
+        : await people.identify({ ...customer, customerId, identifiers, isPassive: true }, context);
+    if (further.status === 'suppressed') return SUPPRESSED;
+    const isAccount =
+      isNamed &&
+      customerId === customer.customerId &&
+      (await people.parts.members.read(customerId, context)).kind === 'account';
+    const consents = statement.consents.filter(
+      ({ isGiven, atMs = statement.asOfMs }) => !isGiven || removedAtMs === 0 || atMs > removedAtMs,
+    );
+    const outcome = await people.profiles.write(
+      { customerId, notRemovedAfter, statement: { ...statement, consents }, isAccount, metadata: { source } },
+      context,
+    );
+    const isUnguarded = notRemovedAfter === undefined && outcome.began.length > 0;
+    if (isUnguarded && (await takeBack(parts, customer, customerId, context))) return SUPPRESSED;
+    if (consents.some(({ isGiven }) => isGiven) && identified.refusals.length === 0)
+      await completeProfile(parts, customerId, customer, context);
+    const codes: SaleWarning[] = [];
+    if (outcome.wasRemoved && removedAtMs === 0) codes.push('was-removed');
+    if (consents.length < statement.consents.length) codes.push('before-removal');
+    if (identified.refusals.length + further.refusals.length > 0) codes.push('identifier-refused');
+    return profileResult(customerId, outcome, codes);
+  });
+}
+
+function withWarnings(result: NodeReportResult, codes: readonly SaleWarning[]): NodeReportResult {
+  return {
+    ...result,
+    warnings: [...codes.map((code) => ({ code, message: SALE_WARNINGS[code] })), ...result.warnings],
+  };
+}
+
+/** The profile's identifiers that did not name the customer, such as its new email address. */
+function furtherIdentifiers(
+  { profile: { email, phone } }: ProfileStatement,
+  { identifiers }: IdentifyRequest,
+): Identifier[] {
+  const isNewEmail = email !== undefined && email !== identifiers[0]?.value;
+  return [
+    ...(isNewEmail ? [{ kind: 'email', value: email }] : []),
+    ...(phone ? [{ kind: 'phone', value: phone }] : []),
+  ];
+}
+
+function profileResult(
+  customerId: string,
+  outcome: ProfileOutcome,
+  codes: readonly SaleWarning[],
+): NodeReportResult {
+  const result: NodeReportResult = {
+    status: outcome.events.length > 0 ? 'stored' : 'unchanged',
+    customerId,
+    namedId: customerId,
+    events: outcome.events.map(({ type, data }) => ({ type, data })),
+    warnings: [...fieldWarning('outdated', outcome.outdated), ...unstoredWarnings(outcome)],
+  };
+  return withWarnings(result, outcome.isFiltered ? [...codes, 'filtered'] : codes);
+}
+
+function keepsNoTimes(): RingfoldError {
+  const message =
+    "a dated list needs feature level 8 and the built-in customer's state: run `ringfold upgrade`";
+  return new RingfoldError('INVALID_ARGUMENT', message, { details: { reason: 'unsupported' } });
+}

@@ -1,0 +1,149 @@
+/** Chooses the addresses for a list that rests on a consent. docs/reference/segments.md states the rule. */
+import { CUSTOMER } from '../../core/access/caller.js';
+import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
+import { isJsonObject, valueAt } from '../../core/model/json-value.js';
+import type { CustomerKind, Identifier, Link } from '../../core/people.js';
+import { isAddressId } from '../identity/addresses.js';
+import { isByBrowser } from '../identity/unconfirmed-links.js';
+import { type LeafRule, leavesOf, type Rule } from './rule.js';
+
+export interface Contact {
+  readonly name?: string;
+  readonly email?: string;
+  readonly phone?: string;
+}
+
+interface LinkedCustomer {
+  readonly customerId: string;
+  readonly kind: CustomerKind;
+  readonly identifiers: readonly Identifier[];
+  /** The customer's own state, if it has one. */
+  readonly state: unknown;
+}
+
+interface LinkedPerson {
+  readonly customers: readonly LinkedCustomer[];
+  readonly links: readonly Link[];
+}
+
+type Channel = 'email' | 'phone';
+
+/** Beside another purpose, this one has no say about the channel. */
+const UNRELATED_PURPOSE = { email: 'sms-marketing', phone: 'email-marketing' };
+
+export function isInForce(consent: unknown): boolean {
+  return isJsonObject(consent) && consent.withdrawnAtMs === undefined;
+}
+
+export function namesConsent(rule: Rule): boolean {
+  return leavesOf(rule).some((leaf) => purposesOf(leaf).length > 0);
+}
+
+/** Returns the purposes that the rule requires, or that it names and are in force in the person's state. */
+export function purposesBehind(rule: Rule, state: unknown): string[] {
+  const named = new Set(leavesOf(rule).flatMap(purposesOf));
+  return [...named].filter(
+    (purpose) => requires(rule, purpose) || isInForce(valueAt(state, ['consents', purpose])),
+  );
+}
+
+/** The state may have a withdrawal that the check of membership has not seen. */
+function requires(rule: Rule, purpose: string): boolean {
+  if (rule.kind === 'all') return rule.parts.some((part) => requires(part, purpose));
+  return rule.kind === 'consent' && rule.path[1] === purpose;
+}
+
+function purposesOf(leaf: LeafRule): string[] {
+  if (leaf.aggregate.type !== CUSTOMER || !hasBuiltInFields(leaf.aggregate)) return [];
+  if ('path' in leaf) return leaf.path[0] === 'consents' ? leaf.path.slice(1, 2) : [];
+  if (leaf.kind !== 'did' || leaf.type !== 'consent-given') return [];
+  const { eq, in: others = [] } = leaf.where.find(({ path }) => path[0] === 'purpose')?.comparison ?? {};
+  return [eq, ...others].filter((purpose) => typeof purpose === 'string');
+}
+
+export function contactIn(state: unknown): Contact {
+  const textAt = (field: string) => {
+    const value = valueAt(state, ['profile', field]);
+    return typeof value === 'string' ? value : undefined;
+  };
+  return { name: textAt('name'), email: textAt('email'), phone: textAt('phone') };
+}
+
+/**
+ * Returns the person's contact data, with only addresses that the consents cover.
+ * @param purposes at least one
+ */
+export function consentedContact(
+  person: Contact,
+  linked: LinkedPerson,
+  purposes: readonly string[],
+): Contact {
+  const email = choose('email', person, linked, purposes);
+  const phone = choose('phone', person, linked, purposes);
+  // The link may be wrong, and a message must not greet its reader with somebody else's name.
+  const reader = email ?? phone;
+  const name = reader === undefined || reader.isPersons ? person.name : reader.name;
+  return { name, email: email?.address, phone: phone?.address };
+}
+
+function choose(channel: Channel, person: Contact, linked: LinkedPerson, purposes: readonly string[]) {
+  const related = purposes.filter((one) => purposes.length === 1 || one !== UNRELATED_PURPOSE[channel]);
+  const [first = [], ...others] = related.map((purpose) =>
+    giversOf(purpose, linked.customers).flatMap(
+      (giver) => addressOf(giver, linked, channel, person[channel]) ?? [],
+    ),
+  );
+  const covered = first.filter(({ key }) => others.every((list) => list.some((one) => one.key === key)));
+  // The times of consents depend on the order in which repeats have arrived, so they do not choose.
+  covered.sort((one, other) => Number(one.key > other.key) - Number(one.key < other.key));
+  return covered.find(({ isPersons }) => isPersons) ?? covered[0];
+}
+
+/** A withdrawal applies to the whole person, so it also ends the earlier consents of linked customers. */
+function giversOf(purpose: string, customers: readonly LinkedCustomer[]): LinkedCustomer[] {
+  const consentOf = ({ state }: LinkedCustomer) => valueAt(state, ['consents', purpose]);
+  const timeMs = (customer: LinkedCustomer, field: string) =>
+    Number(valueAt(consentOf(customer), [field]) ?? Number.NEGATIVE_INFINITY);
+  const withdrawnAtMs = Math.max(...customers.map((one) => timeMs(one, 'withdrawnAtMs')));
+  return customers.filter((one) => isInForce(consentOf(one)) && timeMs(one, 'givenAtMs') >= withdrawnAtMs);
+}
+
+function heldBy({ customerId, identifiers }: LinkedCustomer, channel: Channel): string[] {
+  const values = identifiers.filter(({ kind }) => kind === channel).map(({ value }) => value);
+  return channel === 'email' && isAddressId(customerId) ? [...new Set([customerId, ...values])] : values;
+}
+
+function joins(link: Link, { customerId }: LinkedCustomer): boolean {
+  return link.customerId === customerId || link.otherId === customerId;
+}
+
+/** An address has one holder, and others who present it get a link. The link names only the kind of address. */
+function presentedBy(giver: LinkedCustomer, { customers, links }: LinkedPerson, channel: Channel): string[] {
+  const held = heldBy(giver, channel);
+  if (held.length > 0) return held;
+  return links
+    .filter((link) => link.by === channel && joins(link, giver))
+    .map((link) => customers.filter((one) => joins(link, one)).flatMap((one) => heldBy(one, channel)))
+    .flatMap((addresses) => (addresses.length === 1 ? addresses : []));
+}
+
+function addressOf(
+  giver: LinkedCustomer,
+  linked: LinkedPerson,
+  channel: Channel,
+  personsAddress: string | undefined,
+) {
+  if (giver.kind === 'anonymous' && linked.links.some((link) => joins(link, giver) && isByBrowser(link)))
+    return undefined;
+  const keyOf = (text: string) => (channel === 'email' ? text.toLowerCase() : text.replace(/[ ()./-]/g, ''));
+  const isPersons = (text: string) => personsAddress !== undefined && keyOf(text) === keyOf(personsAddress);
+  const own = contactIn(giver.state);
+  const presented = presentedBy(giver, linked, channel);
+  // Without the person's address, a mask may be hiding the giver's too. A phone number may have been deleted.
+  const hasOnlyEmail = channel === 'email' && personsAddress !== undefined && presented.length === 1;
+  const onlyEmail = hasOnlyEmail ? presented[0] : undefined;
+  const address =
+    own[channel] ?? ([giver.customerId, ...presented].some(isPersons) ? personsAddress : onlyEmail);
+  if (address === undefined) return undefined;
+  return { address, key: keyOf(address), name: own.name, isPersons: isPersons(address) };
+}

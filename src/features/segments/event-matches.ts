@@ -1,0 +1,112 @@
+import type { EventReference } from '../../core/segments.js';
+import { type Decimal, negated } from '../../lib/decimal.js';
+import { matchingPart, NO_MATCH, valuesAt } from './comparison.js';
+import { numberIn } from './meanings.js';
+import type { EventRule } from './rule.js';
+import { adderOf, NEVER, type Term, upcoming } from './timeline.js';
+
+export interface FactEvent extends EventReference {
+  readonly recordedAtMs: number;
+  /** Parsed on demand, because most events are of other types. */
+  parsedData(): unknown;
+}
+
+interface EventTerm extends Term {
+  readonly revision: number;
+}
+
+/** What some events add to a count or sum. The terms give the total at any time from `sinceMs` until `horizonMs`. */
+export interface Matches {
+  readonly terms: readonly EventTerm[];
+  readonly sinceMs: number;
+  readonly horizonMs: number;
+}
+
+/** Returns true if it needs no further matches. */
+export type OnMatches = (matches: Matches) => boolean;
+
+/** Collects the terms that have not ended. With a relative time in `where`, an event can begin and cease to match. */
+export class EventMatches implements Matches {
+  readonly terms: EventTerm[] = [];
+  sinceMs = Number.NEGATIVE_INFINITY;
+  horizonMs = NEVER;
+  readonly #rule: EventRule;
+  readonly #nowMs: number;
+
+  constructor(rule: EventRule, nowMs: number) {
+    this.#rule = rule;
+    this.#nowMs = nowMs;
+  }
+
+  /** @param matching receives the events that match now */
+  add(events: readonly FactEvent[], matching?: FactEvent[]): this {
+    for (const event of events)
+      if (event.type === this.#rule.type && this.#addOne(event)) matching?.push(event);
+    return this;
+  }
+
+  include({ terms, sinceMs, horizonMs }: Matches, revisionMax = Number.POSITIVE_INFINITY): this {
+    this.sinceMs = Math.max(this.sinceMs, sinceMs);
+    this.horizonMs = Math.min(this.horizonMs, horizonMs);
+    for (const term of terms)
+      if (term.revision <= revisionMax && !this.#pass(term.untilMs)) this.terms.push(term);
+    return this;
+  }
+
+  /** Gives up a stream's events before this one if they are outside the window, and returns whether they are. */
+  endWith({ recordedAtMs }: FactEvent): boolean {
+    return this.#pass(recordedAtMs + this.#rule.withinMs);
+  }
+
+  /** Returns whether the time has come. The terms then say nothing about earlier times. */
+  #pass(timeMs: number): boolean {
+    if (timeMs > this.#nowMs) return false;
+    this.sinceMs = Math.max(this.sinceMs, timeMs);
+    return true;
+  }
+
+  #addOne(event: FactEvent): boolean {
+    const { where, sum, withinMs } = this.#rule;
+    const { revision } = event;
+    // An event that claims a future time counts from its recording. So a read can stop at the window's start.
+    const atMs = Math.min(event.occurredAtMs, event.recordedAtMs);
+    const endMs = atMs + withinMs;
+    if (this.#pass(endMs)) return false;
+    const data = where.length > 0 || sum !== undefined ? event.parsedData() : undefined;
+    const timesMs = this.#crossingsOf(data, endMs);
+    const present = this.#amountAt(data, this.#nowMs);
+    if (present !== undefined)
+      this.terms.push({ revision, atMs, untilMs: timesMs[0] ?? endMs, amount: present });
+    for (const [at, fromMs] of timesMs.entries()) {
+      const amount = this.#amountAt(data, fromMs);
+      if (amount === undefined) continue;
+      this.terms.push(
+        { revision, atMs, untilMs: timesMs[at + 1] ?? endMs, amount },
+        { revision, atMs, untilMs: fromMs, amount: negated(amount) },
+      );
+    }
+    return present !== undefined;
+  }
+
+  #crossingsOf(data: unknown, endMs: number): readonly number[] {
+    const { where } = this.#rule;
+    if (!where.some(({ matcher }) => matcher.dependsOnNow)) return [];
+    const all = where.flatMap(({ path, matcher }) => matcher.crossings(valuesAt(data, path)));
+    for (const timeMs of all) this.#pass(timeMs);
+    const { timesMs, horizonMs } = upcoming(all, this.#nowMs, Math.min(endMs, this.horizonMs));
+    this.horizonMs = Math.min(this.horizonMs, horizonMs);
+    return timesMs;
+  }
+
+  /** Undefined if the data does not match at that time. */
+  #amountAt(data: unknown, timeMs: number): Decimal | undefined {
+    const { where, sum, matcher } = this.#rule;
+    const part = matchingPart(data, where, timeMs);
+    if (part === NO_MATCH) return undefined;
+    if (sum === undefined) return 1;
+    return valuesAt(part, sum)
+      .flat()
+      .map((value) => (matcher.isLiteral && typeof value === 'string' ? 0 : (numberIn(value) ?? 0)))
+      .reduce(adderOf(matcher), 0);
+  }
+}

@@ -1,0 +1,95 @@
+/** Checks that a comparison's operands can match the values that a schema allows. */
+import { pathText } from '../../core/model/path-text.js';
+import { shorten } from '../../lib/shorten.js';
+import { type Filter, isBound, Matcher, matcherByMeaning } from './comparison.js';
+import { type FieldKind, isQuantity, type Operand } from './meanings.js';
+import { invalid, nearest } from './rule.js';
+import { matchesPattern, type Shape } from './schema-shapes.js';
+import { isRelative } from './times.js';
+
+const TYPE_NAMES: Record<string, string> = {
+  string: 'a text',
+  number: 'a number',
+  integer: 'a number',
+  boolean: 'true or false',
+  object: 'an object',
+};
+
+export interface ComparedField extends Pick<Filter, 'path' | 'comparison'> {
+  readonly place: string;
+  readonly shapes: readonly Shape[];
+  /** The built-in model keeps no amounts or times in texts, and the names of its times end in `Ms`. */
+  readonly isBuiltIn: boolean;
+}
+
+/**
+ * Returns the comparisons that older nodes cannot make, because the field and the operand differ in type.
+ * @throws INVALID_ARGUMENT
+ */
+export function checkOperands(field: ComparedField): string[] {
+  const { path, comparison, place, shapes, isBuiltIn } = field;
+  const types = shapes.map(({ type }) => TYPE_NAMES[String(type)]);
+  if (types.includes(undefined)) return [];
+  if (
+    comparison.contains !== undefined &&
+    !shapes.some(({ type, isListItem }) => isListItem || type === 'string')
+  )
+    throw invalid(place, `'${pathText(path)}' is ${types[0]}, but 'contains' needs a text or a list`);
+  const { kind, clauses } = matcherByMeaning(field);
+  const newForms: string[] = [];
+  for (const { operator, operands } of clauses.filter((clause) => clause.operator !== 'exists'))
+    for (const operand of operands) {
+      if (!types.includes(TYPE_NAMES[typeof operand.raw])) {
+        if (operator === 'contains' || !isConvertible(field, operand, kind))
+          throw mismatch(field, operand, kind);
+        newForms.push(`compare '${pathText(path)}', which is ${types[0]}, with ${quoted(operand)}`);
+      } else if (isBound(operator)) {
+        if (isBuiltIn && isRelative(operand.time)) throw mismatch(field, operand, kind);
+      } else if (operator !== 'contains') checkPossible(field, operand, kind);
+    }
+  return newForms;
+}
+
+function isConvertible(
+  { shapes, isBuiltIn }: ComparedField,
+  { raw, time }: Operand,
+  kind: FieldKind,
+): boolean {
+  if (!isQuantity(kind) || (isBuiltIn && kind !== 'milliseconds')) return false;
+  if (time !== undefined) return shapes.some(({ type }) => type === 'number' || type === 'integer');
+  const isFreeText = (shape: Shape) => shape.type === 'string' && !shape.format && !shape.enum;
+  return typeof raw === 'number' && shapes.some(isFreeText);
+}
+
+function mismatch({ path, place, shapes }: ComparedField, operand: Operand, kind: FieldKind) {
+  const type = TYPE_NAMES[String(shapes[0]!.type)];
+  const problem = `'${pathText(path)}' is ${type}, and cannot be compared with ${quoted(operand)}`;
+  const fields = shapes.flatMap(({ properties = {} }) => Object.keys(properties));
+  if (fields.length > 0) return invalid(place, `${problem}. Name one of its fields: ${fields.join(', ')}`);
+  return invalid(
+    place,
+    kind === 'milliseconds' ? `${problem}. Write a day like "2026-11-27" or "today"` : problem,
+  );
+}
+
+/** A schema may rule a text out, such as a currency in lower case. */
+function checkPossible({ path, place, shapes }: ComparedField, operand: Operand, kind: FieldKind): void {
+  const { raw, text: normal, time, number } = operand;
+  if (typeof raw !== 'string') return;
+  const hasOtherSpellings =
+    time !== undefined || kind === 'phone' || (isQuantity(kind) && number !== undefined);
+  const isAllowed = (text: string) =>
+    shapes.some((shape) =>
+      shape.enum
+        ? new Matcher({ eq: text }, kind).holds(shape.enum, 0)
+        : hasOtherSpellings || shape.format !== undefined || matchesPattern(shape, text),
+    );
+  if (isAllowed(raw) || isAllowed(normal ?? raw)) return;
+  const spellings = [raw.toUpperCase(), raw.toLowerCase()].filter(isAllowed);
+  const known = [...spellings, ...shapes.flatMap((shape) => shape.enum?.map(String) ?? [])];
+  throw invalid(place, `'${pathText(path)}' is never ${quoted(operand)}${nearest(raw, known)}`);
+}
+
+function quoted({ raw }: Operand): string {
+  return shorten(JSON.stringify(raw), 64);
+}

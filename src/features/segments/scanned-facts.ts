@@ -1,0 +1,74 @@
+import type { CallContext, RecordedEvent, StreamGuard } from '../../core/customer-store.js';
+import type { Aggregate } from '../../core/model/aggregate.js';
+import { newestShape } from '../../core/model/newest-shape.js';
+import type { ScannedCustomer } from '../../core/scanned-customer.js';
+import { headOf } from '../../core/stream/records.js';
+import type { Member } from '../identity/members.js';
+import { unchanged } from '../own-streams.js';
+import type { FactOrder } from './evaluate.js';
+import type { OnMatches } from './event-matches.js';
+import { type FactSources, PersonFacts } from './person-facts.js';
+import type { EventRule } from './rule.js';
+
+/** The facts of a customer without links, from a scan. It makes calls only for what the scan lacks. */
+export class ScannedFacts extends PersonFacts {
+  readonly customer: ScannedCustomer;
+  readonly #sources: FactSources;
+  readonly #context: CallContext;
+
+  constructor(
+    sources: FactSources,
+    customer: ScannedCustomer,
+    member: Member,
+    context: CallContext,
+    past?: ConstructorParameters<typeof PersonFacts>[3],
+  ) {
+    super(sources, [member], context, past);
+    this.customer = customer;
+    this.#sources = sources;
+    this.#context = context;
+  }
+
+  /** They expect every stream that a condition can read to be as the scan has found it. */
+  guards(): StreamGuard[] {
+    return this.#sources.parts.model.aggregates.map(({ type }) => ({
+      aggregateType: type,
+      expected: unchanged({ revision: headOf(this.customer, type)?.lastRevision }),
+    }));
+  }
+
+  override at(timeMs: number): PersonFacts {
+    const { customer, members, budget } = this;
+    if (customer.streams.some(({ lastRecordedAtMs }) => lastRecordedAtMs > timeMs)) return super.at(timeMs);
+    return new ScannedFacts(this.#sources, customer, members[0]!, this.#context, { timeMs, budget });
+  }
+
+  override async firstStream() {
+    const first = this.#sources.parts.model.aggregates.find(({ type }) => headOf(this.customer, type));
+    return first && { customerId: this.customer.customerId, aggregateType: first.type };
+  }
+
+  override states(aggregate: Aggregate): Promise<readonly unknown[]> {
+    const folded = this.customer.folded(aggregate);
+    return folded === undefined ? super.states(aggregate) : Promise.resolve([folded.state]);
+  }
+
+  override visitMatches(rule: EventRule, onMatches: OnMatches): Promise<boolean> {
+    const isScanned = this.customer.events(rule.aggregate.type) !== undefined;
+    return isScanned ? Promise.resolve(false) : super.visitMatches(rule, onMatches);
+  }
+
+  override orders(): Promise<readonly FactOrder[]> {
+    return headOf(this.customer, 'customer') === undefined ? Promise.resolve([]) : super.orders();
+  }
+
+  override async *recordedAfter(
+    customerId: string,
+    aggregateType: string,
+    afterMs: number,
+  ): AsyncIterable<readonly RecordedEvent[]> {
+    const events = this.customer.events(aggregateType);
+    if (events === undefined) yield* super.recordedAfter(customerId, aggregateType, afterMs);
+    else yield events.map(newestShape(this.#sources.parts.model)).reverse();
+  }
+}

@@ -1,0 +1,28 @@
+/** Reads what a zod schema allows, as JSON Schema. */
+import { z } from 'zod';
+
+export type Shape = z.core.JSONSchema.JSONSchema & { isListItem?: boolean; patternFlags?: string };
+
+/** An empty shape allows anything. */
+export function shapeOf(schema: z.ZodType | undefined): Shape {
+  try {
+    return schema === undefined
+      ? {}
+      : z.toJSONSchema(schema, { unrepresentable: 'any', override: keepFlags });
+  } catch {
+    // The schema comes from a version of zod that this one cannot read.
+    return {};
+  }
+}
+
+/** JSON Schema has no place for the flags of a pattern, which means something else without them. */
+function keepFlags({ zodSchema, jsonSchema }: { zodSchema: z.core.$ZodType; jsonSchema: Shape }): void {
+  for (const { _zod } of [zodSchema, ...(zodSchema._zod.def.checks ?? [])]) {
+    const { pattern } = _zod.def as { pattern?: RegExp };
+    if (pattern?.flags && pattern.source === jsonSchema.pattern) jsonSchema.patternFlags = pattern.flags;
+  }
+}
+
+export function matchesPattern({ pattern = '', patternFlags }: Shape, text: string): boolean {
+  return new RegExp(pattern, patternFlags).test(text);
+}

@@ -1,0 +1,37 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { ANONYMOUS } from '../identity/identifiers.js';
+import type { NodePeople } from '../identity/node-people.js';
+import { ALIAS_EVIDENCE } from '../identity/unconfirmed-links.js';
+import { CUSTOMER } from '../reports/sale-stream.js';
+import type { Message } from './message.js';
+import { Rejection } from './rejections.js';
+
+interface Alias {
+  readonly customerId: string;
+  readonly message: Message;
+  /** A customer if one has that id, and otherwise a device. */
+  readonly previousId: string;
+}
+
+/** Makes the link that a server's alias asks for. @throws Rejection, and as `link` and `identify` */
+export async function linkAlias(
+  people: NodePeople,
+  { customerId, message: { userId, occurredAtMs }, previousId }: Alias,
+  context: CallContext,
+): Promise<void> {
+  if (previousId === userId) return;
+  const passive = { occurredAtMs, isPassive: true };
+  const probe = { ...passive, customerId: previousId, identifiers: [], isDryRun: true };
+  if ((await people.identify(probe, context)).status === 'suppressed')
+    throw new Rejection('link-refused', 'previousId belongs to a person that was removed');
+  const { personId } = await people.person({ who: previousId, aggregateType: CUSTOMER }, context);
+  if (personId === '') {
+    const identifiers = [{ kind: ANONYMOUS, value: previousId }];
+    await people.identify({ ...passive, customerId: userId, identifiers }, context);
+  } else {
+    await people.link(
+      { customerId, otherId: previousId, evidence: ALIAS_EVIDENCE, yieldsToUnlink: true },
+      context,
+    );
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * A guest's order follows the address in its context, so the messages about one order may name different customers.
+ * Their device brings them together.
+ */
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Identifier } from '../../core/people.js';
+import type { Report } from '../../core/shop/sales/report.js';
+import { ANONYMOUS, isSameIdentifier, normalized } from '../identity/identifiers.js';
+import type { Member } from '../identity/members.js';
+import { findMentions } from '../identity/mentions.js';
+import { searchHolders } from '../reports/holder-search.js';
+import type { SalesParts } from '../reports/parts.js';
+import type { Message } from './message.js';
+import type { OrderMessage } from './order-message.js';
+import { guestEmailOf, hasUser } from './tracked-message.js';
+
+/** An index needs all partitions, and new orders must go on while one is down. */
+const PLACEMENT_SEARCH_MS_MAX = 1000;
+
+type Parts = Pick<SalesParts, 'people' | 'catalog'>;
+
+interface TrackedOrder {
+  readonly message: Message;
+  readonly order: OrderMessage;
+  readonly report: Report;
+}
+
+interface Buyers {
+  readonly customerIds: readonly string[];
+  /** The search for guests has failed. */
+  readonly isIncomplete?: boolean;
+}
+
+/** Returns the customers who may have placed the order on the message's device. */
+export async function buyersOnDevice(
+  parts: Parts,
+  { message, order, report }: TrackedOrder,
+  context: CallContext,
+): Promise<Buyers> {
+  const { claims, members, clock } = parts.people.parts;
+  const isPlacement = order.action === 'completed';
+  if (message.anonymousId === undefined || (isPlacement && hasUser(message))) return { customerIds: [] };
+  const identifier = normalized({ kind: ANONYMOUS, value: message.anonymousId });
+  const device = await claims.holder(identifier, context);
+  if (device === undefined) return { customerIds: [] };
+  const buyers = isPlacement ? [device] : await members.walkKnown(device, context);
+  const isShared = device.links.length + device.apart.length > 0;
+  const namesBuyer = isPlacement && guestEmailOf(message) !== undefined;
+  let isIncomplete = false;
+  if (isShared && !namesBuyer) {
+    const searchEndMs = isPlacement ? clock.monotonicMs() + PLACEMENT_SEARCH_MS_MAX : Infinity;
+    const deadlineMs = Math.min(context.deadlineMs, searchEndMs);
+    try {
+      buyers.push(...(await refusedBuyers(parts, identifier, report, { ...context, deadlineMs })));
+    } catch (thrown) {
+      if (!isPlacement || !(thrown instanceof RingfoldError)) throw thrown;
+      isIncomplete = true;
+    }
+  }
+  // Two accounts on one device are two people, whose order numbers may be equal.
+  const possible = buyers.filter(({ kind }) => kind === 'guest' || !hasUser(message));
+  return { customerIds: possible.map(({ customerId }) => customerId), isIncomplete };
+}
+
+/** Returns customers who have presented the device while it was somebody else's. */
+async function refusedBuyers(
+  { people: { parts }, catalog }: Parts,
+  device: Identifier,
+  report: Report,
+  context: CallContext,
+): Promise<Member[]> {
+  // A till may have thousands of guests, and few customers have one order number.
+  const search = await searchHolders(
+    { calls: parts.streams.calls, model: parts.model, catalog },
+    report,
+    context,
+  );
+  const ids = search.lacksIndex ? await findMentions(parts, [device], context) : search.customerIds;
+  const buyers: Member[] = [];
+  for (const id of ids) buyers.push(await parts.members.read(id, context));
+  return buyers.filter(({ refusals }) => refusals.some((one) => isSameIdentifier(one, device)));
+}

@@ -1,0 +1,91 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
+import type { DeletionRequest } from '../../core/write-keys.js';
+import { hexText, utf8Bytes } from '../../lib/bytes.js';
+import { Semaphore } from '../../lib/semaphore.js';
+import { DELETION_REQUEST } from '../identity/identifiers.js';
+import { ANY, InnerContext, unchanged } from '../own-streams.js';
+import type { SalesParts } from '../reports/parts.js';
+import { deletionList } from './deletion-list.js';
+import { WEBHOOK_LIMITS } from './limits.js';
+
+const LIST_ID = `${HIDDEN_ID_PREFIX}deletion-requests`;
+const LOOKUPS_AT_ONCE_MAX = 64;
+
+/**
+ * Vendors' requests to delete customers. The customer gets the request's id as an identifier, and the list holds only that
+ * id. So removing the customer, or releasing the identifier, closes the request and leaves no name behind.
+ */
+export class DeletionRequests {
+  readonly #parts: SalesParts;
+
+  constructor(parts: SalesParts) {
+    this.#parts = parts;
+  }
+
+  /** A repeat adds nothing. @throws RESOURCE_EXHAUSTED, and INVALID_ARGUMENT if the customer cannot be marked */
+  async add(keyName: string, customerId: string, context: CallContext): Promise<void> {
+    const { people, clock } = this.#parts;
+    await this.#checkRoom(context);
+    const id = await this.#idOf(keyName, customerId, context);
+    const identifiers = [{ kind: DELETION_REQUEST, value: id }];
+    // The mark comes first, because `list` closes a request that has none.
+    const { status, refusals } = await people.identify({ customerId, identifiers, isPassive: true }, context);
+    if (status === 'suppressed' || refusals.length > 0) {
+      const message = `the request to delete this customer cannot be listed (${refusals[0]?.reason ?? 'removed before'}); handle it now`;
+      throw new RingfoldError('INVALID_ARGUMENT', message);
+    }
+    const events = [{ type: 'requested', data: { id, keyName, atMs: clock.nowMs() } }] as const;
+    await people.parts.streams.append(LIST_ID, deletionList, { events, expected: ANY }, context);
+  }
+
+  /** Returns the open requests, oldest first, and drops the others from the stored list. */
+  async list(caller: CallContext): Promise<readonly DeletionRequest[]> {
+    const { people, catalog } = this.#parts;
+    if (catalog.featureLevel < FEATURE_LEVELS.webhooks) return [];
+    const { streams } = people.parts;
+    const context = new InnerContext(caller);
+    const stored = await streams.get(LIST_ID, deletionList, context);
+    const requests = stored?.state.requests ?? [];
+    const lookups = new Semaphore(LOOKUPS_AT_ONCE_MAX);
+    const persons = await Promise.all(
+      requests.map(({ id }) =>
+        lookups.run(() => people.customersOf({ kind: DELETION_REQUEST, value: id }, context)),
+      ),
+    );
+    const ids = requests.filter((_, at) => persons[at]!.length === 0).map(({ id }) => id);
+    if (ids.length > 0) {
+      const events = [{ type: 'closed', data: { ids } }] as const;
+      await streams.append(LIST_ID, deletionList, { events, expected: unchanged(stored) }, context);
+    }
+    return requests.flatMap(({ id, keyName, atMs }, at) => {
+      const [personId] = persons[at]!;
+      return personId === undefined
+        ? []
+        : { atMs, keyName, personId, identifier: `${DELETION_REQUEST}=${id}` };
+    });
+  }
+
+  async #checkRoom(context: CallContext): Promise<void> {
+    const { deletionRequestsMax } = WEBHOOK_LIMITS;
+    const stored = await this.#parts.people.parts.streams.get(LIST_ID, deletionList, context);
+    if ((stored?.state.requests.length ?? 0) < deletionRequestsMax) return;
+    if ((await this.list(context)).length < deletionRequestsMax) return;
+    const message = `${deletionRequestsMax} deletion requests are open; see \`ringfold write-key deletions\``;
+    throw new RingfoldError('RESOURCE_EXHAUSTED', message);
+  }
+
+  /** Returns a keyed digest. A person who has come back gets a new one, because the removal has suppressed the old. */
+  async #idOf(keyName: string, customerId: string, context: CallContext): Promise<string> {
+    const { hiddenIds, members } = this.#parts.people.parts;
+    await hiddenIds.loadOrCreate(context);
+    const { removedAtMs } = await members.read(customerId, context);
+    const [keyed] = hiddenIds.of({
+      kind: DELETION_REQUEST,
+      value: `${keyName} ${removedAtMs} ${customerId}`,
+    });
+    return hexText(this.#parts.digest(utf8Bytes(keyed!)));
+  }
+}

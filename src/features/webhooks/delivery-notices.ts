@@ -1,0 +1,41 @@
+/** A notice keeps no body, but its reason may quote a value. So it names its person, and a removal drops it. */
+import type { Identifier } from '../../core/people.js';
+import { asBuffer } from '../../lib/bytes.js';
+import { EMAIL } from '../identity/identifiers.js';
+import { usableNames } from '../tracking/mentioned-names.js';
+import type { WriteKeys } from '../tracking/write-keys.js';
+import type { StoredKey } from '../tracking/write-keys-aggregate.js';
+import type { DeliveryWriter } from './delivery-writer.js';
+import type { Delivery, Reading } from './vendors/delivery.js';
+
+const EMAIL_FIELD = /email(?:_address)?"\s*:\s*"([^"]{3,254})"/g;
+const QUOTED = /(column )?"(?:[^"\\]|\\.)*"/g;
+/** Each name costs a lookup whenever the notices are listed. */
+const NAMES_MAX = 10;
+
+/** Lists a delivery's rejections and warnings for the key's operator. */
+export function listNotices(
+  keys: WriteKeys,
+  { digest }: StoredKey,
+  { delivery, reading: { topic, reference } }: { delivery: Delivery; reading: Reading },
+  { rejections, warnings, names: read }: DeliveryWriter,
+): void {
+  if (rejections.length + warnings.length === 0) return;
+  const names = usableNames(read.length > 0 ? read : addressesIn(delivery)).slice(0, NAMES_MAX);
+  const shown = (detail: string) =>
+    names.length > 0 ? detail : detail.replace(QUOTED, (text, isName) => (isName ? text : '"…"'));
+  // No removal finds a notice without names, and the id may be a customer's.
+  const excerpt = names.length > 0 || /^(?:order|charge)/.test(topic) ? { topic, id: reference } : { topic };
+  for (const { reason, detail } of rejections)
+    keys.rejected.addOnce(digest, { reason, detail: shown(detail) }, excerpt, names);
+  for (const { code, message } of warnings)
+    keys.warnings.addOnce(digest, { reason: code, detail: shown(message) }, excerpt, names);
+}
+
+/** The body may be malformed in any way. */
+function addressesIn({ body }: Delivery): Identifier[] {
+  return [...asBuffer(body).toString().matchAll(EMAIL_FIELD)].map(([, value]) => ({
+    kind: EMAIL,
+    value: value!,
+  }));
+}

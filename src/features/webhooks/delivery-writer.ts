@@ -1,0 +1,213 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Identifier, IdentifyRequest } from '../../core/people.js';
+import type { NodeReportResult } from '../../core/reports.js';
+import { checkOrdinary } from '../../core/reserved.js';
+import type { RejectionReason } from '../../core/write-keys.js';
+import { uuidBytes } from '../../lib/uuid.js';
+import { byStrength, CUSTOMER_ID } from '../identity/identifiers.js';
+import { ANY } from '../own-streams.js';
+import { searchPayers } from '../reports/holder-search.js';
+import type { SalesParts } from '../reports/parts.js';
+import { reportProfile } from '../reports/report-profile.js';
+import { SUPPRESSED, withCustomer } from '../reports/reported-customer.js';
+import type { Reporter } from '../reports/reporter.js';
+import { proposed } from '../reports/sale-write.js';
+import { asRejection } from '../tracking/message-writer.js';
+import { Rejection } from '../tracking/rejections.js';
+import type { DeletionRequests } from './deletion-requests.js';
+import type { DeliveryResult } from './delivery-counts.js';
+import { WEBHOOK_LIMITS } from './limits.js';
+import type { DeliveryWarning, DeliveryWrite, Meaning } from './vendors/delivery.js';
+
+const REASONS: Record<Extract<Meaning, { kind: 'rejected' }>['reason'], RejectionReason> = {
+  unreadable: 'invalid-message',
+  'no-customer': 'no-identity',
+  'api-version': 'api-version',
+  'test-mode': 'test-mode',
+};
+
+export interface DeliveryParts extends SalesParts {
+  readonly reporter: Reporter;
+  readonly deletions: DeletionRequests;
+}
+
+/** Does what one webhook asks for, and collects what its operator should see. Every step can be repeated. */
+export class DeliveryWriter {
+  readonly rejections: Rejection[] = [];
+  readonly warnings: DeliveryWarning[] = [];
+  /** The ids and identifiers of the customers that the webhook is about. */
+  readonly names: Identifier[] = [];
+  readonly #parts: DeliveryParts;
+  readonly #keyName: string;
+  readonly #context: CallContext;
+
+  constructor(parts: DeliveryParts, keyName: string, context: CallContext) {
+    this.#parts = parts;
+    this.#keyName = keyName;
+    this.#context = context;
+  }
+
+  /** @throws a failure after which the vendor should send the webhook again */
+  async write(meaning: Meaning): Promise<DeliveryResult> {
+    switch (meaning.kind) {
+      case 'ignored':
+        return 'ignored';
+      case 'rejected':
+        return this.#reject(new Rejection(REASONS[meaning.reason], meaning.message));
+      case 'deletion':
+        return await this.#requestDeletion(meaning.number, meaning.customer).catch((thrown) =>
+          this.#reject(thrown),
+        );
+      case 'writes':
+        this.warnings.push(...meaning.warnings);
+        return await this.#writeAll(meaning.writes);
+    }
+  }
+
+  /** A rejected write does not stop the others, because one of them may withdraw a consent. */
+  async #writeAll(writes: readonly DeliveryWrite[]): Promise<DeliveryResult> {
+    const results: DeliveryResult[] = [];
+    for (const write of writes) {
+      if ('customer' in write) this.names.push(...namesOf(write.customer));
+      try {
+        const { status, customerId, warnings } = await this.#writeOne(write);
+        results.push(status);
+        if (status === 'suppressed') break;
+        this.names.push({ kind: CUSTOMER_ID, value: customerId });
+        // Vendors reorder their webhooks all the time.
+        this.warnings.push(...warnings.filter(({ code }) => code !== 'outdated'));
+      } catch (thrown) {
+        results.push(this.#reject(thrown));
+      }
+    }
+    return (
+      (['rejected', 'stored', 'suppressed'] as const).find((one) => results.includes(one)) ?? 'unchanged'
+    );
+  }
+
+  #writeOne(write: DeliveryWrite): Promise<NodeReportResult> {
+    switch (write.kind) {
+      case 'sale':
+        return this.#writeSale(write);
+      case 'profile':
+        return reportProfile(this.#parts, write, write.customer, this.#context);
+      case 'refund':
+        return this.#writeRefund(write);
+      case 'event':
+        return this.#writeEvent(write);
+    }
+  }
+
+  async #writeSale({
+    report,
+    customer: { importedId, ...customer },
+  }: Extract<DeliveryWrite, { kind: 'sale' }>): Promise<NodeReportResult> {
+    const { people, reporter } = this.#parts;
+    if (importedId !== undefined && (await this.#hasExisted(importedId))) {
+      // The imported customer claims its phone number, so that the number links the buyer to it.
+      const { status } = await people.identify({ ...customer, customerId: importedId }, this.#context);
+      if (status === 'suppressed') return SUPPRESSED;
+    }
+    return await reporter.reportSale(report, customer, { keepsAddress: true }, this.#context);
+  }
+
+  async #hasExisted(customerId: string): Promise<boolean> {
+    const { people } = this.#parts;
+    if ((await people.holderOf(customerId, this.#context)) !== undefined) return true;
+    return await people.wasRemoved({ kind: CUSTOMER_ID, value: customerId }, this.#context);
+  }
+
+  async #writeRefund({
+    paymentId,
+    report,
+  }: Extract<DeliveryWrite, { kind: 'refund' }>): Promise<NodeReportResult> {
+    const { reporter, clock } = this.#parts;
+    const {
+      customerIds: [customerId],
+      lacksIndex,
+    } = await searchPayers(this.#parts, paymentId, this.#context);
+    if (lacksIndex)
+      throw new Rejection(
+        'unknown-order',
+        'it names no customer, and the model lacks the built-in index `payment`',
+      );
+    if (customerId === undefined) {
+      const cause = 'no customer has the payment that it refunds';
+      if (clock.nowMs() - (report.asOfMs ?? 0) < WEBHOOK_LIMITS.waitingMsMax)
+        throw new RingfoldError('UNAVAILABLE', cause);
+      throw new Rejection('unknown-order', `${cause}; import the payment, and send the webhook again`);
+    }
+    this.names.push({ kind: CUSTOMER_ID, value: customerId });
+    // If several customers have had the payment, the ledger chooses among them.
+    const customer = { customerId, identifiers: [], isPassive: true };
+    return await reporter.reportSale(report, customer, { keepsAddress: false }, this.#context);
+  }
+
+  #writeEvent({
+    customer,
+    aggregate,
+    appendId,
+    event,
+  }: Extract<DeliveryWrite, { kind: 'event' }>): Promise<NodeReportResult> {
+    // These calls could append to reserved aggregates, and a mapping must not.
+    checkOrdinary(customer.customerId ?? '', aggregate);
+    const append = {
+      aggregateType: aggregate,
+      appendId: uuidBytes(appendId)!,
+      expected: ANY,
+      events: [proposed(event)],
+    };
+    return withCustomer(this.#parts, customer, this.#context, async ({ customerId }, notRemovedAfter) => {
+      try {
+        const { repeated } = await this.#parts.calls.append(
+          { ...append, customerId, notRemovedAfter },
+          this.#context,
+        );
+        return { status: repeated ? 'unchanged' : 'stored', customerId, events: [], warnings: [] };
+      } catch (thrown) {
+        if (Object(thrown).code !== 'APPEND_ID_REUSED') throw thrown;
+        throw new Rejection(
+          'invalid-message',
+          "another event is stored under this event's key; make the key in the mapping unique",
+        );
+      }
+    });
+  }
+
+  /** A request links nobody. If nobody is found, it is listed under a customer whose id says so. */
+  async #requestDeletion(number: string, customer: IdentifyRequest): Promise<DeliveryResult> {
+    const { people, deletions, clock } = this.#parts;
+    const names = namesOf(customer);
+    this.names.push(...names);
+    for (const name of names) {
+      const customerId = await people.holderOf(name.kind === CUSTOMER_ID ? name.value : name, this.#context);
+      if (customerId === undefined) continue;
+      await deletions.add(this.#keyName, customerId, this.#context);
+      return 'deletion-request';
+    }
+    for (const name of names) if (await people.wasRemoved(name, this.#context)) return 'suppressed';
+    const customerId = `not-found/${this.#keyName}/${number || clock.nowMs()}`;
+    // The number leads to the customer if its own webhooks are late. The address would also lead to a later account.
+    const identifiers = customer.identifiers.toSorted(byStrength).slice(0, 1);
+    await people.identify({ customerId, identifiers, isGuest: true, isPassive: true }, this.#context);
+    await deletions.add(this.#keyName, customerId, this.#context);
+    return 'deletion-request';
+  }
+
+  /** @throws a failure that will pass */
+  #reject(thrown: unknown): 'rejected' {
+    const rejection = asRejection(thrown, 'refused-by-model');
+    if (!(rejection instanceof Rejection)) throw thrown;
+    this.rejections.push(rejection);
+    return 'rejected';
+  }
+}
+
+/** The name that proves most comes first. */
+function namesOf({ customerId, identifiers }: IdentifyRequest): Identifier[] {
+  return [
+    ...(customerId ? [{ kind: CUSTOMER_ID, value: customerId }] : []),
+    ...identifiers.toSorted(byStrength),
+  ];
+}

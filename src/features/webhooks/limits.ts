@@ -1,0 +1,25 @@
+export const WEBHOOK_LIMITS = {
+  /** @limit tracking Size of a webhook's body. Status 413, and the delivery is listed as refused. */
+  bodyBytesMax: 2 * 1024 * 1024,
+  /**
+   * Shopify waits five seconds for the answer.
+   * @limit tracking Time to store a webhook. Status 503.
+   */
+  storingMsMax: 4000,
+  /**
+   * WooCommerce waits a minute for the answer, and never sends a webhook again.
+   * @limit tracking Time for which a node retries a webhook of WooCommerce. Status 503, and only an import makes up for it.
+   */
+  retryingMsMax: 20_000,
+  /**
+   * The payment of a removed person never comes, and vendors disable a webhook that keeps failing.
+   * @limit tracking Age up to which a webhook whose payment is unknown gets status 503. It gets 200, and is rejected as `unknown-order`.
+   */
+  waitingMsMax: 24 * 60 * 60_000,
+  /** @limit tracking Size of a webhook key's mapping. `INVALID_ARGUMENT`. */
+  mappingBytesMax: 16 * 1024,
+  /** @limit tracking Time for which a node caches a file in `--webhook-secrets`. It reads the file again. */
+  secretAgeMsMax: 1000,
+  /** @limit tracking Open requests of vendors to delete a customer. Further ones get status 503 until you remove or dismiss some. */
+  deletionRequestsMax: 2000,
+} as const;

@@ -1,0 +1,108 @@
+import { derivedId, keyName } from '../../../core/shop/sales/derived-ids.js';
+import { hexText, utf8Bytes } from '../../../lib/bytes.js';
+import { shortSha256 } from '../../../lib/sha256.js';
+import { timeZone } from '../../../lib/time-zone.js';
+import { Columns } from '../../../sources/columns.js';
+import { jsonTableOf } from '../../../sources/json-table.js';
+import type { KeyedEvent } from '../../../sources/keyed-event.js';
+import { MappedRecord } from '../../../sources/mapped-record.js';
+import { occurrenceIn } from '../../../sources/occurrence.js';
+import {
+  accountOf,
+  derivedCustomerId,
+  hasOnlyPhone,
+  type Person,
+  payerOf,
+  readPerson,
+} from '../../../sources/person.js';
+import { withUsableIds } from '../../../sources/ready/id-cells.js';
+import type { NamedMapping } from '../../../sources/ready/index.js';
+import { DISPUTE_UNDECIDED } from '../../../sources/ready/stripe-payments.js';
+import { NO_CUSTOMER, recordEventsOf } from '../../../sources/record-events.js';
+import { presumedKind } from '../../identity/members.js';
+import type { DeliveredCustomer, DeliverySource, DeliveryWrite, Meaning } from './delivery.js';
+
+/** A payload as one record of an import. Its methods throw BadLine. */
+export class DeliveredRecord {
+  readonly source: DeliverySource;
+  readonly chosen: NamedMapping;
+  readonly cells: MappedRecord;
+  readonly accountKind: string | undefined;
+
+  constructor(source: DeliverySource, object: object, chosen: NamedMapping, site?: string) {
+    this.accountKind = site === undefined ? undefined : accountKindOf(source, site);
+    this.source = source;
+    this.chosen = chosen;
+    const { names, rows, values } = jsonTableOf([object]);
+    const { dates: order, decimal = 'point', currency, timeZone: zoneName } = chosen.mapping;
+    const table = { rows, values, columns: new Columns(names, chosen.mapping) };
+    const zone = zoneName === undefined ? undefined : timeZone(zoneName);
+    this.cells = withUsableIds(new MappedRecord(table, { order, decimal, currency, zone }), chosen);
+  }
+
+  /** Applies the mapping, and passes the events to `writesOf` unless the record is left out. */
+  map(writesOf: (customerId: string, events: readonly KeyedEvent[]) => DeliveryWrite[]): Meaning {
+    const read = recordEventsOf({ record: this.cells, perOf: () => 'row' }, this.chosen);
+    if ('leftOut' in read) {
+      const message = `a record ${read.leftOut} is not stored`;
+      return read.leftOut === NO_CUSTOMER && read.events.length > 0
+        ? { kind: 'rejected', reason: 'no-customer', message }
+        : { kind: 'ignored', reason: 'left-out', message };
+    }
+    const writes = writesOf(read.customerId, read.events);
+    // The outcome of a dispute has a topic of its own.
+    const remarks = this.cells.remarks.filter((remark) => remark !== DISPUTE_UNDECIDED);
+    return {
+      kind: 'writes',
+      writes,
+      warnings: remarks.map((remark) => ({ code: remark.code, message: remark.text(1) })),
+    };
+  }
+
+  person(customerId: string): Person {
+    return readPerson(this.cells, this.chosen, customerId, this.source.shop);
+  }
+
+  /** A record without an email address keeps the id that an import gives it, and its identifiers link that customer. */
+  customer(
+    customerId: string,
+    events: readonly KeyedEvent[],
+    person = this.person(customerId),
+  ): DeliveredCustomer {
+    const { email, phone, name, number, isIdChosen } = person;
+    const { atMs, isPassive } = occurrenceIn(events);
+    // A report of a profile expects the email address first.
+    const ids = {
+      ...(email ? { email } : phone && { phone }),
+      ...accountOf(person),
+      ...payerOf(person),
+      ...(this.accountKind && { [this.accountKind]: number }),
+    };
+    // A family shares a phone number, so it only links their customers, which can be undone.
+    const ownId = hasOnlyPhone(person) ? derivedCustomerId(phone, name) : customerId;
+    return {
+      ...(email === '' && {
+        customerId: ownId,
+        isGuest: !isIdChosen || presumedKind(customerId) === 'guest',
+      }),
+      identifiers: Object.entries(ids).map(([kind, value]) => ({ kind, value })),
+      ...(ownId !== customerId && { importedId: customerId }),
+      occurredAtMs: atMs,
+      isPassive,
+    };
+  }
+
+  /** The append id that an import gives the event. */
+  idOf({ key }: KeyedEvent): string {
+    return derivedId(shortSha256, keyName(this.source.shop, this.chosen.mapping.aggregate, key));
+  }
+}
+
+/** The kind of identifier for a site's customer numbers. */
+function accountKindOf({ vendor, shop }: DeliverySource, site: string): string {
+  return `${vendor}-${hexText(shortSha256(utf8Bytes(`${site} ${shop}`))).slice(0, 8)}`;
+}
+
+export function plainEvent({ type, data, metadata, occurredAt }: KeyedEvent) {
+  return { type, data, metadata, occurredAtMs: occurredAt?.getTime() };
+}

@@ -1,0 +1,81 @@
+/** What a vendor's webhook asks a node to do. docs/reference/webhook-vendors.md has the rules. */
+import type { IdentifyRequest } from '../../../core/people.js';
+import type { ProfileStatement } from '../../../core/shop/profile/decide.js';
+import type { NewSaleEvent, Report } from '../../../core/shop/sales/report.js';
+import type { Mapping } from '../../../sources/mapping.js';
+import type { VendorName } from '../../../sources/webhook-topics.js';
+
+export interface Delivery {
+  /** The names are in lower case. */
+  readonly headers: Readonly<Record<string, string | string[] | undefined>>;
+  /** The bytes as they arrived. */
+  readonly body: Uint8Array;
+}
+
+/** What a write key says about its deliveries. */
+export interface DeliverySource {
+  readonly vendor: VendorName;
+  /** The same as an import's `--source`. Empty if the shop has no name. */
+  readonly shop: string;
+  /** Reads the topics that Ringfold does not know. */
+  readonly mapping?: Mapping | undefined;
+}
+
+export interface DeliveredCustomer extends IdentifyRequest {
+  /** For a buyer with only a phone number: the id under which an import without `--identify` stores that number's orders. */
+  readonly importedId?: string;
+}
+
+/** Every write can be repeated. */
+export type DeliveryWrite =
+  | { readonly kind: 'sale'; readonly customer: DeliveredCustomer; readonly report: Report }
+  /** It names no customer, and belongs to the one who has the payment. */
+  | { readonly kind: 'refund'; readonly paymentId: string; readonly report: Report }
+  | {
+      readonly kind: 'profile';
+      readonly customer: IdentifyRequest;
+      readonly source: string;
+      readonly statement: ProfileStatement;
+      /** Its withdrawals apply to every customer with this phone number. */
+      readonly optOutPhone?: string | undefined;
+    }
+  | {
+      readonly kind: 'event';
+      readonly customer: IdentifyRequest;
+      readonly aggregate: string;
+      /** As the text of a UUID. An import with the same mapping derives the same id. */
+      readonly appendId: string;
+      readonly event: NewSaleEvent;
+    };
+
+export interface DeliveryWarning {
+  readonly code: string;
+  readonly message: string;
+}
+
+export type Meaning =
+  | {
+      readonly kind: 'writes';
+      readonly writes: readonly DeliveryWrite[];
+      readonly warnings: readonly DeliveryWarning[];
+    }
+  | { readonly kind: 'ignored'; readonly reason: 'topic' | 'left-out'; readonly message: string }
+  | {
+      readonly kind: 'rejected';
+      readonly reason: 'unreadable' | 'api-version' | 'test-mode' | 'no-customer';
+      readonly message: string;
+    }
+  /** The vendor has deleted a customer, or asks for that. `number` is its id of the customer. */
+  | { readonly kind: 'deletion'; readonly number: string; readonly customer: IdentifyRequest };
+
+export type Reading = Meaning & {
+  /** Empty if the delivery names none. */
+  readonly topic: string;
+  /** The vendor's id of the object or event, by which an operator finds it there. It may be empty. */
+  readonly reference: string;
+};
+
+/** Returns an empty string for a missing header. */
+export function headerOf({ headers }: Delivery, name: string): string {
+  return String(headers[name] ?? '');
+}

@@ -1,0 +1,93 @@
+import { shorten } from '../../../lib/shorten.js';
+import { timeZone } from '../../../lib/time-zone.js';
+import { BadLine } from '../../../sources/bad-line.js';
+import { DateError, parseDate } from '../../../sources/dates.js';
+import { parseRecord, withLongNumbersQuoted } from '../../../sources/json-record.js';
+import { readyMappings } from '../../../sources/ready/index.js';
+import type { VendorName } from '../../../sources/webhook-topics.js';
+import { CLOCK_SKEW_MS_MAX } from '../../reports/check-report.js';
+import { DeliveredRecord } from './delivered-record.js';
+import type { Delivery, DeliverySource, Meaning, Reading } from './delivery.js';
+import { type Content, type Envelope, type EnvelopeReader, type Payload, textIn } from './envelope.js';
+import { readConsent, readCustomer, readDeletion } from './read-customer.js';
+import { readOwnEvents } from './read-own-events.js';
+import { readDispute, readSale } from './read-sale.js';
+import { shopifyEnvelope } from './shopify.js';
+import { stripeEnvelope } from './stripe.js';
+import { wooCommerceEnvelope } from './woocommerce.js';
+
+const SHOWN_MAX = 80;
+const UTC = timeZone('UTC');
+const UTF8 = new TextDecoder();
+const ENVELOPES: Readonly<Record<VendorName, EnvelopeReader>> = {
+  shopify: shopifyEnvelope,
+  stripe: stripeEnvelope,
+  woocommerce: wooCommerceEnvelope,
+};
+const READERS = { sale: readSale, dispute: readDispute, customer: readCustomer, consent: readConsent };
+
+/** Reads a delivery whose signature has been checked. A payload that cannot be used gives a rejection, never an error. */
+export function readDelivery(source: DeliverySource, delivery: Delivery, nowMs: number): Reading {
+  const envelopeOf = (payload: Payload) => ENVELOPES[source.vendor](payload, delivery);
+  let envelope: Envelope | undefined;
+  let meaning: Meaning;
+  try {
+    const payload = parseRecord(withLongNumbersQuoted(UTF8.decode(delivery.body))) as Payload;
+    envelope = envelopeOf(payload);
+    meaning = meaningOf(source, envelope, payload, nowMs);
+  } catch (thrown) {
+    if (!(thrown instanceof BadLine)) throw thrown;
+    meaning = {
+      kind: 'rejected',
+      reason: 'unreadable',
+      message: `the payload cannot be read: ${thrown.message}`,
+    };
+  }
+  const { topic, id } = envelope ?? envelopeOf({});
+  return { ...meaning, topic: shown(topic), reference: shown(id) };
+}
+
+function meaningOf(source: DeliverySource, envelope: Envelope, payload: Payload, nowMs: number): Meaning {
+  const { content, topic } = envelope;
+  if (envelope.isTest)
+    return {
+      kind: 'rejected',
+      reason: 'test-mode',
+      message: 'the signature is right, but test data is not stored',
+    };
+  if (!envelope.isVersionUsable) return wrongVersion(envelope, 'has an unknown format');
+  if (topic === '') throw new BadLine('it came without a topic. Check that no proxy drops headers');
+  if (content === undefined) {
+    const { mapping } = source;
+    if (mapping === undefined)
+      return { kind: 'ignored', reason: 'topic', message: 'only a --mapping reads this topic' };
+    const record = new DeliveredRecord(source, { topic, ...payload }, { name: 'own', mapping, needs: [] });
+    return readOwnEvents(record, textIn(envelope.customerNumber));
+  }
+  const missing = content.needs.filter((field) => content.object[field] === undefined);
+  if (missing.length > 0) return wrongVersion(envelope, `lacks ${missing.join(', ')}`);
+  const chosen = readyMappings().find(({ name }) => name === content.mapping)!;
+  const record = new DeliveredRecord(source, content.object, chosen, content.site);
+  if (content.kind === 'deletion') return readDeletion(record);
+  return READERS[content.kind](record, asOfMsOf(content, nowMs), nowMs, content.changed);
+}
+
+function wrongVersion({ version, versionAdvice }: Envelope, fault: string): Meaning {
+  const payload = version === '' ? 'the payload' : `the payload of API version ${shown(version)}`;
+  return { kind: 'rejected', reason: 'api-version', message: `${payload} ${fault}: ${versionAdvice}` };
+}
+
+function asOfMsOf({ asOf }: Content, nowMs: number): number {
+  const fault = (reason: string) => new BadLine(`its time "${shown(asOf)}" ${reason}`);
+  try {
+    const asOfMs = parseDate(textIn(asOf), { zone: UTC }).getTime();
+    if (asOfMs > nowMs + CLOCK_SKEW_MS_MAX) throw fault('is in the future. Check the clocks');
+    return asOfMs;
+  } catch (thrown) {
+    throw thrown instanceof DateError ? fault('is no time') : thrown;
+  }
+}
+
+function shown(value: unknown): string {
+  return shorten(textIn(value), SHOWN_MAX).toWellFormed();
+}

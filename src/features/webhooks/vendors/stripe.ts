@@ -1,0 +1,56 @@
+/** https://docs.stripe.com/api/events/object */
+import { type Content, type Envelope, type Payload, textIn } from './envelope.js';
+
+const CHARGE_FIELDS = ['id', 'created', 'amount', 'amount_refunded', 'currency', 'status'];
+const DISPUTE_FIELDS = ['id', 'created', 'amount', 'currency', 'status', 'charge'];
+
+export function stripeEnvelope(event: Payload): Envelope {
+  const topic = textIn(event.type);
+  const version = textIn(event.api_version);
+  const object: Payload = Object(Object(event.data).object);
+  return {
+    topic,
+    id: event.id,
+    isTest: event.livemode === false,
+    version,
+    // A thin event only names its object, and a node calls nobody.
+    isVersionUsable: event.object === 'event' && /^(?:\d{4}-\d\d-\d\d|$)/.test(version),
+    versionAdvice: 'choose snapshot events of a released version',
+    customerNumber: object.customer,
+    content: contentOf(topic, object, event),
+  };
+}
+
+/** Payment intents and refunds are not read, because the events of their charge have the same money. */
+function contentOf(topic: string, object: Payload, { created: asOf, data }: Payload): Content | undefined {
+  switch (topic) {
+    case 'charge.succeeded':
+    case 'charge.captured':
+    case 'charge.updated':
+    case 'charge.refunded':
+      return { kind: 'sale', mapping: 'stripe-payments', object, needs: CHARGE_FIELDS, asOf };
+    case 'charge.dispute.closed':
+      // The mapping reads the id of a related charge from the field that a payment intent has for it.
+      return {
+        kind: 'dispute',
+        mapping: 'stripe-payments',
+        object: { ...object, latest_charge: object.charge },
+        needs: DISPUTE_FIELDS,
+        asOf,
+      };
+    case 'customer.created':
+    case 'customer.updated':
+      return {
+        kind: 'customer',
+        mapping: 'stripe-customers',
+        object,
+        needs: ['id', 'created'],
+        asOf,
+        changed: Object.keys(Object(Object(data).previous_attributes)),
+      };
+    case 'customer.deleted':
+      return { kind: 'deletion', mapping: 'stripe-customers', object, needs: ['id'] };
+    default:
+      return undefined;
+  }
+}

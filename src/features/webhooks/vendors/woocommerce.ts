@@ -1,0 +1,55 @@
+/** A payload is the object of WooCommerce's REST API. No header names the version, but only v2 and v3 have times in UTC. */
+import { type Delivery, headerOf } from './delivery.js';
+import type { Content, Envelope, Payload } from './envelope.js';
+
+const TIMES = ['date_created_gmt', 'date_modified_gmt'];
+const ORDER_FIELDS = [...TIMES, 'number', 'status', 'currency', 'total', 'refunds'];
+
+export function wooCommerceEnvelope(payload: Payload, delivery: Delivery): Envelope {
+  const topic = headerOf(delivery, 'x-wc-webhook-topic');
+  return {
+    topic,
+    id: payload.id,
+    isTest: false,
+    version: '',
+    isVersionUsable: true,
+    versionAdvice: 'choose "WP REST API Integration v3", as a user who may read orders and customers',
+    customerNumber: payload.customer_id,
+    content: contentOf(topic, payload, headerOf(delivery, 'x-wc-webhook-source')),
+  };
+}
+
+/** An import leaves a failed order out. A webhook cannot, because an earlier one has stored the order while it was pending. */
+function cancelledIfFailed(order: Payload): Payload {
+  return order.status === 'failed' ? { ...order, status: 'cancelled' } : order;
+}
+
+function contentOf(topic: string, object: Payload, site: string): Content | undefined {
+  const asOf = object.date_modified_gmt ?? object.date_created_gmt;
+  switch (topic) {
+    case 'order.created':
+    case 'order.updated':
+    case 'order.restored':
+      return {
+        kind: 'sale',
+        mapping: 'woocommerce-orders',
+        object: cancelledIfFailed(object),
+        needs: ORDER_FIELDS,
+        asOf,
+      };
+    case 'customer.created':
+    case 'customer.updated':
+      return {
+        kind: 'customer',
+        mapping: 'woocommerce-customers',
+        object,
+        needs: [...TIMES, 'id'],
+        asOf,
+        site,
+      };
+    case 'customer.deleted':
+      return { kind: 'deletion', mapping: 'woocommerce-customers', object, needs: ['id'], site };
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,110 @@
+import { LRUCache } from 'lru-cache';
+import { RingfoldError } from '../../core/errors.js';
+import { WOOCOMMERCE } from '../../core/shop/sales/vendors.js';
+import type { RequestTrace } from '../../lib/request-trace.js';
+import { sleep, within } from '../../ports/clock.js';
+import { KeyRates } from '../tracking/key-rates.js';
+import { TRACKING_LIMITS } from '../tracking/limits.js';
+import type { WriteKeys } from '../tracking/write-keys.js';
+import type { StoredKey } from '../tracking/write-keys-aggregate.js';
+import type { DeliveryResult } from './delivery-counts.js';
+import { listNotices } from './delivery-notices.js';
+import { type DeliveryParts, DeliveryWriter } from './delivery-writer.js';
+import { WEBHOOK_LIMITS } from './limits.js';
+import type { Delivery, DeliverySource } from './vendors/delivery.js';
+import { readDelivery } from './vendors/read-delivery.js';
+import { isPing, signatureFault } from './vendors/signatures.js';
+import { sourceOf } from './webhook-key.js';
+
+const RETRY_MS = 250;
+
+export interface ReceiverParts extends DeliveryParts {
+  readonly keys: WriteKeys;
+  readonly secrets: { of(keyName: string): Promise<string[]> };
+}
+
+/** Checks vendors' webhooks, and stores them. docs/reference/webhooks.md has the rules. */
+export class WebhookReceiver {
+  readonly #parts: ReceiverParts;
+  readonly #rates: KeyRates;
+  /** By the key's digest, which covers its settings. */
+  readonly #sources = new LRUCache<string, DeliverySource>({ max: TRACKING_LIMITS.keysMax });
+
+  constructor(parts: ReceiverParts) {
+    this.#parts = parts;
+    this.#rates = new KeyRates(parts.clock);
+  }
+
+  /** Returns false for a ping, which is unsigned. @throws UNAUTHENTICATED, UNAVAILABLE without a secret, RESOURCE_EXHAUSTED */
+  async admit(key: StoredKey, delivery: Delivery): Promise<boolean> {
+    const { keys, secrets, clock } = this.#parts;
+    const { vendor } = this.#sourceOf(key);
+    if (isPing(vendor, delivery)) return false;
+    const known = await secrets.of(key.name).catch((thrown) => {
+      keys.rejected.addOnce(
+        key.digest,
+        { reason: 'refused-request', detail: thrown.message },
+        { status: 503 },
+      );
+      throw thrown;
+    });
+    const fault = signatureFault(vendor, delivery, known, clock.nowMs());
+    if (fault !== undefined) throw new RingfoldError('UNAUTHENTICATED', fault);
+    keys.deliveries.recordSigned(key, clock.nowMs());
+    // The path is public, so unsigned requests must not use up the rate.
+    this.#rates.take(key, 1);
+    return true;
+  }
+
+  /**
+   * Resolves when an admitted delivery is durable, or can never be stored and is listed.
+   * @throws a failure after which the vendor should send it again
+   */
+  async store(
+    key: StoredKey,
+    delivery: Delivery,
+    connection: { readonly destroyed: boolean },
+    trace?: RequestTrace,
+  ): Promise<DeliveryResult> {
+    const { keys, clock } = this.#parts;
+    const source = this.#sourceOf(key);
+    const reading = readDelivery(source, delivery, clock.nowMs());
+    const retryUntilMs =
+      clock.monotonicMs() + (source.vendor === WOOCOMMERCE ? WEBHOOK_LIMITS.retryingMsMax : 0);
+    for (;;) {
+      const deadlineMs = clock.monotonicMs() + WEBHOOK_LIMITS.storingMsMax;
+      const writer = new DeliveryWriter(this.#parts, key.name, {
+        principal: `write-key:${key.name}`,
+        deadlineMs,
+        trace,
+      });
+      try {
+        const result = await this.#inTime(writer.write(reading));
+        if (result !== 'suppressed') listNotices(keys, key, { delivery, reading }, writer);
+        return result;
+      } catch (thrown) {
+        const { retryable, message } = RingfoldError.from(thrown);
+        if (!retryable || connection.destroyed || clock.monotonicMs() >= retryUntilMs) {
+          writer.warnings.push({ code: 'postponed', message: `it was answered with 503: ${message}` });
+          listNotices(keys, key, { delivery, reading }, writer);
+          throw thrown;
+        }
+      }
+      await sleep(clock, RETRY_MS);
+    }
+  }
+
+  /** The store checks a deadline only between its steps, and a step can wait for an election. */
+  async #inTime(writing: Promise<DeliveryResult>): Promise<DeliveryResult> {
+    const result = await within(this.#parts.clock, WEBHOOK_LIMITS.storingMsMax, writing);
+    if (result === undefined)
+      throw new RingfoldError('DEADLINE_EXCEEDED', 'the webhook was not stored in time');
+    return result;
+  }
+
+  #sourceOf({ digest, webhook }: StoredKey): DeliverySource {
+    const source = this.#sources.get(digest) ?? sourceOf(webhook!);
+    this.#sources.set(digest, source);
+    return source;
+  }
+}

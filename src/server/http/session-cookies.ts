@@ -1,0 +1,67 @@
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { SESSION_LIMITS } from '../../core/access/session-record.js';
+import { HttpRefusal } from './problem.js';
+
+/** @limit access Time that a person has to sign in at the provider. The person must begin again. */
+const SIGN_IN_MS_MAX = 600_000;
+const LIFETIMES_MS = { session: SESSION_LIMITS.sessionMsMax, 'sign-in': SIGN_IN_MS_MAX };
+/** Browsers let neither plain HTTP nor another subdomain set a cookie with this prefix. */
+const SECURE_PREFIX = '__Host-';
+/** A page of another origin cannot send it, because no preflight allows it, not even for `--http-cors-origin`. */
+const CONSOLE_HEADER = 'x-ringfold-console';
+
+/** A cookie that scripts cannot read, and that browsers leave out of requests from other sites. */
+export class ConsoleCookie {
+  readonly #name: string;
+  readonly #lifetimeMs: number;
+
+  constructor(kind: keyof typeof LIFETIMES_MS, clusterId: string) {
+    // All ports of a host share their cookies, and may belong to different clusters.
+    this.#name = `ringfold-${kind}-${encodeURIComponent(clusterId)}`;
+    this.#lifetimeMs = LIFETIMES_MS[kind];
+  }
+
+  read({ headers }: FastifyRequest): string | undefined {
+    const pairs = headers.cookie?.split(';').map((pair) => pair.trim().split('=')) ?? [];
+    const named = (wanted: string) => pairs.find(([name]) => name === wanted)?.[1];
+    return named(SECURE_PREFIX + this.#name) ?? named(this.#name);
+  }
+
+  /** @param value must need no escaping */
+  set(reply: FastifyReply, value: string): void {
+    reply.header('set-cookie', this.#line(value, this.#lifetimeMs, isSecure(reply.request)));
+  }
+
+  delete(reply: FastifyReply): void {
+    reply.header('set-cookie', this.#line('', 0, false));
+    if (isSecure(reply.request)) reply.header('set-cookie', this.#line('', 0, true));
+  }
+
+  #line(value: string, lifetimeMs: number, secure: boolean): string {
+    const line = `${this.#name}=${value}; Max-Age=${lifetimeMs / 1000}; Path=/; HttpOnly; SameSite=Strict`;
+    return secure ? `${SECURE_PREFIX}${line}; Secure` : line;
+  }
+}
+
+/** Returns the session of a request without a token. @throws as `checkFromConsole` */
+export function sessionOf(request: FastifyRequest, clusterId: string): string | undefined {
+  const { cookie, authorization } = request.headers;
+  if (cookie === undefined || authorization !== undefined) return undefined;
+  const session = new ConsoleCookie('session', clusterId).read(request);
+  if (session !== undefined) checkFromConsole(request);
+  return session;
+}
+
+/** `SameSite` is not enough, because other ports and subdomains count as the same site. @throws 403 */
+export function checkFromConsole({ method, headers }: FastifyRequest): void {
+  if (method === 'GET' || method === 'HEAD' || headers[CONSOLE_HEADER] !== undefined) return;
+  throw new HttpRefusal(
+    403,
+    `a change with a session needs the console's header ${CONSOLE_HEADER}; other pages and programs send a token`,
+  );
+}
+
+/** Behind a proxy that ends TLS, only the page's origin shows the browser's scheme. */
+function isSecure({ headers, protocol }: FastifyRequest): boolean {
+  return (headers.origin ?? protocol).startsWith('https');
+}

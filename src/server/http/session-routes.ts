@@ -1,0 +1,76 @@
+/** Signing in to the console, and out (docs/reference/sign-in.md). Callers of these routes are not yet admitted. */
+
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { z } from 'zod';
+import { RingfoldError } from '../../core/errors.js';
+import type { IdentityProvider } from '../../ports/identity-provider.js';
+import type { Logger } from '../../ports/logger.js';
+import type { NodeSessions } from '../../service/access/node-sessions.js';
+import type { HttpEnvironment } from './environment.js';
+import { readJson, receiveBody } from './request-input.js';
+import { memoryOf } from './request-memory.js';
+import { ConsoleCookie, checkFromConsole } from './session-cookies.js';
+
+/** @limit access Size of the address with which a browser returns from the provider. Status 413. */
+const RETURN_ADDRESS_BYTES_MAX = 16 * 1024;
+const PAGE = z.strictObject({ page: z.url() });
+const FROM_CONSOLE = { onRequest: async (request: FastifyRequest) => checkFromConsole(request) };
+
+export function serveSessions(
+  app: FastifyInstance,
+  { sessions, identityProvider, logger }: HttpEnvironment,
+): void {
+  if (sessions === undefined) return;
+  app.post('/v1/session', FROM_CONSOLE, async ({ headers }, reply) => {
+    const session = await sessions.startWithToken(headers.authorization ?? '');
+    new ConsoleCookie('session', sessions.clusterId).set(reply, session);
+    return reply.code(204).send();
+  });
+  app.delete('/v1/session', FROM_CONSOLE, async (request, reply) => {
+    const cookie = new ConsoleCookie('session', sessions.clusterId);
+    // The browser must lose its cookie even while the cluster can agree on nothing.
+    await sessions.end(cookie.read(request) ?? '').catch((thrown) => {
+      const { message } = RingfoldError.from(thrown);
+      logger.warn({}, `a browser has signed out, but a copy of its cookie may still work: ${message}`);
+    });
+    cookie.delete(reply);
+    return reply.code(204).send();
+  });
+  app.get('/v1/sign-in', async () => ({ provider: identityProvider?.name }));
+  if (identityProvider !== undefined) serveProvider(app, sessions, identityProvider, logger);
+}
+
+function serveProvider(
+  app: FastifyInstance,
+  sessions: NodeSessions,
+  provider: IdentityProvider,
+  logger: Logger,
+): void {
+  app.post('/v1/sign-in/begin', FROM_CONSOLE, async (request, reply) => {
+    const page = await pageOf(request);
+    await sessions.prepare();
+    const { url, secret } = await provider.begin(page, sessions.needsGroups);
+    new ConsoleCookie('sign-in', sessions.clusterId).set(reply, secret);
+    return { url };
+  });
+  app.post('/v1/sign-in/finish', FROM_CONSOLE, async (request, reply) => {
+    const begun = new ConsoleCookie('sign-in', sessions.clusterId);
+    const user = await provider.finish(
+      await pageOf(request),
+      begun.read(request) ?? '',
+      sessions.needsGroups,
+    );
+    begun.delete(reply);
+    const session = await sessions.startAs(user).catch((thrown) => {
+      logger.info({}, `a sign-in was refused: ${RingfoldError.from(thrown).message}`);
+      throw thrown;
+    });
+    new ConsoleCookie('session', sessions.clusterId).set(reply, session);
+    return reply.code(204).send();
+  });
+}
+
+async function pageOf({ raw }: FastifyRequest): Promise<URL> {
+  const bytes = await receiveBody(raw, memoryOf(raw), RETURN_ADDRESS_BYTES_MAX);
+  return new URL(readJson(PAGE, bytes, 'the body').page);
+}

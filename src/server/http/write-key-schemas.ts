@@ -1,0 +1,74 @@
+import { z } from 'zod';
+import { REJECTION_REASONS } from '../../core/write-keys.js';
+import { named, time } from './schemas.js';
+
+export const name = z.string().min(1).describe('The name of the write key.');
+const rate = z.int().min(1).describe('Messages per second that each node accepts.');
+const isBrowser = z.boolean().describe('The key is public, and can only add activity.');
+
+const Webhook = named(
+  'WebhookSettings',
+  z.strictObject({
+    vendor: z.string().describe('`shopify`, `stripe` or `woocommerce`.'),
+    shop: z.string().min(1).optional().describe('The same name as in `ringfold import --source`.'),
+    mapping: z.string().min(1).optional().describe('The JSON text of a mapping for other topics.'),
+  }),
+);
+const Deliveries = named(
+  'WebhookDeliveries',
+  z.object({
+    lastAt: time.optional(),
+    counts: z.record(z.string(), z.int()).describe('By result, on this node since it started.'),
+  }),
+);
+
+export const Key = named(
+  'WriteKey',
+  z.object({
+    name,
+    isBrowser,
+    key: z.string().optional().describe("A server's key is shown only when it is created."),
+    rate,
+    createdAt: time,
+    webhook: Webhook.optional(),
+    deliveries: Deliveries.optional(),
+  }),
+);
+export const KeyList = named('WriteKeyList', z.object({ keys: z.array(Key) }));
+export const NewKey = named(
+  'NewWriteKey',
+  z.strictObject({
+    name,
+    isBrowser: isBrowser.optional(),
+    rate: rate.optional(),
+    webhook: Webhook.optional(),
+  }),
+);
+
+const Rejected = named(
+  'RejectedMessage',
+  z.object({
+    at: time,
+    reason: z.enum(REJECTION_REASONS),
+    detail: z.string(),
+    excerpt: z.string().describe("The beginning of the message's JSON."),
+  }),
+);
+export const RejectedList = named('RejectedMessageList', z.object({ messages: z.array(Rejected) }));
+const Warning = named(
+  'MessageWarning',
+  z.object({ ...Rejected.shape, reason: z.string().describe('Such as `order-unknown`.') }),
+);
+export const WarningList = named('MessageWarningList', z.object({ warnings: z.array(Warning) }));
+const Deletion = named(
+  'DeletionRequest',
+  z.object({
+    at: time,
+    keyName: name,
+    personId: z.string(),
+    identifier: z.string().describe('`KIND=VALUE`. Releasing this identifier dismisses the request.'),
+  }),
+);
+export const DeletionList = named('DeletionRequestList', z.object({ requests: z.array(Deletion) }));
+
+export type Key = z.output<typeof Key>;

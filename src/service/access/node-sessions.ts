@@ -1,0 +1,85 @@
+import { accountListing, type VerifiedUser } from '../../core/access/listed-people.js';
+import { changedSessions } from '../../core/access/session-record.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { hexText } from '../../lib/bytes.js';
+import type { Clock } from '../../ports/clock.js';
+import type { Catalog } from '../../ports/engine.js';
+import type { Logger } from '../../ports/logger.js';
+import type { Random } from '../../ports/random.js';
+import type { AccountGate } from './account-gate.js';
+import { type SessionBasis, signSession, verifySession } from './signed-session.js';
+
+export interface NodeSessionsOptions {
+  gate: AccountGate;
+  catalog: Catalog;
+  clock: Clock;
+  random: Random;
+  logger: Logger;
+}
+
+/** Starts and ends the console's sessions. The gate of every node admits them. */
+export class NodeSessions {
+  readonly #options: NodeSessionsOptions;
+
+  constructor(options: NodeSessionsOptions) {
+    this.#options = options;
+  }
+
+  get clusterId(): string {
+    return this.#options.catalog.clusterId;
+  }
+
+  /** Whether the groups of a user can matter. */
+  get needsGroups(): boolean {
+    return this.#options.gate.accounts.some(({ people }) => people?.some(({ kind }) => kind === 'group'));
+  }
+
+  /** Creates the signing key if the cluster has none. @throws INVALID_ARGUMENT before the upgrade; UNAVAILABLE */
+  async prepare(): Promise<void> {
+    const { gate, catalog, random } = this.#options;
+    if (gate.sessionRecord !== undefined) return;
+    await catalog.requireLevel(FEATURE_LEVELS.signIn, 'keep sessions');
+    const key = hexText(random.uuid()) + hexText(random.uuid());
+    await gate.reach(await catalog.propose({ kind: 'set_session_key', key }));
+  }
+
+  /** @param authorization `Bearer TOKEN` @throws UNAUTHENTICATED, and as `prepare` */
+  async startWithToken(authorization: string): Promise<string> {
+    return await this.#start({ tokenHash: this.#options.gate.hashOfValidToken(authorization) });
+  }
+
+  /** @throws PERMISSION_DENIED unless exactly one account lists the user, and as `prepare` */
+  async startAs(user: VerifiedUser): Promise<string> {
+    const { gate, logger } = this.#options;
+    const basis = accountListing(gate.accounts, user);
+    const session = await this.#start(basis);
+    const { account, email } = basis;
+    logger.info({ account, user: email }, `${email} has signed in as ${account}`);
+    return session;
+  }
+
+  /** Also ends every copy of the session. @throws RESOURCE_EXHAUSTED, UNAVAILABLE */
+  async end(text: string): Promise<void> {
+    const { gate, catalog, clock } = this.#options;
+    const atMs = Math.floor(clock.nowMs());
+    const session = verifySession(text, gate.sessionRecord, atMs);
+    if (session instanceof RingfoldError) {
+      if (session.retryable) throw session;
+      return;
+    }
+    const command = { kind: 'sign_out', id: session.id, expiresAtMs: session.expiresAtMs, atMs } as const;
+    // Any account can sign out, so a command that would be refused stays out of the cluster's log.
+    const outcome = changedSessions(gate.sessionRecord, command);
+    if (outcome instanceof RingfoldError) throw outcome;
+    await gate.reach(await catalog.propose(command));
+  }
+
+  async #start(basis: SessionBasis): Promise<string> {
+    const { gate, clock, random } = this.#options;
+    await this.prepare();
+    const key = gate.sessionRecord?.key;
+    if (key === undefined) throw new RingfoldError('UNAVAILABLE', 'a restore has just ended; sign in again');
+    return signSession(basis, hexText(random.uuid()), key, Math.floor(clock.nowMs()));
+  }
+}

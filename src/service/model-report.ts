@@ -1,0 +1,61 @@
+import type { ModelStatus } from '../core/cluster-admin.js';
+import { changeText, replacementLosses } from '../core/model/change-text.js';
+import type { Model } from '../core/model/model.js';
+import { modelChanges } from '../core/model/model-changes.js';
+import { modelFingerprint } from '../core/model/model-fingerprint.js';
+import { outlineOf } from '../core/model/model-outline.js';
+import { lossesText } from '../core/model/model-summary.js';
+import { isOutgoing } from '../core/model/rollout.js';
+import { builtInModel } from '../core/shop/built-in-model.js';
+import type { ModelFailures } from './routing/model-failures.js';
+
+type Segments = Pick<ModelStatus, 'failedSegments'>;
+
+/** What a node reports about its model, for `ringfold status` and the metrics. */
+export class ModelReport {
+  /** For the log, at the node's start. */
+  readonly warnings: readonly string[];
+  readonly #constants: Pick<ModelStatus, 'fingerprint' | 'hasPrevious' | 'losses'>;
+  readonly #failures: ModelFailures;
+  readonly #segments: Segments;
+
+  constructor(model: Model, failures: ModelFailures, segments: Segments) {
+    const indexes = model.indexes.filter((index) => !isOutgoing(model, index));
+    const changes = modelChanges(outlineOf(builtInModel), outlineOf({ ...model, indexes }));
+    this.#constants = {
+      fingerprint: modelFingerprint(model),
+      hasPrevious: model.previous !== undefined,
+      losses: replacementLosses(changes, 'customer'),
+    };
+    const { losses } = this.#constants;
+    this.warnings = [
+      ...(losses.length > 0 ? [`the model ${lossesText(losses)}`] : []),
+      ...secondStepWarnings(model),
+    ];
+    this.#failures = failures;
+    this.#segments = segments;
+  }
+
+  get status(): ModelStatus {
+    return {
+      ...this.#constants,
+      unreadable: this.#failures.unreadable,
+      failedSegments: this.#segments.failedSegments,
+    };
+  }
+
+  get outdatedLookups(): ModelFailures['counts'] {
+    return this.#failures.counts;
+  }
+}
+
+/** Step one accepts every append of a running program, so nothing else would show that step two may refuse them. */
+function secondStepWarnings({ previous }: Model): string[] {
+  if (previous === undefined) return [];
+  return modelChanges(outlineOf(previous), outlineOf(previous.next))
+    .filter(({ kind }) => kind === 'default-version-changed')
+    .map(
+      (change) =>
+        `in step two, ${changeText(change)}. Set its defaultVersion, or let all programs send a version`,
+    );
+}

@@ -1,0 +1,149 @@
+import { CALLS, type Calls } from '../../api/calls.js';
+import { orThrow } from '../../codec/method.js';
+import { batchGetCodec } from '../../codec/wire/get.js';
+import type { AnswerRoom, CallContext, GetRequest, GetResult } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { Cancellation } from '../../lib/cancellation.js';
+import { onAbort } from '../../lib/on-abort.js';
+import { type Clock, within } from '../../ports/clock.js';
+import type { Peers } from '../../ports/engine.js';
+import type { OwnerWatch } from './owner-watch.js';
+
+const RUN_METHOD = 'GetRun';
+/** @limit node Lookups that a node forwards in one call. Further lookups go into another call. */
+const RUN_LOOKUPS_MAX = 64;
+/** @limit node States in the answer to lookups that were forwarded together. The remaining lookups are forwarded again. */
+const RUN_ANSWER_BYTES_MAX = 256 * 1024;
+/** @limit node Time that lookups which were forwarded together wait for a slow one. The slow one is forwarded again. */
+const RUN_WAIT_MS_MAX = 20;
+/**
+ * A burst of lookups starts over several turns of the event loop, and a packet costs more than many lookups. So runs stay
+ * open after a turn that has added `lookupsMin`, within the other two bounds.
+ */
+const GATHERING = { lookupsMin: 4, turnsMax: 5, durationMsMax: 5 };
+
+const LEFT_OUT = new RingfoldError('UNAVAILABLE', 'ask for this state again');
+
+export interface RunLookup {
+  readonly request: GetRequest;
+  readonly context: CallContext;
+  /** Called once. Without a result, the lookup must be made again as a call of its own. It must not throw. */
+  settle(result: GetResult | undefined): void;
+}
+
+/**
+ * Sends the lookups of one burst, owner and principal as one call. A run only delivers results. Lookups change nothing, so
+ * after any failure or delay they are repeated, in the end alone, where each has its own deadline, cancellation and error.
+ */
+export class LookupRuns {
+  readonly #peers: Peers;
+  readonly #ownerWatch: OwnerWatch;
+  readonly #clock: Clock;
+  /** The runs that are not sent yet, by owner. */
+  #open = new Map<string, RunLookup[][]>();
+  #addedInTurn = 0;
+
+  constructor(peers: Peers, ownerWatch: OwnerWatch, clock: Clock) {
+    this.#peers = peers;
+    this.#ownerWatch = ownerWatch;
+    this.#clock = clock;
+  }
+
+  add(owner: string, lookup: RunLookup): void {
+    if (this.#open.size === 0) this.#gather(1, this.#clock.monotonicMs());
+    this.#addedInTurn++;
+    if (!this.#open.has(owner)) this.#open.set(owner, []);
+    const runs = this.#open.get(owner)!;
+    const run = runs.findLast((one) => one[0]!.context.principal === lookup.context.principal);
+    if (run !== undefined && run.length < RUN_LOOKUPS_MAX) run.push(lookup);
+    else runs.push([lookup]);
+  }
+
+  #gather(turn: number, startMs: number): void {
+    this.#addedInTurn = 0;
+    this.#clock.defer(() => {
+      const staysOpen =
+        this.#addedInTurn >= GATHERING.lookupsMin &&
+        turn < GATHERING.turnsMax &&
+        this.#clock.monotonicMs() - startMs < GATHERING.durationMsMax;
+      if (staysOpen) this.#gather(turn + 1, startMs);
+      else this.#sendAll();
+    });
+  }
+
+  #sendAll(): void {
+    const open = this.#open;
+    this.#open = new Map();
+    for (const [owner, runs] of open) for (const run of runs) void this.#send(owner, run);
+  }
+
+  async #send(owner: string, run: readonly RunLookup[], isRepeat = false): Promise<void> {
+    const results = run.length === 1 ? [] : await this.#ask(owner, run).catch(() => []);
+    const leftOut: RunLookup[] = [];
+    for (let at = 0; at < run.length; at++) {
+      const result = results[at];
+      if (result === undefined || result instanceof RingfoldError) leftOut.push(run[at]!);
+      else run[at]!.settle(result);
+    }
+    if (leftOut.length === 0) return;
+    // A busy owner leaves out many lookups, and a call for each would add to its load.
+    if (!isRepeat && leftOut.length < run.length) return await this.#send(owner, leftOut, true);
+    for (const lookup of leftOut) lookup.settle(undefined);
+  }
+
+  /** The call ends as soon as any of its lookups would. */
+  async #ask(owner: string, run: readonly RunLookup[]) {
+    const cancellation = new Cancellation();
+    const cancel = () => cancellation.cancel();
+    const signals = new Set(run.map(({ context }) => context.cancellation ?? context.signal));
+    for (const signal of signals) {
+      if (signal?.aborted) cancel();
+      onAbort(signal, cancel);
+    }
+    try {
+      const deadlineMs = Math.min(...run.map(({ context }) => context.deadlineMs));
+      const context = { principal: run[0]!.context.principal, deadlineMs, cancellation };
+      const bytes = batchGetCodec.request.encode(
+        run.map(({ request }) => CALLS.get.requestSerialize(request)),
+      );
+      const customerIds = run.map(({ request }) => request.customerId);
+      const answer = await this.#ownerWatch.answer(owner, customerIds, context, (watched) =>
+        this.#peers.call(owner, RUN_METHOD, bytes, watched),
+      );
+      return batchGetCodec.response.decode(answer);
+    } finally {
+      for (const signal of signals) signal?.removeEventListener('abort', cancel);
+    }
+  }
+}
+
+export function serveLookupRuns(peers: Peers, get: Calls['get'], room: AnswerRoom, clock: Clock): void {
+  peers.handle(RUN_METHOD, async (bytes, principal, { deadlineMs }) => {
+    const requests = batchGetCodec.request.decode(bytes);
+    const results = requests.map((): GetResult | RingfoldError => LEFT_OUT);
+    const pending: Promise<void>[] = [];
+    let sizeBytes = 0;
+    const keep = (at: number, result: GetResult) => {
+      if (sizeBytes >= RUN_ANSWER_BYTES_MAX) return;
+      results[at] = result;
+      if (result.status === 'found') sizeBytes += result.state.length;
+    };
+    for (let at = 0; at < requests.length && sizeBytes < RUN_ANSWER_BYTES_MAX; at++) {
+      try {
+        const result = get(orThrow(requests[at]!), { principal, deadlineMs, room });
+        if (result instanceof Promise) pending.push(result.then((late) => keep(at, late)));
+        else keep(at, result);
+      } catch {
+        // The lookup reports its error when it comes alone.
+      }
+    }
+    if (pending.length > 0) {
+      // A slow lookup delays nobody until another one has ended.
+      if (pending.length === requests.length) await Promise.race(pending).catch(() => undefined);
+      const ended = await within(clock, RUN_WAIT_MS_MAX, Promise.allSettled(pending));
+      // On a busy node, the timer fires before the messages that have arrived are read.
+      if (ended === undefined) await new Promise<void>((resolve) => clock.defer(resolve));
+    }
+    return batchGetCodec.response.encode(results);
+  });
+}

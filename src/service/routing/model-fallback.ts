@@ -1,0 +1,104 @@
+import { CALLS } from '../../api/calls.js';
+import type { ExplainRequest, FoldedRequest, GetRequest, GetResult } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import type { Model } from '../../core/model/model.js';
+import type { Catalog } from '../../ports/engine.js';
+import { lacksModel, type ModelFailures } from './model-failures.js';
+import type { Refolds } from './refolds.js';
+import type { FailedCall, Fallback } from './router.js';
+import type { StandIns } from './stand-ins.js';
+
+interface FallbackParts {
+  readonly catalog: Pick<Catalog, 'featureLevel'>;
+  readonly model: Model;
+  readonly refolds: Refolds;
+  readonly standIns: StandIns;
+  readonly failures: ModelFailures;
+}
+
+/** Finds a model for a call while the models of the nodes differ: the owner's, then this node's, then any other node's. */
+export class ModelFallback implements Fallback {
+  readonly #parts: FallbackParts;
+
+  constructor(parts: FallbackParts) {
+    this.#parts = parts;
+  }
+
+  async recover(failed: FailedCall): Promise<unknown> {
+    const { call, request, context, failure } = failed;
+    try {
+      const answer = await this.#atOwnerOrHere(failed);
+      if (lacksModel(failure)) this.#record(failed, failure, 'answered');
+      return answer;
+    } catch (thrown) {
+      if (!lacksModel(thrown) || request.needsOwnModel) throw thrown;
+      const answer = await this.#askStandIns(failed, thrown);
+      this.#record(failed, thrown, answer === undefined ? 'failed' : 'answered');
+      if (answer === undefined) throw thrown;
+      context.room?.claim(call.answerBytes?.(answer) ?? 0);
+      return answer;
+    }
+  }
+
+  checksAnswerTo(request: FoldedRequest): boolean {
+    // This node's masks fit only the states of its own model.
+    return Boolean(request.needsOwnModel || request.isMasked);
+  }
+
+  /** A request for the node's own model is part of another call, and would count that one twice. */
+  #record({ request }: FailedCall, lack: RingfoldError, result: 'answered' | 'failed'): void {
+    if (!request.needsOwnModel) this.#parts.failures.record(lack, result);
+  }
+
+  get #isAvailable(): boolean {
+    return this.#parts.catalog.featureLevel >= FEATURE_LEVELS.standIns;
+  }
+
+  async #atOwnerOrHere(failed: FailedCall): Promise<unknown> {
+    const { call, request, failure } = failed;
+    const needsOwnModel = this.checksAnswerTo(request);
+    if (lacksModel(failure) && needsOwnModel) throw failure;
+    if (lacksModel(failure) || call.route === 'any_node' || !this.#isAvailable)
+      return await failed.askOwner();
+    // An explanation does not say which model it comes from.
+    if (needsOwnModel && call.methodName === CALLS.explain.methodName) return await this.#refold(failed);
+    try {
+      const answer = await failed.askOwner();
+      if (!needsOwnModel || this.#fitsOwnModel(request, answer as GetResult)) return answer;
+    } catch (thrown) {
+      if (!lacksModel(thrown)) throw thrown;
+      const answer = await this.#refold(failed);
+      this.#record(failed, thrown, 'answered');
+      return answer;
+    }
+    return await this.#refold(failed);
+  }
+
+  #fitsOwnModel({ aggregateType }: FoldedRequest, result: GetResult): boolean {
+    return (
+      result.status !== 'found' ||
+      result.stateVersion === this.#parts.model.aggregate(aggregateType).stateVersion
+    );
+  }
+
+  async #refold({ call, request, context }: FailedCall): Promise<unknown> {
+    const { refolds } = this.#parts;
+    if (call.methodName === CALLS.explain.methodName)
+      return await refolds.explain(request as ExplainRequest, context);
+    const result = await refolds.get(request as GetRequest, context);
+    if (result.status === 'found') context.room?.claim(result.state.length);
+    return result;
+  }
+
+  async #askStandIns({ call, request, context }: FailedCall, lack: RingfoldError) {
+    if (!this.#isAvailable) return undefined;
+    try {
+      return await this.#parts.standIns.ask(call, request, context);
+    } catch (thrown) {
+      // An unknown aggregate is usually a typo, which a retry would not mend.
+      if (lack.code === 'UNKNOWN_AGGREGATE' && RingfoldError.from(thrown).retryable) return undefined;
+      throw thrown;
+    }
+  }
+}

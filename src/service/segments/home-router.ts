@@ -1,0 +1,90 @@
+import { evaluationCodec } from '../../codec/wire/segments.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { customerHash } from '../../core/hash.js';
+import type { Trigger } from '../../core/segment-trigger.js';
+import { type Home, type ReconcileParts, reconcile } from '../../features/segments/reconcile.js';
+import { Semaphore } from '../../lib/semaphore.js';
+import type { Engine } from '../../ports/engine.js';
+import { EvaluationPace } from './evaluation-pace.js';
+
+const METHOD = 'EvaluatePerson';
+/** Evaluations that a node has sent to one other node. Further ones wait. */
+const SENT_MAX = 64;
+
+type EngineParts = Pick<Engine, 'nodeId' | 'catalog' | 'ownership' | 'peers'>;
+
+/**
+ * Runs each evaluation on the owner of the person's home partition. Otherwise two nodes with different models would undo
+ * each other's changes without end.
+ */
+export class HomeRouter {
+  readonly #engine: EngineParts;
+  readonly #parts: ReconcileParts;
+  readonly #homes: ReadonlyMap<number, Home>;
+  readonly #pace: EvaluationPace;
+  /** By node, so that a silent one does not hold up the others. */
+  readonly #sent = new Map<string, Semaphore>();
+
+  /** @param homes by partition: the runs of the job on this node */
+  constructor(engine: EngineParts, parts: ReconcileParts, homes: ReadonlyMap<number, Home>) {
+    this.#engine = engine;
+    this.#parts = parts;
+    this.#homes = homes;
+    this.#pace = new EvaluationPace(parts.parts.clock);
+    engine.peers.handle(METHOD, async (bytes, principal, { deadlineMs, signal }) => {
+      const { customerId, trigger } = evaluationCodec.request.decode(bytes);
+      const { readEvents, homeId } = await this.#pace.run(() =>
+        this.#evaluateHere(customerId, trigger, { principal, deadlineMs, signal }),
+      );
+      if (homeId !== undefined) throw noHome();
+      return evaluationCodec.response.encode(readEvents);
+    });
+  }
+
+  /**
+   * Returns the number of events that the evaluation has read.
+   * @param begin is called when the evaluation gets its turn
+   */
+  async evaluate(
+    customerId: string,
+    begin: () => { trigger: Trigger; context: CallContext },
+  ): Promise<number> {
+    const { readEvents, homeId, trigger, context } = await this.#pace.run(async () => {
+      const begun = begin();
+      return { ...begun, ...(await this.#evaluateHere(customerId, begun.trigger, begun.context)) };
+    });
+    if (homeId === undefined) return readEvents;
+    const { nodeId, ownership, peers } = this.#engine;
+    const ownerId = ownership.ownerOf(this.#partitionOf(homeId));
+    if (ownerId === undefined || ownerId === nodeId || !this.#canSend) throw noHome();
+    const request = evaluationCodec.request.encode({ customerId, trigger });
+    const sent = this.#sent.get(ownerId) ?? new Semaphore(SENT_MAX);
+    this.#sent.set(ownerId, sent);
+    return evaluationCodec.response.decode(
+      await sent.run(() => peers.call(ownerId, METHOD, request, context)),
+    );
+  }
+
+  get #canSend(): boolean {
+    return this.#engine.catalog.featureLevel >= FEATURE_LEVELS.segmentModels;
+  }
+
+  #evaluateHere(customerId: string, trigger: Trigger, context: CallContext) {
+    const runOf = (id: string) => this.#homes.get(this.#partitionOf(id));
+    const homeOf = (homeId: string) => runOf(homeId) ?? (this.#canSend ? undefined : runOf(customerId));
+    return reconcile({ ...this.#parts, homeOf }, customerId, trigger, context);
+  }
+
+  #partitionOf(customerId: string): number {
+    return this.#engine.ownership.map.numberOf(customerHash('', customerId));
+  }
+}
+
+function noHome(): RingfoldError {
+  return new RingfoldError(
+    'UNAVAILABLE',
+    "the partition that evaluates a person's segments has no owner yet; try again",
+  );
+}

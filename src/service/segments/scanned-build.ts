@@ -1,0 +1,123 @@
+import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
+import type { KeyRange } from '../../core/key-range.js';
+import { segmentEvents } from '../../core/model/segment-events.js';
+import type { ScannedCustomer } from '../../core/scanned-customer.js';
+import type { Trigger } from '../../core/segment-trigger.js';
+import { unlinkedMember } from '../../features/identity/unlinked-member.js';
+import type { Definitions } from '../../features/segments/definitions.js';
+import {
+  type Home,
+  type PlannedAppend,
+  planScanned,
+  type ReconcileParts,
+  type RoutedParts,
+} from '../../features/segments/reconcile.js';
+import { ScannedFacts } from '../../features/segments/scanned-facts.js';
+import { scanCustomers } from '../../partition/read/customer-scan.js';
+import type { PartitionScope } from '../../partition/scope.js';
+import { TimeSlice } from '../../ports/time-slice.js';
+import { EVALUATION_MS_MAX, type Evaluations } from './evaluations.js';
+
+/** Most plans wait for nothing. Those that must read a long stream share the wait. */
+const PLANS_AT_ONCE = 8;
+/** Further appends that the feed has not reached yet are followed by an evaluation, like any other. */
+const REMEMBERED_APPENDS_MAX = 2048;
+
+/** What an append rests on, besides the streams that its guards cover. */
+interface Basis {
+  readonly definitions: Definitions;
+  /** A redaction changes an event and keeps its revision. */
+  readonly lastRedactionIndex: number;
+}
+
+/**
+ * Evaluates the pages of a partition's build from a scan. A customer gets an ordinary evaluation instead if it has links,
+ * if it has changed since the scan, or if anything fails.
+ */
+export class ScannedBuild {
+  readonly #parts: RoutedParts;
+  readonly #scope: PartitionScope;
+  readonly #home: Home;
+  readonly #evaluations: Evaluations;
+  /** By customer. */
+  readonly #appends = new Map<string, { basis: Basis; appendId: Uint8Array; eventsLeft: number }>();
+
+  constructor(parts: ReconcileParts, scope: PartitionScope, home: Home, evaluations: Evaluations) {
+    this.#parts = { ...parts, homeOf: () => home };
+    this.#scope = scope;
+    this.#home = home;
+    this.#evaluations = evaluations;
+  }
+
+  /** Evaluates the first customers of the range, and returns the hash to continue from. */
+  async evaluatePage(range: KeyRange, trigger: Trigger): Promise<number> {
+    const { clock, signal, lastRedactionIndex } = this.#scope;
+    const { definitions } = this.#parts;
+    const basis = { definitions: definitions.latest, lastRedactionIndex };
+    const { customers, nextHash } = await scanCustomers(this.#scope, range);
+    const context = { principal: '', deadlineMs: clock.monotonicMs() + EVALUATION_MS_MAX, signal };
+    const slice = new TimeSlice(clock, { principal: '', deadlineMs: Number.POSITIVE_INFINITY });
+    const planned = new Map<string, PlannedAppend>();
+    const leftIds: string[] = [];
+    while (customers.length > 0) {
+      const wave = customers.splice(0, PLANS_AT_ONCE);
+      const plans = await Promise.all(wave.map((customer) => this.#plan(customer, trigger, context)));
+      for (const [at, plan] of plans.entries()) {
+        if (plan === undefined) leftIds.push(wave[at]!.customerId);
+        else if (plan.events.length > 0) planned.set(wave[at]!.customerId, plan);
+      }
+      if (slice.isOver) await this.#scope.wait(slice.next());
+    }
+
+    const current = planned.size > 0 && (await definitions.current().catch(() => undefined));
+    const writes: Promise<unknown>[] = [];
+    for (const [id, plan] of planned) {
+      if (current !== basis.definitions) leftIds.push(id);
+      else
+        writes.push(this.#append(id, plan, basis, context).then((isStored) => isStored || leftIds.push(id)));
+      if (slice.isOver) await this.#scope.wait(slice.next());
+    }
+    await Promise.all(writes);
+    await Promise.all(leftIds.map((id) => this.#evaluations.add(id, trigger)));
+    return nextHash;
+  }
+
+  /** Call it once for each event of the feed. True if a build has appended it, and its facts were current then. */
+  settles({ customerId, appendId, aggregateType }: RecordedEvent, definitions: Definitions): boolean {
+    const own = aggregateType === segmentEvents.type ? this.#appends.get(customerId) : undefined;
+    if (own === undefined || Buffer.compare(own.appendId, appendId) !== 0) return false;
+    if (--own.eventsLeft === 0) this.#appends.delete(customerId);
+    return (
+      own.basis.definitions === definitions && own.basis.lastRedactionIndex === this.#scope.lastRedactionIndex
+    );
+  }
+
+  #plan(customer: ScannedCustomer, trigger: Trigger, context: CallContext) {
+    const member = unlinkedMember(customer);
+    // A pending evaluation may know the cause of a change, such as a removal.
+    if (member === undefined || this.#evaluations.has(customer.customerId)) return undefined;
+    const facts = new ScannedFacts(this.#parts, customer, member, context);
+    return planScanned(this.#parts, facts, trigger, context).catch(() => undefined);
+  }
+
+  async #append(
+    customerId: string,
+    plan: PlannedAppend,
+    basis: Basis,
+    context: CallContext,
+  ): Promise<boolean> {
+    const { streams, random } = this.#parts.parts;
+    const appendId = random.uuid();
+    if (this.#appends.size < REMEMBERED_APPENDS_MAX)
+      this.#appends.set(customerId, { basis, appendId, eventsLeft: plan.events.length });
+    try {
+      this.#home.check(basis.definitions);
+      if ((await streams.append(customerId, segmentEvents, { appendId, ...plan }, context)) !== undefined)
+        return true;
+    } catch {
+      // The ordinary evaluation retries or reports the failure.
+    }
+    this.#appends.delete(customerId);
+    return false;
+  }
+}

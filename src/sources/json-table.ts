@@ -1,0 +1,65 @@
+/** Fields that are nested more deeply, or have longer paths, get no column. */
+const DEPTH_MAX = 32;
+const NAME_LENGTH_MAX = 300;
+
+export interface JsonTable {
+  readonly names: readonly string[];
+  /** Sparse: a row has only the cells of its own object. */
+  readonly rows: readonly (readonly string[])[];
+  /** The values that the cells were made from. Also holds objects and lists, which have no text. */
+  readonly values: readonly (readonly unknown[])[];
+}
+
+interface Field {
+  readonly name: string;
+  readonly row: number;
+  readonly value: unknown;
+  readonly text: string;
+}
+
+/**
+ * Turns JSON objects into a table. Fields of nested objects get columns like `customer.id`. Each object in a list, such
+ * as an order's items, starts a new row below the rows of the previous object.
+ */
+export function jsonTableOf(objects: readonly object[]): JsonTable {
+  const fields: Field[] = [];
+  let rowCount = 0;
+  for (const object of objects) rowCount += collect(fields, '', object, rowCount, 0);
+  const places = new Map<string, number>();
+  const rows = Array.from({ length: rowCount }, (): string[] => []);
+  const values = Array.from({ length: rowCount }, (): unknown[] => []);
+  // Columns with text come first, so that `customer_id: null` does not hide `customer.id`.
+  for (const { name, text } of fields) if (text !== '' && !places.has(name)) places.set(name, places.size);
+  for (const { name, row, value, text } of fields) {
+    if (!places.has(name)) places.set(name, places.size);
+    const place = places.get(name)!;
+    if (text !== '') rows[row]![place] = text;
+    values[row]![place] ??= value;
+  }
+  return { names: [...places.keys()], rows, values };
+}
+
+/** @returns the number of rows that the value needs */
+function collect(fields: Field[], name: string, value: unknown, row: number, depth: number): number {
+  const isList = Array.isArray(value);
+  const hasText = value !== null && (typeof value !== 'object' || (isList && value.every(isPlain)));
+  if (name !== '') fields.push({ name, row, value, text: hasText ? [value].flat().join(', ') : '' });
+  if (value === null || hasText || depth === DEPTH_MAX) return 1;
+  let rowCount = 0;
+  if (isList) {
+    for (const item of value) rowCount += collect(fields, name, item, row + rowCount, depth + 1);
+    return rowCount;
+  }
+  for (const [field, inner] of Object.entries(value as object)) {
+    if (name.length + field.length > NAME_LENGTH_MAX) continue;
+    rowCount = Math.max(
+      rowCount,
+      collect(fields, name === '' ? field : `${name}.${field}`, inner, row, depth + 1),
+    );
+  }
+  return Math.max(rowCount, 1);
+}
+
+function isPlain(value: unknown): boolean {
+  return typeof value !== 'object';
+}

@@ -1,0 +1,85 @@
+import { normalEmail, normalPhone } from '../core/model/normal-forms.js';
+import { numberKindOf } from '../core/shop/profile/lists/shopify-ids.js';
+import { hexText, utf8Bytes } from '../lib/bytes.js';
+import { shortSha256 } from '../lib/sha256.js';
+import { EMAIL } from './cells.js';
+import type { MappedRecord } from './mapped-record.js';
+import { type NamedMapping, READY_MAPPING_NAMES } from './ready/index.js';
+
+/** Fewer digits are a placeholder or an extension. */
+export const PHONE_DIGITS_MIN = 7;
+/** Other texts, such as `N/A` and `NULL`, stand for a missing number, and must not join their records. */
+const VENDOR_NUMBER = /\d|cus_/;
+
+/** What a record says about who its customer is. All appends of the record share one such object. */
+export interface Person {
+  /** In the normal forms of the built-in indexes; empty if the record has none. */
+  readonly email: string;
+  readonly phone: string;
+  /** The phone number as the file spells it. */
+  readonly writtenPhone: string;
+  readonly name: string;
+  /** The shop's own id of the customer; empty if the record has none. */
+  readonly number: string;
+  /** Set if the store has the number as an identifier only in this form. */
+  readonly globalId?: string;
+  /** `shopify`, `stripe`, …; undefined for a user's own mapping. */
+  readonly vendor: string | undefined;
+  /** The value of `--source`. */
+  readonly source: string;
+  /** Whether the user chose the column of the customer id. */
+  readonly isIdChosen: boolean;
+}
+
+/**
+ * The person's account as an identifier. Only Shopify's numbers qualify: those of WooCommerce and HubSpot recur in other
+ * shops, and one person often has several at Stripe. Each `--source` is a shop, and so a kind, of its own.
+ */
+export function accountOf({ vendor, number, globalId, source }: Person): Record<string, string> | undefined {
+  if (vendor !== 'shopify' || number === '') return undefined;
+  return { [numberKindOf(source, shortSha256)]: globalId ?? number };
+}
+
+/** Stripe's customer id as an identifier. Its guests (`gcus_…`) are left out, because Stripe groups them by card. */
+export function payerOf({ vendor, number }: Person): Record<string, string> | undefined {
+  return vendor === 'stripe' && number.startsWith('cus_') ? { stripe: number } : undefined;
+}
+
+/** Whether the phone number is the record's only identifier. */
+export function hasOnlyPhone({ email, number, phone, isIdChosen }: Person): boolean {
+  return phone !== '' && email === '' && number === '' && !isIdChosen;
+}
+
+/** An id for a customer who cannot have the record's id. Ids are stored, so the derivation cannot change. */
+export function derivedCustomerId(...facts: readonly unknown[]): string {
+  return `cus_${hexText(shortSha256(utf8Bytes(JSON.stringify(facts))))}`;
+}
+
+/** Only the ready mappings have known names for these columns. */
+export function readPerson(
+  record: MappedRecord,
+  named: NamedMapping,
+  customerId: string,
+  source: string,
+): Person {
+  const vendor = READY_MAPPING_NAMES.includes(named.name) ? named.name.split('-')[0] : undefined;
+  const cell = (column: string) => (vendor === undefined ? '' : record.text(column));
+  const writtenPhone = cell('phone');
+  const phone = normalPhone(writtenPhone);
+  const number = vendor === undefined || cell('customerNumber') === '' ? '' : record.code('customerNumber');
+  return {
+    email: normalEmail(EMAIL.exec(cell('email') || customerId)?.[0] ?? ''),
+    // Colleagues share a number and differ in the extension, which the index drops.
+    phone: phone.length >= PHONE_DIGITS_MIN && !/[\p{L}#]/u.test(writtenPhone) ? phone : '',
+    writtenPhone,
+    name:
+      `${cell('firstName')} ${cell('lastName')}`.trim() ||
+      cell('billingName') ||
+      (named.name.endsWith('-customers') ? cell('name') : ''),
+    // WooCommerce gives all guests the number 0.
+    number: number === '0' || (number !== customerId && !VENDOR_NUMBER.test(number)) ? '' : number,
+    vendor,
+    source,
+    isIdChosen: vendor === undefined || named.isIdChosen === true,
+  };
+}

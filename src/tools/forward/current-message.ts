@@ -1,0 +1,41 @@
+import type { CallOptions, Client, RecordedEvent } from '../../client/types.js';
+import type { CustomerState } from '../../core/shop/customer-state.js';
+import { type Contact, eventMessage, type Message } from './messages.js';
+import { ENTERING_TYPES } from './selection.js';
+
+/**
+ * Builds a message from what is stored now, because an event can wait for days and be redacted meanwhile.
+ * Returns undefined if the event was removed, or if its person has left the segment again.
+ */
+export async function currentMessage(
+  client: Client,
+  { key, event, segment }: { key: string; event: RecordedEvent; segment: string | undefined },
+  options: CallOptions,
+): Promise<Message | undefined> {
+  const [stored, contact] = await Promise.all([
+    readAgain(client, event, options),
+    segment !== undefined && ENTERING_TYPES.includes(event.type)
+      ? client.segments.member(segment, event.customerId, options)
+      : contactOf(client, event.customerId, options),
+  ]);
+  return stored && contact && eventMessage(key, stored, contact);
+}
+
+async function readAgain(client: Client, event: RecordedEvent, options: CallOptions) {
+  const { customerId, aggregate, revision, appendId } = event;
+  const range = { aggregate, fromRevision: revision, toRevision: revision };
+  let found: RecordedEvent | undefined;
+  for await (const stored of client.read(customerId, { ...options, ...range }))
+    if (stored.appendId === appendId) found = stored;
+  return found;
+}
+
+async function contactOf(client: Client, customerId: string, options: CallOptions): Promise<Contact> {
+  const person = await client.person<Partial<CustomerState> | null>(customerId, options);
+  const customers = person?.customers ?? [];
+  // A model can replace the built-in customer with one that is not merged, or has no profile.
+  const state = person?.state ?? customers.find((one) => one.customerId === customerId)?.state;
+  const { name, email, phone, traits } = state?.profile ?? {};
+  const customerIds = customers.map((one) => one.customerId);
+  return { personId: person?.id ?? customerId, customerIds, name, email, phone, traits };
+}

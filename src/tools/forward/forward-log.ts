@@ -1,0 +1,29 @@
+import { printable } from '../../lib/printable.js';
+import type { NoteWriter } from '../terminal/note-writer.js';
+
+const WARNING_INTERVAL_MS = 10_000;
+
+type Topic = 'event' | 'parking' | 'removal' | 'checkpoint' | 'throttle' | 'pause';
+
+/** A forwarder's remarks on stderr. */
+export class ForwardLog {
+  readonly #notes: NoteWriter;
+  readonly #warnedAtMs = new Map<Topic, number>();
+
+  constructor(notes: NoteWriter) {
+    this.#notes = notes;
+  }
+
+  say(text: string): void {
+    // Forwarding continues if stderr is gone.
+    this.#notes.line(printable(text)).catch(() => undefined);
+  }
+
+  /** Drops the warning if its topic had one recently. */
+  warn(topic: Topic, text: string): void {
+    const nowMs = performance.now();
+    if (nowMs - (this.#warnedAtMs.get(topic) ?? Number.NEGATIVE_INFINITY) < WARNING_INTERVAL_MS) return;
+    this.#warnedAtMs.set(topic, nowMs);
+    this.say(`warning: ${text}`);
+  }
+}

@@ -1,0 +1,46 @@
+import { setMaxListeners } from 'node:events';
+import type { Client } from '../../client/types.js';
+import { RingfoldError } from '../../core/errors.js';
+import { onAbort } from '../../lib/on-abort.js';
+import type { Session } from '../terminal/session.js';
+import { forwardEvents } from './forward-events.js';
+import { ForwardLog } from './forward-log.js';
+import type { ForwardSettings } from './forward-parts.js';
+import type { Receiver } from './receiver.js';
+import { RemovalFeed } from './removal-feed.js';
+import { Sender } from './sender.js';
+import { SharedState } from './shared-state.js';
+
+/**
+ * Sends events and removals to the receiver. If either stops, so does the other.
+ * @throws CANCELLED when interrupted, INVALID_ARGUMENT after a 410, or the cluster's refusal
+ */
+export async function forward(
+  session: Session,
+  client: Client,
+  receiver: Receiver,
+  settings: ForwardSettings,
+): Promise<never> {
+  const { name, segment } = settings;
+  const stop = new AbortController();
+  // Each call in flight has a listener.
+  setMaxListeners(0, stop.signal);
+  const interrupt = () => stop.abort(new RingfoldError('CANCELLED', 'stopped'));
+  if (session.stopped.aborted) interrupt();
+  onAbort(session.stopped, interrupt);
+  const callOptions = { ...session.callOptions, signal: stop.signal };
+  const log = new ForwardLog(session.notes);
+  const shared = new SharedState(client, name, receiver.url, callOptions);
+  const parts = { client, log, callOptions, sender: new Sender(receiver, shared, log, stop) };
+
+  // A misspelt segment would otherwise look like one that nobody enters.
+  if (segment !== undefined) await client.segments.member(segment, shared.customerId, callOptions);
+  const removals = new RemovalFeed(parts, settings, shared);
+  await removals.open();
+  const consumer = forwardEvents(parts, settings);
+  log.say(`Forwarding to ${receiver.url.origin} as the consumer '${name}'.`);
+  await Promise.all(
+    [consumer.closed, removals.run()].map((work) => work.then(interrupt, (thrown) => stop.abort(thrown))),
+  );
+  throw stop.signal.reason;
+}

@@ -1,0 +1,129 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { StreamRemoval, SubscribeOptions } from '../../client/call-types.js';
+import { RingfoldError } from '../../core/errors.js';
+import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
+import { backOffMs } from './back-off.js';
+import type { ForwardParts, ForwardSettings } from './forward-parts.js';
+import { removalMessage } from './messages.js';
+import type { SharedState } from './shared-state.js';
+
+const SAVE_INTERVAL_MS = 1_000;
+/** Each save leaves a permanent record. Without removals, it only shortens the next start. */
+const IDLE_SAVE_INTERVAL_MS = 600_000;
+/** Removals pass any filter of event types, and this one keeps the events out. */
+const NO_EVENTS = ['$none'];
+
+/** Sends removals one at a time, and never gives one up. */
+export class RemovalFeed {
+  readonly #parts: ForwardParts;
+  readonly #settings: ForwardSettings;
+  readonly #shared: SharedState;
+  /** All removals before this position have been accepted. */
+  #position: { readonly checkpoint: string } = { checkpoint: '' };
+  #saveAtMs = performance.now() + IDLE_SAVE_INTERVAL_MS;
+
+  constructor(parts: ForwardParts, settings: ForwardSettings, shared: SharedState) {
+    this.#parts = parts;
+    this.#settings = settings;
+    this.#shared = shared;
+  }
+
+  /** Must finish before the first event is sent, or a crash could lose the removal of its customer. */
+  async open(): Promise<void> {
+    const checkpoint = await this.#shared.checkpoint(async () => {
+      for await (const item of this.#subscribe('now')) return item.checkpoint;
+      throw new RingfoldError('CANCELLED', 'stopped');
+    });
+    this.#position = { checkpoint };
+  }
+
+  /** Runs until the forwarder stops. @throws the cluster's refusal, or an abort */
+  async run(): Promise<void> {
+    const ended = new AbortController();
+    const saving = this.#keepSaving(ended.signal);
+    try {
+      await this.#followAcrossRestores();
+    } finally {
+      ended.abort();
+      await saving;
+    }
+  }
+
+  #subscribe(from: SubscribeOptions['from']) {
+    const { client, callOptions } = this.#parts;
+    // A person's id and contact data come from the first two.
+    const aggregates = [...new Set(['customer', IDENTITY_AGGREGATE, ...this.#settings.aggregates])];
+    return client.subscribe({
+      from,
+      aggregates,
+      eventTypes: NO_EVENTS,
+      removals: true,
+      signal: callOptions.signal,
+    });
+  }
+
+  async #followAcrossRestores(): Promise<void> {
+    const { log, callOptions } = this.#parts;
+    let from: SubscribeOptions['from'] = { checkpoint: this.#position.checkpoint };
+    for (;;) {
+      try {
+        return await this.#follow(from);
+      } catch (thrown) {
+        if (RingfoldError.from(thrown).code !== 'INVALID_CHECKPOINT') throw thrown;
+      }
+      log.warn('checkpoint', 'sending all past removals, because the cluster was restored or replaced');
+      from = 'beginning';
+      await sleep(backOffMs(1), undefined, { signal: callOptions.signal });
+    }
+  }
+
+  async #follow(from: SubscribeOptions['from']): Promise<void> {
+    const subscription = this.#subscribe(from);
+    let finished = { checkpoint: subscription.checkpoint };
+    for await (const item of subscription) {
+      if (item.kind === 'removed') {
+        // The subscription's own checkpoint is already past this removal.
+        this.#position = finished;
+        await this.#deliver(item.removal);
+        this.#saveAtMs = 0;
+      }
+      finished = item;
+      this.#position = subscription;
+    }
+  }
+
+  async #deliver(removal: StreamRemoval): Promise<void> {
+    const { sender, log, callOptions } = this.#parts;
+    const { signal } = callOptions;
+    const message = removalMessage(this.#settings.name, removal);
+    await sender.drain();
+    for (let failures = 1; ; failures++) {
+      const problem = await sender
+        .send(async () => message)
+        .then(
+          (answer) => (answer?.kind === 'accepted' ? undefined : answer?.text),
+          (thrown) => RingfoldError.from(thrown).message,
+        );
+      if (problem === undefined) return;
+      signal.throwIfAborted();
+      log.warn('removal', `removals wait until the receiver accepts '${message.type}': ${problem}`);
+      await sleep(backOffMs(failures), undefined, { signal });
+    }
+  }
+
+  async #keepSaving(ended: AbortSignal): Promise<void> {
+    for (let isLast = false; !isLast; ) {
+      isLast = await sleep(SAVE_INTERVAL_MS, false, { signal: ended }).catch(() => true);
+      if (performance.now() < this.#saveAtMs || this.#position.checkpoint === '') continue;
+      this.#saveAtMs = performance.now() + IDLE_SAVE_INTERVAL_MS;
+      await this.#shared.saveCheckpoint(this.#position.checkpoint).catch((thrown) => {
+        this.#saveAtMs = 0;
+        const { message } = RingfoldError.from(thrown);
+        this.#parts.log.warn(
+          'checkpoint',
+          `removals may be repeated, because the position was not saved: ${message}`,
+        );
+      });
+    }
+  }
+}

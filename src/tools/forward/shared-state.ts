@@ -1,0 +1,88 @@
+import { createHash } from 'node:crypto';
+import type { CallOptions, Client } from '../../client/types.js';
+import { RingfoldError } from '../../core/errors.js';
+
+const CHECKPOINT = 'forward-removals';
+const PAUSE = 'forward-pause';
+
+interface Pause {
+  /** A digest of the URL, so that a new receiver does not inherit the pause. */
+  readonly receiver: string;
+  readonly untilMs: number;
+}
+
+/** The values that the processes of one forwarder share, and that outlive them. */
+export class SharedState {
+  readonly customerId: string;
+  readonly #receiver: string;
+  readonly #values: Client['values'];
+  readonly #options: CallOptions;
+  #pauseLookup: Promise<number> | undefined;
+
+  constructor(client: Client, name: string, url: URL, options: CallOptions) {
+    this.customerId = `ringfold-forward/${name}`;
+    this.#receiver = createHash('sha256').update(url.href).digest('hex').slice(0, 8);
+    this.#values = client.values;
+    this.#options = options;
+  }
+
+  /** Returns the end of the receiver's `Retry-After`, or 0. Concurrent callers share a lookup. */
+  pausedUntilMs(): Promise<number> {
+    this.#pauseLookup ??= this.#get<Pause>(PAUSE)
+      .then((pause) => this.#endOf(pause?.value))
+      .finally(() => {
+        this.#pauseLookup = undefined;
+      });
+    return this.#pauseLookup;
+  }
+
+  /** Never shortens a pause. Like all writes here, it continues while the process stops. */
+  async pauseUntil(untilMs: number): Promise<void> {
+    for (;;) {
+      const stored = await this.#values.get<Pause>(this.customerId, PAUSE);
+      const ttlMs = untilMs - Date.now();
+      if (ttlMs <= 0 || this.#endOf(stored?.value) >= untilMs) return;
+      const expected = stored?.version ?? 'absent';
+      if (
+        await this.#values
+          .put(this.customerId, PAUSE, { receiver: this.#receiver, untilMs }, { expected, ttlMs })
+          .catch(ignoreConflict)
+      )
+        return;
+    }
+  }
+
+  /** Returns the position in the feed of removals. A new forwarder stores `first`. */
+  async checkpoint(first: () => Promise<string>): Promise<string> {
+    for (;;) {
+      const stored = await this.#get<string>(CHECKPOINT);
+      if (stored !== undefined) return stored.value;
+      await this.#values
+        .put(this.customerId, CHECKPOINT, await first(), { expected: 'absent' })
+        .catch(ignoreConflict);
+    }
+  }
+
+  /** Each process sends every removal, so overwriting a later checkpoint causes only repeats. */
+  async saveCheckpoint(checkpoint: string): Promise<void> {
+    // A cluster without the value may be waiting for a restore, which any write would prevent.
+    if ((await this.#values.get(this.customerId, CHECKPOINT)) === undefined)
+      throw new RingfoldError(
+        'UNAVAILABLE',
+        `the cluster has lost the values of '${this.customerId}'. Restore it, or restart this command`,
+      );
+    await this.#values.put(this.customerId, CHECKPOINT, checkpoint);
+  }
+
+  #endOf(pause: Pause | undefined): number {
+    return pause?.receiver === this.#receiver ? pause.untilMs : 0;
+  }
+
+  #get<Value>(name: string) {
+    return this.#values.get<Value>(this.customerId, name, this.#options);
+  }
+}
+
+function ignoreConflict(thrown: unknown): undefined {
+  if (RingfoldError.from(thrown).code !== 'REVISION_CONFLICT') throw thrown;
+}

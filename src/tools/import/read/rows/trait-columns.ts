@@ -1,0 +1,164 @@
+/** Reads the columns that `--traits` names. */
+import { RingfoldError } from '../../../../core/errors.js';
+import { readTraits } from '../../../../core/shop/profile/fields.js';
+import {
+  TRAIT_ITEMS_MAX,
+  TRAIT_NAME_LENGTH_MAX,
+  TRAIT_TEXT_LENGTH_MAX,
+  type TraitChanges,
+  traitName,
+} from '../../../../core/shop/profile/traits.js';
+import { counted } from '../../../../lib/printable.js';
+import { shorten } from '../../../../lib/shorten.js';
+import { columnsOf } from '../../../../sources/column-roles.js';
+import { Columns } from '../../../../sources/columns.js';
+import { isList, SHORT_ROW } from '../../../../sources/list-cells.js';
+import type { MappedRecord, RecordTable } from '../../../../sources/mapped-record.js';
+import type { NamedMapping } from '../../../../sources/ready/index.js';
+import { TRAITS_NEED_LIST } from '../../choices.js';
+import { type ColumnUse, isAboutConsent } from '../../report/column-use.js';
+import { NamingRemark } from '../../report/naming-remark.js';
+import { NOT_CALCULATED } from '../workbook/not-calculated.js';
+import { traitInCell } from './trait-cells.js';
+
+const ALL = '*';
+/** Exports of user tables have password hashes and session keys. */
+const SECRET = /passw|user.?pass|secret(?!ar)|token$|session.?token|(?:api|activation).?key/i;
+const NAME_RULE = `at most ${TRAIT_NAME_LENGTH_MAX} characters, none of . * [ ], and is not __proto__`;
+
+interface TraitColumn {
+  readonly name: string;
+  readonly place: number;
+  /** False for a column that `*` does not take. */
+  readonly isTaken: boolean;
+  /** Reported for each row that has a value. */
+  readonly remark?: NamingRemark;
+}
+
+export class TraitColumns {
+  readonly #named: readonly string[];
+  readonly #takesAll: boolean;
+  readonly #mapped: readonly string[];
+  readonly #use: ColumnUse;
+  /** The rows of a table share their columns. */
+  #last: { columns: Columns; chosen: TraitColumn[] } | undefined;
+
+  readonly #unusable = new NamingRemark(
+    'unusable-trait',
+    (count, names) =>
+      `${counted(count, 'trait')} left out: ${names}. A value is a number, a boolean, text of at most ` +
+      `${TRAIT_TEXT_LENGTH_MAX} characters, or a list of at most ${TRAIT_ITEMS_MAX} of those. A name has ${NAME_RULE}.`,
+  );
+  readonly #withheld = new NamingRemark(
+    'trait-not-taken',
+    (count, names) =>
+      `${counted(count, 'cell')} left out, because --traits '*' takes no column about consent or secrets: ${names}. ` +
+      `Read a consent with --mapping. To store a column as a trait, name it: --traits '*,NAME'.`,
+  );
+  readonly #noConsent = new NamingRemark(
+    'trait-is-no-consent',
+    (_, names) => `A trait neither gives nor withdraws a consent: ${names}. Read a consent with --mapping.`,
+  );
+
+  /**
+   * @param columns the columns of a table, or the fields of the first records
+   * @throws INVALID_ARGUMENT if the file is no customer list, or a name is not that of a usable column
+   */
+  constructor(names: readonly string[], chosen: NamedMapping, columns: Columns, use: ColumnUse) {
+    if (chosen.sales !== undefined || !isList(chosen.mapping))
+      throw new RingfoldError(
+        'INVALID_ARGUMENT',
+        `${TRAITS_NEED_LIST}, and the mapping ${chosen.name} reads none; leave out the option`,
+      );
+    this.#named = names.filter((name) => name !== ALL);
+    this.#takesAll = names.includes(ALL);
+    this.#mapped = columnsOf(chosen.mapping).flat();
+    this.#use = use;
+    if (columns.names.length > 0) for (const name of this.#named) checkColumn(name, columns);
+  }
+
+  /** Returns the traits of a record, with null for empty cells. Adds a remark to it for each one that is left out. */
+  read(table: RecordTable, record: MappedRecord): TraitChanges {
+    const { spelling, remarks } = record;
+    const { columns, rows, values } = table;
+    if (this.#last?.columns !== columns) this.#last = { columns, chosen: this.#choose(table) };
+    const given = new Map<string, unknown>();
+    for (const { name, place, isTaken, remark } of this.#last.chosen) {
+      const value =
+        values === undefined
+          ? traitInCell(rows.find((row) => row[place]?.trim())?.[place] ?? '', spelling.decimal)
+          : jsonValueAt(values, place);
+      if (value !== null && remark !== undefined) remarks.push(remark.about(columns.names[place]!));
+      if (!isTaken) continue;
+      if (record.endsBefore(place)) record.remark(SHORT_ROW);
+      else if (value !== NOT_CALCULATED && (given.get(name) ?? null) === null) given.set(name, value);
+      else if (value !== null) remarks.push(this.#unusable.about(name));
+    }
+    const { traits, leftOut } = readTraits(Object.fromEntries(given));
+    for (const name of leftOut) if (given.get(name) !== null) remarks.push(this.#unusable.about(name));
+    for (const { name, place, remark } of this.#last.chosen)
+      if (remark === undefined && Object.hasOwn(traits, name) && traits[name] !== null)
+        this.#use.markUsed(columns.names[place]!);
+    return traits;
+  }
+
+  #choose({ columns, values = [] }: RecordTable): TraitColumn[] {
+    const places = new Map(columns.names.map((name, place) => [name, place]));
+    const mapped = new Set(this.#mapped.flatMap((name) => columns.placesOf(name)));
+    const isInList = (place: number) =>
+      outerPlaces(columns.names[place]!, places).some((outer) => Array.isArray(jsonValueAt(values, outer)));
+    const named = this.#named.flatMap((name): TraitColumn[] => {
+      const place = placeOf(name, columns);
+      if (place === undefined) return [];
+      if (isInList(place)) return [{ name, place, isTaken: false, remark: this.#unusable }];
+      const remark =
+        !mapped.has(place) && isAboutConsent(columns.names[place]!) ? this.#noConsent : undefined;
+      return [{ name: flatName(name, places), place, isTaken: true, remark }];
+    });
+    if (!this.#takesAll) return named;
+    const others = columns.names.flatMap((name, place): TraitColumn[] => {
+      const isRead = mapped.has(place) || named.some((column) => column.place === place);
+      // An object's fields are columns of their own, and a list of objects is left out as a whole.
+      if (isRead || isObject(jsonValueAt(values, place)) || isInList(place)) return [];
+      if (isAboutConsent(name) || SECRET.test(name))
+        return [{ name, place, isTaken: false, remark: this.#withheld }];
+      return [{ name: flatName(name, places).trim(), place, isTaken: true }];
+    });
+    return [...named, ...others];
+  }
+}
+
+/** @throws INVALID_ARGUMENT */
+function checkColumn(name: string, columns: Columns): void {
+  if (placeOf(name, columns) === undefined) {
+    const message = `--traits: the file has no column "${name}". Its columns are ${shorten(columns.names.join(', '), 300)}`;
+    throw new RingfoldError('INVALID_ARGUMENT', message);
+  }
+  const places = new Map(columns.names.map((column, place) => [column, place]));
+  if (traitName.safeParse(flatName(name, places)).success) return;
+  const message = `--traits: "${name}" cannot be the name of a trait, which has ${NAME_RULE}. Write it without punctuation, and it still finds its column`;
+  throw new RingfoldError('INVALID_ARGUMENT', message);
+}
+
+/** The mapping's own names for columns do not apply. */
+function placeOf(name: string, { names }: Columns): number | undefined {
+  return names.includes(name) ? names.indexOf(name) : new Columns(names, { columns: {} }).placesOf(name)[0];
+}
+
+/** Returns the places of the objects and lists that contain a field. */
+function outerPlaces(path: string, places: ReadonlyMap<string, number>): number[] {
+  return [...path.matchAll(/\./g)].flatMap(({ index }) => places.get(path.slice(0, index)) ?? []);
+}
+
+/** The nested field `metadata.plan` becomes the trait `metadata_plan`. */
+function flatName(path: string, places: ReadonlyMap<string, number>): string {
+  return outerPlaces(path, places).length > 0 ? path.replaceAll('.', '_') : path;
+}
+
+function jsonValueAt(values: NonNullable<RecordTable['values']>, place: number): unknown {
+  return values.find((row) => (row[place] ?? '') !== '')?.[place] ?? null;
+}
+
+function isObject(value: unknown): boolean {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

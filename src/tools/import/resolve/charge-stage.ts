@@ -1,0 +1,57 @@
+import { referencesIn, STRIPE_ID } from '../../../core/shop/sales/evidence.js';
+import { STRIPE } from '../../../core/shop/sales/vendors.js';
+import { counted } from '../../../lib/printable.js';
+import type { Remark } from '../../../sources/remark.js';
+import type { ImportTarget } from '../import-target.js';
+import type { NumberedAppend } from '../imported-append.js';
+import { recentEntries } from '../recent-entries.js';
+import type { Remarks } from '../report/remarks.js';
+
+/**
+ * @limit import Ids of Stripe's charges and payment intents that an import remembers. A payment can count twice if it
+ * recurs after that many, under another customer.
+ */
+const CHARGE_IDS_MAX = 200_000;
+
+const TWO_PAYERS: Remark = {
+  code: 'charge-of-two-payers',
+  text: (count) =>
+    `The file names a second customer for ${counted(count, 'payment')}. The money counts once: for the customer ` +
+    'who has the order, or else for the one who had it first.',
+};
+
+/**
+ * Gives all records of one Stripe payment the same customer. An intent and its charge can have different email addresses,
+ * and the index of payments lacks those of the running import.
+ */
+export class ChargeStage implements ImportTarget {
+  readonly #target: ImportTarget;
+  readonly #remarks: Remarks;
+  readonly #payers = recentEntries<string>(CHARGE_IDS_MAX);
+
+  constructor(target: ImportTarget, remarks: Remarks) {
+    this.#target = target;
+    this.#remarks = remarks;
+  }
+
+  add(append: NumberedAppend): Promise<void> | undefined {
+    const [event] = append.events;
+    if (append.person?.vendor !== STRIPE || !event?.type.startsWith('payment-'))
+      return this.#target.add(append);
+    const ids = referencesIn(event.metadata ?? {}).filter((id) => STRIPE_ID.test(id));
+    const customerId = ids.map((id) => this.#payers.get(id)).find(Boolean) ?? append.customerId;
+    // Copy the ids, because a slice would keep the whole chunk of the file in memory.
+    for (const id of ids) this.#payers.set(Buffer.from(id).toString(), Buffer.from(customerId).toString());
+    if (customerId === append.customerId) return this.#target.add(append);
+    if (event.type === 'payment-received') this.#remarks.add(TWO_PAYERS, append);
+    return this.#target.add({ ...append, customerId });
+  }
+
+  settle(): Promise<void> {
+    return this.#target.settle();
+  }
+
+  end(): Promise<void> {
+    return this.#target.end();
+  }
+}

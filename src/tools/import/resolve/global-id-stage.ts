@@ -1,0 +1,84 @@
+import { RingfoldError } from '../../../core/errors.js';
+import { globalIdOf } from '../../../core/shop/profile/lists/shopify-ids.js';
+import { accountOf, type Person } from '../../../sources/person.js';
+import type { StoredStreams } from '../compare/stored-streams.js';
+import type { ImportTarget } from '../import-target.js';
+import type { NumberedAppend } from '../imported-append.js';
+import type { Identities } from './identities.js';
+import { RecordWindows } from './record-windows.js';
+import type { ResolveOutput } from './resolve-result.js';
+
+const SHOPIFY_NUMBER = /^\d{1,20}$/;
+
+/**
+ * Earlier versions used Shopify's global ids as customer ids and as identifiers. Where the store knows a number only in
+ * that form, the record takes it too. So it finds its customer, and a removal still holds.
+ */
+export class GlobalIdStage extends RecordWindows {
+  readonly #identities: Identities;
+  readonly #streams: StoredStreams;
+
+  constructor(target: ImportTarget, output: ResolveOutput, identities: Identities, streams: StoredStreams) {
+    super(target, output);
+    this.#identities = identities;
+    this.#streams = streams;
+  }
+
+  override add(append: NumberedAppend): Promise<void> | undefined {
+    return append.person?.vendor === 'shopify' ? super.add(append) : this.target.add(append);
+  }
+
+  protected async pass(records: readonly NumberedAppend[][]): Promise<void> {
+    const numbered = records
+      .map(([first]) => first!)
+      .filter(({ person }) => SHOPIFY_NUMBER.test(person!.number));
+    const customerIds = await knownOnlyAsGlobal(
+      numbered.flatMap(({ customerId, person }) => (customerId === person!.number ? [customerId] : [])),
+      (ids) => this.#areCustomers(ids),
+    );
+    const accounts = await knownOnlyAsGlobal(
+      numbered.map(({ person }) => person!.number),
+      (numbers) => this.#areAccounts(numbers, numbered[0]!.person!),
+    );
+    for (const appends of records) {
+      const first = appends[0]!;
+      const customerId = customerIds.get(first.customerId) ?? first.customerId;
+      const person = { ...first.person!, globalId: accounts.get(first.person!.number) };
+      for (const append of appends) await this.target.add(Object.assign(append, { customerId, person }));
+    }
+  }
+
+  async #areCustomers(ids: readonly string[]): Promise<boolean[]> {
+    const streams = await this.#streams.readIfAllowed(
+      ids.map((customerId) => ({ customerId, aggregate: 'customer' })),
+    );
+    return [...(streams?.values() ?? [])].map(({ status }) => status !== 'not_found');
+  }
+
+  async #areAccounts(numbers: readonly string[], person: Person): Promise<boolean[]> {
+    if (!(await this.#identities.existed())) return [];
+    try {
+      const answers = await Promise.all(
+        numbers.map((number) => this.#identities.ask(accountOf({ ...person, number })!)),
+      );
+      return answers.map((answer) => !(answer instanceof RingfoldError) && answer.status !== 'created');
+    } catch (thrown) {
+      // The check for removed persons reports the missing right.
+      if (RingfoldError.from(thrown).code === 'PERMISSION_DENIED') return [];
+      throw thrown;
+    }
+  }
+}
+
+/** @returns the global ids by their numbers */
+async function knownOnlyAsGlobal(
+  numbers: readonly string[],
+  areKnown: (ids: readonly string[]) => Promise<boolean[]>,
+): Promise<Map<string, string>> {
+  if (numbers.length === 0) return new Map();
+  const distinct = [...new Set(numbers)];
+  const asGlobal = await areKnown(distinct.map(globalIdOf));
+  const found = distinct.filter((_, at) => asGlobal[at]);
+  const asPlain = await areKnown(found);
+  return new Map(found.filter((_, at) => !asPlain[at]).map((number) => [number, globalIdOf(number)]));
+}

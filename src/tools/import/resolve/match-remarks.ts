@@ -1,0 +1,60 @@
+import { counted } from '../../../lib/printable.js';
+import type { Remark } from '../../../sources/remark.js';
+
+export const NOT_CHECKED: Remark = {
+  code: 'people-not-checked',
+  text: () =>
+    'The import could not check whether its customers are stored under other ids. ' +
+    'That needs an account that has --read customer and is not masked.',
+};
+
+export const JOINED: Remark = {
+  code: 'joined',
+  text: (count) =>
+    `${counted(count, 'record')} stored under the id of a known customer, because the order, the customer number, ` +
+    'the email address or the phone number is theirs.',
+};
+
+export const PERHAPS_ONE: Remark = {
+  code: 'perhaps-one-person',
+  text: (count) =>
+    `${counted(count, 'record')} kept apart from a customer with the same phone number or customer number, because ` +
+    'the file does not prove that they are one person. An opt-out in such a record does not reach that customer.',
+};
+
+export const STORED_TWICE: Remark = {
+  code: 'stored-twice',
+  text: (count) =>
+    `The customer of ${counted(count, 'record')} seems to be stored twice: another one has the same order, customer ` +
+    'number, or phone number and name. To link them into one person, import the file with --identify. To make them ' +
+    'one customer, remove either and import its files with --on-removed restore.',
+};
+
+export const SHARED_ID: Remark = {
+  code: 'shared-id',
+  text: (count) =>
+    `${counted(count, 'record')} stored for a customer with another name, because the two have the same email address. ` +
+    'If they are two persons, name a column that tells them apart with --customer-id.',
+};
+
+export const ADDRESS_TAKEN_OVER: Remark = {
+  code: 'address-taken-over',
+  text: (count) =>
+    `${counted(count, 'record')} kept apart from a customer with another name who had the same email address at ` +
+    'another time. If the two are one person, join them with `ringfold link`.',
+};
+
+export const PLACEHOLDER: Remark = {
+  code: 'placeholder-address',
+  text: (count) =>
+    `${counted(count, 'record')} stored under a placeholder for an email address, which different people may share. ` +
+    'To keep them apart, import with --identify.',
+};
+
+export const SEVERAL_PEOPLE: Remark = {
+  code: 'several-people',
+  text: (count) =>
+    `The customer of ${counted(count, 'record')} has several names and email addresses, so an earlier version may have ` +
+    'joined relatives by their phone number. To separate them, remove the customer and import its files with ' +
+    '--on-removed restore.',
+};

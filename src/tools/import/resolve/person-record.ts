@@ -1,0 +1,19 @@
+import type { Person } from '../../../sources/person.js';
+import type { NumberedAppend } from '../imported-append.js';
+
+/** The appends of one record of the file. */
+export interface PersonRecord {
+  readonly person: Person;
+  readonly appends: NumberedAppend[];
+}
+
+/** The customer that gets a record. */
+export interface Resolution {
+  readonly customerId: string;
+  /** The customer is not stored, and has its id from this record. */
+  readonly isNew?: boolean;
+  /** Other customers that are the same person, and are to be linked. */
+  readonly doubleIds?: readonly string[];
+  /** Somebody else has or had the record's email address, so it must link nobody. */
+  readonly isAddressOfOther?: boolean;
+}

@@ -1,0 +1,57 @@
+/** What a phone number proves. Families share numbers, and nothing can split a stream again. */
+
+import type { Person } from '../../../sources/person.js';
+import { hasName, hasPhone, type KnownCustomer, mayHaveName } from './known-customer.js';
+import type { PersonRecord } from './person-record.js';
+import { isListRow, PHONE_ID } from './record-facts.js';
+
+export function sharesPhone(customer: KnownCustomer, person: Person): boolean {
+  return (
+    customer.mergedInto === undefined &&
+    hasPhone(customer, person) &&
+    // The shop itself keeps them apart.
+    (person.number === '' || customer.numbers.length === 0) &&
+    (!person.isIdChosen || PHONE_ID.test(customer.customerId))
+  );
+}
+
+/**
+ * Whether the record may join a customer with the same phone number. If one of them has an email address, the other
+ * must be nothing but orders under the same name. A list's row would bring its consents to that address, and a customer
+ * number could later bring a second address.
+ */
+export function mayJoinByPhone(customer: KnownCustomer, record: PersonRecord): boolean {
+  const { person } = record;
+  if (customer.hasEmail)
+    return person.email === '' && person.number === '' && !isListRow(record) && hasName(customer, person);
+  if (person.email === '') return mayHaveName(customer, person);
+  const { isRegistered, numbers, names } = customer;
+  const isSameName = names.length > 0 && names.every((name) => hasName({ names: [name] }, person));
+  return !isRegistered && numbers.length === 0 && isSameName;
+}
+
+/** Chooses among the customers that share the record's phone number. Undefined if none or several fit. */
+export function ownerByPhone(
+  customers: readonly KnownCustomer[],
+  record: PersonRecord,
+): KnownCustomer | undefined {
+  const { person } = record;
+  const possible = customers.filter((customer) => mayJoinByPhone(customer, record));
+  const named = possible.filter((one) =>
+    person.name === '' ? one.names.length === 0 : hasName(one, person),
+  );
+  const phoneOnly = named.filter(({ hasEmail, numbers }) => !hasEmail && numbers.length === 0);
+  // Without a name, the record could belong to anybody who has the number.
+  const isOpen = person.name === '' && customers.length > 1;
+  return [isOpen ? [] : possible, named, phoneOnly].find(({ length }) => length === 1)?.[0];
+}
+
+/** Earlier versions let every address with one phone number join a customer who began with only that number. */
+export function mayBeSeveralPeople(customer: KnownCustomer, person: Person): boolean {
+  const { customerId, storedEmails, names } = customer;
+  return (
+    PHONE_ID.test(customerId) &&
+    storedEmails.length > 1 &&
+    names.some((name) => !hasName({ names: [name] }, person))
+  );
+}

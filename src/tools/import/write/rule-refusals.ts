@@ -1,0 +1,38 @@
+import { isRuleError } from '../../../core/model/rule-errors.js';
+import { WITHDRAWN } from '../../../core/shop/profile/lists/list-history.js';
+import { LIST_FIELD } from '../../../core/shop/profile/lists/list-row.js';
+import { followingId } from '../append-ids.js';
+import { isSale } from '../compare/sales/sale-record.js';
+import type { Fates } from '../fate.js';
+import type { NumberedAppend, SourceRecord } from '../imported-append.js';
+
+/**
+ * Keeps out the payments, refunds and cancellations of a record whose order a rule has refused. They expect the order's
+ * revision, so they fail with it, and only must not be sent again.
+ */
+export class RefusedOrders {
+  readonly #records = new WeakSet<SourceRecord>();
+
+  record(outcomes: Fates): void {
+    for (const [{ record }, fate] of outcomes)
+      if (isRuleError(fate) && fate.details.eventType === 'order-placed') this.#records.add(record);
+  }
+
+  /** The refusal has made the whole record a bad line already. */
+  excludes(append: NumberedAppend): boolean {
+    return this.#records.has(append.record) && isSale(append);
+  }
+}
+
+/** The changes of a list's row are one append. If a rule refuses another change, its withdrawals must still count. */
+export function withdrawalsLeftBy(outcomes: Fates): NumberedAppend[] {
+  const left: NumberedAppend[] = [];
+  for (const [append, fate] of outcomes) {
+    if (!isRuleError(fate) || fate.details.eventType === WITHDRAWN) continue;
+    const events = append.events.filter(({ type, metadata }) => type === WITHDRAWN && metadata?.[LIST_FIELD]);
+    if (events.length === 0) continue;
+    const appendId = followingId(append.appendId, 'list', 0);
+    left.push({ ...append, appendId, events, expected: 'stream_exists', writtenAs: undefined });
+  }
+  return left;
+}

@@ -1,0 +1,137 @@
+import type { RecordedEvent } from '../../../client/types.js';
+import { RingfoldError } from '../../../core/errors.js';
+import type { ReportResult } from '../../../core/reports.js';
+import { eventTypeOf } from '../../../core/shop/profile/change.js';
+import { withdrawalsOf } from '../../../core/shop/profile/decide.js';
+import { pathOf } from '../../../core/shop/profile/facts.js';
+import {
+  type FactOutcome,
+  outcomesOf,
+  storesFact,
+} from '../../../core/shop/profile/lists/statement-outcome.js';
+import { removalPositionOf } from '../../../core/stream/removal-guard.js';
+import { mapInBatches } from '../../../lib/batches.js';
+import { groupBy } from '../../../lib/group-by.js';
+import { counted } from '../../../lib/printable.js';
+import type { CompareResult } from '../compare/compare-result.js';
+import { storedEventOf } from '../compare/lists/list-events.js';
+import { listRemark } from '../compare/lists/list-remarks.js';
+import type { RowStatement } from '../compare/lists/row-statement.js';
+import { asRecorded, type StoredStreams } from '../compare/stored-streams.js';
+import type { Fates } from '../fate.js';
+import type { NumberedAppend } from '../imported-append.js';
+import type { GuardedWrites } from './guarded-writes.js';
+
+const CUSTOMERS_AT_ONCE_MAX = 32;
+/** The node's warnings that an import counts field by field. */
+const COUNTED_WARNINGS = ['outdated', 'too-many-traits'];
+
+/** Sends the statements of list rows to the node, and counts what became of them. */
+export class StatementWriter {
+  readonly #writes: GuardedWrites;
+  readonly #streams: StoredStreams;
+  readonly #result: CompareResult;
+
+  constructor(writes: GuardedWrites, streams: StoredStreams, result: CompareResult) {
+    this.#writes = writes;
+    this.#streams = streams;
+    this.#result = result;
+  }
+
+  /** @param fates has those of the rows' appends, and gets those of the statements' events */
+  async write(statements: readonly RowStatement[], fates: Fates): Promise<void> {
+    if (statements.length === 0) return;
+    const streams = await this.#streams.read(statements.map(({ append }) => append));
+    const byCustomer = [...groupBy(statements, ({ append }) => append.customerId).values()];
+    let hasFailed = false;
+    await mapInBatches(byCustomer, CUSTOMERS_AT_ONCE_MAX, async (rows) => {
+      const { status, events } = streams.get(rows[0]!.append)!;
+      const stored = [...events];
+      for (const whole of rows) {
+        const row = usablePart(whole, fates, status === 'removed');
+        // The failure ends the import, and each further call would wait for its own deadline.
+        if (row === undefined || hasFailed) continue;
+        const answer = await this.#writes.report(row);
+        if (answer instanceof RingfoldError) {
+          fates.set(row.append, answer);
+          hasFailed ||= answer.retryable;
+          continue;
+        }
+        const written = this.#account(row, answer, stored);
+        if (written.events.length > 0) fates.set(written, 'written');
+        stored.push(...asRecorded(written, (stored.at(-1)?.revision ?? -1n) + 1n));
+      }
+    });
+  }
+
+  /** Counts what was not written, and returns the rest. */
+  #account(
+    row: RowStatement,
+    { events, warnings }: ReportResult,
+    stored: readonly RecordedEvent[],
+  ): NumberedAppend {
+    const { append, statement, metadata } = row;
+    const outcomes = outcomesOf(statement, stored.map(storedEventOf), events);
+    // Without the warning, a missing event has another cause: a concurrent import has written it, for example.
+    const hasLost = warnings.some(({ code }) => code === 'outdated');
+    this.#count(
+      row,
+      outcomes.filter(({ fate }) => hasLost || fate !== 'outdated'),
+    );
+    for (const { code, message } of warnings) {
+      if (!COUNTED_WARNINGS.includes(code))
+        this.#result.remarks.add(
+          { code, text: (count) => `${counted(count, 'row')} not fully stored. ${message}` },
+          append,
+        );
+    }
+    const dated = events.map((event) => {
+      const atMs = outcomes.find((fact) => storesFact(event, fact))?.statedAtMs ?? statement.asOfMs;
+      return { ...event, metadata, occurredAt: new Date(atMs) };
+    });
+    return { ...append, row: undefined, events: dated };
+  }
+
+  #count({ append, sent }: RowStatement, outcomes: readonly FactOutcome[]): void {
+    const { remarks, unsent } = this.#result;
+    for (const fact of outcomes) {
+      const isConsent = fact.kind === 'consents';
+      if (fact.fate === 'surplus') remarks.add(listRemark('surplus-trait'), append);
+      if (fact.fate === 'givenAgain') remarks.add(listRemark('given-again'), append);
+      if (fact.fate === 'takenBack')
+        remarks.add(listRemark(isConsent ? 'consent-withdrawn' : 'value-deleted'), append);
+      if (fact.fate !== 'outdated') continue;
+      const events = [{ type: eventTypeOf(fact), data: {} }];
+      this.#result.skip(listRemark(isConsent ? 'later-answer-stands' : 'later-value-stands'), {
+        ...append,
+        events,
+      });
+    }
+    // As in an undated list, the contact data, the traits and each consent count as one event.
+    const parts = groupBy(outcomes, (fact) => (fact.kind === 'consents' ? pathOf(fact) : fact.kind));
+    if (sent.some(isRegistration)) parts.delete('contact');
+    const repeated = [...parts.values()].filter(
+      (facts) => facts.every(({ fate }) => fate === 'repeated') && facts.some(({ value }) => value !== null),
+    );
+    if (repeated.length > 0) unsent.add('repeated', append, repeated.length);
+  }
+}
+
+/** A row that is bad, or was erased before its customer returned, states only its withdrawals. */
+function usablePart(row: RowStatement, fates: Fates, isRemoved: boolean): RowStatement | undefined {
+  const errors = row.sent.map((append) => fates.get(append)).filter((fate) => fate instanceof RingfoldError);
+  const registration = row.sent.find(isRegistration);
+  const fate = registration && fates.get(registration);
+  if (
+    fate === 'filtered' ||
+    errors.some((error) => error.retryable || removalPositionOf(error) !== undefined)
+  )
+    return undefined;
+  if (errors.length === 0 && fate !== 'removed') return row;
+  const statement = withdrawalsOf(row.statement);
+  return isRemoved || statement === undefined ? undefined : { ...row, statement };
+}
+
+function isRegistration({ events }: NumberedAppend): boolean {
+  return events.some(({ type }) => type === 'registered');
+}

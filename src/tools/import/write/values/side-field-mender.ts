@@ -1,0 +1,88 @@
+import { randomUUID } from 'node:crypto';
+import type { CallOptions, NewEvent } from '../../../../client/types.js';
+import { batchesOf } from '../../../../lib/batches.js';
+import { counted } from '../../../../lib/printable.js';
+import type { Remark } from '../../../../sources/remark.js';
+import type { CompareResult } from '../../compare/compare-result.js';
+import { differenceOf } from '../../compare/event-difference.js';
+import { question } from '../../compare/impossible-revision.js';
+import type { ImportStore } from '../../import-store.js';
+import type { NumberedAppend } from '../../imported-append.js';
+import { issuesOf } from './mend-values.js';
+import { usableData } from './usable-fields.js';
+
+const QUESTIONS_AT_ONCE_MAX = 500;
+
+const CONSENT_OF_BAD_ROW: Remark = {
+  code: 'consent-of-bad-row',
+  text: (count) =>
+    `${counted(count, 'consent')} not stored, because the row is bad. Correct it and import it again.`,
+};
+
+/**
+ * Mends or leaves out the unusable side fields of mapped records. The node is asked about each such event, because a
+ * user's own model may accept what the built-in one refuses.
+ */
+export class SideFieldMender {
+  readonly #store: ImportStore;
+  readonly #callOptions: CallOptions;
+  readonly #result: CompareResult;
+
+  constructor(store: ImportStore, callOptions: CallOptions, result: CompareResult) {
+    this.#store = store;
+    this.#callOptions = callOptions;
+    this.#result = result;
+  }
+
+  /** Replaces the events of appends that need it. An append may have no event afterwards. */
+  async mend(batch: readonly NumberedAppend[]): Promise<void> {
+    const mapped = batch.filter(({ person, aggregate }) => person !== undefined && aggregate === 'customer');
+    const refused = await this.#refusedEvents(mapped);
+    for (const append of mapped)
+      if (append.events.some((event) => refused.has(event))) this.#mend(append, refused);
+  }
+
+  async #refusedEvents(appends: readonly NumberedAppend[]): Promise<Set<NewEvent>> {
+    const doubtful = appends.flatMap((append) =>
+      append.events
+        // The comparison of a list decides which traits fit.
+        .filter(({ type, data }) => type !== 'traits-changed' && issuesOf(type, data).length > 0)
+        .map((event) => ({ ...append, events: [event] })),
+    );
+    const refused = new Set<NewEvent>();
+    for (const some of batchesOf(doubtful, QUESTIONS_AT_ONCE_MAX)) {
+      const questions = some.map((append) => question(append, randomUUID()));
+      for (const [at, outcome] of (await this.#store.appendMany(questions, this.#callOptions)).entries())
+        if (!outcome.ok && outcome.error.code === 'INVALID_EVENT') refused.add(some[at]!.events[0]!);
+    }
+    return refused;
+  }
+
+  #mend(append: NumberedAppend, refused: ReadonlySet<NewEvent>): void {
+    const events = append.events.map((event) => (refused.has(event) ? this.#usable(event, append) : event));
+    // The events of a row are stored one by one. Of a bad row, an opt-out may remain, but no consent.
+    const isBad = events.some((event) => event !== undefined && refused.has(event));
+    for (const [at, event] of events.entries()) {
+      if (!isBad || event?.type !== 'consent-given' || refused.has(event)) continue;
+      this.#result.skip(CONSENT_OF_BAD_ROW, { ...append, events: [event] });
+      events[at] = undefined;
+    }
+    append.events = events.filter((event) => event !== undefined);
+    append.row &&= {
+      ...append.row,
+      appendIds: append.row.appendIds.filter((_, at) => events[at] !== undefined),
+    };
+  }
+
+  /** Returns the same event if it cannot be mended, and undefined if nothing remains of it. */
+  #usable(event: NewEvent, append: NumberedAppend): NewEvent | undefined {
+    const usable = usableData(event.type, event.data, append.customerId);
+    if (usable === undefined) return event;
+    const mended = { ...event, data: usable.data };
+    for (const remark of usable.remarks) this.#result.remarks.add(remark, append);
+    if (usable.remarks.length === 0) append.mending ??= differenceOf([event], [mended]);
+    if (usable.data !== undefined) return mended;
+    this.#result.skippedEvents++;
+    return undefined;
+  }
+}

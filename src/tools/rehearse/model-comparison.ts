@@ -1,0 +1,75 @@
+import type { CallOptions, Client } from '../../client/types.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Model } from '../../core/model/model.js';
+import { isBackward, type ModelChange, modelChanges, needsTwoSteps } from '../../core/model/model-changes.js';
+import type { ModelOutline, RunningModel } from '../../core/model/model-outline.js';
+import { outlineWithSchemas } from '../../core/running-model.js';
+
+/** Something that the rehearsal could not check. */
+export interface Unchecked {
+  readonly what: string;
+  readonly reason: string;
+}
+
+export type Deployment = 'one-step' | 'two-steps' | 'second-step' | 'incompatible' | 'unknown';
+
+/** The new model beside the node's. */
+export interface ModelComparison {
+  readonly next: ModelOutline;
+  /** Undefined if the node does not describe its model. */
+  readonly running?: RunningModel;
+  readonly changes: readonly ModelChange[];
+  readonly deployment: Deployment;
+  readonly unchecked: readonly Unchecked[];
+}
+
+const NEEDS_OUTLINE =
+  'masks, indexes, projections, versions, the fields that segments use, and whether two steps are needed';
+const OLDER_NODE =
+  'the node runs an older version of Ringfold, which does not describe its model. Upgrade it first';
+
+export async function compareWithNode(
+  client: Client,
+  callOptions: CallOptions,
+  model: Model,
+): Promise<ModelComparison> {
+  const unchecked = [{ what: NEEDS_OUTLINE, reason: OLDER_NODE }];
+  try {
+    const { outline } = await client.readableModel({ ...callOptions, withOutline: true });
+    if (outline !== undefined) return compareModels(outline, model);
+  } catch (thrown) {
+    const { code, message: reason } = RingfoldError.from(thrown);
+    if (code === 'PERMISSION_DENIED') {
+      unchecked[0] = { what: NEEDS_OUTLINE, reason };
+      unchecked.push({ what: 'segments and fields of states that are hidden from the account', reason });
+    } else if (!isUnknownCall(thrown)) throw thrown;
+  }
+  return { next: outlineWithSchemas(model), changes: [], deployment: 'unknown', unchecked };
+}
+
+export function isUnknownCall(thrown: unknown): boolean {
+  return RingfoldError.from(thrown).code === 'INVALID_CONFIGURATION';
+}
+
+/** During a rollout, the store and the running programs still follow the previous model, so that is compared. */
+export function compareModels(running: RunningModel, model: Model): ModelComparison {
+  const { current, previous } = running;
+  const next = outlineWithSchemas(model);
+  const sinceCurrent = modelChanges(current, next);
+  const common = { next, running, unchecked: [] };
+  if (previous === undefined)
+    return { ...common, changes: sinceCurrent, deployment: deploymentOf(sinceCurrent) };
+  const losses = sinceCurrent.filter(({ kind }) =>
+    ['masks-removed', 'view-removed', 'rule-removed'].includes(kind),
+  );
+  const all = [...modelChanges(previous, next), ...losses];
+  const changes = [...new Map(all.map((change) => [JSON.stringify(change), change])).values()];
+  // In the first step, a node knows only the previous model's stages.
+  const isSameModel = sinceCurrent.every(({ kind }) => kind.startsWith('stage-'));
+  return { ...common, changes, deployment: isSameModel ? 'second-step' : deploymentOf(changes) };
+}
+
+function deploymentOf(changes: readonly ModelChange[]): Deployment {
+  if (changes.some(isBackward)) return 'incompatible';
+  return changes.some(needsTwoSteps) ? 'two-steps' : 'one-step';
+}
