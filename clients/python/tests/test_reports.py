@@ -4,7 +4,16 @@ import os
 from datetime import datetime, timedelta, timezone
 from unittest import IsolatedAsyncioTestCase
 
-from ringfold import Event, ReportedOrder, ReportedPayment, ReportedRefund, RingfoldError, connect
+from ringfold import (
+    Event,
+    Include,
+    ReportedOrder,
+    ReportedPayment,
+    ReportedProfile,
+    ReportedRefund,
+    RingfoldError,
+    connect,
+)
 
 NOON = datetime(2020, 1, 5, 12, tzinfo=timezone(timedelta(hours=2)))
 ORDER = ReportedOrder(id="#7", placed_at=NOON, currency="EUR", total_minor=3400, paid_minor=3400)
@@ -28,6 +37,28 @@ class Reports(IsolatedAsyncioTestCase):
         [order] = await self.client.orders(email=email)
         self.assertEqual((order.placed_at, order.cancelled_at, order.sources), (NOON, None, ["bank", "shop"]))
         self.assertEqual((order.paid_minor, order.refunded_minor, order.net_sales_minor), (3400, 500, 2900))
+
+        include = Include(aggregates=["customer"], segments=True, orders=1)
+        person = await self.client.person(email=email, include=include)
+        assert person and person.orders and person.aggregates
+        self.assertEqual((person.orders.latest, person.orders.net_sales_minor), ([order], {"EUR": 2900}))
+        self.assertEqual(person.aggregates["customer"].state, person.state)
+        self.assertIsInstance(person.segments, list)
+        self.assertIsNone(await self.client.person("no-buyer", include=include))
+
+    async def test_a_profile_keeps_what_is_omitted(self) -> None:
+        consents = {"news": {"given": True, "at": NOON}}
+        first = ReportedProfile(phone="+49 30 5550142", traits={"plan_name": "pro"}, consents=consents)
+        await self.client.report(first, source="crm", customer_id="pia")
+        for profile, event in [
+            (
+                ReportedProfile(traits={"plan_name": None}),
+                Event("traits-changed", {"traits": {"plan_name": None}}),
+            ),
+            (ReportedProfile(phone=None), Event("phone-changed", {"phone": None})),
+        ]:
+            result = await self.client.report(profile, source="crm", customer_id="pia")
+            self.assertEqual(result.events, [event])
 
     async def test_orders_has_all_pages(self) -> None:
         sums = {"itemCount": 1, "total": {"amountMinor": 1, "currency": "EUR"}}

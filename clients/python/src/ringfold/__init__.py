@@ -4,8 +4,16 @@ from ._client import Client, connect
 from ._erasure import ErasureReceipt, NodeErasure, RedactResult
 from ._errors import ConflictError, RingfoldError
 from ._identifiers import customer_digest
-from ._people import Identified, Identifier, Link, Person, PersonCustomer, Refusal
-from ._reports import Order, ReportedOrder, ReportedPayment, ReportedRefund, ReportResult, ReportWarning
+from ._orders import Order, PersonOrders
+from ._people import Identified, Identifier, Include, Link, Person, PersonAggregate, PersonCustomer, Refusal
+from ._reports import (
+    ReportedOrder,
+    ReportedPayment,
+    ReportedProfile,
+    ReportedRefund,
+    ReportResult,
+    ReportWarning,
+)
 from ._segments import (
     Condition,
     Segment,
@@ -57,6 +65,7 @@ __all__ = [
     "Found",
     "Identified",
     "Identifier",
+    "Include",
     "Key",
     "KeyRange",
     "Link",
@@ -64,7 +73,9 @@ __all__ = [
     "NodeErasure",
     "Order",
     "Person",
+    "PersonAggregate",
     "PersonCustomer",
+    "PersonOrders",
     "PutValue",
     "RecordedEvent",
     "RedactResult",
@@ -75,6 +86,7 @@ __all__ = [
     "ReportWarning",
     "ReportedOrder",
     "ReportedPayment",
+    "ReportedProfile",
     "ReportedRefund",
     "RingfoldError",
     "Segment",

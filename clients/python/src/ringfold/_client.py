@@ -20,9 +20,10 @@ from ._calls import Calls, timed_out
 from ._cluster import Cluster, backoff_seconds
 from ._erasure import ErasureReceipt, RedactResult
 from ._errors import ConflictError, RingfoldError, invalid
+from ._orders import Order
 from ._paths import path_steps
-from ._people import Identified, Person
-from ._reports import Order, ReportResult, Sale
+from ._people import Identified, Include, Person
+from ._reports import Reported, ReportResult
 from ._segments import Segments
 from ._target import Target, Tls, parse_target
 from ._types import (
@@ -186,30 +187,37 @@ class Client:
         customer_id: str | None = None,
         *,
         aggregate: str = "customer",
+        include: Include | None = None,
         timeout: float | None = None,
         **identifier: str | None,
     ) -> Person | None:
         """Looks a person up by any of its customer ids, or by one identifier. Returns None for nobody."""
-        call = pb.ExchangeCall(get_person=people.person_request(customer_id, identifier, aggregate))
+        request = people.person_request(customer_id, identifier, aggregate)
+        if include is not None:
+            whole = people.overview_request(request, include)
+            answer = await self._calls.unary("GetPersonOverview", whole, customer_id or None, timeout)
+            return people.overview(pb.GetPersonOverviewResponse.FromString(answer), include)
+        call = pb.ExchangeCall(get_person=request)
         return people.person((await self._calls.exchange(customer_id or None, call, timeout)).get_person)
 
     async def report(
         self,
-        sale: Sale,
+        record: Reported,
         *,
         source: str,
-        as_of: datetime,
+        as_of: datetime | None = None,
         customer_id: str | None = None,
         email: str | None = None,
         shop: str | None = None,
         timeout: float | None = None,
     ) -> ReportResult:
-        """Appends what the store lacks of an order, a payment or a refund. It is safe to repeat.
+        """Appends what the store lacks of an order, a payment, a refund or a profile. It is safe to repeat.
 
-        `as_of` is when `source` last changed the record. `customer_id` and `email` are as for `identify`.
+        `as_of` is when `source` last changed the record. Only a profile may omit it.
+        `customer_id` and `email` are as for `identify`.
         """
         request = reports.report_request(
-            sale, source=source, shop=shop, as_of=as_of, customer_id=customer_id, email=email
+            record, source=source, shop=shop, as_of=as_of, customer_id=customer_id, email=email
         )
         answer = await self._calls.exchange(customer_id or None, pb.ExchangeCall(report=request), timeout)
         return reports.report_result(answer.report)

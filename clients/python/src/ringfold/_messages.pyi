@@ -27,13 +27,17 @@ class WatchRoutesResponse(_Message):
     def __init__(self, *, version: int | None = ..., is_complete: bool | None = ..., nodes: Sequence[RouteNode] | None = ..., partitions: Sequence[RoutePartition] | None = ..., cluster_id: str | None = ..., feature_level: int | None = ...) -> None: ...
 
 class GetReadableModelRequest(_Message):
-    def __init__(self) -> None: ...
+    with_outline: bool
+    with_names: bool
+    def __init__(self, *, with_outline: bool | None = ..., with_names: bool | None = ...) -> None: ...
 
 class GetReadableModelResponse(_Message):
     account: str
     aggregates: Sequence[ReadableAggregate]
     masked: bool
-    def __init__(self, *, account: str | None = ..., aggregates: Sequence[ReadableAggregate] | None = ..., masked: bool | None = ...) -> None: ...
+    outline: str
+    names: str
+    def __init__(self, *, account: str | None = ..., aggregates: Sequence[ReadableAggregate] | None = ..., masked: bool | None = ..., outline: str | None = ..., names: str | None = ...) -> None: ...
 
 class ReadableAggregate(_Message):
     type: str
@@ -477,7 +481,8 @@ class WriteRequest(_Message):
     values: Sequence[ValueChange]
     space: str
     not_removed_after: int
-    def __init__(self, *, customer_id: str | None = ..., append_id: bytes | None = ..., streams: Sequence[WriteRequest.Stream] | None = ..., values: Sequence[ValueChange] | None = ..., space: str | None = ..., not_removed_after: int | None = ...) -> None: ...
+    is_imported: bool
+    def __init__(self, *, customer_id: str | None = ..., append_id: bytes | None = ..., streams: Sequence[WriteRequest.Stream] | None = ..., values: Sequence[ValueChange] | None = ..., space: str | None = ..., not_removed_after: int | None = ..., is_imported: bool | None = ...) -> None: ...
 
 class ValueChange(_Message):
     name: str
@@ -772,6 +777,57 @@ class GetPersonResponse(_Message):
     state_version: int
     def __init__(self, *, person_id: str | None = ..., customers: Sequence[PersonCustomer] | None = ..., links: Sequence[PersonLink] | None = ..., conflicts: Sequence[str] | None = ..., state: bytes | None = ..., state_version: int | None = ...) -> None: ...
 
+class GetPersonOverviewRequest(_Message):
+    person: GetPersonRequest
+    aggregate_types: Sequence[str]
+    with_segments: bool
+    order_limit: int
+    def __init__(self, *, person: GetPersonRequest | None = ..., aggregate_types: Sequence[str] | None = ..., with_segments: bool | None = ..., order_limit: int | None = ...) -> None: ...
+
+class GetPersonOverviewResponse(_Message):
+    class OwnState(_Message):
+        customer_id: str
+        state: bytes
+        def __init__(self, *, customer_id: str | None = ..., state: bytes | None = ...) -> None: ...
+    class Aggregate(_Message):
+        aggregate_type: str
+        state: bytes
+        customers: Sequence[GetPersonOverviewResponse.OwnState]
+        def __init__(self, *, aggregate_type: str | None = ..., state: bytes | None = ..., customers: Sequence[GetPersonOverviewResponse.OwnState] | None = ...) -> None: ...
+    person: GetPersonResponse
+    aggregates: Sequence[GetPersonOverviewResponse.Aggregate]
+    segments: Sequence[str]
+    orders: ListOrdersResponse
+    def __init__(self, *, person: GetPersonResponse | None = ..., aggregates: Sequence[GetPersonOverviewResponse.Aggregate] | None = ..., segments: Sequence[str] | None = ..., orders: ListOrdersResponse | None = ...) -> None: ...
+
+class GetAccessReportRequest(_Message):
+    customer_id: str
+    def __init__(self, *, customer_id: str | None = ...) -> None: ...
+
+class GetAccessReportResponse(_Message):
+    html: str
+    warnings: Sequence[str]
+    def __init__(self, *, html: str | None = ..., warnings: Sequence[str] | None = ...) -> None: ...
+
+class GetConsumerStatesRequest(_Message):
+    customer_id: str
+    def __init__(self, *, customer_id: str | None = ...) -> None: ...
+
+class GetConsumerStatesResponse(_Message):
+    class Timer(_Message):
+        name: str
+        data: bytes
+        due_at_ms: int
+        def __init__(self, *, name: str | None = ..., data: bytes | None = ..., due_at_ms: int | None = ...) -> None: ...
+    class State(_Message):
+        consumer: str
+        aggregate_type: str
+        state: bytes
+        timers: Sequence[GetConsumerStatesResponse.Timer]
+        def __init__(self, *, consumer: str | None = ..., aggregate_type: str | None = ..., state: bytes | None = ..., timers: Sequence[GetConsumerStatesResponse.Timer] | None = ...) -> None: ...
+    states: Sequence[GetConsumerStatesResponse.State]
+    def __init__(self, *, states: Sequence[GetConsumerStatesResponse.State] | None = ...) -> None: ...
+
 class PersonCustomer(_Message):
     KIND_UNSPECIFIED: int
     KIND_ACCOUNT: int
@@ -862,7 +918,8 @@ class ListSegmentMembersRequest(_Message):
     name: str
     limit: int
     page_token: str
-    def __init__(self, *, name: str | None = ..., limit: int | None = ..., page_token: str | None = ...) -> None: ...
+    customer_id: str
+    def __init__(self, *, name: str | None = ..., limit: int | None = ..., page_token: str | None = ..., customer_id: str | None = ...) -> None: ...
 
 class ListSegmentMembersResponse(_Message):
     class Member(_Message):
@@ -870,7 +927,9 @@ class ListSegmentMembersResponse(_Message):
         customer_ids: Sequence[str]
         name: str
         email: str
-        def __init__(self, *, person_id: str | None = ..., customer_ids: Sequence[str] | None = ..., name: str | None = ..., email: str | None = ...) -> None: ...
+        traits: str
+        phone: str
+        def __init__(self, *, person_id: str | None = ..., customer_ids: Sequence[str] | None = ..., name: str | None = ..., email: str | None = ..., traits: str | None = ..., phone: str | None = ...) -> None: ...
     members: Sequence[ListSegmentMembersResponse.Member]
     next_page_token: str
     def __init__(self, *, members: Sequence[ListSegmentMembersResponse.Member] | None = ..., next_page_token: str | None = ...) -> None: ...
@@ -957,7 +1016,8 @@ class ListPersonsResponse(_Message):
         orders: int
         last_order_at_ms: int
         spend: Sequence[ListPersonsResponse.Spend]
-        def __init__(self, *, person_id: str | None = ..., customer_ids: Sequence[str] | None = ..., name: str | None = ..., email: str | None = ..., phone: str | None = ..., is_anonymous: bool | None = ..., is_unreadable: bool | None = ..., orders: int | None = ..., last_order_at_ms: int | None = ..., spend: Sequence[ListPersonsResponse.Spend] | None = ...) -> None: ...
+        traits: str
+        def __init__(self, *, person_id: str | None = ..., customer_ids: Sequence[str] | None = ..., name: str | None = ..., email: str | None = ..., phone: str | None = ..., is_anonymous: bool | None = ..., is_unreadable: bool | None = ..., orders: int | None = ..., last_order_at_ms: int | None = ..., spend: Sequence[ListPersonsResponse.Spend] | None = ..., traits: str | None = ...) -> None: ...
     persons: Sequence[ListPersonsResponse.Person]
     next_page_token: str
     count: int

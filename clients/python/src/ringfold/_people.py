@@ -1,14 +1,17 @@
 """The messages of `identify` and `person`, and their results."""
 
 import json
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any, Literal
 
 from . import _messages as pb
 from ._errors import invalid
+from ._orders import PersonOrders, person_orders
 from ._results import known, moment
+
+_INCLUDED_ORDERS_MAX = 1000
 
 _Status = Literal["found", "created", "suppressed"]
 _Kind = Literal["account", "guest", "anonymous"]
@@ -78,11 +81,29 @@ class Link:
     evidence: str | None
 
 
+@dataclass(frozen=True, kw_only=True)
+class Include:
+    """Further parts for `person` to read. `orders` is how many of the latest to list; 0 gives only sums."""
+
+    aggregates: Sequence[str] | None = None
+    segments: bool = False
+    orders: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class PersonAggregate:
+    """If the aggregate is not merged, `state` is None and `customers` has the states by customer id."""
+
+    state: Any
+    customers: dict[str, Any]
+
+
 @dataclass(frozen=True, slots=True)
 class Person:
     """Linked customers. `id` is that of the oldest known one.
 
     `state` is the fold over all their events; None if there are none, or the aggregate is not merged.
+    `aggregates`, `segments` and `orders` are None unless they were included.
     """
 
     id: str
@@ -90,6 +111,9 @@ class Person:
     customers: list[PersonCustomer]
     links: list[Link]
     conflicts: list[str]
+    aggregates: dict[str, PersonAggregate] | None = None
+    segments: list[str] | None = None
+    orders: PersonOrders | None = None
 
 
 def identifiers(given: Mapping[str, str | None]) -> list[pb.Identifier]:
@@ -111,6 +135,19 @@ def person_request(
     return pb.GetPersonRequest(customer_id=customer_id, aggregate_type=aggregate)
 
 
+def overview_request(request: pb.GetPersonRequest, include: Include) -> pb.GetPersonOverviewRequest:
+    if not isinstance(include, Include):
+        raise invalid(f"include must be an Include, not {type(include).__name__}")
+    if isinstance(include.aggregates, str):
+        raise invalid("the aggregates to include must be a list of names, not a str")
+    count = include.orders
+    if count is not None and (type(count) is not int or not 0 <= count <= _INCLUDED_ORDERS_MAX):
+        raise invalid(f"the orders to include must be from 0 to {_INCLUDED_ORDERS_MAX}, not {count!r}")
+    return pb.GetPersonOverviewRequest(
+        person=request, aggregate_types=include.aggregates, with_segments=include.segments, order_limit=count
+    )
+
+
 def identified(response: pb.IdentifyResponse) -> Identified:
     return Identified(
         status=known(_STATUSES, response.status, "status"),
@@ -130,6 +167,24 @@ def person(response: pb.GetPersonResponse) -> Person | None:
         customers=[_customer(customer) for customer in response.customers],
         links=[_link(link) for link in response.links],
         conflicts=list(response.conflicts),
+    )
+
+
+def overview(response: pb.GetPersonOverviewResponse, include: Include) -> Person | None:
+    found = person(response.person)
+    if found is None:
+        return None
+    aggregates = {
+        one.aggregate_type: PersonAggregate(
+            _state(one.state), {own.customer_id: _state(own.state) for own in one.customers}
+        )
+        for one in response.aggregates
+    }
+    return replace(
+        found,
+        aggregates=None if include.aggregates is None else aggregates,
+        segments=list(response.segments) if include.segments else None,
+        orders=None if include.orders is None else person_orders(response.orders),
     )
 
 

@@ -5,10 +5,12 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from types import EllipsisType
 from typing import Any, Literal
 
 from . import _messages as pb
 from ._errors import RingfoldError, invalid
+from ._orders import Order, listed_order
 from ._people import identifiers
 from ._requests import json_bytes, milliseconds
 from ._results import known, moment
@@ -67,8 +69,29 @@ class ReportedRefund:
     order_id: str | None = None
 
 
-Sale = ReportedOrder | ReportedPayment | ReportedRefund
-_FIELDS = {ReportedOrder: "order", ReportedPayment: "payment", ReportedRefund: "refund"}
+@dataclass(frozen=True, kw_only=True)
+class ReportedProfile:
+    """An omitted field keeps its value. None deletes `phone`, `address` or a trait.
+
+    `consents` has True or False for each purpose, or a mapping with `given`, `at` and `source`.
+    """
+
+    name: str | None = None
+    email: str | None = None
+    phone: str | EllipsisType | None = ...
+    address: Mapping[str, str] | EllipsisType | None = ...
+    registered_at: datetime | None = None
+    traits: Mapping[str, Any] | None = None
+    consents: Mapping[str, bool | Mapping[str, Any]] | None = None
+
+
+Reported = ReportedOrder | ReportedPayment | ReportedRefund | ReportedProfile
+_FIELDS = {
+    ReportedOrder: "order",
+    ReportedPayment: "payment",
+    ReportedRefund: "refund",
+    ReportedProfile: "profile",
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,42 +112,26 @@ class ReportResult:
     warnings: list[ReportWarning]
 
 
-@dataclass(frozen=True, slots=True)
-class Order:
-    """An order in one currency. Net sales are the total, less the greater of cancelled and refunded."""
-
-    id: str
-    shop: str | None
-    customer_id: str
-    placed_at: datetime | None
-    cancelled_at: datetime | None
-    currency: str
-    total_minor: int
-    cancelled_minor: int
-    paid_minor: int
-    refunded_minor: int
-    net_sales_minor: int
-    item_count: int
-    sources: list[str]
-    is_doubtful: bool
-
-
-def report_request(sale: Sale, **origin: object) -> pb.ReportRequest:
+def report_request(record: Reported, **origin: object) -> pb.ReportRequest:
     for kind, field in _FIELDS.items():
-        if isinstance(sale, kind):
-            report: dict[str, object] = {**_json_fields(origin), field: _json_fields(vars(sale))}
+        if isinstance(record, kind):
+            report: dict[str, object] = {**_json_fields(origin), field: _json_fields(vars(record))}
             return pb.ReportRequest(report=json_bytes(report, "the report"))
-    raise invalid(f"expected a ReportedOrder, ReportedPayment or ReportedRefund, not {type(sale).__name__}")
+    kinds = "ReportedOrder, ReportedPayment, ReportedRefund or ReportedProfile"
+    raise invalid(f"expected a {kinds}, not {type(record).__name__}")
 
 
 def _json_fields(fields: Mapping[str, object]) -> dict[str, object]:
     return {
         re.sub("_(.)", lambda found: found[1].upper(), name): _json_value(value, name)
         for name, value in fields.items()
+        if value is not ...
     }
 
 
 def _json_value(value: object, name: str) -> object:
+    if isinstance(value, Mapping):
+        return {key: _json_value(inner, name) for key, inner in value.items()}
     at_ms = milliseconds(value, name) if isinstance(value, datetime) else None
     return value if at_ms is None else moment(at_ms).isoformat(timespec="milliseconds")
 
@@ -154,23 +161,4 @@ def orders(page: pb.ListOrdersResponse) -> list[Order]:
             "so its orders cannot be listed: take the sums from its state"
         )
         raise RingfoldError("INVALID_ARGUMENT", message, {"reason": "retention"})
-    return [_order(order) for order in page.orders]
-
-
-def _order(message: pb.Order) -> Order:
-    return Order(
-        id=message.id,
-        shop=message.shop or None,
-        customer_id=message.customer_id,
-        placed_at=moment(message.placed_at_ms) if message.HasField("placed_at_ms") else None,
-        cancelled_at=moment(message.cancelled_at_ms) if message.HasField("cancelled_at_ms") else None,
-        currency=message.currency,
-        total_minor=message.total_minor,
-        cancelled_minor=message.cancelled_minor,
-        paid_minor=message.paid_minor,
-        refunded_minor=message.refunded_minor,
-        net_sales_minor=message.net_sales_minor,
-        item_count=message.item_count,
-        sources=list(message.sources),
-        is_doubtful=message.is_doubtful,
-    )
+    return [listed_order(order) for order in page.orders]

@@ -47,12 +47,14 @@ class Segment:
 
 @dataclass(frozen=True, slots=True)
 class SegmentMember:
-    """A person. `name` and `email` come from the profile, and are None for a masked account."""
+    """A person. `name`, `email` and `traits` come from the profile, and are None for a masked account."""
 
     person_id: str
     customer_ids: list[str]
     name: str | None
     email: str | None
+    """If the segment rests on a consent, this is the address of the customer who gave it."""
+    traits: dict[str, Any] | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -165,8 +167,9 @@ class Segments:
                 await self._calls.unary("ListSegmentMembers", request, None, timeout)
             )
             for one in page.members:
+                traits = json.loads(one.traits) if one.traits else None
                 yield SegmentMember(
-                    one.person_id, list(one.customer_ids), one.name or None, one.email or None
+                    one.person_id, list(one.customer_ids), one.name or None, one.email or None, traits
                 )
             if not page.next_page_token:
                 return

@@ -14,7 +14,7 @@ Key: TypeAlias = str | float | Sequence[str | float]
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """An event to append. By default it has the newest schema `version`, and occurs when it is recorded."""
+    """An event to append. By default the model chooses its `version`, and it occurs when it is recorded."""
 
     type: str
     data: Any = field(default_factory=dict)
