@@ -239,6 +239,37 @@ tests:
           - { labels: '{alertname="RingfoldConsumerLagging", job="ringfold-eu", consumer="crm"}', value: 1 }
           - { labels: '{alertname="RingfoldConsumerParkedEvents", job="ringfold-eu", consumer="sms"}', value: 1 }
 
+  - name: a cluster rolls a model out
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_model_info{job="ringfold-good", instance="a", fingerprint="new"}', values: 1x90 }
+      - { series: 'ringfold_model_info{job="ringfold-good", instance="b", fingerprint="old"}', values: 1x29 stale }
+      - { series: 'ringfold_model_info{job="ringfold-good", instance="b", fingerprint="new"}', values: _x30 1x60 }
+      - { series: 'ringfold_previous_model{job="ringfold-good", instance="a"}', values: 1x80 0x1400 }
+      - { series: 'ringfold_failed_segments{job="ringfold-good", instance="a"}', values: 1x9 0x80 }
+      - { series: 'ringfold_outdated_lookups_total{job="ringfold-good", instance="b", result="answered"}', values: 0+60x90 }
+      - { series: 'ringfold_outdated_lookups_total{job="ringfold-good", instance="b", result="failed"}', values: 7x90 }
+    promql_expr_test:
+      - { expr: *fired, eval_time: 24h10m, exp_samples: [] }
+
+  - name: models differ in one cluster, are too old in another, and stay in step one in a third
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_model_info{job="ringfold-mixed", instance="c", fingerprint="old"}', values: 1x90 }
+      - { series: 'ringfold_model_info{job="ringfold-mixed", instance="d", fingerprint="new"}', values: 1x90 }
+      - { series: 'ringfold_failed_segments{job="ringfold-mixed", instance="c"}', values: 0x90 }
+      - { series: 'ringfold_failed_segments{job="ringfold-mixed", instance="d"}', values: 1x90 }
+      - { series: 'ringfold_outdated_lookups_total{job="ringfold-back", instance="e", result="failed"}', values: 0x9 1x80 }
+      - { series: 'ringfold_previous_model{job="ringfold-stuck", instance="f"}', values: 1x1480 }
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 24h10m
+        exp_samples:
+          - { labels: '{alertname="RingfoldModelsDiffer", job="ringfold-mixed"}', value: 1 }
+          - { labels: '{alertname="RingfoldSegmentFailed", job="ringfold-mixed"}', value: 1 }
+          - { labels: '{alertname="RingfoldEventsUnreadable", job="ringfold-back"}', value: 1 }
+          - { labels: '{alertname="RingfoldRolloutUnfinished", job="ringfold-stuck"}', value: 1 }
+
   - name: backups are old in one cluster, missing in one whose node restarts, and good in a third
     interval: 1m
     input_series:

@@ -77,7 +77,7 @@ groups:
       # Only failures of the cluster and its model count. Conflicts and invalid events are answers.
       - alert: RingfoldAppendsFailing
         expr: |
-          sum by (job, namespace) (rate(ringfold_appends_total{result=~"UNAVAILABLE|DEADLINE_EXCEEDED|RESOURCE_EXHAUSTED|STORAGE_.+|STAGE_.+|FOLD_FAILED|MODEL_OUTDATED|INTERNAL"}[2m]))
+          sum by (job, namespace) (rate(ringfold_appends_total{result=~"UNAVAILABLE|DEADLINE_EXCEEDED|RESOURCE_EXHAUSTED|STORAGE_.+|STAGE_.+|RULE_FAILED|FOLD_FAILED|MODEL_OUTDATED|INTERNAL"}[2m]))
           / sum by (job, namespace) (rate(ringfold_appends_total[2m])) > 0.05
         for: 5m
         labels:
@@ -204,6 +204,45 @@ groups:
         annotations:
           summary: Consumer {{ $labels.consumer }} of {{ $labels.job }} has parked events.
           description: Run `ringfold consumers` to see the errors. Then retry or skip the events.
+
+  - name: ringfold-models
+    rules:
+      - alert: RingfoldEventsUnreadable
+        expr: sum by (job, namespace) (increase(ringfold_outdated_lookups_total{result="failed"}[15m])) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Lookups in {{ $labels.job }} fail, because the nodes' models cannot read some stored events.
+          description: Run `ringfold status` to see the events. Restart the nodes with the model that wrote them.
+
+      - alert: RingfoldModelsDiffer
+        # A rolling restart has an hour to reach all nodes.
+        expr: count by (job, namespace) (group by (job, namespace, fingerprint) (ringfold_model_info)) > 1
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: The nodes of {{ $labels.job }} have {{ $value }} different models.
+          description: Run `ringfold status` to see which nodes differ. Restart them with the same model files.
+
+      - alert: RingfoldRolloutUnfinished
+        expr: max by (job, namespace) (ringfold_previous_model) > 0
+        for: 24h
+        labels:
+          severity: warning
+        annotations:
+          summary: Nodes of {{ $labels.job }} have run with --previous-model for a day, so retention is paused.
+          description: Finish the rollout or take it back, as in docs/guides/change-a-model.md.
+
+      - alert: RingfoldSegmentFailed
+        expr: max by (job, namespace) (ringfold_failed_segments) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: A segment of {{ $labels.job }} does not fit the model, so nobody enters or leaves it.
+          description: Run `ringfold status` to see the segment and the reason. Define it again, or delete it.
 
   - name: ringfold-backups
     rules:

@@ -35,6 +35,10 @@ model:
   source: ""
   # Paths of model files in your image.
   files: []
+  # The same two for the model that the nodes ran so far, during the first step of a rollout. If they ran without
+  # one, set `previousFiles: [built-in]`. See docs/guides/change-a-model.md.
+  previousSource: ""
+  previousFiles: []
 
 # The volume of each node. Kubernetes does not let an upgrade change these.
 storage:
@@ -71,6 +75,25 @@ backup:
       memory: 512Mi
     limits:
       memory: 1Gi
+
+signIn:
+  # A Secret with RINGFOLD_OIDC_ISSUER, RINGFOLD_OIDC_CLIENT_ID, RINGFOLD_OIDC_CLIENT_SECRET and RINGFOLD_CONSOLE_URL.
+  # Nodes read it when they start. See docs/guides/sign-in.md.
+  existingSecret: ""
+
+webhooks:
+  # A Secret with the signing secrets of shops' webhooks, each under the name of its write key. Changes need no restart.
+  existingSecret: ""
+
+# Each entry runs `ringfold forward` in a Deployment. See docs/guides/forward-events.md.
+#   win-back:
+#     url: https://example.com/in
+#     args: [--segment, lapsed]
+#     # A Secret with RINGFOLD_WEBHOOK_SECRET, and RINGFOLD_TOKEN once accounts exist.
+#     existingSecret: win-back
+#     # Optional, as is `resources`.
+#     replicas: 1
+forwarders: {}
 
 # The DNS domain of your Kubernetes cluster.
 clusterDomain: cluster.local

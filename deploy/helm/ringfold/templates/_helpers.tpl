@@ -30,7 +30,7 @@ app.kubernetes.io/component: node
 {{- end }}
 {{- end }}
 
-{{/* The pod settings that nodes and backups share. */}}
+{{/* The pod settings that nodes, backups and forwarders share. */}}
 {{- define "ringfold.pod" -}}
 # Service links would add variables such as RINGFOLD_PORT, in the namespace of Ringfold's options.
 enableServiceLinks: false
@@ -51,7 +51,7 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
-{{/* The container settings that nodes and backups share. */}}
+{{/* The container settings that nodes, backups and forwarders share. */}}
 {{- define "ringfold.container" -}}
 {{- $repository := required "set image.repository to the image in your registry" .Values.image.repository -}}
 image: {{ printf "%s:%s" $repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
@@ -95,9 +95,17 @@ RINGFOLD_ADDRESS: $(POD_NAME).{{ $domain }}:7400
 RINGFOLD_CONTROL: $(POD_NAME).{{ $domain }}:7401
 {{- end }}
 RINGFOLD_TRACKING_LISTEN: 0.0.0.0:7407
+{{- if (.Values.webhooks).existingSecret }}
+RINGFOLD_WEBHOOK_SECRETS: /etc/ringfold/webhooks
+{{- end }}
 RINGFOLD_ZONE: $(POD_ZONE)
 RINGFOLD_HTTP_HOST: {{ $name }},{{ $service }},{{ $service }}.svc,{{ include "ringfold.serviceHost" . }}
-{{- with concat .Values.model.files (ternary (list) (list "/etc/ringfold/model/model.ts") (empty .Values.model.source)) }}
+{{- $previous := .Values.model.previousSource }}
+{{- with concat (default (list) .Values.model.previousFiles) (ternary (list) (list "/etc/ringfold/model/model.ts") (empty $previous)) }}
+RINGFOLD_PREVIOUS_MODEL: {{ join "," . | quote }}
+{{- end }}
+{{- $source := ternary "/etc/ringfold/model/model.ts" "/etc/ringfold/model/next.ts" (empty $previous) }}
+{{- with concat .Values.model.files (ternary (list) (list $source) (empty .Values.model.source)) }}
 RINGFOLD_MODEL: {{ join "," . | quote }}
 {{- end }}
 {{- if .Values.tls.existingSecret }}

@@ -29,7 +29,7 @@ spec:
       labels: {{- include "ringfold.nodeLabels" . | nindent 8 }}
       annotations:
         # Nodes read these only when they start, so a change must restart them.
-        checksum/model-and-key: {{ print .Values.model.source .Values.gossipKey.value | sha256sum | quote }}
+        checksum/model-and-key: {{ print .Values.model.source (default "" .Values.model.previousSource) .Values.gossipKey.value | sha256sum | quote }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -99,6 +99,11 @@ spec:
             {{- end }}
             {{- $options := mergeOverwrite (include "ringfold.nodeOptions" . | fromYaml) .Values.env }}
             {{- include "ringfold.env" $options | trim | nindent 12 }}
+          {{- with (.Values.signIn).existingSecret }}
+          envFrom:
+            - secretRef:
+                name: {{ . | quote }}
+          {{- end }}
           ports:
             - { name: client, containerPort: 7400 }
             - { name: control, containerPort: 7401 }
@@ -142,11 +147,14 @@ spec:
             {{- end }}
             # For commands in `kubectl exec`, such as `import`.
             - { name: tmp, mountPath: /tmp }
-            {{- if .Values.model.source }}
+            {{- if or .Values.model.source .Values.model.previousSource }}
             - { name: model, mountPath: /etc/ringfold/model, readOnly: true }
             {{- end }}
             {{- if .Values.tls.existingSecret }}
             - { name: tls, mountPath: /etc/ringfold/tls, readOnly: true }
+            {{- end }}
+            {{- if (.Values.webhooks).existingSecret }}
+            - { name: webhooks, mountPath: /etc/ringfold/webhooks, readOnly: true }
             {{- end }}
       volumes:
         - name: tmp
@@ -155,12 +163,16 @@ spec:
         - name: postgres
           secret: { secretName: {{ quote . }} }
         {{- end }}
-        {{- if .Values.model.source }}
+        {{- if or .Values.model.source .Values.model.previousSource }}
         - name: model
           configMap: { name: {{ $name }}-model }
         {{- end }}
         {{- with .Values.tls.existingSecret }}
         - name: tls
+          secret: { secretName: {{ quote . }} }
+        {{- end }}
+        {{- with (.Values.webhooks).existingSecret }}
+        - name: webhooks
           secret: { secretName: {{ quote . }} }
         {{- end }}
   {{- if not $postgres }}

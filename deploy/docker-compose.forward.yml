@@ -1,0 +1,24 @@
+# Adds `ringfold forward` to the cluster of docker-compose.yml. See docs/guides/forward-events.md.
+#
+#   export RINGFOLD_WEBHOOK_SECRET=whsec_$(openssl rand -base64 32)     # keep it: the receiver needs it too
+#   export FORWARD_ARGUMENTS='win-back --url https://example.com/in --segment lapsed'
+#   docker compose -f docker-compose.yml -f deploy/docker-compose.forward.yml up --build --detach
+
+services:
+  forward:
+    image: ringfold
+    pull_policy: never
+    command: forward ${FORWARD_ARGUMENTS:?export the name and the options of ringfold forward}
+    environment:
+      RINGFOLD_ADDRESS: ringfold-1:7400,ringfold-2:7400,ringfold-3:7400
+      RINGFOLD_WEBHOOK_SECRET: ${RINGFOLD_WEBHOOK_SECRET:?export the signing secret}
+      # Needed once the cluster has accounts.
+      RINGFOLD_TOKEN: ${FORWARD_TOKEN:-}
+    depends_on:
+      ringfold-1: { condition: service_healthy }
+    # The image's health check is for nodes.
+    healthcheck: { disable: true }
+    # A request in flight can take 15 s.
+    stop_grace_period: 30s
+    restart: unless-stopped
+    init: true
