@@ -1,5 +1,6 @@
 /**
  * Sends each order to another system, signed as Standard Webhooks describes (https://www.standardwebhooks.com).
+ * It shows how to write a consumer. In production use `ringfold forward`, which backs off and passes removals on.
  * Start it as often as you like:
  *
  *     export WEBHOOK_SECRET=whsec_$(openssl rand -base64 32)     # the receiver needs it too
