@@ -60,7 +60,7 @@ export async function compare(options: ComparisonOptions, scale: Scale): Promise
     const cluster = { directory, nodeCount, partitions, nodeArguments };
     const ringfold = await startRingfold({ ...cluster, customers, eventCount, orders });
     try {
-      await ringfold.cluster.balanced();
+      await ringfold.cluster.readyFor(scale);
       return await compareRunning(ringfold, options, scale);
     } finally {
       await ringfold.stop();

@@ -63,6 +63,7 @@ const RATES: readonly RateHeadline[] = [
     callers: 64,
     rivals: [POSTGRESQL],
   },
+  { title: "A shop's day", scenario: "a shop's day, one node", callers: 64, rivals: [POSTGRESQL] },
 ];
 
 const LATENCY_LOAD = 0.5;

@@ -68,7 +68,12 @@ export class Load {
     this.ended.catch(() => undefined);
   }
 
-  /** Of the calls that were answered since the last time. */
+  /** Resolves when `take` has at least one call to report. @throws what a call has thrown */
+  async answered(): Promise<void> {
+    while (this.arrivals.histogram.totalCount === 0) await Promise.race([pause(TIMER_SLACK_MS), this.ended]);
+  }
+
+  /** Returns the latencies of the calls that were answered since the last time. */
   take(): Latencies {
     const latencies = latenciesOf(this.arrivals.histogram, this.ratePerSecond, this.arrivals.answeredInMs);
     this.arrivals.reset();

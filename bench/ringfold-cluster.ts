@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type AdminClient, connectAdmin, type PartitionView } from '../src/client/index.js';
 import { freeAddress } from './free-ports.js';
-import { checkThat, packageRoot } from './harness.js';
+import { checkThat, packageRoot, type Scale } from './harness.js';
 import { ServerProcess } from './server-process.js';
 
 export const MAIN = join(packageRoot(), 'dist', 'main.js');
@@ -123,6 +123,11 @@ export class RingfoldCluster {
       (partitions) => partitions.every(({ leaderNodeId, placement }) => leaderNodeId === placement[0]),
       'partitions are not led from where they are to be',
     );
+  }
+
+  /** The place of the leaders affects only the figures, so a small run does not wait for it. */
+  async readyFor(scale: Scale): Promise<void> {
+    if (scale.name === 'full') await this.balanced();
   }
 
   /** Where most partitions are led from. */

@@ -35,7 +35,8 @@ export const etcd: Peer = {
     const endpoints = ports.slice(0, NODES).map((port) => new Endpoint(`127.0.0.1:${port}`));
     const stop = async () => {
       for (const endpoint of endpoints) endpoint.close();
-      await Promise.all(servers.map((server) => server.stop()));
+      // A clean stop of all three takes seven seconds, and their data is discarded anyway.
+      await Promise.all(servers.map((server) => server.stop('SIGKILL')));
     };
     try {
       const { leader, version } = await servers[0]!.answers(() => leaderAmong(endpoints));

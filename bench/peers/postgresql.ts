@@ -16,7 +16,7 @@ import { eachOf, type Operation, type Peer, type PeerOptions, programOf, type Ru
 import { startPostgresql } from './postgresql-server.js';
 
 /** More only makes its processes wait for each other on a small machine. */
-const CONNECTIONS = 32;
+export const CONNECTIONS = 32;
 /** Of those that carry many queries at a time; faster for reads, slower for inserts, which would wait in turn. */
 const PIPELINED_CONNECTIONS = 8;
 const CUSTOMERS_PER_FILL = 100;
@@ -65,7 +65,7 @@ export const postgresql: Omit<Peer, 'start'> & { start(options: PeerOptions): Pr
 type Queries = Pick<pg.Pool, 'query'>;
 
 /** Connections on which queries do not wait for the answers of those before. */
-class Pipelined {
+export class Pipelined {
   private readonly clients: readonly pg.Client[];
   private next = 0;
 

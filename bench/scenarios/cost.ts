@@ -51,7 +51,7 @@ async function costs(directory: string, nodeCount: number, scale: Scale): Promis
   const ringfold = await startRingfold({ directory, customers, partitions, nodeCount });
   const where = nodeCount === 1 ? 'one node' : `${nodeCount} nodes`;
   try {
-    await ringfold.cluster.balanced();
+    await ringfold.cluster.readyFor(scale);
     const lookups = await perCall(ringfold, ringfold.lookup, scale);
     const appends = await perCall(ringfold, ringfold.append, scale);
     await ringfold.check();

@@ -21,7 +21,7 @@ import type { Run, Scenario } from '../scenario.js';
 import { usageOf } from './cost.js';
 
 const CALLERS = 256;
-const INTERVALS = ['100ms', '1s', '10s'];
+const INTERVALS: Record<Scale['name'], string[]> = { full: ['100ms', '1s', '10s'], small: ['100ms'] };
 const CUSTOMERS: Record<Scale['name'], number> = { full: 2000, small: 50 };
 const APPENDS: Record<Scale['name'], number> = { full: 25_000, small: 100 };
 
@@ -46,16 +46,14 @@ const REVENUE: Kept = {
   nodeArguments: REVENUE_MODEL,
   counted: (client) => client.for({ kind: 'projection', name: 'revenue-by-day' }).get('never', patiently),
 };
-const BY_INTERVAL = INTERVALS.map(
-  (interval): Kept => ({
-    what: `both, --derive-interval-ms ${interval}`,
-    nodeArguments: [...REVENUE_MODEL, '--derive-interval-ms', interval],
-    counted: async (client) => {
-      await LAST_ORDER.counted(client);
-      await REVENUE.counted(client);
-    },
-  }),
-);
+const bothEvery = (interval: string): Kept => ({
+  what: `both, --derive-interval-ms ${interval}`,
+  nodeArguments: [...REVENUE_MODEL, '--derive-interval-ms', interval],
+  counted: async (client) => {
+    await LAST_ORDER.counted(client);
+    await REVENUE.counted(client);
+  },
+});
 
 /** Each node is measured right after one that keeps events alone, until it has counted all of them. */
 export const derivedScenario: Scenario = {
@@ -76,7 +74,7 @@ export const derivedScenario: Scenario = {
 
   async run(run) {
     const measurements: Measurement[] = [];
-    for (const kept of [EMAIL, LAST_ORDER, REVENUE, ...BY_INTERVAL]) {
+    for (const kept of [EMAIL, LAST_ORDER, REVENUE, ...INTERVALS[run.scale.name].map(bothEvery)]) {
       run.note(kept.what);
       measurements.push(...(await withDirectory((directory) => measure(directory, kept, run))));
     }

@@ -69,7 +69,7 @@ async function besideGet(nodeCount: number, { scale, note }: Run): Promise<Measu
   return await withDirectory(async (directory) => {
     const ringfold = await startRingfold({ directory, customers, partitions, nodeCount });
     try {
-      await ringfold.cluster.balanced();
+      await ringfold.cluster.readyFor(scale);
       const { lookup, find } = ringfold;
       const [gets, finds]: [number[], number[]] = [[], []];
       // The index is built when it is first asked for.

@@ -22,6 +22,7 @@ import { oneNodeScenario } from './one-node.js';
 import { openLoopScenario } from './open-loop.js';
 import { personsScenario } from './persons.js';
 import { segmentsScenario } from './segments.js';
+import { shopDayScenario } from './shop-day.js';
 import { sqlScenario } from './sql.js';
 import { startupScenario } from './startup.js';
 import { subscriptionScenario } from './subscription.js';
@@ -46,6 +47,7 @@ export const SCENARIOS: readonly Scenario[] = [
   manyWritersScenario,
   httpScenario,
   trackingScenario,
+  shopDayScenario,
   findScenario,
   personsScenario,
   indexBuildScenario,

@@ -58,6 +58,7 @@ async function addUnderLoad({ cluster, lookup, append }: RunningRingfold, run: R
     note(how);
     load.take();
     const result = await work();
+    await load.answered();
     latencies.push({ scenario, system: 'Ringfold', how, ...load.take() });
     return result;
   };

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Client, type Condition, connect, segmentEvents } from '../../src/client/index.js';
 import { orderEvent } from '../customers.js';
+import { untilFresh } from '../fresh-segments.js';
 import {
   anonymousMemoryMib,
   checkThat,
@@ -102,12 +103,6 @@ export const segmentsScenario: Scenario = {
       return { measurements };
     }),
 };
-
-async function untilFresh(client: Client): Promise<void> {
-  const now = new Date();
-  while (!(await client.segments.list()).every(({ status, asOf }) => status === 'live' && asOf >= now))
-    await pause(POLL_MS);
-}
 
 async function firstBuild(
   client: Client,

@@ -91,7 +91,7 @@ async function measureCluster(
     note(what);
     const ringfold = await startRingfold({ directory, customers, partitions, nodeCount });
     try {
-      await ringfold.cluster.balanced();
+      await ringfold.cluster.readyFor(scale);
       // The cost is measured first, because the contest of searches leaves an index behind.
       const usages = await perCall(ringfold, ringfold.append, scale);
       const costsUs = usages.map(({ clientCpuUs, nodesCpuUs }) => clientCpuUs + nodesCpuUs);

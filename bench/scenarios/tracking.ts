@@ -1,4 +1,4 @@
-import { Agent, request } from 'node:http';
+import { Agent } from 'node:http';
 import { type Client, connect, connectAdmin } from '../../src/client/index.js';
 import {
   checkThat,
@@ -12,13 +12,11 @@ import {
 import { RingfoldCluster } from '../ringfold-cluster.js';
 import { patiently } from '../ringfold-nodes.js';
 import type { Scenario } from '../scenario.js';
+import { KEY_RATE_MAX, postBatch } from '../tracking-requests.js';
 
 const BATCH = 100;
 const CALLERS = 8;
-const ATTEMPTS_MAX = 10;
 const NODES = [1, 3];
-/** The highest rate that a key can have, so that the limit does not decide the result. */
-const RATE = 10_000_000;
 const CONTEXT = { library: { name: 'bench', version: '1.0.0' } };
 
 /** Returns when the events with these numbers are durable. */
@@ -47,7 +45,7 @@ export const trackingScenario: Scenario = {
         const cluster = await RingfoldCluster.start({ directory, nodeCount, partitions, nodeArguments });
         const agent = new Agent({ keepAlive: true });
         try {
-          if (scale.name === 'full') await cluster.balanced();
+          await cluster.readyFor(scale);
           measurements.push(...(await measure(cluster, agent, scale)));
         } finally {
           agent.destroy();
@@ -66,7 +64,7 @@ async function measure(
   const { customers, appendsPerRun, repetitions } = scale;
   await using admin = connectAdmin(nodes[0]!.controlAddress);
   await using client = connect({ addresses });
-  const { key } = await admin.writeKeys.create('bench', { rate: RATE });
+  const { key } = await admin.writeKeys.create('bench', { rate: KEY_RATE_MAX });
   let sent = 0;
   let requests = 0;
   const track: Sender = (numbers) => {
@@ -82,7 +80,7 @@ async function measure(
       messageId: `message-${sent++}`,
     }));
     const { trackingUrl } = nodes[requests++ % nodes.length]!;
-    return post(agent, `${trackingUrl}/v1/batch`, { batch, writeKey: key, sentAt: timestamp });
+    return postBatch(agent, `${trackingUrl}/v1/batch`, { batch, writeKey: key, sentAt: timestamp });
   };
   const append: Sender = async (numbers) => {
     const items = numbers.map((number) => {
@@ -135,23 +133,6 @@ async function rateOf(send: Sender, count: number): Promise<number> {
     send(Array.from({ length: Math.min(BATCH, count - batch * BATCH) }, (_, at) => batch * BATCH + at)),
   );
   return (count / durationMs) * 1000;
-}
-
-/** Sends a batch again after a 503, as a library would. Its time counts. */
-async function post(agent: Agent, url: string, body: object, attempt = 1): Promise<void> {
-  const answer = await new Promise<string>((resolve, reject) => {
-    request(url, { method: 'POST', agent }, (response) => {
-      response
-        .setEncoding('utf8')
-        .toArray()
-        .then((chunks) => resolve(chunks.join('')), reject);
-    })
-      .on('error', reject)
-      .end(JSON.stringify(body));
-  });
-  if (attempt < ATTEMPTS_MAX && JSON.parse(answer).status === 503)
-    return await post(agent, url, body, attempt + 1);
-  checkThat(answer.trim() === '{"success":true}', `a batch was not stored: ${answer}`);
 }
 
 async function countEvents(client: Client, customers: number): Promise<number> {
