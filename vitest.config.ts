@@ -21,6 +21,13 @@ if (isThorough && process.env.RINGFOLD_SEED === undefined) {
   console.log(`To repeat this run, set RINGFOLD_SEED=${process.env.RINGFOLD_SEED}`);
 }
 
+// Node.js 20 parses these certificates at every start, which takes longer than a short command runs. Only the tests that
+// install packages need them: see test/support/publishable.ts.
+if (process.env.NODE_EXTRA_CA_CERTS !== undefined) {
+  process.env.TEST_EXTRA_CA_CERTS = process.env.NODE_EXTRA_CA_CERTS;
+  delete process.env.NODE_EXTRA_CA_CERTS;
+}
+
 export default defineConfig({
   plugins: [applyMutants(process.cwd(), mutantsNamed(process.env.RINGFOLD_MUTANTS))],
   test: {
@@ -57,6 +64,8 @@ export default defineConfig({
     // Forked processes: the native store and gRPC keep state that worker threads would share.
     pool: 'forks',
     maxWorkers: 2,
+    // Test runs share transformed modules. The cache's key does not cover mutants.
+    experimental: { fsModuleCache: process.env.RINGFOLD_MUTANTS === undefined },
     // `npm run coverage`: what stands for the promises (docs/internals/correctness.md).
     coverage: {
       provider: 'v8',

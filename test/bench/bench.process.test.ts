@@ -6,11 +6,16 @@ import type { Findings, Scenario } from '../../bench/scenario.js';
 import { SCENARIOS } from '../../bench/scenarios/index.js';
 import { oneNodeScenario } from '../../bench/scenarios/one-node.js';
 import { openLoopScenario } from '../../bench/scenarios/open-loop.js';
+import { shopDayScenario } from '../../bench/scenarios/shop-day.js';
 import { threeNodesScenario } from '../../bench/scenarios/three-nodes.js';
 import { reportNotInstalled } from '../support/not-tested.js';
 
+/** These have their own tests below, which also pass without any peer. */
+const BESIDE_PEERS = [oneNodeScenario, threeNodesScenario, shopDayScenario];
+const ALONE = SCENARIOS.filter((scenario) => !BESIDE_PEERS.includes(scenario));
+
 describe('the benchmarks', () => {
-  it.each(SCENARIOS.map((scenario) => [scenario.name, scenario] as const))(
+  it.each(ALONE.map((scenario) => [scenario.name, scenario] as const))(
     '%s runs without any peer, and checks its results',
     async (_, scenario) => {
       const values = valuesOf(await small(scenario, []));
@@ -20,9 +25,10 @@ describe('the benchmarks', () => {
   );
 
   it.each([
-    ['one node', oneNodeScenario],
-    ['three nodes', threeNodesScenario],
-  ])('of %s run beside the peers that are installed here', async (_, scenario) => {
+    ['one node', oneNodeScenario, 3],
+    ['three nodes', threeNodesScenario, 3],
+    ["a shop's day", shopDayScenario, 1],
+  ])('of %s run beside the peers that are installed here', async (_, scenario, ratiosMin) => {
     const { figures, skipped } = (await small(scenario, scenario.peers)).comparison!;
     expectSpeeds(figures);
     const { peers } = scenario;
@@ -30,7 +36,7 @@ describe('the benchmarks', () => {
     expect(skipped).toEqual(peers.map(whyNotHere).filter((why) => why !== undefined));
     for (const peer of peers.filter((one) => whyNotHere(one) === undefined)) {
       const ratios = figures.filter(({ system }) => system.startsWith(peer.name)).map(({ ratio }) => ratio);
-      expect(ratios.length, peer.name).toBeGreaterThan(2);
+      expect(ratios.length, peer.name).toBeGreaterThanOrEqual(ratiosMin);
       for (const ratio of ratios) expect(ratio?.median, peer.name).toBeGreaterThan(0);
     }
   });
@@ -48,6 +54,7 @@ describe('the benchmarks', () => {
     const { figures, skipped } = (await small(oneNodeScenario, [nobody])).comparison!;
     expect(skipped).toEqual(['Nobody is skipped: no-such-server not found; apt-get install no-such-package']);
     expect(figures).toHaveLength(6);
+    expectSpeeds(figures);
   });
 
   it('ends, and stops all, when a result is wrong', async () => {
@@ -114,6 +121,7 @@ function madeUpPeer(overrides: Partial<Contender> = {}): Peer {
 }
 
 function expectSpeeds(figures: Comparison['figures']): void {
+  expect(figures).not.toEqual([]);
   for (const { system, how, perSecond } of figures) {
     expect(perSecond.median, `${system}: ${how}`).toBeGreaterThan(0);
   }

@@ -137,10 +137,10 @@ describe('the report of a benchmark', () => {
     expect(charts[0]?.svg).toMatch(/>900<.*>600<.*>300</s);
   });
 
-  it('is published with ten headline figures', () => {
+  it('is published with eleven headline figures', () => {
     const published = readFileSync(new URL('../../bench/RESULTS.md', import.meta.url), 'utf8');
     const [, firstTable] = published.split('\n\n');
-    expect(firstTable?.split('\n').slice(2)).toHaveLength(10);
+    expect(firstTable?.split('\n').slice(2)).toHaveLength(11);
   });
 
   it('is the source of the rates and ratios in the README', () => {

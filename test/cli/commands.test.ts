@@ -181,6 +181,7 @@ Ctrl-C stops it.
         'Addresses',
         'Cluster',
         'Keys and certificates',
+        'Sign-in to the console',
         'Timing and moves in a cluster',
       ],
       ...[

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { hintOf } from '../../src/cli/hints.js';
 import { ERROR_CODES, type ErrorCode, RingfoldError } from '../../src/core/errors.js';
+import { needsSecondStep } from '../../src/core/model/rollout.js';
 import { EXIT, EXIT_MEANINGS, exitCodeOf } from '../../src/tools/terminal/exit-codes.js';
 import { run } from '../support/command-line.js';
 import { FakeClient } from '../support/fake-client.js';
@@ -31,6 +32,13 @@ describe('an error', () => {
   };
   const conflict = new RingfoldError('REVISION_CONFLICT', 'alice is at revision 4, not 3', {
     details: { actualRevision: 4 },
+  });
+
+  it('does not ask for a newer model if a segment has failed or a rollout is unfinished', () => {
+    const segment = new RingfoldError('MODEL_OUTDATED', '', { details: { segment: 'low' } });
+    expect(hintOf(segment, { command: 'segments' })).toBe('');
+    const early = new RingfoldError('MODEL_OUTDATED', needsSecondStep('version 2'));
+    expect(hintOf(early, { command: 'append' })).toContain('change-a-model.md');
   });
 
   it('tells what, the code, and what to do', async () => {
@@ -204,7 +212,7 @@ describe('the command line', () => {
     }
     const commands = [...stdout.matchAll(/^ {2}([a-z-]+) {2,}[A-Z]/gm)].map((match) => match[1]!);
     const names =
-      'start cluster append report get events find customers projection sql why person identify link unlink identifiers segments tail consumers values remove redact import export backup restore removals generate rehearse status access write-key drain undrain transfer-leader partitions upgrade recover postgres help';
+      'start cluster append report get events find customers projection sql why person identify link unlink identifiers segments mcp tail forward consumers values remove redact import export backup restore removals generate rehearse status access write-key drain undrain transfer-leader partitions upgrade recover postgres help';
     expect(commands.join(' ')).toBe(names);
     expect(linesTooLong(stdout)).toEqual([]);
     for (const command of commands.slice(0, -1)) {

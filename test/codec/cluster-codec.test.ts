@@ -30,6 +30,8 @@ const commands: Record<ClusterCommand['kind'], ClusterCommand> = {
     accounts: [],
     origins: [],
   },
+  set_session_key: { kind: 'set_session_key', key: 'c0ffee' },
+  sign_out: { kind: 'sign_out', id: 'ab', expiresAtMs: 1_800_000_000_001, atMs: 1_800_000_000_000 },
   record_backup: { kind: 'record_backup', backup: { id: 'b', location: '/b', takenAtMs: 1_800_000_000_000 } },
   move_replica: { kind: 'move_replica', partition: 0, fromNodeId: 'a', toNodeId: 'b' },
 };

@@ -59,6 +59,7 @@ const ENTRIES: [form: string, entries: fc.Arbitrary<AppendEntry>][] = [
   ['importedAppend', fc.record({ ...plain, isImported: fc.constant(true) })],
   ['stampedAppend', fc.record({ ...plain, notRemovedAfter: fc.nat() })],
   ['write', fc.record(write)],
+  ['write', fc.record({ ...write, isImported: fc.constant(true) })],
   ['write', fc.record({ ...plain, streams: fc.oneof(fc.constant([]), fc.tuple(stream, stream)) })],
   ['restoredWrite', fc.record({ ...write, restoredVersion: fc.integer({ min: 1 }) })],
 ];
@@ -75,6 +76,7 @@ function generatedEntry(form: string, entry: AppendEntry): Uint8Array {
     ...entry,
     space: unlessEmpty(entry.space),
     actor: unlessEmpty(entry.actor),
+    isImported: form === 'write' ? entry.isImported : undefined,
     [form]: /write/i.test(form) ? { ...entry, append } : append,
   }).finish();
 }

@@ -17,7 +17,7 @@ const CUSTOMERS = 40;
 const CALLERS = 8;
 const DEADLINE_MS = 10_000;
 /** Between the calls of each caller: it is about what fails, not about how fast it goes. */
-const PAUSE_MS = 25;
+const PAUSE_MS = times(100, 25);
 /** After each restart, before the next one. */
 const CALLS_BETWEEN = times(100, 3000);
 const WAYS_BACK = times(1, 3);
@@ -115,7 +115,7 @@ it('upgrades a cluster of the third release under load, and only then spreads it
   await using current = connect({ addresses });
   const load = AppendLoad.onAll(
     { clients: () => [released, current], partitionCount: 16 },
-    { pauseMs: 200 },
+    { pauseMs: times(500, 200) },
   ).start();
   onTestFinished(() => load.stop());
   const placement = async () => (await cluster.status()).partitions.map((row) => row.placement);

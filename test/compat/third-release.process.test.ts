@@ -17,6 +17,7 @@ type Library = typeof currentLibrary;
 const CUSTOMERS = ['ana', 'ana-at-the-till', 'ben', 'gus'];
 const FIRST_APPEND_ID = '0b7f5c1e-3a52-4c0d-9d55-6f1c2b9e8a01';
 const GUS = { customerId: 'gus', email: 'gus@example.com' };
+const IDA = { customerId: 'ida', email: 'ida@example.com' };
 
 const release = await Release.build('third');
 const postgres = installedPostgres();
@@ -27,7 +28,7 @@ const order = (orderId: string, amountMinor: number) => ({
 });
 
 /** Uses each kind of stored data. Returns a subscription's checkpoint from before the last event. */
-async function fill(client: Client): Promise<string> {
+async function fill(client: Client, { comparesByMeaning = false } = {}): Promise<string> {
   await client.append('ana', order('A-1', 1000), { appendId: FIRST_APPEND_ID });
   await client.append('ana', { type: 'registered', data: { name: 'Ana', email: 'ana@example.com' } });
   await client.identify({ customerId: 'ana', email: 'ana@example.com', anonymous: 'laptop' });
@@ -40,8 +41,16 @@ async function fill(client: Client): Promise<string> {
   await client.identify(GUS);
   await client.append('gus', order('G-1', 99));
   await client.persons.remove((await client.person('gus'))!);
+  // That release keeps an imported guest apart from the account with its address.
+  await client.append(IDA.email, { type: 'email-changed', data: { email: IDA.email } });
+  await client.identify(IDA);
+  // That release compares addresses by their letters.
+  await client.segments.define('ana', { state: 'profile.email', eq: 'Ana@Example.com' });
   await client.segments.define('buyers', { did: 'order-placed' });
   await expect.poll(() => client.segments.get('buyers')).toMatchObject({ status: 'live', count: 1 });
+  await expect
+    .poll(() => client.segments.get('ana'))
+    .toMatchObject({ status: 'live', count: comparesByMeaning ? 1 : 0 });
 
   const subscription = client.subscribe({ from: 'beginning' });
   for await (const item of subscription) if (item.kind === 'caughtUp') break;
@@ -140,9 +149,16 @@ async function expectLedgerTakesOver({ address }: NodeProcess): Promise<void> {
   await expect.poll(() => client.segments.get('buyers')).toMatchObject({ status: 'live', count: 2 });
   const changes = [];
   for (const id of CUSTOMERS)
-    for await (const { type } of client.read(id, { aggregate: '$segments' }))
-      if (/entered|left/.test(type)) changes.push(`${id} ${type}`);
-  expect(changes).toEqual(['ana backfill-entered', 'ben entered']);
+    for await (const { type, data } of client.read(id, { aggregate: '$segments' }))
+      if (/entered|left/.test(type)) changes.push(`${id} ${type} ${Object(data).segment}`);
+  expect(changes).toEqual(['ana backfill-entered buyers', 'ana backfill-entered ana', 'ben entered buyers']);
+}
+
+async function expectRemovalCoversGuest({ address }: NodeProcess): Promise<void> {
+  await using client = currentLibrary.connect({ address });
+  const person = await client.person({ email: IDA.email });
+  const { customerIds } = await patiently(() => client.persons.remove(person!));
+  expect(customerIds.toSorted()).toEqual(['ida', IDA.email]);
 }
 
 async function expectTakenOver(args: readonly string[]): Promise<void> {
@@ -164,6 +180,7 @@ async function expectTakenOver(args: readonly string[]): Promise<void> {
   }
   expect(missed).toEqual([{ tag: 'after the checkpoint' }]);
   await expectLedgerTakesOver(node);
+  await expectRemovalCoversGuest(node);
 }
 
 describe.runIf(release)('of the third release', () => {
@@ -195,6 +212,12 @@ describe.runIf(release)('of the third release', () => {
         .at(-1)!;
       await succeed(['restore', join(repository, newest), '--address', target.address]);
       await expectAnswers(currentLibrary, target, released.answers);
+      await using client = currentLibrary.connect({ address: target.address });
+      await expect.poll(() => client.segments.get('ana')).toMatchObject({ status: 'live', count: 1 });
+      const events = await collect(client.read('ana', { aggregate: '$segments' }));
+      expect(events.filter(({ data }) => Object(data).segment === 'ana')).toMatchObject([
+        { type: 'backfill-entered', data: { cause: 'restore' } },
+      ]);
     };
     await expectRestored();
 
@@ -206,7 +229,7 @@ describe.runIf(release)('of the third release', () => {
   it('the client and the command work with a new store', async () => {
     const node = await startRingfold(await temporaryDirectory(), { args: ['--partitions', '4'] });
     await using client = (await release!.client()).connect({ address: node.address });
-    await fill(client);
+    await fill(client, { comparesByMeaning: true });
     await expectAnswers(currentLibrary, node, await answersOf(client));
     for (const words of [
       ['get', 'ana'],

@@ -40,7 +40,7 @@ it.for([1, 3])(
       callers: CALLERS,
       deadlineMs: DEADLINE_MS,
       seed: 2,
-      pauseMs: 25,
+      pauseMs: times(100, 25),
     });
     const serve = async () => {
       await cluster.settled();
@@ -61,7 +61,7 @@ it.for([1, 3])(
       for (const node of nodes) {
         expect(await segmentFilesOf(node)).toEqual([]);
         // A lone voter stores next to no entries.
-        if (nodeCount > 1) expect(await entryRowCountOf(node)).toBeGreaterThan(0);
+        if (nodeCount > 1) expect(await entryKeysOf(node)).not.toEqual([]);
       }
       await restart(nodes, build);
     }
@@ -84,11 +84,13 @@ it.for([1, 3])(
     expect(await judgeThrough(load.history, [client])).toEqual([]);
     expect(await judgeThrough(load.history, cluster.clients(), { consistency: 'eventual' })).toEqual([]);
 
+    // A replica that a snapshot has replaced keeps its rows until they are cleared in the background.
+    expect(await client.awaitErasure([])).toMatchObject({ complete: true });
     for (const node of nodes) {
       await node.disconnect();
       expect(await node.kill('SIGTERM')).toMatchObject({ exitCode: 0 });
       expect(await segmentFilesOf(node)).not.toEqual([]);
-      expect(await entryRowCountOf(node)).toBe(0);
+      expect(await entryKeysOf(node), `node ${node.number}`).toEqual([]);
     }
     hosts.choose(first.number, 'released');
     await expect(first.restart()).rejects.toThrow(`says format ${FEATURE_LEVEL}`);
@@ -101,12 +103,14 @@ async function segmentFilesOf({ directory }: LocalNode): Promise<string[]> {
 }
 
 /** Reads a copy of a stopped node's store, because opening a LevelDB rewrites its files. */
-async function entryRowCountOf({ directory }: LocalNode): Promise<number> {
+async function entryKeysOf({ directory }: LocalNode): Promise<string[]> {
   const copy = await temporaryDirectory();
   await cp(join(directory, 'store'), copy, { recursive: true });
   const database = new ClassicLevel<Buffer, Buffer>(copy, { keyEncoding: 'buffer' });
   try {
-    return (await database.keys().all()).filter((key) => key[1] === ROW_KINDS.entry).length;
+    return (await database.keys().all())
+      .filter((key) => key[1] === ROW_KINDS.entry)
+      .map((key) => key.toString('hex'));
   } finally {
     await database.close();
   }

@@ -5,9 +5,9 @@ import { choicesOf } from '../../console/views/segments/choices.js';
 import { draftSummary } from '../../console/views/segments/condition-words.js';
 import { type Condition, conditionOf, draftOf } from '../../console/views/segments/draft.js';
 import { operandOf } from '../../console/views/segments/operands.js';
-import { defineAggregate } from '../../src/core/model/index.js';
+import { customer, defineAggregate } from '../../src/core/model/index.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
-import { describeAggregate } from '../../src/server/http/model-fields.js';
+import { describeAggregate } from '../../src/features/model-names.js';
 
 const choices = choicesOf(builtInModel.aggregates.map(describeAggregate), []);
 
@@ -38,6 +38,10 @@ describe("the console's builder", () => {
       { netSales: 'EUR', within: '90d', gte: 48_000 },
       'Sum of net sales in the last 90 days is at least €480.00',
     ],
+    [{ state: 'profile.traits.renews', gte: 'now', lte: 'now+30d' }, 'Trait “renews” is in the next 30 days'],
+    [{ state: 'orders.lastAtMs', lt: 'now-1h' }, 'Last order is more than 1 hour ago'],
+    [{ state: 'orders.lastAtMs', eq: '2026-11-27' }, 'Last order is Nov 27, 2026 (UTC)'],
+    [{ state: 'registeredAtMs', gt: 'today-7d' }, 'Registration is after 7 days ago'],
     [{ not: { state: 'tags', contains: 'VIP' } }, 'Tags do not include “VIP”'],
     [
       { any: [{ not: { consent: 'post' } }, { not: { did: 'order-placed', within: '90d' } }] },
@@ -77,8 +81,30 @@ describe("the console's builder", () => {
     expect(purposes).toBeUndefined();
   });
 
+  it("offers an extension's fields beside the built-in ones, and a trait of dates as a time", () => {
+    const extended = customer.extend({ stateVersion: 1, initial: { club: { tier: '' } }, events: {} });
+    const state = { points: 1, club: { joinedAtMs: 1 }, profile: { traits: { renews: '2026-11-27' } } };
+    const { values } = choicesOf([describeAggregate(extended)], [state]).aggregates[0]!;
+    expect(
+      values.slice(choices.aggregates[0]!.values.length).map(({ path, kind }) => `${path} ${kind}`),
+    ).toEqual(['club.tier text', 'club.joinedAtMs date', 'profile.traits.renews time']);
+  });
+
   it('saves a condition that was written by hand as it was', () => {
+    const time = fc.constantFrom(
+      'now',
+      'now-30d',
+      'now+30d',
+      'now-1.5h',
+      'today',
+      'today+7d',
+      '2026-11',
+      '2026-11-27',
+      '2026-13-45',
+    );
+    const bound = fc.oneof(fc.integer(), time);
     const scalar = fc.oneof(
+      time,
       fc.integer(),
       fc.boolean(),
       fc.string(),
@@ -86,8 +112,10 @@ describe("the console's builder", () => {
     );
     const operands = {
       ne: scalar,
-      gte: fc.integer(),
-      lt: fc.integer(),
+      gt: bound,
+      gte: bound,
+      lt: bound,
+      lte: bound,
       in: fc.array(scalar, { minLength: 1 }),
       exists: fc.boolean(),
     };
@@ -131,7 +159,7 @@ describe("the console's builder", () => {
       fc.property(conditions, (condition) => {
         const draft = draftOf(condition, choices);
         expect(conditionOf(draft)).toEqual(condition);
-        expect(draftSummary(draft, choices)).not.toMatch(/undefined|NaN/);
+        expect(draftSummary(draft, choices)).not.toMatch(/undefined|NaN|Invalid/);
       }),
       { numRuns: 200 },
     );

@@ -6,6 +6,7 @@ import type { RunningNode } from '../../src/embedded.js';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
 import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
+import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
 import { button, type ConsoleOptions, openConsole, tabTo, textsOf } from './console-page.js';
 
@@ -90,7 +91,7 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
   });
 
   it('appends and removes only after a confirmation', async () => {
-    const page = await open('customers/bo?aggregate=customer');
+    const page = await open('customers/bo?aggregate=customer', { expectedError: /status of 404/ });
     const dialog = page.getByRole('dialog');
     await button(page, 'Append event').click();
     await dialog.getByLabel('Type').fill('registered');
@@ -152,7 +153,8 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
     await page.getByLabel('Token').fill(token);
     await page.keyboard.press('Enter');
     for (const text of ['by root', 'registeredAt']) await page.getByText(text).waitFor();
-    await textsOf(page.locator('button:disabled')).toEqual(['Append event', 'Remove']);
+    for (const name of ['Append event', 'Remove']) expect(await button(page, name).count()).toBe(0);
+    await textsOf(page.getByLabel('Sections').getByRole('link')).toEqual(['Customers', 'Segments', 'Live']);
     await button(page, 'Share').click();
     await page.getByRole('dialog').waitFor();
     for (const secret of [token, 'hidden@']) expect(await page.content()).not.toContain(secret);
@@ -162,10 +164,22 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
       Cluster: 'may not operate',
       Live: 'Listening',
     })) {
-      await page.getByRole('link', { name }).click();
+      await page.goto(`${guarded.node.httpUrl}/#/${name.toLowerCase()}`);
       await page.getByText(text).waitFor();
     }
     await guarded.access.revoke('support');
+    await page.getByLabel('Token').waitFor();
+  });
+
+  it('keeps a token in its tab before the upgrade that brings sessions', async () => {
+    stayAtFeatureLevel(7);
+    const guarded = await startGuardedNode();
+    onTestFinished(() => guarded.stop());
+    const page = await open('live', { url: guarded.node.httpUrl, expectedError: /status of 40[01]/ });
+    await page.keyboard.type(`${guarded.rootToken}\n`);
+    await page.getByText('Listening').waitFor();
+    expect(await page.context().cookies()).toEqual([]);
+    await button(page, 'Sign out').click();
     await page.getByLabel('Token').waitFor();
   });
 

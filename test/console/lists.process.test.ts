@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { type Client, connect } from '../../src/client/index.js';
+import { type Client, connect, connectAdmin } from '../../src/client/index.js';
 import type { RunningNode } from '../../src/embedded.js';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
 import { startRealNode } from '../support/real-node.js';
 import { ordered, paid, refunded, registered } from '../support/shop-events.js';
+import { signed } from '../support/vendor-deliveries.js';
 import { button, card, openConsole, tabTo, textsOf } from './console-page.js';
 
 /** More than one page of an export. Each has ordered on a day of its own, for its number in cents. */
@@ -19,7 +20,11 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
   beforeAll(async () => {
     [browser, node] = await Promise.all([
       launchBrowser(),
-      startRealNode({ partitions: 2, model: ['test/support/models/shop-totals.ts'] }),
+      startRealNode({
+        partitions: 2,
+        trackingListen: '127.0.0.1:0',
+        model: ['test/support/models/shop-totals.ts'],
+      }),
     ]);
     client = connect(node.address);
     await Promise.all(
@@ -51,6 +56,24 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
       .trim()
       .split('\r\n');
   }
+
+  it("shows a webhook key's counts and rejections, and whom its vendor asks to delete", async () => {
+    vi.stubEnv('RINGFOLD_WEBHOOK_SECRET_BILLING', 'right');
+    const admin = connectAdmin(node.controlAddress);
+    onTestFinished(() => admin.close());
+    await admin.writeKeys.create('billing', { webhook: { vendor: 'stripe' } });
+    await client.identify({ customerId: 'ken', stripe: 'cus_Ken' });
+    for (const secret of ['right', 'wrong'])
+      await fetch(`${node.trackingUrl}/v1/webhooks/billing`, {
+        method: 'POST',
+        ...signed('stripe', 'customer.deleted', { id: 'cus_Ken' }, secret),
+      });
+    const page = await openConsole(browser, 'webhooks', { url: node.controlHttpUrl! });
+    await textsOf(card(page, 'Requests to delete a customer').getByRole('link')).toEqual(['ken']);
+    await textsOf(card(page, 'billing')).toEqual([
+      expect.stringMatching(/Refused1.*does not match the body/i),
+    ]);
+  });
 
   it('counts, sorts and exports all people, by keyboard', async () => {
     const page = await open('customers');

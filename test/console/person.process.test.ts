@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
@@ -9,6 +10,8 @@ import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
+import { day, orderReport, paymentReport } from '../support/reports.js';
+import { CLUB_AGGREGATES } from './club-model.js';
 import { button, type ConsoleOptions, card, openConsole, textsOf } from './console-page.js';
 
 const euros = (amountMinor: number) => ({ amountMinor, currency: 'EUR' });
@@ -17,6 +20,9 @@ const onDay = (day: number, type: string, data: object) => ({
   data,
   occurredAt: new Date(Date.UTC(2024, 0, day, 12)),
 });
+const JOINED = onDay(2, 'joined', { tier: 'gold', cardNumber: 'hidden-1' });
+const SUBSCRIBED = onDay(3, 'subscribed', { plan: 'pro', iban: 'hidden-2' });
+const linesOf = (page: Page, name: string) => textsOf(card(page, name).locator('h3, dt, dd'));
 const titlesOf = (page: Page) => textsOf(card(page, 'Timeline').locator('.headline > button'));
 
 /** Opens a form, fills its fields in by their labels, sends it, and waits for its success. */
@@ -33,7 +39,10 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
   let node: RunningNode;
   let client: Client;
   beforeAll(async () => {
-    [browser, node] = await Promise.all([launchBrowser(), startRealNode({ partitions: 2 })]);
+    [browser, node] = await Promise.all([
+      launchBrowser(),
+      startRealNode({ partitions: 2, aggregates: CLUB_AGGREGATES }),
+    ]);
     client = connect(node.address);
   });
   afterAll(async () => {
@@ -51,6 +60,17 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     const append = (json: object) => askHttp(other.httpUrl!, 'POST /v1/customers/ana/events', { json });
     return { url: other.httpUrl, append };
   }
+
+  it('saves an access report', async () => {
+    await client.append('asker', onDay(1, 'registered', { name: 'Zoë', email: 'asker@example.com' }));
+    const page = await open('asker');
+    const [download] = await Promise.all([
+      page.waitForEvent('download'),
+      button(page, 'Access report').click(),
+    ]);
+    expect(download.suggestedFilename()).toBe('access-report-asker.html');
+    expect(readFileSync(await download.path(), 'utf8')).toContain('<dd>Zoë</dd>');
+  });
 
   it('sums up linked customers, and shows all their streams in one timeline', async () => {
     const items = [{ name: 'Kettle', quantity: 2, price: euros(1500) }];
@@ -114,6 +134,120 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await textsOf(rows).toHaveLength(6);
   });
 
+  it('marks the copy of a payment, in one stream and in a linked one', async () => {
+    const origin = { customerId: 'pia' };
+    await client.report(orderReport({ paidMinor: 3400 }, origin));
+    await client.report(paymentReport({ orderId: null }, origin));
+    await client.report(orderReport({ paidMinor: 3400, paymentId: 'ch_1' }, { ...origin, asOf: day(2) }));
+    const page = await open('pia');
+    const counting = page.locator('.entry:not(:has(s)) .headline', { hasText: /^Pa/ }).locator('strong');
+    await textsOf(counting).toEqual(['€34.00']);
+    const data = { orderId: '#1002', amount: euros(3400), method: 'card' };
+    await client.append('pia-2', { type: 'payment-received', data, occurredAt: new Date(day(1)) });
+    await client.link('pia', 'pia-2');
+    await button(page, 'Refresh').click();
+    await textsOf(page.getByText('Copy, not counted')).toHaveLength(2);
+    await textsOf(counting).toEqual(['€34.00']);
+  });
+
+  it("finds a person once, and shows the model's own states with their events", async () => {
+    for (const [coins, id] of ['oda', 'oda-2'].entries()) {
+      await client.append(id, onDay(1, 'registered', { name: 'Oda Berg' }));
+      await client.append(id, onDay(1, 'filled', { coins }), { aggregate: 'wallet' });
+    }
+    await client.append('oda-2', JOINED);
+    await client.append('oda-2', SUBSCRIBED, { aggregate: 'subscription' });
+    await client.link('oda', 'oda-2');
+    const page = await open('?q=berg');
+    await textsOf(page.locator('a.person small')).toEqual(['oda']);
+    await page.locator('a.person').click();
+    await linesOf(page, 'More details').toEqual(['Tier', 'gold', 'Card number', 'hidden-1']);
+    await linesOf(page, 'Subscription').toEqual(['Plan', 'pro', 'Iban', 'hidden-2']);
+    await linesOf(page, 'Wallet').toEqual(['As oda', 'Coins', '0', 'As oda-2', 'Coins', '1']);
+    for (const [value, cause] of Object.entries({ gold: 'Joined', pro: 'Subscribed', 1: 'Filled' })) {
+      await button(page, value).click();
+      await textsOf(page.getByRole('dialog').locator('.headline > button')).toEqual([cause]);
+      await page.keyboard.press('Escape');
+    }
+    await button(card(page, 'Wallet'), 'Show events').click();
+    await titlesOf(page).toEqual(['Filled', 'Filled']);
+    await page.getByRole('link', { name: 'History of subscription' }).click();
+    await titlesOf(page).toEqual(['Subscribed']);
+    await linesOf(page, 'Subscription').toContain('pro');
+    await page.getByRole('link', { name: 'oda-2' }).click();
+    await page.getByText('Revision 0 of 0').waitFor();
+  });
+
+  it("shows a rule's refusal, also if it applies to only one linked customer", async () => {
+    const tagged = ['a', 'b'].map((tag) => onDay(1, 'tagged', { tag }));
+    await client.append('rex', [...tagged, JOINED]);
+    await client.append('rex-2', tagged[1]!);
+    await client.link('rex', 'rex-2');
+    const page = await open('rex', { expectedError: /status of 422/ });
+    await button(page, 'Remove tag a').click();
+    await button(page, 'Remove tag').click();
+    await page.getByRole('dialog').getByRole('alert').getByText('gold member keeps all tags').waitFor();
+    await button(page, 'Cancel').click();
+    await submit(page, 'Remove tag b');
+    await page.getByText(/Saved only for rex-2\. For rex: .*gold member/).waitFor();
+  });
+
+  it("keeps the masks of the model's own states", async () => {
+    const guarded = await startGuardedNode({ aggregates: CLUB_AGGREGATES });
+    onTestFinished(() => guarded.stop());
+    await guarded.root.append('max', JOINED);
+    await guarded.root.append('max-2', SUBSCRIBED, { aggregate: 'subscription' });
+    await guarded.root.link('max', 'max-2');
+    const token = await guarded.grant('support', { read: ['customer', 'subscription'], masked: true });
+    const page = await open('max', { url: guarded.node.httpUrl, expectedError: /status of 401/ });
+    await page.keyboard.type(`${token}\n`);
+    await linesOf(page, 'More details').toEqual(['Tier', 'gold']);
+    await linesOf(page, 'Subscription').toEqual(['Plan', 'pro']);
+    await titlesOf(page).toEqual(['Subscribed', 'Joined']);
+    expect(await page.locator('main').textContent()).not.toContain('hidden');
+  });
+
+  it('edits contact details and traits, and reports only what the profile shows', async () => {
+    const long = Object.fromEntries([...'stuvwxyz'].map((name) => [name, 'é'.repeat(490)]));
+    const traits = { ...long, old: 1, plan: 'free' };
+    await client.append('tia', [
+      onDay(1, 'registered', { name: 'Tia', phone: '111' }),
+      onDay(1, 'traits-changed', { traits }),
+    ]);
+    const page = await open('tia');
+    await submit(page, 'Edit contact details', { Phone: '', Street: 'Rue 1', City: 'Lyon', Country: 'fr' });
+    await submit(page, 'Add trait', { Name: '<b>', Value: '<img src=x>' });
+    await button(card(page, 'Traits'), '<img src=x>').waitFor();
+    await submit(page, 'Remove trait old');
+    await submit(page, 'Edit trait plan', { Value: 'pro' });
+    await page.getByText('The trait was saved.').waitFor();
+
+    await button(page, 'Edit trait plan').click();
+    await page.getByRole('dialog').getByLabel('Value').fill('x'.repeat(500));
+    await button(page, 'Save').click();
+    await page.getByText('The trait does not fit').waitFor();
+    await button(page, 'Cancel').click();
+    expect((await stateOf('tia')).profile).toEqual({
+      name: 'Tia',
+      address: { street: 'Rue 1', city: 'Lyon', country: 'FR' },
+      traits: { ...long, '<b>': '<img src=x>', plan: 'pro' },
+    });
+
+    const occurredAt = new Date(Date.now() + 3_600_000);
+    await client.append('tia-2', { type: 'traits-changed', data: { traits: { tier: null } }, occurredAt });
+    await client.link('tia', 'tia-2');
+    await submit(page, 'Add trait', { Name: 'tier', Value: 'gold' });
+    await page.getByText('the profile does not show it').waitFor();
+  });
+
+  it('records a consent with the customer that has the address', async () => {
+    await client.append('uma', onDay(1, 'registered', { name: 'Uma' }));
+    await client.append('uma-2', onDay(1, 'registered', { email: 'uma@example.com' }));
+    await client.link('uma', 'uma-2');
+    await submit(await open('uma'), 'Record consent', { Purpose: 'post' });
+    expect((await stateOf('uma-2')).consents).toHaveProperty('post');
+  });
+
   it('takes a tag and a consent back from every customer that has them', async () => {
     const given = [onDay(1, 'tagged', { tag: 'old' }), onDay(1, 'consent-given', { purpose: 'post' })];
     for (const id of ['bo', 'bo-2']) await client.append(id, given);
@@ -155,7 +289,9 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await page.keyboard.type('di\n');
     await page.getByRole('dialog').getByText('has other customers').waitFor();
     await page.reload();
+    await client.append('twin', onDay(1, 'registered', { email: 'di-2@example.com' }));
     await submit(page, 'Erase', { confirm: 'di' });
+    await page.getByText(/Not erased, .*: twin/).waitFor();
     await page.getByText('Erased 2 customers. Every node has confirmed it.').waitFor();
     await page.getByText('There is no customer with this id').waitFor();
     expect((await askHttp(node.httpUrl!, 'GET /v1/customers/di-2')).status).toBe(410);
@@ -236,11 +372,19 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     const masked = await signIn(await guarded.grant('support', { read: ['customer'], masked: true }));
     await titlesOf(masked).toEqual(['Note', 'Registered']);
     await card(masked, 'Contact').getByText('Hidden from your account').waitFor();
-    await textsOf(masked.locator('button:disabled')).toEqual(['Add note', 'Erase', 'Record', 'Add', 'Link']);
+    const changes = { name: /^(Add|Erase|Edit|Record|Link|Redact)\b/ };
+    expect(await masked.getByRole('button', changes).count()).toBe(0);
     expect(await masked.locator('main').textContent()).not.toMatch(/hidden|undefined/);
     const analyst = await signIn(await guarded.grant('analyst', { read: ['activity'] }));
     await titlesOf(analyst).toEqual(['Page viewed']);
     await analyst.getByText('may not read customer details').waitFor();
+    const append = ['customer:note-added', 'customer:phone-changed'];
+    const agent = await signIn(await guarded.grant('agent', { read: ['customer'], append, links: true }));
+    await textsOf(agent.getByRole('button', changes)).toEqual(['Add note', 'Edit', 'Link']);
+    await submit(agent, 'Add note', { Note: 'Called' });
+    await titlesOf(agent).toEqual(['Note by agent', 'Note', 'Registered']);
+    await button(agent, 'Edit contact details').click();
+    await textsOf(agent.locator('dialog label:has(input:read-write)')).toEqual(['Phone']);
   });
 
   it('assumes nothing about an aggregate that replaces the built-in customer', async () => {

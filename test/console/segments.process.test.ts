@@ -2,10 +2,13 @@ import { readFileSync } from 'node:fs';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../src/client/index.js';
+import { customer } from '../../src/core/model/index.js';
+import type { StartNodeOptions } from '../../src/embedded.js';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
 import { startGuardedNode } from '../support/guarded-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { button, card, openConsole, tabTo, textsOf } from './console-page.js';
 
 const DAY_MS = 86_400_000;
@@ -63,14 +66,14 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
   });
   afterAll(() => browser.close());
 
-  async function start() {
-    const node = await startRealNode({ partitions: 2 });
+  async function start(options?: StartNodeOptions) {
+    const node = await startRealNode({ partitions: 2, ...options });
     const client = connect(node.address);
     onTestFinished(async () => {
       await client.close();
       await node.stop();
     });
-    return { client, url: node.httpUrl! };
+    return { node, client, url: node.httpUrl! };
   }
 
   it.each(Object.keys(HANDS))(
@@ -187,6 +190,73 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
     expect(await conditions()).toEqual([]);
   });
 
+  it('compares times, and numbers that are stored as text', async () => {
+    const { client, url } = await start();
+    for (const days of [-5, 10, 50]) {
+      const traits = { renews: new Date(Date.now() + days * DAY_MS).toISOString(), budget: '120.00' };
+      await client.append(`c${days}`, [{ type: 'traits-changed', data: { traits } }, order(100, 20)]);
+    }
+    const page = await openConsole(browser, 'segments?new', { url });
+    const field = (label: string) => page.locator('.part').last().getByLabel(label, { exact: true });
+    const compare = async (subject: string, comparison: string) => {
+      await button(page, 'Add condition').click();
+      await field('Subject').selectOption({ label: subject });
+      await field('Comparison').selectOption({ label: comparison });
+    };
+    await page.getByLabel('Name').fill('renewing');
+    await button(page, 'Remove condition').click();
+    await compare('Trait “renews”', 'is in the next');
+    await compare('Trait “budget”', 'compare as a number…');
+    await field('Value').fill('99');
+    await compare('Last order', 'is before');
+    await field('Kind of time').selectOption({ label: 'days ago' });
+    await field('Length of time').fill('14');
+    await compare('First order', 'is not');
+    await field('Value').fill('2020-11-27');
+    await textsOf(page.getByLabel('Live count').locator('strong')).toEqual(['1 person']);
+    await button(page, 'Save segment').click();
+    await card(page, 'Members').getByRole('link', { name: 'c10' }).click();
+    await button(page, 'renewing: Why?').click();
+    await page.getByText('Trait “renews” is in the next 30 days').waitFor();
+    expect((await client.segments.list())[0]!.condition).toEqual({
+      all: [
+        { state: 'profile.traits.renews', gte: 'now', lte: 'now+30d' },
+        { state: 'profile.traits.budget', gte: 99 },
+        { state: 'orders.lastAtMs', lt: 'today-14d' },
+        { state: 'orders.firstAtMs', ne: '2020-11-27' },
+      ],
+    });
+  });
+
+  it('says why a segment has failed, and mends it', async () => {
+    const store = { ephemeral: false, dataDir: await temporaryDirectory() };
+    const scored = customer.extend({ stateVersion: 1, initial: { score: 0 }, events: {} });
+    const ranked = customer.extend({ stateVersion: 2, initial: { rank: 0 }, events: {} });
+    const before = await start({ ...store, aggregates: [scored] });
+    await before.client.append('c1', registered('Mia'));
+    await before.client.segments.define('low', { state: 'score', lt: 1 });
+    await before.client.segments.define('known', { did: 'registered' });
+    await before.node.stop();
+    const { node } = await start({ ...store, aggregates: [ranked] });
+    const url = node.controlHttpUrl!;
+    const page = await openConsole(browser, 'segments', { url, expectedError: /status of 400/ });
+    await page.locator('small.danger', { hasText: 'score' }).waitFor();
+    await page.goto(`${url}/#/cluster`);
+    await page
+      .locator('.findings')
+      .getByText(/segment.*low/i)
+      .waitFor();
+    await page.goto(`${url}/#/customers/c1`);
+    await textsOf(card(page, 'Segments').locator('li > *')).toEqual(['known', 'Why?', 'low', 'Failed']);
+    await page.getByRole('link', { name: 'low' }).click();
+    await page.getByRole('alert').getByText('score').first().waitFor();
+    await button(page, 'Edit').click();
+    await page.getByLabel('Subject').selectOption({ label: 'Rank' });
+    await page.getByLabel('Value', { exact: true }).fill('0');
+    await button(page, 'Save segment').click();
+    await card(page, 'Members').getByText('Mia').waitFor();
+  });
+
   it('keeps masked fields from a masked account', async () => {
     const guarded = await startGuardedNode();
     onTestFinished(() => guarded.stop());
@@ -201,11 +271,15 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
     await textsOf(page.locator('tbody strong')).toEqual(['consenting', '1']);
     await page.getByRole('link', { name: 'consenting' }).click();
     await textsOf(card(page, 'Members').locator('tbody strong')).toEqual(['c1']);
-    await textsOf(page.locator('button:disabled')).toEqual(['Edit', 'Delete']);
+    for (const name of ['Edit', 'Delete']) expect(await button(page, name).count()).toBe(0);
     await page.goto(`${url}/#/segments?new`);
     await page.getByLabel('Subject').selectOption({ label: 'Name' });
     await page.getByLabel('Value', { exact: true }).fill('Hidden');
     await page.getByLabel('Live count').getByText('is masked for account').waitFor();
+    expect(await button(page, 'Save segment').count()).toBe(0);
+    await guarded.access.grant('support', { segments: true });
+    await page.reload();
+    await button(page, 'Save segment').waitFor();
   });
 
   it('asks for the upgrade that brings segments', async () => {

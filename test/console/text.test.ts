@@ -1,6 +1,6 @@
 import Papa from 'papaparse';
 import { describe, expect, it } from 'vitest';
-import { csvText } from '../../console/export-text.js';
+import { csvLines } from '../../console/export-text.js';
 import { fieldText, timeText } from '../../console/format.js';
 import { quantileMs } from '../../console/rates.js';
 
@@ -14,10 +14,9 @@ describe('the console', () => {
     ['a","b', 'a","b'],
     ['\r\n=1\u001b', '\\u000d\\u000a=1\\u001b'],
   ])('writes %j into CSV as %j', (value, cell) => {
-    expect(Papa.parse(csvText([{ '=a': { b: value } }]).trim(), { delimiter: ',' }).data).toEqual([
-      ["'=a.b"],
-      [cell],
-    ]);
+    expect(
+      Papa.parse([...csvLines([{ '=a': { b: value } }])].join('').trim(), { delimiter: ',' }).data,
+    ).toEqual([["'=a.b"], [cell]]);
   });
 
   it('shows no date for an imported fact that came without one', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { rightLists } from '../../src/core/access/account.js';
+import { NO_RIGHTS } from '../../src/core/access/account.js';
 import type { ClusterRecord } from '../../src/core/cluster/record.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { newDatabase, openNode } from './engine.js';
@@ -27,7 +27,7 @@ describe('the catalog', () => {
     const seen: ClusterRecord[] = [];
     const stop = catalog.follow((record) => seen.push(record));
     const createAccount = async (name: string) => {
-      const rights = { ...rightLists(() => []), operate: true, masked: false };
+      const rights = { ...NO_RIGHTS, operate: true };
       const change = {
         kind: 'grant',
         name,

@@ -3,7 +3,8 @@
  * A test on the same subject that needs more than public calls goes into an `onEmbeddedEngine` block.
  * RINGFOLD_TEST_ENGINE chooses the engine, and test/engines/postgres/contract.process.test.ts runs them on PostgreSQL.
  */
-import { describe } from 'vitest';
+import { beforeAll, describe } from 'vitest';
+import { type Aggregate, customer, customerModel } from '../../src/core/model/index.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { ConsumedNode } from '../support/consumed-node.js';
 import type { Database, EngineUnderTest, NodeOptions as OpenOptions } from './engines/engine-under-test.js';
@@ -21,9 +22,24 @@ export function newDatabase(): Database {
   return engine.newDatabase();
 }
 
+let extension: Aggregate | undefined;
+
+/** In the calling file, `openNode` puts this extension in the place of the built-in customer. */
+export function useExtension(extended: Aggregate): void {
+  beforeAll(() => {
+    extension = extended;
+    return () => {
+      extension = undefined;
+    };
+  });
+}
+
 /** Opens a node that owns all partitions, on an empty database unless one is given. */
 export function openNode({ database = newDatabase(), ...options }: NodeOptions = {}): Promise<RingfoldNode> {
-  return database.openNode(options);
+  const { model = customerModel } = options;
+  if (extension === undefined || !model.aggregates.some((one) => one === customer))
+    return database.openNode(options);
+  return database.openNode({ ...options, model: model.withAggregates([extension]) });
 }
 
 /** Opens a node with one process of a consumer, on an empty database unless one is given. */

@@ -298,9 +298,12 @@ describe('a redaction', () => {
     await open({ settings: { truncationIntervalMs: 10, deriveIntervalMs: 10 } });
     await start();
     const VISITS = { aggregateType: 'visits' };
-    for (let at = 0; at < 20; at++) await note(at === 19 ? SECRET : at === 0 ? 'first' : 'b', VISITS);
+    for (let at = 0; at < 15; at++) await note(at === 0 ? 'first' : 'b', VISITS);
+    // The 16th event has the stream checked. The rest come with it, so the check cannot overtake them.
+    const rest = ['b', 'b', 'b', 'b', SECRET].map((text) => noted(text));
+    await node.store.append(anAppend('ana', rest, VISITS), anyCall);
     const isTruncated = async () =>
-      (await eventsOf(node.store, 'ana', VISITS).catch(() => []))[0]?.revision === 18;
+      (await eventsOf(node.store, 'ana', VISITS).catch(() => []))[0]?.revision === 15;
     await waitUntil(isTruncated, 'the stream is truncated');
     await expect(redact(0, 'text', undefined, VISITS)).rejects.toThrow('was not retained');
     await redact(19, 'text', undefined, VISITS);

@@ -252,6 +252,27 @@ describe('the list of orders', () => {
     });
   });
 
+  it('names a payment that one stream has twice, and the correction that takes it back', async () => {
+    const { node, page, report } = await open();
+    await report(orderReport({ paidMinor: 3400 }));
+    await report(paymentReport({ orderId: null }));
+    expect((await page()).copies).toEqual([]);
+    await report(orderReport({ paidMinor: 3400, paymentId: 'ch_1' }, { asOf: day(2) }));
+    const [{ copies }, events] = [await page(), await eventsOf(node.store, 'ana')];
+    expect(copies.map(({ revision }) => events[revision]!.type).sort()).toEqual([
+      'payment-corrected',
+      'payment-received',
+    ]);
+  });
+
+  it('does not take a payment that its source has denied for a copy', async () => {
+    const { page, report } = await open();
+    await report(orderReport({ paidMinor: 1700 }));
+    await report(orderReport({ paidMinor: 3400 }, { asOf: day(2) }));
+    const { types } = await report(orderReport({ paidMinor: 1700 }, { asOf: day(3) }));
+    expect([types, (await page()).copies]).toEqual([['order-reported', 'payment-corrected'], []]);
+  });
+
   it('has each order on one page, while new ones arrive', async () => {
     const { page, report } = await open();
     for (const shop of ['a', 'b', 'c']) await report(orderReport({}, { shop }));

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { customerHash } from '../../src/core/hash.js';
-import { createModel, defineProjection } from '../../src/core/model/index.js';
+import { createModel, defineProjection, z } from '../../src/core/model/index.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import * as jobs from '../support/job-rounds.js';
 import { filesHolding } from '../support/leveldb-files.js';
@@ -37,6 +37,27 @@ describe('a stream that retains its latest events', () => {
     await meters.truncate();
     expect(await meters.revisions('ada')).toEqual(Array.from({ length: 100 }, (_, at) => at + 25));
     expect(await meters.state('ada')).toEqual({ sum: sumTo(125), last: noteOf('ada', 125) });
+  });
+
+  it('gives a rule the state that includes the truncated events', async () => {
+    await meters.measure('ada', 125);
+    await meters.truncate();
+    await meters.node.close();
+    await meters.open(
+      meter({
+        events: {
+          measured: {
+            schema: z.strictObject({ value: z.int(), note: z.string() }),
+            allow: ({ sum }) => `the sum is ${sum}`,
+            fold: ({ sum }, { data }) => ({ sum: sum + data.value, last: data.note }),
+          },
+        },
+      }),
+    );
+    await expect(meters.measure('ada', 1)).rejects.toMatchObject({
+      code: 'RULE_REFUSED',
+      details: { reason: `the sum is ${sumTo(125)}` },
+    });
   });
 
   it('begins a subscription where a read begins, and loses nothing for one that is live', async () => {

@@ -1,7 +1,9 @@
 /** Evaluations of one person that overlap with each other, or with a link. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Calls } from '../../src/api/calls.js';
+import { createModel, customer } from '../../src/core/model/index.js';
 import type { Condition } from '../../src/core/segments.js';
+import { activity } from '../../src/core/shop/activity.js';
 import { utf8Bytes } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
@@ -14,7 +16,7 @@ import { newDatabase, openNode } from './engine.js';
 const clock = movableClock();
 let node: RingfoldNode;
 beforeEach(async () => {
-  node = await openNode({ database: newDatabase(), clock });
+  node = await openNode({ database: newDatabase(), clock, model: createModel([customer, activity]) });
   await node.start({ client: 'node:1', control: 'node:2' });
 });
 afterEach(() => node.close());
@@ -242,5 +244,36 @@ describe('linked customers', () => {
     await unlink('ana', 'guest');
     await settled('good');
     expect(await changes('guest')).toEqual(['backfill-entered big: link', 'backfill-entered good: link']);
+  });
+});
+
+describe('a condition that reads two streams', () => {
+  const VISITED: Condition = { state: 'types.page-viewed.events', aggregate: 'activity', gte: 1 };
+  const CONSENT: Condition = { consent: 'mail' };
+
+  /** The evaluation reads the consent before its withdrawal, and the activity after the visit that follows it. */
+  async function changesAfterOvertaking(condition: Condition): Promise<string[]> {
+    await append('ana', anEvent('consent-given', { purpose: 'mail' }));
+    await built('mail', condition);
+    await settled('mail');
+    const reading = holdCall('get', ({ aggregateType }) => aggregateType === 'activity');
+    await append('ana', anOrder('1', 1));
+    await reading.caught();
+    await append('ana', anEvent('consent-withdrawn', { purpose: 'mail' }));
+    const visit = anAppend('ana', [anEvent('page-viewed', { path: '/' })], { aggregateType: 'activity' });
+    await node.store.append(visit, anyCall);
+    await reading.release();
+    await settled('mail');
+    return await changes('ana');
+  }
+
+  it('lets nobody enter for whom its parts never held together', async () => {
+    expect(await changesAfterOvertaking({ all: [CONSENT, VISITED] })).toEqual([]);
+  });
+
+  it('lets nobody leave for whom one of its parts always held', async () => {
+    expect(await changesAfterOvertaking({ any: [{ not: CONSENT }, { not: VISITED }] })).toEqual([
+      'backfill-entered mail: definition',
+    ]);
   });
 });

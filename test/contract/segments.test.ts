@@ -195,6 +195,8 @@ describe('linked customers', () => {
     await append('guest', anOrder('#1', 600));
     await link('ana', 'guest');
     expect(await of('guest')).toEqual([]);
+    // Otherwise the link's evaluation could see the next order for only one of the segments.
+    await settled('big');
     await append('guest', anOrder('2', 400));
     await settled('big');
     expect([await members('big'), await changes('ana'), await changes('guest')]).toEqual([

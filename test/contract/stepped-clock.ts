@@ -1,6 +1,6 @@
 import type { Cancel, Clock } from '../../src/ports/clock.js';
 import { ManualClock } from '../support/manual-clock.js';
-import { waitUntil } from '../support/wait-until.js';
+import { repeatUntil } from '../support/wait-until.js';
 
 const STEP_MS = 250;
 
@@ -38,7 +38,7 @@ export class SteppedClock implements Clock {
 
   /** Runs timers until the condition holds. Real time passes between the steps, since a database may need it. */
   async runUntil(what: string, condition: () => Promise<boolean>): Promise<void> {
-    await waitUntil(async () => {
+    await repeatUntil(async () => {
       await this.timers.advance(STEP_MS);
       return await condition();
     }, what);

@@ -199,7 +199,10 @@ it('mends or leaves out a bad product, and keeps its order', async () => {
       cases.map(([, items]) => [money(5000), items]),
     );
   }
-  expect(await warnings()).toEqual(Array(4).fill('bad-products'));
+  expect((await warnings()).sort()).toEqual([
+    ...Array(2).fill('bad-field'),
+    ...Array(4).fill('bad-products'),
+  ]);
 });
 
 it('keeps updates and the older names in activity, once, whether or not they count', async () => {

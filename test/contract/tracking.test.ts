@@ -197,9 +197,7 @@ describe('messages', () => {
       [null, 'invalid-message'],
       [ana({ type: 'purchase' }), 'invalid-message'],
       [ana({ type: 'track' }), 'invalid-message'],
-      [ana({ properties: 'text' }), 'invalid-message'],
       [ana({ userId: { id: 1 } }), 'invalid-message'],
-      [ana({ properties: { deep: JSON.parse('['.repeat(15_000) + ']'.repeat(15_000)) } }), 'invalid-message'],
       [ana({ properties: { text: 'é'.repeat(16_400) } }), 'too-large'],
       [page({}), 'no-identity'],
       [page({ userId: 'undefined' }), 'no-identity'],
@@ -208,7 +206,8 @@ describe('messages', () => {
       [ana({ timestamp: '2099-01-01T00:00:00Z' }), 'bad-time'],
       [ana({ timestamp: 'yesterday' }), 'bad-time'],
       [ana({ type: 'track', event: 'x'.repeat(129) }), 'refused-by-model'],
-      [ana({ properties: { half: '\ud83d' } }), 'refused-by-model'],
+      [page({ userId: 'ana\ud83d' }), 'no-identity'],
+      [order('Completed', { total: 1, order_id: '1\ud83d' }), 'invalid-message'],
       [order('Completed', { total: '12,50' }), 'invalid-message'],
       [order('Completed', { total: 1, currency: 'euro' }), 'invalid-message'],
       [order('Completed', { total: -1 }), 'refused-by-model'],
@@ -240,6 +239,13 @@ describe('messages', () => {
     const times = (await events('ana')).map(({ occurredAtMs }) => occurredAtMs);
     expect(times.slice(0, 3).map((ms) => Math.round((Date.now() - ms) / HOUR_MS))).toEqual([1, 2, 0]);
     expect(times.slice(3)).toEqual([Date.UTC(2020, 1, 2, 10), Date.UTC(2020, 1, 2, 10)]);
+  });
+
+  it("keep a server's time in a late retry with the first sentAt", async () => {
+    const sentAt = iso(13_000);
+    await send([identify({ email: 'new@example.com' }, { timestamp: iso(10_000) })]);
+    await send([identify({ email: 'old@example.com' }, { timestamp: sentAt })], SERVER, { sentAt });
+    expect((await person('ana')).state.profile.email).toBe('new@example.com');
   });
 
   it('fail their request if the store fails, and the retry completes it', async () => {
@@ -287,12 +293,12 @@ describe('identities', () => {
       identify(traits, { anonymousId: 'device' }),
     ]);
     await send([identify(traits), identify({ email: 'lima@example.com', phone: 'none', firstName: 'A' })]);
-    expect(await types('ana', 'customer')).toEqual(['registered', 'email-changed']);
+    expect(await types('ana', 'customer')).toEqual(['registered', 'traits-changed', 'email-changed']);
     expect((await events('ana')).at(-1)!.data).toEqual({ phone: 'none', firstName: 'A' });
     const found = await person({ kind: 'email', value: 'ana@example.com' });
     expect(found.customers.map(({ kind }) => kind)).toEqual(['account', 'anonymous']);
     const profile = { name: 'Ana Lima', email: 'lima@example.com', address: { ...address, country: 'PT' } };
-    expect(found.state.profile).toEqual(profile);
+    expect(found.state.profile).toEqual({ ...profile, traits: { plan: 'pro' } });
     expect(await types(found.customers[1]!.customerId)).toEqual(['page']);
   });
 

@@ -38,6 +38,41 @@ describe.runIf(hasHelm)('the Helm chart', () => {
     expect(status, stdout).toBe(0);
   });
 
+  it("runs forwarders apart from the nodes, and gives the nodes the shops' secrets", () => {
+    const settings = ['url=https://example.com/in', 'existingSecret=signing', 'args={--segment,lapsed}'];
+    const values = [
+      REQUIRED,
+      'tls.existingSecret=tls,webhooks.existingSecret=shops,signIn.existingSecret=provider',
+      ...settings.map((one) => `forwarders.crm.${one}`),
+    ];
+    const { stdout, stderr } = helm(
+      'template',
+      'ringfold',
+      '--kube-version=1.30.0',
+      CHART,
+      '--set',
+      values.join(),
+    );
+    expect(stderr).toBe('');
+    const objects = parseAllDocuments(stdout).map((one) => one.toJS());
+    const [forwarder, node] = ['Deployment', 'StatefulSet'].map(
+      (kind) => objects.find((one) => one.kind === kind).spec.template,
+    );
+    expect(forwarder.spec.containers[0]).toMatchObject({
+      args: ['forward', 'crm', '--url', 'https://example.com/in', '--segment', 'lapsed'],
+      envFrom: [{ secretRef: { name: 'signing' } }],
+      env: expect.arrayContaining([{ name: 'RINGFOLD_CA', value: '/etc/ringfold/tls/ca.crt' }]),
+    });
+    for (const { kind, spec } of objects)
+      if (kind === 'Service') expect(forwarder.metadata.labels).not.toMatchObject(spec.selector);
+    const [{ env, volumeMounts }] = node.spec.containers;
+    const mountPath = '/etc/ringfold/webhooks';
+    expect(env).toContainEqual({ name: 'RINGFOLD_WEBHOOK_SECRETS', value: mountPath });
+    expect(volumeMounts).toContainEqual({ name: 'webhooks', mountPath, readOnly: true });
+    expect(node.spec.volumes).toContainEqual({ name: 'webhooks', secret: { secretName: 'shops' } });
+    expect(node.spec.containers[0]).toMatchObject({ envFrom: [{ secretRef: { name: 'provider' } }] });
+  });
+
   it('has the version of the software', () => {
     expect(helm('show', 'chart', CHART).stdout).toContain(`appVersion: ${SOFTWARE_VERSION}\n`);
   });
@@ -68,12 +103,28 @@ describe.runIf(hasHelm)('the Helm chart', () => {
     const { stdout } = helm('template', CHART, '--set', REQUIRED, '--values', file);
     const objects = parseAllDocuments(stdout).map((document) => document.toJS());
     const objectOf = (kind: string) => objects.find((object) => object.kind === kind);
-    expect(objectOf('ConfigMap').data).toEqual({ 'model.ts': source });
+    expect(objectOf('ConfigMap').data).toEqual({ 'model.ts': source, 'next.ts': source });
     expect(objectOf('Secret').data).toEqual({ RINGFOLD_GOSSIP_KEY: btoa(KEY) });
     expect(objectOf('StatefulSet').spec.template.spec.containers[0].env).toEqual(
       expect.arrayContaining([
         { name: 'RINGFOLD_MAILBOX_REQUESTS_MAX', value: '1000000' },
         { name: 'RINGFOLD_MODEL', value: '/models/cart.ts,/etc/ringfold/model/model.ts' },
+      ]),
+    );
+  });
+
+  it.each([
+    ['model.previousSource=old', 'old', '/etc/ringfold/model/next.ts', '/etc/ringfold/model/model.ts'],
+    ['model.previousFiles={built-in}', 'new', '/etc/ringfold/model/model.ts', 'built-in'],
+  ])('takes the first step of a rollout with %s', (value, written, model, previous) => {
+    const { stdout } = helm('template', CHART, '--set', `${REQUIRED},model.source=new,${value}`);
+    const objects = parseAllDocuments(stdout).map((document) => document.toJS());
+    const objectOf = (kind: string) => objects.find((object) => object.kind === kind);
+    expect(objectOf('ConfigMap').data).toEqual({ 'model.ts': written, 'next.ts': 'new' });
+    expect(objectOf('StatefulSet').spec.template.spec.containers[0].env).toEqual(
+      expect.arrayContaining([
+        { name: 'RINGFOLD_MODEL', value: model },
+        { name: 'RINGFOLD_PREVIOUS_MODEL', value: previous },
       ]),
     );
   });
@@ -98,9 +149,10 @@ describe.runIf(hasHelm)('the Helm chart', () => {
       await cluster.run(
         `curl --fail-with-body --resolve ringfold:7405:${address} http://ringfold:7405/v1/customers`,
       );
+      // A new cluster still moves its leaders, so the request is retried after a 503, as the libraries do.
       await cluster.run(`key=$(kubectl exec ringfold-0 -- ringfold write-key create shop)
         port=$(kubectl get service ringfold --output=jsonpath='{.spec.ports[?(@.name=="tracking")].targetPort}')
-        curl --fail-with-body --user $key: http://${address}:$port/v1/track --data '{"userId":"ana","event":"Seen"}'`);
+        curl --fail-with-body --retry 30 --user $key: http://${address}:$port/v1/track --data '{"userId":"ana","event":"Seen"}'`);
       const query = "select distinct customer_id from events where aggregate = 'activity'";
       expect(await cluster.run(`kubectl exec ringfold-0 -- ringfold sql --csv "${query}"`)).toContain('ana');
 

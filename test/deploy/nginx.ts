@@ -24,8 +24,8 @@ export interface Nginx {
  * Runs nginx until the test ends, with the `server` block that the function returns for an address on loopback.
  * `ringfold.crt` and `ringfold.key` hold a certificate for 127.0.0.1.
  */
-export async function startNginx(serverAt: (address: string) => string): Promise<Nginx> {
-  const [port] = await freePorts(1);
+export async function startNginx(serverAt: (address: string) => string, wantedPort?: number): Promise<Nginx> {
+  const port = wantedPort ?? (await freePorts(1))[0]!;
   const directory = mkdtempSync(join(tmpdir(), 'ringfold-nginx-'));
   const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
     (name) => `${name}_temp_path ${name};`,
@@ -50,5 +50,5 @@ export async function startNginx(serverAt: (address: string) => string): Promise
     () => askHttp(`http://127.0.0.1:${port}`, 'GET /').then(Boolean, () => false),
     'nginx answers',
   );
-  return { port: port!, errorLog: () => readFileSync(join(directory, 'error.log'), 'utf8') };
+  return { port, errorLog: () => readFileSync(join(directory, 'error.log'), 'utf8') };
 }

@@ -5,6 +5,7 @@ import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CONFIG_OPTIONS } from '../../src/config.js';
+import { secretVariableOf } from '../../src/core/write-keys.js';
 import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { codeBlocks } from '../docs/markdown.js';
 import { hasNamespaces } from '../support/network-namespaces.js';
@@ -28,14 +29,14 @@ describe.skipIf(!canRun)('the systemd units', () => {
     // It only warns of a setting that it does not know.
     const { stdout, stderr } = await host.run(`systemd-analyze verify ${UNITS}/ringfold*`);
     expect(stdout + stderr).toBe('');
-    for (const name of ['ringfold', 'ringfold-backup'])
+    for (const name of ['ringfold', 'ringfold-backup', 'ringfold-forward@'])
       await host.run(
         `systemd-analyze security --offline=true --threshold=${EXPOSURE_MAX} ${UNITS}/${name}.service`,
       );
     await host.run(
       'systemctl --root=/ is-enabled ringfold; systemctl --root=/ is-enabled ringfold-backup.timer',
     );
-    for (const name of ['ringfold', 'backup'])
+    for (const name of ['ringfold', 'backup', 'forward-orders'])
       expect(statSync(host.path(`/etc/ringfold/${name}.env`))).toMatchObject({ uid: 0, mode: 0o100600 });
   });
 
@@ -86,7 +87,8 @@ describe('the files of the node', () => {
 
   it('suggest only options that exist', () => {
     const suggested = read('ringfold.env').match(/RINGFOLD_\w+/g)!;
-    expect(CONFIG_OPTIONS.map(({ environment }) => environment)).toEqual(expect.arrayContaining(suggested));
+    const known = [...CONFIG_OPTIONS.map(({ environment }) => environment), secretVariableOf('shop')];
+    expect(known).toEqual(expect.arrayContaining(suggested));
   });
 });
 

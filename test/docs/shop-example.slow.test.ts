@@ -18,3 +18,7 @@ it('examples/shop has the package.json settings of the tutorial', () => {
   const commands = blocks.map(({ text }) => text).join('');
   expect(commands).toContain(`npm pkg set type=${type} scripts.test="${scripts.test}"\n`);
 });
+
+it('examples/shop has the extension that the guide prints', () => {
+  expect(codeBlocks('docs/guides/write-a-model.md')[0]!.text).toBe(read('my-customer.ts'));
+});

@@ -53,7 +53,7 @@ const VARYING = [
 ];
 
 /** A command prints such a line only if it runs for several seconds, as on a busy machine. */
-const PROGRESS_LINE = /^[a-z]+ \d+% {2}.*\n/gm;
+const PROGRESS_LINE = /^(?:[a-z]+ \d+%|rehearse) {2}.*\n/gm;
 
 /** Whether the output is what the page shows. `…` matches anything, and the amount of white space does not count. */
 export function matchesShown(shown: string, output: string): boolean {

@@ -36,5 +36,5 @@ export async function openFeatureNode(model: Model = customerModel, secondModel 
       },
     });
   }
-  return { node, clock, calls, people, fail, ...peopleOf(() => node.store) };
+  return { node, clock, calls, environment, people, fail, ...peopleOf(() => node.store) };
 }

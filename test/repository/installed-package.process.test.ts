@@ -35,9 +35,14 @@ it('runs in an empty project when installed from the packed file', async () => {
   await runsWhenInstalledFrom(join(directory, filename));
 });
 
-it.runIf(isClone)('runs in an empty project when installed from a git URL', async () => {
-  await runsWhenInstalledFrom(`git+${pathToFileURL(ROOT).href}`);
-});
+// npm installs all development dependencies, and builds twice.
+it.runIf(isClone)(
+  'runs in an empty project when installed from a git URL',
+  { timeout: 900_000 },
+  async () => {
+    await runsWhenInstalledFrom(`git+${pathToFileURL(ROOT).href}`);
+  },
+);
 
 async function runsWhenInstalledFrom(source: string): Promise<void> {
   const project = await temporaryDirectory();

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { anyCall } from '../support/open-node.js';
+import { anAppend, anOrder } from '../support/store-requests.js';
 import { Cluster, replicaOn } from './support/cluster.js';
 import { placeOrders } from './support/customers.js';
 import { GROUP, moveReplica, nodesByRole } from './support/steps.js';
@@ -19,6 +21,12 @@ test('a learner that no leader has written to passes appends on', async () => {
 
   const answer = await cluster.run(placeOrders(target, 'ada', 'first').catch(String));
   expect(answer).toMatchObject({ firstRevision: 0 });
+  // A client that routes its own calls is sent on, instead of waiting here for an election.
+  const direct = target.node.store.append(anAppend('ada', [anOrder('second')]), {
+    ...anyCall,
+    isForOwner: true,
+  });
+  expect(await cluster.run(direct.catch((error) => error))).toMatchObject({ code: 'NOT_OWNER' });
   expect(await cluster.run(replicaOn(target)), 'it has heard no leader').toMatchObject({
     term: 0,
     appliedIndex: 0,

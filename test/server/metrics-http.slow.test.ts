@@ -302,7 +302,11 @@ describe('a node', () => {
     expect((await runAt(node, backup, { adminAt: () => connectAdmin(node.controlAddress) })).exitCode).toBe(
       0,
     );
-    // Stages and consumers have samples by their names.
+    // Stages, webhook keys and consumers have samples by their names.
+    await using admin = connectAdmin(node.controlAddress);
+    await admin.writeKeys.create('shop', { webhook: { vendor: 'stripe' } });
+    // A node reads the keys with its first request.
+    await (await fetch(`${node.trackingUrl}/v1/webhooks/shop`, { method: 'POST', body: '{}' })).text();
     await using client = connectClient(node.address);
     await using _consumer = client.consume('mail', () => undefined);
     const scrape = async () => await (await fetch(`http://${node.metricsAddress}/metrics`)).text();

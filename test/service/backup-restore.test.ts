@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { decodeCommit, encodeCommit } from '../../src/codec/rows.js';
-import { type Account, rightLists } from '../../src/core/access/account.js';
+import { type Account, NO_RIGHTS, rightLists } from '../../src/core/access/account.js';
 import { ANONYMOUS } from '../../src/core/access/gate.js';
 import type { CustomerStore } from '../../src/core/customer-store.js';
 import { CLUSTER_GROUP, groupOf } from '../../src/engines/raft/groups.js';
@@ -16,6 +16,7 @@ import { collect } from '../support/collect.js';
 import * as jobs from '../support/job-rounds.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
+import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { type RaftNodeSettings, raftOf } from '../support/raft-node.js';
 import { backupRowsOf, RestoreSteps } from '../support/restored-rows.js';
 import { seededRandom } from '../support/seeds.js';
@@ -38,7 +39,7 @@ const TIMED_ID = timedUuid(seededRandom.uuid(), EPOCH_MS);
 const FIRST_ORDER = anAppend('guest-0', [anOrder('first')], { appendId: TIMED_ID });
 const OPERATOR: Account = {
   name: 'keeper',
-  rights: { ...rightLists(() => ['*']), operate: true, masked: false },
+  rights: { ...NO_RIGHTS, ...rightLists(() => ['*']), operate: true },
   tokens: [{ hash: hexText(sha256Digest(utf8Bytes('secret'))), expiresAtMs: 0 }],
   commonName: '',
 };
@@ -162,6 +163,17 @@ describe('a cluster that is being restored', () => {
     expect(member.node.record!.accounts).toEqual([]);
     await restore.all(rows);
     await expect(other.begin()).rejects.toThrow('the cluster has data already');
+  });
+
+  it('takes accounts with narrow rights only after the upgrade', async () => {
+    const { member, restore } = await start(1);
+    const upgrade = stayAtFeatureLevel(7, member.node);
+    const accounts = [{ ...OPERATOR, rights: { ...NO_RIGHTS, operate: true, links: true } }];
+    await restore.begin();
+    await expect(restore.finish(accounts)).rejects.toThrow('ringfold upgrade');
+    upgrade();
+    await restore.finish(accounts);
+    expect(member.node.record!.accounts).toEqual(accounts);
   });
 
   it('opens by itself when the command has died after the finish was agreed on', async () => {

@@ -5,7 +5,7 @@ import { DATA_CALLS } from '../../src/api/data-calls.js';
 import { EXCHANGE, EXCHANGED_CALLS, type ExchangeKind } from '../../src/api/exchange.js';
 import { ringfold } from '../../src/codec/generated/messages.js';
 import { removeCodec } from '../../src/codec/wire/remove.js';
-import { ALL, type Rights, rightLists } from '../../src/core/access/account.js';
+import { ALL, NO_RIGHTS, type Rights, rightLists } from '../../src/core/access/account.js';
 import { Caller } from '../../src/core/access/caller.js';
 import { type Gate, OPEN_GATE } from '../../src/core/access/gate.js';
 import { builtInModel as model } from '../../src/core/shop/built-in-model.js';
@@ -15,8 +15,7 @@ import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { anyCall } from '../support/open-node.js';
 import { aGet, anAppend } from '../support/store-requests.js';
 
-const NO_RIGHTS: Rights = { ...rightLists(() => []), operate: false, masked: false };
-const ALL_RIGHTS: Rights = { ...rightLists(() => [ALL]), operate: true, masked: false };
+const ALL_RIGHTS: Rights = { ...NO_RIGHTS, ...rightLists(() => [ALL]), operate: true };
 
 function guarded(service: object, rights: Rights, state: Partial<Gate> = {}) {
   const gate = { ...OPEN_GATE, callerOf: () => new Caller('shop', rights), ...state };
@@ -37,7 +36,7 @@ describe('every call of the table', () => {
     projection: 'count',
     restoreId: 'r',
     deliveries: [],
-    consumer: { name: 'mail', aggregateTypes: [] },
+    consumer: 'mail',
     who: 'ana',
     identifier: { kind: 'email' },
   };
@@ -50,8 +49,9 @@ describe('every call of the table', () => {
       throw REACHED;
     };
     const access = { gate, model: { ...model, projections } as never, readLog: undefined };
+    const asked = name === 'takeEvents' ? { consumer: { name: 'mail', aggregateTypes: [] } } : request;
     try {
-      return await dispatcherOf({ [name]: handler }, { access }).calls[name](request as never, anyCall);
+      return await dispatcherOf({ [name]: handler }, { access }).calls[name](asked as never, anyCall);
     } catch (thrown) {
       return thrown;
     }

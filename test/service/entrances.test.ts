@@ -14,6 +14,11 @@ const DIRECTORY: Exemption = {
   reason: 'They serve the console. Programs and scripts have indexes, segments and SQL for these questions.',
 };
 
+const CONSUMER_STATES: Exemption = {
+  calls: ['getConsumerStates'],
+  reason: 'A handler gets its own state, and the access report has all of them.',
+};
+
 const EXEMPTIONS: Record<Entrance, readonly Exemption[]> = {
   http: [
     { calls: ['watchRoutes'], reason: 'A caller over HTTP does not route: any node forwards its request.' },
@@ -46,9 +51,10 @@ const EXEMPTIONS: Record<Entrance, readonly Exemption[]> = {
       reason: 'The console has no page for them. Operators use the command line.',
     },
   ],
-  node: [DIRECTORY],
+  node: [DIRECTORY, CONSUMER_STATES],
   python: [
     DIRECTORY,
+    CONSUMER_STATES,
     {
       calls: Object.keys(CONTROL_CALLS) as CallName[],
       reason: 'The client is for applications, and does not connect to the control port.',
@@ -70,6 +76,7 @@ const EXEMPTIONS: Record<Entrance, readonly Exemption[]> = {
         'removePerson',
         'readPerson',
         'explainPerson',
+        'getAccessReport',
       ],
       reason:
         'An application needs `identify` and `person`. Staff review and correct persons in the console.',
@@ -77,6 +84,7 @@ const EXEMPTIONS: Record<Entrance, readonly Exemption[]> = {
   ],
   commands: [
     DIRECTORY,
+    CONSUMER_STATES,
     { calls: ['listOrders'], reason: '`ringfold sql` has the table `orders`.' },
     {
       calls: ['watchTopology', 'watchMembers'],

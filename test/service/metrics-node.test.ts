@@ -4,6 +4,7 @@ import type { ReplicaStatus } from '../../src/core/cluster-admin.js';
 import { commitMeter } from '../../src/engines/engine-metrics.js';
 import { type RaftNumbers, reportRaft } from '../../src/engines/raft/report-raft.js';
 import { TrackingMeters } from '../../src/features/tracking/tracking-meters.js';
+import { DeliveryCounts } from '../../src/features/webhooks/delivery-counts.js';
 import { FoldCache, type SlotFoldCache } from '../../src/partition/read/fold-cache.js';
 import type { GossipHealth, GossipMember } from '../../src/ports/membership.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
@@ -58,6 +59,10 @@ const NUMBERS: Numbers = {
   gossipMembers: [gossiped('alive'), gossiped('alive'), gossiped('suspect')],
   gossipDatagrams: { received: 61, dropped: 62 },
   proxiedRequests: 71,
+  model: {
+    status: { fingerprint: 'f1', hasPrevious: true, losses: [], unreadable: [], failedSegments: [] },
+    outdatedLookups: { answered: 72, failed: 73 },
+  },
   watches: { count: 81, ended: 82 },
 };
 
@@ -99,6 +104,10 @@ describe('the table of metrics', () => {
     new CallMeters(metrics, new ManualClock());
     commitMeter(metrics);
     new TrackingMeters(metrics);
+    const deliveries = new DeliveryCounts();
+    const key = { name: 'shop', isBrowser: false, key: '', rate: 1, createdAtMs: 0, digest: 'webhook:1' };
+    deliveries.retain(new Map([[key.digest, { ...key, webhook: { vendor: 'stripe' } }]]));
+    metrics.onScrape((report) => deliveries.scrape(report));
     const shown = parseExposition(await scraped({}, metrics));
     expect([...shown.keys()]).toEqual(NODE_METRIC_DEFINITIONS.map(({ name }) => name));
     for (const { name, kind, help } of NODE_METRIC_DEFINITIONS) {

@@ -16,6 +16,7 @@ export interface Hunt {
   /** Simulates toy replicas instead of whole nodes. */
   readonly toy?: keyof typeof TOY_SUBJECTS;
   readonly world?: WorldName;
+  readonly firstSeed?: number;
   /** The hunt ends when one of these checkers fails. */
   readonly caughtBy: readonly string[];
 }
@@ -35,11 +36,11 @@ async function askForCluster(shape: ClusterShape): Promise<FoundedCluster> {
   return cluster;
 }
 
-const { toy, world, caughtBy }: Hunt = JSON.parse(process.argv[2]!);
+const { toy, world, caughtBy, firstSeed = 1 }: Hunt = JSON.parse(process.argv[2]!);
 const createSubject = toy === undefined ? () => ringfoldSubject({}, askForCluster) : TOY_SUBJECTS[toy];
 const adjust = world && worldNamed(world);
 const findings: Finding[] = [];
-for (let seed = 1; seed <= SEEDS_MAX; seed++) {
+for (let seed = firstSeed; seed < firstSeed + SEEDS_MAX; seed++) {
   const { failure } = await simulate(seed, { subject: createSubject(), adjust });
   if (failure === undefined) continue;
   findings.push({ seed, checker: failure.checker });

@@ -123,7 +123,7 @@ class OutgoingCall {
     this.wake();
   }
 
-  private failWhenCancelled(signal: AbortSignal | undefined): void {
+  private failWhenCancelled(signal: PeerCallOptions['signal']): void {
     if (signal === undefined) return;
     const onAbort = () => this.fail(new RingfoldError('CANCELLED', 'the caller changed its mind'));
     if (signal.aborted) onAbort();

@@ -57,7 +57,7 @@ async function expectCaught(hunt: Hunt, mutants: readonly Mutant[], signal: Abor
   });
   const last = findings.at(-1);
   expect(last?.checker, `the failed seeds are ${JSON.stringify(findings)}`).toBeOneOf([...hunt.caughtBy]);
-  console.log(`caught after ${last?.seed} seeds, by ${last?.checker}`);
+  console.log(`caught in seed ${last?.seed}, by ${last?.checker}`);
 }
 
 /** A hunt shows nothing if its world fails without the bug too. */

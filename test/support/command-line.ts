@@ -19,6 +19,8 @@ export interface CommandLineOptions {
   environment?: Record<string, string>;
   interrupted?: AbortSignal;
   outputFailed?: AbortSignal;
+  /** Gets both outputs while the command runs. */
+  onOutput?: (text: string) => void;
   /** Real connections, in place of `client` and `adminAt`. */
   connect?: RunParts['connect'];
   connectAdmin?: RunParts['connectAdmin'];
@@ -49,6 +51,7 @@ export async function run(
   const client = options.client ?? new FakeClient();
   const stdout = new CapturedStream(options.columns);
   const stderr = new CapturedStream(options.columns);
+  for (const stream of [stdout, stderr]) stream.on('data', (chunk) => options.onOutput?.(String(chunk)));
   const never = new AbortController().signal;
   const terminal: Terminal = {
     stdin: Object.assign(Readable.from([Buffer.from(options.stdin ?? '')]), {
@@ -79,7 +82,9 @@ export async function run(
       return options.adminAt(connectOptions.address!);
     },
     startNode: options.startNode ?? (() => Promise.reject(new Error('not in this test'))),
+    startWatchedNode: async (config) => (await import('../../src/watched-node.js')).startWatchedNode(config),
     loadModel,
+    loadSegmentCheck: async () => (await import('../../src/features/segments/model-fit.js')).failureUnder,
     lowerPriority: () => {},
     limitGarbage: () => {},
     postgresSchema: async (name, isForCitus) => schemaScript(name, isForCitus),

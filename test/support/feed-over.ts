@@ -4,7 +4,6 @@ import type { StreamHead } from '../../src/core/stream/records.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import { type EncodeCursor, Feed, type FeedScope } from '../../src/partition/feed/feed.js';
 import type { FeedFilter } from '../../src/partition/feed/feed-step.js';
-import { drain } from './rows.js';
 
 export interface FeedRows extends Pick<FeedScope, 'keys' | 'scan' | 'tail' | 'appliedIndex'> {
   partition?: number;
@@ -28,7 +27,7 @@ export function feedOver(rows: FeedRows, filter: FeedFilter, cursor: Cursor): Fe
     },
     check: () => undefined,
     read: (read) => read(),
-    page: (range, options) => drain(scan(range, options)),
+    changedHashes: () => undefined,
     customerIdOf: async () => undefined,
     head: ({ customerId }, aggregateType) => {
       const firstRevision = firstRevisionOf(customerId, aggregateType);

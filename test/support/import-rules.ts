@@ -16,14 +16,18 @@ export interface LayerRule {
 
 /** `core/errors` is one file that `config.ts` may see of a layer. */
 export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
-  lib: { layers: [], packages: ['currency-codes'], builtins: true },
+  lib: { layers: [], packages: ['currency-codes', 'iso-3166'], builtins: true },
   core: { layers: ['lib'], packages: ['zod'], builtins: false },
   sources: { layers: ['core', 'lib'], packages: ['zod', 'big.js'], builtins: false },
   ports: { layers: ['core'], packages: [], builtins: false },
   codec: { layers: ['core', 'lib'], packages: ['protobufjs'], builtins: true },
   partition: { layers: ['core', 'ports', 'codec', 'lib'], packages: ['lru-cache'], builtins: true },
   api: { layers: ['codec', 'core', 'lib'], packages: [], builtins: false },
-  features: { layers: ['api', 'ports', 'core', 'lib'], packages: ['zod', 'lru-cache'], builtins: true },
+  features: {
+    layers: ['api', 'sources', 'ports', 'core', 'lib'],
+    packages: ['zod', 'lru-cache'],
+    builtins: true,
+  },
   service: {
     layers: ['features', 'partition', 'api', 'ports', 'codec', 'core', 'lib'],
     packages: [],
@@ -67,6 +71,9 @@ const CONSENSUS = 'engines/raft/consensus/';
 export const COMPOSITION_ROOTS: readonly string[] = [
   'main.ts',
   'embedded.ts',
+  'run-node.ts',
+  'running-node.ts',
+  'watched-node.ts',
   'backends.ts',
   'http-ports.ts',
   'recovery.ts',

@@ -45,7 +45,7 @@ export interface RestartOptions {
 }
 
 /** A look at a cluster costs its nodes something: not at every turn of the event loop. */
-const POLL_INTERVAL_MS = 150;
+const POLL_INTERVAL_MS = 300;
 const MOVES_AT_ONCE = 64;
 /** Under load replicas are always some appends behind. */
 const LAG_ENTRIES_MAX = 20;

@@ -149,8 +149,8 @@ export class MemoryCluster implements AsyncDisposable {
     await this.stop(member);
   }
 
-  async restart(member: MemoryNode): Promise<void> {
-    const opened = await this.open(member.store, member.settings, member.logger);
+  async restart(member: MemoryNode, model?: Model): Promise<void> {
+    const opened = await this.open(member.store, member.settings, member.logger, undefined, model);
     member.node = opened.node;
     member.storage = opened.storage;
     member.clock = opened.clock;
@@ -311,6 +311,7 @@ export class MemoryCluster implements AsyncDisposable {
     own: Partial<RaftNodeSettings>,
     logger: RecordingLogger,
     peerAddress?: string,
+    model = this.model,
   ) {
     const openStorage = () => openTestStorage(store);
     const storage = await openStorage();
@@ -320,7 +321,7 @@ export class MemoryCluster implements AsyncDisposable {
       storage,
       reopen: openStorage,
       hasRoom: async () => true,
-      model: this.model,
+      model,
       clock,
       random: seededRandom,
       digest: sha256Digest,

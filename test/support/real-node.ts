@@ -16,6 +16,8 @@ export function startRealNode(options: StartNodeOptions = {}): Promise<RunningNo
     gossipListen: ANY_PORT,
     metricsListen: ANY_PORT,
     logger: silentLogger,
+    // The log must not depend on the speed of the machine.
+    slowMs: 86_400_000,
     ...options,
   });
 }

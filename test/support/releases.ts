@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, rename, rm, symlink } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expect } from 'vitest';
@@ -105,6 +105,7 @@ async function buildInto(directory: string, commit: string): Promise<void> {
     await mkdir(root);
     execFileSync('tar', ['-x', '-C', root], { input: git('archive', commit) });
     await symlink(relative(root, join(REPOSITORY, 'node_modules')), join(root, 'node_modules'));
+    await turnOffTypeCheck(join(root, 'tsconfig.build.json'));
     execFileSync(process.execPath, ['scripts/build.mjs'], { cwd: root, stdio: 'pipe' });
     // Other tools would take the release's configuration and tests for this project's.
     for (const name of ['biome.json', 'test']) await rm(join(root, name), { recursive: true, force: true });
@@ -115,6 +116,13 @@ async function buildInto(directory: string, commit: string): Promise<void> {
   } finally {
     await rm(unfinished, { recursive: true, force: true });
   }
+}
+
+/** The check takes most of a build's time, and does not change its output. */
+async function turnOffTypeCheck(file: string): Promise<void> {
+  const project = JSON.parse(await readFile(file, 'utf8'));
+  project.compilerOptions.noCheck = true;
+  await writeFile(file, JSON.stringify(project));
 }
 
 function git(...args: string[]): Buffer {

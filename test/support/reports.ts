@@ -1,6 +1,6 @@
-import type { Report, ReportedOrder, ReportedPayment } from '../../src/client/index.js';
+import type { ReportedOrder, ReportedPayment, SaleReport } from '../../src/client/index.js';
 
-type Origin = Partial<Pick<Report, 'source' | 'shop' | 'customerId' | 'email' | 'asOf'>>;
+type Origin = Partial<Pick<SaleReport, 'source' | 'shop' | 'customerId' | 'email' | 'asOf'>>;
 
 /** Noon on that day of January 2020. */
 export const day = (number: number) => new Date(Date.UTC(2020, 0, number, 12)).toISOString();

@@ -1,9 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { onTestFinished } from 'vitest';
+import { onTestFailed, onTestFinished } from 'vitest';
 
 const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
+const SHOWN_LOG_LENGTH_MAX = 8000;
 
 export interface FinishedCommand {
   exitCode: number | null;
@@ -78,11 +79,22 @@ export async function startRingfold(
     throw new Error(`the node did not start (${ready.exitCode}): ${ready.stderr}`);
   const said = JSON.parse(ready) as NodeAddresses & { nodeId: string; httpUrl: string; pid: number };
   const { pid } = said;
+  let isKilled = false;
+  let death: string | undefined;
+  child.on('exit', (exitCode, signal) => {
+    if (!isKilled && !child.killed && exitCode !== 0) death = signal ?? `exit code ${exitCode}`;
+  });
+  onTestFailed(({ task }) => {
+    if (death === undefined) return;
+    const message = `the node at ${said.address} ended with ${death}:\n${logged.slice(-SHOWN_LOG_LENGTH_MAX)}`;
+    task.result?.errors?.push({ name: 'Error', message });
+  });
   return {
     ...said,
     log: () => logged,
     ended,
     kill: (signal) => {
+      isKilled ||= signal === 'SIGKILL';
       // One that has ended already is no error.
       if (child.exitCode === null && child.signalCode === null) process.kill(pid, signal);
       return ended;

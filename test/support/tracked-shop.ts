@@ -1,4 +1,11 @@
-import { type AdminClient, connectAdmin, type RecordedEvent } from '../../src/client/index.js';
+import { vi } from 'vitest';
+import {
+  type AdminClient,
+  connectAdmin,
+  type RecordedEvent,
+  type WebhookSettings,
+} from '../../src/client/index.js';
+import { secretVariableOf } from '../../src/core/write-keys.js';
 import type { RunningNode, StartNodeOptions } from '../../src/embedded.js';
 import { collect } from './collect.js';
 import { startRealNode } from './real-node.js';
@@ -31,11 +38,22 @@ export class TrackedShop extends ImportedShop {
     return postTracked(`${this.url}/v1/${route}`, body, key, headers);
   }
 
+  /** Creates a webhook key. Its secret stays in this process's environment until `close`. */
+  async connect(name: string, webhook: WebhookSettings, secret: string): Promise<void> {
+    vi.stubEnv(secretVariableOf(name), secret);
+    await this.admin.writeKeys.create(name, { webhook });
+  }
+
+  deliver(name: string, { headers, body }: { headers: Record<string, string>; body: string }) {
+    return this.post(`webhooks/${name}`, body, '', headers);
+  }
+
   activity(customerId: string): Promise<RecordedEvent[]> {
     return collect(this.client.read(customerId, { aggregate: 'activity' }));
   }
 
   override async close(): Promise<void> {
+    vi.unstubAllEnvs();
     await this.admin.close();
     await super.close();
   }

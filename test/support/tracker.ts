@@ -1,6 +1,5 @@
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
-import { systemClock } from '../../src/adapters/system-clock.js';
 import { featureCalls } from '../../src/features/own-streams.js';
 import { SaleWriter } from '../../src/features/reports/sale-writer.js';
 import { Tracker, type TrackerParts } from '../../src/features/tracking/tracker.js';
@@ -17,7 +16,7 @@ export function trackerOn(node: RingfoldNode, parts: Partial<TrackerParts> = {})
     keys,
     metrics,
     catalog: engine.catalog,
-    clock: systemClock,
+    clock: people.parts.clock,
     digest: sha256Digest,
     ...parts,
   };

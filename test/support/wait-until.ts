@@ -11,8 +11,11 @@ const SIMULATED_WAIT_MS_MAX = 20_000;
 /** Most conditions come true within a few turns of the event loop. Spinning longer takes a processor from the nodes. */
 const SPIN_MS = 5;
 const POLL_INTERVAL_MS = 1;
-/** Simulated time is free and a poll is not, so the interval grows by this share of the wait. */
-const SIMULATED_POLL_SHARE = 0.05;
+/** A poll is often a call to a node, so the interval grows by this share of the wait. */
+const POLL_SHARE = 0.05;
+const REAL_POLL_INTERVAL_MS_MAX = 25;
+
+const pollIntervalMs = (waitedMs: number) => POLL_INTERVAL_MS + waitedMs * POLL_SHARE;
 
 type Condition = () => boolean | Promise<boolean>;
 type Description = string | (() => string);
@@ -29,13 +32,14 @@ export class Waiter {
     this.#limitMs = limitMs;
   }
 
-  static inRealTime(): Waiter {
-    const rest = (waitedMs: number) => (waitedMs < SPIN_MS ? nextTurn() : pause(POLL_INTERVAL_MS));
+  static inRealTime(intervalMsMax: number): Waiter {
+    const rest = (waitedMs: number) =>
+      waitedMs < SPIN_MS ? nextTurn() : pause(Math.min(pollIntervalMs(waitedMs), intervalMsMax));
     return new Waiter(() => performance.now(), rest, WAIT_MS_MAX);
   }
 
   static onSimulated(clock: Clock): Waiter {
-    const rest = (waitedMs: number) => sleep(clock, POLL_INTERVAL_MS + waitedMs * SIMULATED_POLL_SHARE);
+    const rest = (waitedMs: number) => sleep(clock, pollIntervalMs(waitedMs));
     return new Waiter(() => clock.monotonicMs(), rest, SIMULATED_WAIT_MS_MAX);
   }
 
@@ -73,4 +77,7 @@ export class Waiter {
   };
 }
 
-export const { until: waitUntil, patiently } = Waiter.inRealTime();
+export const { until: waitUntil, patiently } = Waiter.inRealTime(REAL_POLL_INTERVAL_MS_MAX);
+
+/** As `waitUntil`, for a condition that does a step of the work, such as moving a clock. It never slows down. */
+export const repeatUntil = Waiter.inRealTime(POLL_INTERVAL_MS).until;

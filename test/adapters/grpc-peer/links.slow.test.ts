@@ -16,7 +16,7 @@ import { grpcPeer, NODE_TLS, TEST_KEY } from '../../support/grpc-peers.js';
 import { introduce, NEVER, numbered, numberOf, peerNodes } from '../../support/peer-nodes.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
 import { TcpProxy } from '../../support/tcp-proxy.js';
-import { waitUntil } from '../../support/wait-until.js';
+import { repeatUntil, waitUntil } from '../../support/wait-until.js';
 import { RawLink } from './raw-link.js';
 
 type Options = Partial<Parameters<typeof grpcPeer>[0]>;
@@ -204,7 +204,7 @@ describe('clusters', () => {
     let clusterId = '';
     optionsOf = { n1: { clusterId: () => 'other' }, n2: { clusterId: () => clusterId } };
     const [one, other] = await nodes.pair();
-    await waitUntil(() => {
+    await repeatUntil(() => {
       one.transport.send('n2', numbered(0));
       return other.frames.length > 0;
     }, 'a frame');
@@ -240,7 +240,7 @@ describe('links', () => {
     let number = 0;
     for (let round = 1; round <= 5; round++) {
       const held = other.frames.length;
-      await waitUntil(() => {
+      await repeatUntil(() => {
         for (let count = 0; count < 20; count++) one.transport.send('n2', numbered(number++, 3_000));
         return other.frames.length > held + 200;
       }, `frames in round ${round}`);
@@ -261,7 +261,7 @@ describe('links', () => {
     let sentCount = 0;
     let refusedCount = 0;
     // What the system's own buffers take is beyond anybody's control.
-    await waitUntil(() => {
+    await repeatUntil(() => {
       if (one.transport.send('n2', numbered(sentCount, 100_000))) sentCount++;
       else refusedCount++;
       return refusedCount > 500;

@@ -1,10 +1,11 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { KEY_SIZE_BYTES_MAX } from '../../../src/adapters/level/level-batch.js';
 import { FLUSH_MARK_KEY } from '../../../src/adapters/logged-storage/flush.js';
 import { readSegments } from '../../../src/adapters/logged-storage/replay.js';
 import { salvageLog } from '../../../src/adapters/logged-storage/salvage-log.js';
 import type { LoggedStorage } from '../../../src/adapters/logged-storage.js';
 import { PackedRows } from '../../../src/lib/packed-rows.js';
+import { FileClearing } from '../../../src/partition/erasure/file-clearing.js';
 import { ROW_KINDS } from '../../../src/partition/rows/row-kinds.js';
 import type { LoggedEntry } from '../../../src/ports/entry-log.js';
 import { SPARE_BYTES } from '../../../src/ports/log-files.js';
@@ -180,6 +181,25 @@ describe('a compaction', () => {
     expect(isInLog(disk, 'secret')).toBe(false);
     await disk.powerLoss();
     expect(payloadsOf((await disk.open()).entriesOf(1))).toEqual(['kept']);
+  });
+
+  it('of many ranges zeroes each segment once, although writes go on', async () => {
+    const disk = new LoggedDisk(1, 400);
+    const files = disk.log.files();
+    const zero = vi.spyOn(files, 'zero');
+    disk.log.files = () => files;
+    const storage = await disk.open();
+    for (let count = 0; count < 5; count++) await put(storage, 'ada', `${'x'.repeat(150)}secret`);
+    await put(storage, 'ada', undefined);
+    const compact: Storage['compact'] = async (range, skipsLog) => {
+      await storage.compact(range, skipsLog);
+      await put(storage, 'bob', 'y');
+    };
+    expect(await new FileClearing([ROWS, ROWS, ROWS]).goOn({ scansBegun: 0, scansEnded: 0, compact })).toBe(
+      true,
+    );
+    expect(isInLog(disk, 'secret')).toBe(false);
+    expect(zero).toHaveBeenCalledTimes(2);
   });
 
   it('clears what an earlier process left, while writes fill segment after segment', async () => {

@@ -7,7 +7,7 @@ import { CrashStore } from '../../support/crash-store.js';
 import { ManualClock } from '../../support/manual-clock.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
 import { ALL_KEYS, bytes } from '../../support/rows.js';
-import { waitUntil } from '../../support/wait-until.js';
+import { repeatUntil, waitUntil } from '../../support/wait-until.js';
 
 const ROOM_CHECK_INTERVAL_MS = 500;
 const FULL = new RingfoldError('STORAGE_FULL', 'for a test');
@@ -82,7 +82,7 @@ describe('a full disk', () => {
   it('may not even have room for opening: that is tried again', async () => {
     [isRoomThere, openingFailures] = [true, ['STORAGE_FULL', 'STORAGE_FULL']];
     supervisor.handleFailure(FULL);
-    await waitUntil(async () => {
+    await repeatUntil(async () => {
       await clock.advance(ROOM_CHECK_INTERVAL_MS);
       return reopened === 1;
     }, 'the store to be opened anew');

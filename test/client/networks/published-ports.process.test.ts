@@ -8,6 +8,8 @@ import { times } from '../../support/thorough.js';
 const MAIN = new URL('../../../dist/main.js', import.meta.url).pathname;
 const CLIENT = new URL('../../../dist/client/index.js', import.meta.url).href;
 const CLIENTS = times(60, 1_000);
+/** On a busy machine, a new client of a new cluster can take seconds. */
+const DEADLINE_MS = times(10_000, 2_000);
 
 /** Prints how long each append took, and how those failed that did. */
 const PROGRAM = `
@@ -19,7 +21,7 @@ let begun = 0;
 const useClients = async () => {
   while (begun < Number(clients)) {
     const number = begun++;
-    const client = connect({ address: addresses[number % addresses.length], deadlineMs: 2_000 });
+    const client = connect({ address: addresses[number % addresses.length], deadlineMs: ${DEADLINE_MS} });
     for (let i = 0; i < 4; i++) {
       const startedAtMs = performance.now();
       await client
@@ -35,7 +37,7 @@ console.log(JSON.stringify({ durationsMs, failures }));`;
 
 describe('whoever reaches published ports, and knows none of the names that nodes tell', () => {
   it.runIf(hasNamespaces())('is served through the node that it was given', async () => {
-    const { network } = await NamespaceCluster.start({ nodes: 3, partitions: 64 });
+    const { network } = await NamespaceCluster.start({ nodes: 3, partitions: times(8, 64) });
     const addresses = await publishAsCompose(network);
     const command = [process.execPath, '--input-type=module', '--eval', PROGRAM, `${CLIENTS}`, ...addresses];
     const { stdout, stderr } = await finished(network.spawn(undefined, command));

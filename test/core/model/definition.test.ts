@@ -108,7 +108,7 @@ describe('a wrong definition is INVALID_MODEL and says what is wrong:', () => {
   it.each<[Record<string, unknown>, string]>([
     [{ fold: undefined }, 'fold must be a function'],
     [{ schema: {} }, 'schema must be a zod 4 schema'],
-    [{ version: 1 }, "there is no 'version'. It takes: schema, fold"],
+    [{ version: 1 }, "there is no 'version'. It takes: schema, fold, allow"],
   ])('events that are not listed, with %j', (fields, message) => {
     const error = thrownBy(() => define({ ...cart, events: { '*': { ...added, ...fields } } }));
     expect(error.code).toBe('INVALID_MODEL');

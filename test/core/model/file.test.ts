@@ -260,7 +260,7 @@ describe('indexes and projections of a model file', () => {
       `${IMPORTS} export const a = ${aggregate('cart')}; export const b = ${aggregate('cart')};`,
     );
     await expect(loadModel([carts])).rejects.toMatchObject({
-      message: `aggregate 'cart' is defined twice: 'a' in ${carts} and 'b' in ${carts}. Rename one of them`,
+      message: `aggregate 'cart' is defined twice: 'a' in ${carts} and 'b' in ${carts}. Rename one of them, or load only one if they are versions of the same aggregate`,
     });
   });
 });

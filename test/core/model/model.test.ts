@@ -49,6 +49,12 @@ const dataByType: Record<string, fc.Arbitrary<unknown>> = {
   'order-itemized': fc.record({ orderId, items }),
   'order-cancelled': fc.record({ ...order, reason: text }, optional('orderId', 'itemCount', 'total')),
   'order-corrected': fc.record({ orderId, itemCount: fc.integer({ min: -50, max: 50 }), total: difference }),
+  'registration-corrected': fc.constant({}),
+  'traits-changed': fc.record({
+    traits: fc.dictionary(fc.constantFrom('plan', 'constructor'), fc.constantFrom('pro', 5, null), {
+      noNullPrototype: true,
+    }),
+  }),
   'order-voided': fc.record(order),
   'order-reported': fc.record({ orderId, items }, optional()),
   'cancellation-corrected': fc.record(

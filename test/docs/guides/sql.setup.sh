@@ -24,3 +24,4 @@ ringfold import shop.jsonl
 ringfold append ana page-viewed '{"url":"/tea"}' --aggregate activity
 ringfold append ana-guest registered '{"email":"ana@example.com"}'
 ringfold link ana ana-guest
+ringfold append ana traits-changed '{"traits":{"plan":"pro"}}'

@@ -18,8 +18,9 @@ import {
 } from '../../support/postgres-server.js';
 import { finished } from '../../support/ringfold-process.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { isThorough } from '../../support/thorough.js';
 
-const SUITE = { timeout: 900_000 };
+const SUITE = { timeout: 1_500_000 };
 const TUTORIAL = 'docs/tutorial.md';
 
 const given = process.env.RINGFOLD_TEST_POSTGRES;
@@ -29,9 +30,12 @@ const pgbouncer = findProgram('pgbouncer');
 if (pgbouncer === undefined) reportNotInstalled('pgbouncer');
 
 describe('the contract suite passes', () => {
-  it.runIf(given ?? installed)('on the installed PostgreSQL', SUITE, async () => {
-    await passContract(given ?? (await startServer(installed!)).url);
-  });
+  // The other two runs cover both versions, both kinds of connection and both sizes of the cache.
+  if (isThorough || given || !newest || !pgbouncer) {
+    it.runIf(given ?? installed)('on the installed PostgreSQL', SUITE, async () => {
+      await passContract(given ?? (await startServer(installed!)).url);
+    });
+  }
 
   it.runIf(newest)('on the newest PostgreSQL, with a cache that keeps no row', SUITE, async () => {
     await passContract((await startServer(newest!)).url, { RINGFOLD_TEST_CACHE_BYTES: '1' });

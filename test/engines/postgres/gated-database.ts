@@ -77,11 +77,11 @@ export class Gate {
 
   before(queries: SqlQueries): SqlQueries {
     return {
-      query: <Row extends SqlRow>(text: string, values?: readonly unknown[]) => {
+      query: <Row extends SqlRow>(...statement: Parameters<SqlQueries['query']>) => {
         this.queryCount++;
-        if (!this.pattern?.test(text))
-          return queries.query<Row>(text, values).then((rows) => this.measured(rows));
-        const query = new HeldQuery(() => queries.query(text, values));
+        if (!this.pattern?.test(statement[0]))
+          return queries.query<Row>(...statement).then((rows) => this.measured(rows));
+        const query = new HeldQuery(() => queries.query(...statement));
         this.held.push(query);
         return query.answer as Promise<Row[]>;
       },

@@ -5,6 +5,10 @@ import { canRunScenes, OutageScene, ROUTES, until } from './outage-scene.js';
 
 vi.setConfig({ maxConcurrency: 10 });
 
+/** A prepared statement travels without its text, so these are values that `appendToAll` writes and reads. */
+const WRITE = '"tag":"round-';
+const READ = '-round-';
+
 describe.runIf(canRunScenes).concurrent('nodes on PostgreSQL', () => {
   it.for(ROUTES)(
     'acknowledge nothing whose wait for the standby was cancelled, %s',
@@ -41,7 +45,7 @@ describe.runIf(canRunScenes).concurrent('nodes on PostgreSQL', () => {
 
   it.for(ROUTES)('replace a single connection that goes silent, %s', async (route, context) => {
     const scene = await new OutageScene(context).start(route);
-    for (const statement of ['set beat', 'put_commits', 'get_byte']) {
+    for (const statement of ['set beat', WRITE, READ]) {
       let hasReplaced = false;
       void scene.wire.silenceAt(statement).then(() => {
         hasReplaced = true;
@@ -71,7 +75,7 @@ describe.runIf(canRunScenes).concurrent('nodes on PostgreSQL', () => {
   it('replace broken connections although the server hides its activity', async (context) => {
     const scene = await new OutageScene(context).start('directly');
     await scene.operator.query('revoke select on pg_stat_activity from public');
-    void scene.wire.silenceAt('put_commits');
+    void scene.wire.silenceAt(WRITE);
     const appended = scene.appendToAll();
     await until(() => scene.wire.silencedCount === 1, 'the write');
     scene.wire.cut();

@@ -312,7 +312,7 @@ export class ReplicasAlone {
       },
       batch: () => storage().batch(),
       commit: (batch) => storage().commit(batch),
-      compact: (range) => storage().compact(range),
+      compact: (range, skipsLog) => storage().compact(range, skipsLog),
       sizeBytes: (range) => storage().sizeBytes(range),
       close: () => storage().close(),
     };

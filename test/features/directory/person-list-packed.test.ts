@@ -13,11 +13,11 @@ const PERSONS = Array.from({ length: 3100 }, (_, at) => ({
   })),
 }));
 
-it('keeps the figures of a person unchanged in under 100 bytes', () => {
+it('keeps the figures of a person unchanged in under 50 bytes', () => {
   const packed = new PackedFigures();
   for (const person of PERSONS) packed.push(person);
   expect([...packed.chunks()].flat()).toEqual(PERSONS);
-  expect(packed.sizeBytes / packed.length).toBeLessThan(100);
+  expect(packed.sizeBytes / packed.length).toBeLessThan(50);
 });
 
 it('has exactly the ids that were added', () => {

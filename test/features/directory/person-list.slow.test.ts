@@ -290,10 +290,10 @@ describe('a count', () => {
     await expect.poll(ask).toMatchObject({ count: 40 });
   });
 
-  it('refuses one customer too many, before it reads any', async () => {
+  it('refuses ids that exceed its memory, before it reads any', async () => {
     let reads = 0;
-    const ask = await serve(() => reads++, { listedCustomersMax: 39 });
-    await expect.poll(ask).toMatchObject({ status: 413, detail: expect.stringContaining('39 customers') });
+    const ask = await serve(() => reads++, { personListBytesMax: 39 });
+    await expect.poll(ask).toMatchObject({ status: 413, detail: expect.stringContaining('39 bytes') });
     expect(reads).toBe(0);
   });
 });

@@ -133,3 +133,35 @@ it.each<[string | KeyRange, string[]]>([
 ])('the index `name` returns the written name for %j', async (keys, names) => {
   expect((await collect(guarded.root.find('name', keys))).map(({ key }) => key)).toEqual(names);
 });
+
+describe('the search for persons', () => {
+  const found = async (query: string, token = guarded.rootToken) => {
+    const headers = { authorization: `Bearer ${token}` };
+    const { json } = await askHttp(guarded.node.httpUrl!, `GET /v1/search?states=true&${query}`, { headers });
+    return json.customers;
+  };
+  beforeAll(async () => {
+    for (const id of ['q1', 'q2', 'q3']) await guarded.root.append(id, registered('Quilla'));
+    await guarded.root.append('q4', { type: 'tagged', data: { tag: 'new' } });
+    for (const id of ['q2', 'q4']) await guarded.root.link('q1', id);
+  });
+
+  it("lists linked customers once, with the person's state", async () => {
+    expect(idsOf(await found('q=quilla')).sort()).toEqual(['q1', 'q2', 'q3']);
+    expect(idsOf(await found('q=quilla&persons=true')).sort()).toEqual(['q1', 'q3']);
+    expect(await found('q=q4&persons=true')).toMatchObject([
+      { customerId: 'q4', state: { profile: { name: 'Quilla' } } },
+    ]);
+  });
+
+  it('shows an account no state or link that it may not read', async () => {
+    const masked = await found(
+      'q=q4&persons=true',
+      await guarded.grant('desk', { read: ['customer'], masked: true }),
+    );
+    expect(masked).toMatchObject([{ state: { tags: ['new'] } }]);
+    expect(JSON.stringify(masked)).not.toContain('Quilla');
+    const token = await guarded.grant('finder', { indexes: ['name'] });
+    expect(idsOf(await found('q=quilla&persons=true', token)).sort()).toEqual(['q1', 'q2', 'q3']);
+  });
+});

@@ -28,6 +28,18 @@ afterEach(() => guarded.stop());
 describe('the command line', () => {
   const ringfold = (line: string) => guarded.command(guarded.rootToken, line.split(' '));
 
+  it('covers an imported guest by address, and names the customers that it leaves out', async () => {
+    await guarded.root.append(email, order('G-1', '2020-01-04'));
+    await guarded.root.append('shop-7', { type: 'email-changed', data: { email: 'Ana@Example.com' } });
+    const exported = await ringfold(`export --person email=${email}`);
+    expect(exported.stdout.match(/[AG]-\d(?=")/g)).toEqual(['A-1', 'G-1']);
+    expect(exported.stderr).toMatch(/NOT\sexported:\sshop-7\./);
+    for (const customerIds of [['ana', email], []]) {
+      const { stdout } = await ringfold(`remove --person email=${email} --yes --json`);
+      expect(JSON.parse(stdout)).toMatchObject({ customerIds, leftOut: ['shop-7'] });
+    }
+  });
+
   it('links, shows and unlinks', async () => {
     expect((await ringfold('link shop-7 ana --evidence ticket-7')).stdout).toBe(
       'linked shop-7 and ana; their person is ana\nboth have 1 order, counted once: A-1\n',
@@ -128,7 +140,11 @@ describe('HTTP', () => {
     const seen = (await ask('GET /v1/persons/ana')).json.version;
     await ask('PUT /v1/customers/ana/links/shop-7');
     expect((await remove(seen)).json.code).toBe('REVISION_CONFLICT');
-    expect((await remove((await ask('GET /v1/persons/ana')).json.version)).json.customerIds).toHaveLength(2);
+    await guarded.root.append('till-3', { type: 'email-changed', data: { email } });
+    expect((await remove((await ask('GET /v1/persons/ana')).json.version)).json).toMatchObject({
+      customerIds: ['ana', 'shop-7'],
+      leftOut: ['till-3'],
+    });
     expect((await ask('GET /v1/persons/shop-7')).status).toBe(404);
   });
 });

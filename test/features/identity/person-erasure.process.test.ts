@@ -45,6 +45,8 @@ it('remove --person --receipt leaves nothing in any file, and a restore brings n
   await backUp(join(backups, 'before'));
   await cluster.settled({ isQuiet: true });
   for (const node of cluster.nodes) expect(await placesWithText([node], MARKER)).not.toEqual([]);
+  // The search suspends each node, which can cause an election, and a removal is not retried.
+  await cluster.settled({ isLedAsPlaced: true });
 
   const remove = ['remove', '--person', `email=${email}`, '--receipt', '--yes', '--address', process.address];
   const receipt = await succeed(...remove);

@@ -1,12 +1,15 @@
 /** Reports and orders through the client, HTTP and the command line, on one real node with accounts. */
+
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { inspect } from 'node:util';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { CALLS } from '../../../src/api/calls.js';
 import type { Rights } from '../../../src/core/access/account.js';
 import { Caller } from '../../../src/core/access/caller.js';
 import { createModel, defineAggregate, z } from '../../../src/core/model/index.js';
 import { EXIT } from '../../../src/tools/terminal/exit-codes.js';
+import { collect } from '../../support/collect.js';
 import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
 import { askHttp } from '../../support/http-api.js';
 import { day, orderReport, paymentReport } from '../../support/reports.js';
@@ -145,4 +148,36 @@ it('the command prints each result with its warnings, and says where it stopped'
     stdout: 'stored  dee  order-placed, payment-received\nunchanged  dee\n',
     stderr: expect.stringMatching(/warning \(older\).*stopped at report 3 of 3/s),
   });
+});
+
+it('a masked account sees no traits, and all other activity', async () => {
+  const masked = shop.clientWith(
+    await shop.grant('support', { read: ['*'], append: ['customer'], masked: true }),
+  );
+  const secret = { illness: 'gout' };
+  const profile = { source: 'crm', customerId: 'pia', profile: { traits: secret } };
+  await shop.root.report(profile);
+  const metadata = { source: 'tracking', context: { traits: secret } };
+  const events = [
+    { type: 'identify', data: secret, metadata },
+    { type: 'group', data: secret, metadata },
+    { type: 'page', data: { path: '/' }, metadata },
+  ];
+  await shop.root.append('pia', events, { aggregate: 'activity' });
+
+  for (const aggregate of ['customer', 'activity']) {
+    const seen = [await masked.get('pia', { aggregate }), await collect(masked.read('pia', { aggregate }))];
+    expect(inspect(seen, { depth: null })).not.toMatch(/illness|gout/);
+  }
+  const page = (await collect(masked.read('pia', { aggregate: 'activity' }))).at(-1);
+  expect(page).toMatchObject({ data: { path: '/' }, metadata: { source: 'tracking' } });
+  await expect(masked.report(profile)).rejects.toMatchObject(DENIED);
+});
+
+it('an account that cannot read does not learn whether an old value is the stored one', async () => {
+  const writer = shop.clientWith(await shop.grant('blind', { append: ['customer'] }));
+  const named = (name: string) => ({ source: 'crm', customerId: 'quinn', profile: { name } });
+  await shop.root.report(named('Quinn'));
+  const guess = (name: string) => writer.report({ ...named(name), asOf: '2020-01-01T00:00:00Z' });
+  expect(await guess('Quinn')).toEqual(await guess('Rae'));
 });

@@ -1,10 +1,17 @@
 /**
- * The law of docs/reference/sales.md: a person's sums depend on the set of dated reports and links, and not on the
- * entrance, the order of arrival, repeats or concurrency. RINGFOLD_TEST_HISTORIES sets the number of histories.
+ * The laws of docs/reference/sales.md and profiles.md: a person's sums, profile and consents depend on the set of dated
+ * reports and links, and not on the entrance, the order of arrival, repeats or concurrency.
+ * RINGFOLD_TEST_HISTORIES sets the number of histories.
  */
 import { it } from 'vitest';
+import { PROFILES } from './law/profiles/law.js';
 import { batches, runTrials } from './law/run-trials.js';
+import { SALES } from './law/sales/law.js';
 
 it.for(batches())('every reader gives the sums of histories $first to $last', async ({ first, last }) => {
-  await runTrials(first, last);
+  await runTrials(SALES, first, last);
+});
+
+it.for(batches())('every reader gives the profiles of histories $first to $last', async ({ first, last }) => {
+  await runTrials(PROFILES, first, last);
 });

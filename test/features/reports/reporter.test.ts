@@ -120,3 +120,15 @@ it('stores sums at level 7, and says that it cannot keep a date alone', async ()
     { type: 'order-corrected' },
   ]);
 });
+
+it('stores a profile without its traits and times below feature level 8, and says so', async () => {
+  const { report, people } = await open(7);
+  const profile = { name: 'Ana', traits: { plan: 'pro' } };
+  expect(await report({ source: 'crm', customerId: 'ana', profile })).toMatchObject({
+    events: [{ type: 'registered', data: { name: 'Ana' } }],
+    warnings: [{ code: 'not-stored', message: expect.stringContaining('traits.plan') }],
+  });
+  expect(await people.parts.streams.lookUp('ana', '$profile', anyCall)).toMatchObject({
+    status: 'not_found',
+  });
+});

@@ -1,14 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
+import { NO_RIGHTS } from '../../../src/core/access/account.js';
 import { Caller } from '../../../src/core/access/caller.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { createModel, customer, defineAggregate } from '../../../src/core/model/index.js';
 import { activity } from '../../../src/core/shop/activity.js';
+import { checkRule } from '../../../src/features/segments/check-rule.js';
 import { evaluate, type FactEvent, type Facts } from '../../../src/features/segments/evaluate.js';
 import { SEGMENT_LIMITS } from '../../../src/features/segments/limits.js';
 import { refusalOf } from '../../../src/features/segments/rights.js';
-import { leavesOf, parseRule, type SalesRule } from '../../../src/features/segments/rule.js';
-import { checkEventRule, checkSalesRule, checkStateRule } from '../../../src/features/segments/shapes.js';
+import { parseRule, type SalesRule } from '../../../src/features/segments/rule.js';
+import { checkSalesRule } from '../../../src/features/segments/shapes.js';
 
 const DAY_MS = 86_400_000;
 const NOW_MS = 1000 * DAY_MS;
@@ -50,10 +52,7 @@ const model = createModel([
 const parse = (condition: unknown) => parseRule(JSON.stringify(condition), model);
 
 async function check(condition: unknown, sample: unknown[] = []): Promise<void> {
-  for (const leaf of leavesOf(parse(condition))) {
-    if (leaf.kind === 'did') checkEventRule(leaf);
-    else if (leaf.kind === 'state') await checkStateRule(leaf, async () => sample);
-  }
+  await checkRule(parse(condition), model, async () => sample);
 }
 
 describe('a condition is refused', () => {
@@ -192,8 +191,7 @@ it.each<[object, boolean, number]>([
 });
 
 function maskedReaderOf(...read: string[]): Caller {
-  const none = { append: [], remove: [], indexes: [], projections: [], consumers: [], values: [] };
-  return new Caller('support', { ...none, operate: false, read, masked: true });
+  return new Caller('support', { ...NO_RIGHTS, read, masked: true });
 }
 
 it.each<[object, boolean]>([

@@ -1,8 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
+import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../../src/core/hash.js';
+import type { Backfill } from '../../../src/core/segment-trigger.js';
 import type { Condition } from '../../../src/core/segments.js';
-import type { Backfill } from '../../../src/features/segments/causes.js';
 import { DefinitionStore } from '../../../src/features/segments/definitions.js';
 import { NodeSegments } from '../../../src/features/segments/node-segments.js';
 import { reconcile } from '../../../src/features/segments/reconcile.js';
@@ -25,7 +26,8 @@ async function withSegment(condition: Condition) {
   const shared = {
     parts,
     histories,
-    definitions: new DefinitionStore(parts),
+    homeOf: () => ({ admit: () => () => undefined, check() {} }),
+    definitions: new DefinitionStore(parts, opened.node.engine.catalog),
     catalog: opened.node.engine.catalog,
   };
   const part = { start: 0, end: HASH_SPACE_SIZE, nextHash: 0, builtRevision: 0, asOfMs: 0 };
@@ -40,7 +42,7 @@ async function withSegment(condition: Condition) {
     part,
     segments,
     evaluate: (customerId: string, backfill?: Backfill) =>
-      reconcile(shared, customerId, { sinceMs: 0, backfill, buildOf: () => undefined }, anyCall),
+      reconcile(shared, customerId, { sinceMs: 0, backfill }, anyCall),
     members: async () =>
       (await segments.listSegmentMembers({ name, limit: 10, pageToken: '' }, anyCall)).members,
   };
@@ -100,6 +102,29 @@ describe('an outage fails', () => {
   });
 });
 
+it('a person that a build could not evaluate gets its backfill later', async () => {
+  const { node, calls, append, evaluate, fail } = await withSegment(BY_STATE);
+  await append('ben', anEvent('tagged', { tag: 'a' }));
+  const { get } = calls;
+  fail('get', 'FOLD_FAILED', isCustomer);
+  for (const id of ['ana', 'ben']) await evaluate(id);
+  calls.get = get;
+  await append('ben', anOrder('2'));
+  for (const id of ['ana', 'ben']) await evaluate(id);
+  const { changes } = segmentsOf(() => node.store);
+  expect(await changes('ana')).toEqual(['backfill-entered buyers: definition']);
+  expect(await changes('ben')).toEqual(['entered buyers']);
+});
+
+it("an owner that lacks a segment's aggregate does not stop the evaluations", async () => {
+  const { node, calls, evaluate } = await withSegment(BY_EVENTS);
+  calls.read = () => {
+    throw new RingfoldError('UNKNOWN_AGGREGATE', 'the owner lacks it');
+  };
+  await evaluate('ana');
+  expect(await segmentsOf(() => node.store).changes('ana')).toEqual([]);
+});
+
 it('an owner that does not know segments has none, but only before the upgrade', async () => {
   const { node, segments, fail } = await withSegment(BY_STATE);
   fail('get', 'UNKNOWN_AGGREGATE');
@@ -122,7 +147,7 @@ it.each<[string, Condition, number]>([
     for await (const batch of node.ownCalls.read(request, context))
       for (const events of batchesOf(batch.events, 50)) yield { ...batch, events };
   };
-  expect(await evaluate('ana')).toBeLessThan(eventsMax);
+  expect((await evaluate('ana')).readEvents).toBeLessThan(eventsMax);
 });
 
 it('a customer without events is in no segment, even if the condition asks for nothing', async () => {

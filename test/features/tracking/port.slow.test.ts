@@ -52,7 +52,7 @@ describe('the tracking port', () => {
     const gzip = { 'content-encoding': 'gzip' };
     // It fits the limit, and unpacks to 400 MB.
     const bomb = Buffer.concat(Array(40).fill(gzipSync(Buffer.alloc(10_000_000, ' '))));
-    const { serverKey: key } = shop;
+    const { serverKey: key, browserKey } = shop;
     const answers = [
       await shop.post('page', page, ''),
       await shop.post('page', page, `${key.slice(0, -4)}AAAA`),
@@ -64,10 +64,13 @@ describe('the tracking port', () => {
       await shop.post('page', {}),
       await shop.post('page', { ...page, name: 'x'.repeat(32 * 1024) }),
       await shop.post('batch', {}),
-      await shop.post('batch', JSON.stringify({ batch: [page] }).padEnd(500 * 1024 + 1)),
-      await shop.post('batch', bomb, key, gzip),
-      await shop.post('batch', { batch: Array(2501).fill(page) }),
-      await shop.post('batch', { batch: Array(100).fill(page), context: { text: 'x'.repeat(6000) } }),
+      await shop.post('batch', JSON.stringify({ batch: [page] }).padEnd(500 * 1024 + 1), browserKey),
+      await shop.post('batch', bomb, browserKey, gzip),
+      await shop.post('batch', { batch: Array(2501).fill(page) }, browserKey),
+      await shop.post('batch', {
+        batch: Array(100).fill(page),
+        context: { traits: { text: 'x'.repeat(6000) } },
+      }),
       await shop.post('customers/ana/events', page),
     ];
     expect(answers.map(({ status, body }) => `${status} ${body.detail}`)).toEqual(
@@ -92,7 +95,8 @@ describe('the tracking port', () => {
     expect(answers.map(({ headers }) => headers.get('access-control-allow-origin'))).not.toContain(null);
     expect(await shop.activity('refused')).toEqual([]);
     expect((await fetch(`${shop.url}/v1/customers/routes`)).status).toBe(404);
-    expect((await fetch(`${shop.url}/v1/projects/${key}/settings`)).status).toBe(403);
+    const headers = { origin: 'https://shop.example.com' };
+    expect((await fetch(`${shop.url}/v1/projects/${key}/settings`, { headers })).status).toBe(403);
   });
 
   it('stores the largest batch for one customer, in order', async () => {

@@ -39,6 +39,8 @@ async function openTracker(isBrowser = false) {
     fail,
     /** Returns the rejections. */
     send: async (...batch: object[]) => [...(await tracker.track(key, undefined, { batch })).values()],
+    sendBody: (body: Record<string, unknown>) => tracker.track(key, undefined, body),
+    warnings: () => node.store.listMessageWarnings({ name: 'shop' }, anyCall),
     stored: (aggregateType = 'activity') => eventsOf(node.store, 'ana', { aggregateType }),
   };
 }
@@ -75,6 +77,84 @@ it('keeps the time of a message whose sentAt is unreadable', async () => {
   const timestamp = '2020-01-01T00:00:00Z';
   await send({ ...PAGE, timestamp, sentAt: 'just now' });
   expect(await stored()).toMatchObject([{ occurredAtMs: Date.parse(timestamp) }]);
+});
+
+it('corrects a wrong clock, but not the delay of a server', async () => {
+  const [server, browser] = [await openTracker(), await openTracker(true)];
+  const cases = [
+    // Sender, ages of timestamp and sentAt, expected age, warnings.
+    [server, 14_000, 13_000, 14_000, 0],
+    [browser, 14_000, 13_000, 1000, 0],
+    [server, DAY_MS, -8000, DAY_MS, 0],
+    [server, 1000, -8000, 9000, 1],
+    [server, 2 * DAY_MS, 2 * DAY_MS, 2 * DAY_MS, 1],
+    [server, server.clock.nowMs(), server.clock.nowMs() - 1000, 1000, 1],
+  ] as const;
+  for (const [{ send, stored, clock, warnings }, statedMs, sentMs, expectedMs, count] of cases) {
+    const ago = (ms: number) => new Date(clock.nowMs() - ms).toISOString();
+    const before = (await warnings()).length;
+    await send({ ...PAGE, timestamp: ago(statedMs), sentAt: ago(sentMs) });
+    expect(clock.nowMs() - (await stored()).at(-1)!.occurredAtMs).toBe(expectedMs);
+    expect(await warnings()).toMatchObject(Array(before + count).fill({ reason: 'wrong-clock' }));
+  }
+});
+
+describe('a bad side field', () => {
+  const nested = (depth: number) => JSON.parse('['.repeat(depth) + ']'.repeat(depth));
+
+  it.each([
+    ['tea \ud83c', 'has a broken character, which was replaced'],
+    [{ '\udf75': 1 }, 'in its name'],
+    [{ email: 'a\ud83c@example.com' }, 'email has a broken character, and was left out'],
+    [JSON.parse('{"__proto__":1}'), 'is a forbidden name'],
+    [100, 'is nested too deeply'],
+    [15_000, 'is nested too deeply'],
+  ])('costs no kind of message, and is named: %#', async (value, fault) => {
+    const { send, sendBody, stored, warnings } = await openTracker();
+    const odd = { odd: typeof value === 'number' ? nested(value) : value, nul: '\0' };
+    await send(
+      { ...PAGE, properties: odd },
+      { ...PAGE, context: odd },
+      { ...PAGE, type: 'identify', traits: odd },
+      order('Completed', { ...PLACED.properties, ...odd }),
+      order('Refunded', { order_id: 'A', ...odd }),
+    );
+    await sendBody({ batch: [PAGE], context: odd });
+    expect(await stored()).toHaveLength(4);
+    expect((await stored('customer')).slice(-2)).toMatchObject([
+      { type: 'order-placed' },
+      { type: 'payment-refunded' },
+    ]);
+    expect((await warnings()).filter(({ detail }) => detail.includes(fault))).toHaveLength(6);
+  });
+
+  it('is left out if it has the wrong type or size', async () => {
+    const { sendBody, stored, warnings } = await openTracker();
+    const large = { url: 'x'.repeat(TRACKING_LIMITS.messageBytesMax) };
+    const cases: [fault: string, fields: object, envelope?: object][] = [
+      ['context is not a JSON object', { context: 'web' }],
+      ['context is not a JSON object', {}, { context: ['web'] }],
+      ['context is too large', { context: large }],
+      ['the context of a batch', {}, { context: large }],
+      ['properties is not a JSON object', { properties: 'text' }],
+      ['name is not readable', { name: { en: 'Home' } }],
+      ['anonymousId is not readable', { anonymousId: false }],
+      ['anonymousId is not readable', { anonymousId: 'a\ud83c' }],
+      ['event has invisible characters', { type: 'track', event: 'Tea\u00a0Se\u200ben\0' }],
+    ];
+    for (const [fault, fields, envelope] of cases) {
+      await sendBody({ batch: [{ ...PAGE, ...fields }], ...envelope });
+      expect((await warnings())[0]).toMatchObject({
+        reason: 'bad-field',
+        detail: expect.stringContaining(fault),
+      });
+    }
+    expect(await warnings()).toHaveLength(cases.length);
+    expect((await stored()).map(({ type }) => type)).toEqual([
+      ...Array(cases.length - 1).fill('page'),
+      'Tea Seen',
+    ]);
+  });
 });
 
 it('does not count an order twice while the earlier orders cannot be read', async () => {

@@ -29,6 +29,7 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
     patches: [replace('src/engines/raft/commit/read-rounds.ts', 'round.sentAt', 'this.leases.now()')],
     caughtBy: ['reads-fresh'],
     world: 'leasesAsleep',
+    firstSeed: 5,
   },
   {
     name: 'a lease trusts the monotonic clock alone',

@@ -50,5 +50,6 @@ export const PEOPLE_BUGS: readonly PlantedBug[] = [
     ],
     caughtBy: ['same-person'],
     world: 'people',
+    firstSeed: 22,
   },
 ];

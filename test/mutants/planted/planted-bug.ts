@@ -15,6 +15,8 @@ export interface PlantedBug extends Mutant {
   readonly caughtBy: readonly string[];
   /** For a bug that takes too long to show under the faults that seeds draw. */
   readonly world?: WorldName;
+  /** The hunt begins at this seed, which has shown a rare bug before. If it no longer does, the hunt goes on. */
+  readonly firstSeed?: number;
 }
 
 export function leftOutOfSnapshots(kind: RowKind): Patch {

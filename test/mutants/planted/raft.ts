@@ -37,6 +37,7 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['promises-kept', 'one-leader-per-term', 'assertion'],
+    firstSeed: 6,
   },
   {
     name: 'a candidate with an old log gets votes',
@@ -48,6 +49,7 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['leader-commits', 'same-state', 'log-matching'],
+    firstSeed: 10,
   },
   // Figure 8 of the Raft paper.
   {
@@ -162,5 +164,6 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
     ],
     caughtBy: ['appends-kept'],
     world: 'leaderHunt',
+    firstSeed: 14,
   },
 ];

@@ -49,6 +49,7 @@ export const READ_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['reads-fresh'],
+    firstSeed: 7,
   },
   {
     name: 'a cached state outlives the events that come after it',
@@ -62,9 +63,11 @@ export const READ_BUGS: readonly PlantedBug[] = [
     patches: [
       insertAfter(
         'src/engines/raft/replica/replicated-log.ts',
-        'readBarrier(): Promise<void> | undefined {',
+        'readBarrier(hash?: number): Promise<void> | undefined {',
         "if (this.raft.role !== 'leader') return undefined;",
       ),
+      // Otherwise few reads would reach a follower's copy.
+      replace('src/service/routing/router.ts', "=== 'none') return owner;", "=== 'none') return undefined;"),
     ],
     caughtBy: ['reads-fresh'],
   },

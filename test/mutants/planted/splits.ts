@@ -15,6 +15,7 @@ export const SPLIT_BUGS: readonly PlantedBug[] = [
     patches: [leftOutOfSplits('tombstone')],
     caughtBy: ['removed-stays-removed', 'appends-kept', 'reads-fresh'],
     world: 'removalsAndPartitionSplits',
+    firstSeed: 5,
   },
   {
     name: 'both sides of a split serve the customers that moved',
@@ -62,6 +63,7 @@ export const SPLIT_BUGS: readonly PlantedBug[] = [
     ],
     caughtBy: ['subscriptions'],
     world: 'subscribersAndPartitionSplits',
+    firstSeed: 7,
   },
   {
     name: 'view changes from before a split apply after it',

@@ -156,5 +156,6 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
     ],
     caughtBy: ['same-state', 'promises-kept', 'appends-kept'],
     world: 'fullDisks',
+    firstSeed: 7,
   },
 ];

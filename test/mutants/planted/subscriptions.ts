@@ -58,8 +58,8 @@ export const SUBSCRIPTION_BUGS: readonly PlantedBug[] = [
     patches: [
       replace(
         'src/partition/feed/feed.ts',
-        'await this.scope.page(tombstonesAfter(this.scope.keys, lastRemoval), { limit: STEP_COMMITS_MAX, afterIndex: this.passedIndex, })',
-        '[]',
+        'reading.next(STEP_COMMITS_MAX).finally(',
+        'Promise.resolve([]).finally(',
       ),
     ],
     caughtBy: ['told-removals'],

@@ -20,6 +20,7 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
     ],
     caughtBy: ['questions', 'kept-rows'],
     world: 'questionsToManyLeaders',
+    firstSeed: 5,
   },
   {
     name: 'a new leader counts the last event again',

@@ -11,7 +11,7 @@ const LOST_ROWS = ['same-state', 'appends-kept', 'reads-fresh', 'promises-kept']
 /** Each record is synced in the background, before the next one is written. */
 export const UNSYNCED_RECORDS = replace(
   LOG,
-  'await this.#options.files.write(segment, position, record);',
+  'await this.#options.files.write(segment, position, record, batch.mustNotBlock);',
   `await this.syncing;
         this.syncing = this.#options.files.write(segment, position, record).catch(() => undefined);
         if (position === 0) await this.syncing;`,

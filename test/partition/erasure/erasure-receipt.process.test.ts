@@ -48,6 +48,8 @@ describe('remove --receipt and redact on three nodes', () => {
       ['dan', () => client.redact('dan', 0, 'tag')],
       ['eve', () => client.remove('eve')],
     ] as const) {
+      // A search suspends each node, which can cause an election, and a removal is not retried.
+      await cluster.settled({ isLedAsPlaced: true });
       await erase();
       expect(await client.awaitErasure([id])).toMatchObject({ complete: true });
       expect(await placesWithText(cluster.nodes, MARKER + id)).toEqual([]);

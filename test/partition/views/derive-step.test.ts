@@ -23,7 +23,7 @@ it('an event that fails at once for an index and later for a projection leaves n
   const outdated = new RingfoldError('MODEL_OUTDATED', 'an event is not known');
   const node = await openTestNode();
   onTestFinished(() => node.close());
-  const lookups: DeriveContext['lookups'] = {
+  const lookups: ReturnType<DeriveContext['lookupsOf']> = {
     find: (_address, _aggregate, asOf) => {
       if (asOf === undefined) throw outdated;
       return Promise.reject(outdated);
@@ -40,7 +40,7 @@ it('an event that fails at once for an index and later for a projection leaves n
     viewProblems: new ViewProblems(silentLogger),
   };
   const step = new DeriveStep(
-    { scope: node.partitions[0]!.scope(), lookups, environment },
+    { scope: node.partitions[0]!.scope(), model: environment.model, lookupsOf: () => lookups, environment },
     new Map<Derived, undefined>([
       [byTag, undefined],
       [byName, undefined],

@@ -7,6 +7,7 @@ import { encodeCursor } from '../../../src/codec/checkpoint.js';
 import { decodeCustomerKeys, decodePosting } from '../../../src/codec/derived-rows.js';
 import { decodeLogEntry, encodeLogEntry } from '../../../src/codec/log-entry.js';
 import { decodeCustomerRecord } from '../../../src/codec/rows.js';
+import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../../src/core/hash.js';
 import { decodeKey, encodeKey } from '../../../src/core/model/ordered-key.js';
 import type { LogEntry, SetEntry } from '../../../src/core/stream/log-entry.js';
@@ -322,6 +323,7 @@ async function replicaOf(
     clock: new ManualClock(),
     digest: sha256Digest,
     tailSizeBytesMax: 1000,
+    featureLevel: () => FEATURE_LEVEL,
     customerCache: new ByteBoundedCache(SMALL_CACHE_BYTES),
     logErasure: { dropApplied: async () => true },
     finishedRestoreId: () => undefined,

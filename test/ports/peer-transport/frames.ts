@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { Prng } from '../../../src/lib/prng.js';
 import { introduce, numbered, numberOf, type PeerNode, peerNodes } from '../../support/peer-nodes.js';
-import { waitUntil } from '../../support/wait-until.js';
+import { repeatUntil, waitUntil } from '../../support/wait-until.js';
 import type { PeerNetwork } from '../peer-transport.js';
 
 /** Sends frames until one arrives: the first ones may be lost with a link that was broken. */
 async function untilOneArrives(from: PeerNode, to: PeerNode, number = 0): Promise<void> {
   const before = to.frames.length;
-  await waitUntil(() => {
+  await repeatUntil(() => {
     from.transport.send(to.nodeId, numbered(number));
     return to.frames.length > before;
   }, `a frame from ${from.nodeId} to ${to.nodeId}`);
@@ -27,7 +27,7 @@ export function frameConformance(networkOf: () => PeerNetwork): void {
         for (let count = prng.between(1, 20); count > 0; count--) {
           const sizeBytes = prng.chance(0.05) ? prng.between(50_000, 300_000) : prng.between(4, 500);
           const frame = numbered(sent.length, sizeBytes);
-          await waitUntil(() => one.transport.send('n2', frame), 'room in the queue');
+          await repeatUntil(() => one.transport.send('n2', frame), 'room in the queue');
           sent.push(frame);
         }
         await new Promise<void>((resolve) => setImmediate(resolve));
@@ -108,7 +108,7 @@ export function frameConformance(networkOf: () => PeerNetwork): void {
       const sendSome = () => {
         for (let count = 0; count < 5; count++) one.transport.send('n2', numbered(number++));
       };
-      await waitUntil(() => {
+      await repeatUntil(() => {
         sendSome();
         return before.frames.length > 50;
       }, 'frames before the restart');
@@ -117,7 +117,7 @@ export function frameConformance(networkOf: () => PeerNetwork): void {
       const heldBefore = before.frames.length;
       sendSome();
       const after = await nodes.start('n2', {}, address);
-      await waitUntil(() => {
+      await repeatUntil(() => {
         sendSome();
         return after.frames.length > 50;
       }, 'frames after the restart');

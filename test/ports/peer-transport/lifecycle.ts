@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { introduce, NEVER, numbered, numberOf, peerNodes } from '../../support/peer-nodes.js';
-import { waitUntil } from '../../support/wait-until.js';
+import { repeatUntil, waitUntil } from '../../support/wait-until.js';
 import type { PeerNetwork } from '../peer-transport.js';
 
 const N2 = { nodeId: 'n2' };
@@ -44,7 +44,7 @@ export function lifecycleConformance(networkOf: () => PeerNetwork): void {
 
     test('nothing arrives after the close', async () => {
       const [one, other] = await nodes.pair();
-      await waitUntil(() => {
+      await repeatUntil(() => {
         one.transport.send('n2', numbered(0));
         return other.frames.length > 0;
       }, 'a frame');
@@ -60,7 +60,7 @@ export function lifecycleConformance(networkOf: () => PeerNetwork): void {
 
     test('whoever was heard is told of when it has gone, once, and nobody else', async () => {
       const [one, other] = await nodes.pair();
-      await waitUntil(() => {
+      await repeatUntil(() => {
         one.transport.send('n2', numbered(0));
         return other.frames.length > 0;
       }, 'a frame');
@@ -78,7 +78,7 @@ export function lifecycleConformance(networkOf: () => PeerNetwork): void {
       const { address } = other.transport;
       introduce(one, other);
       for (let round = 0; round < 3; round++) {
-        await waitUntil(() => {
+        await repeatUntil(() => {
           one.transport.send('n2', numbered(round));
           return other.frames.some(({ frame }) => numberOf(frame) === round);
         }, `a frame in round ${round}`);

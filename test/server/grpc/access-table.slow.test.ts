@@ -1,6 +1,15 @@
 /** Account × call × port, cell by cell. The console is a page on the two HTTP ports, and makes these same requests. */
+
+import {
+  credentials,
+  Client as GrpcClient,
+  status as grpcStatus,
+  Metadata,
+  type ServiceError,
+} from '@grpc/grpc-js';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { CONTROL_CALLS } from '../../../src/api/control-calls.js';
+import { DATA_CALLS } from '../../../src/api/data-calls.js';
 import {
   type AdminClient,
   type Client,
@@ -8,6 +17,7 @@ import {
   defineProjection,
   type Rights,
 } from '../../../src/client/index.js';
+import { ROLES } from '../../../src/core/access/roles.js';
 import { customerHash } from '../../../src/core/hash.js';
 import { NO_BYTES } from '../../../src/lib/bytes.js';
 import { collect } from '../../support/collect.js';
@@ -26,14 +36,19 @@ const ACCOUNTS = {
   granted: { masked: true, indexes: ['email'], projections: ['count'], values: ['cart'] },
   worker: { read: ['customer'], consumers: ['mail'] },
   ops: { operate: true },
+  keeper: { writeValues: ['mail'] },
+  ...ROLES,
 } satisfies Record<string, Partial<Rights>>;
 type Name = keyof typeof ACCOUNTS;
 
 const EVERYBODY = Object.keys(ACCOUNTS) as Name[];
-const UNMASKED: Name[] = ['reader', 'auditor', 'worker'];
-const READERS: Name[] = [...UNMASKED, 'masked'];
+const UNMASKED: Name[] = ['reader', 'auditor', 'worker', 'support', 'marketing', 'app'];
+const READERS: Name[] = [...UNMASKED, 'masked', 'analyst'];
+const WRITERS: Name[] = ['writer', 'app'];
+const WORKERS: Name[] = ['worker', 'app'];
 const VIP = { state: 'tags', contains: 'vip' };
 const TAGGED = { type: 'tagged', data: { tag: 'vip' } };
+const POINTS = { type: 'loyalty-points-earned', data: { points: 1 } };
 const EMAIL = { email: 'ana@example.com' };
 const HISTORY = {
   customerId: 'bo',
@@ -45,8 +60,13 @@ const HISTORY = {
 };
 
 /** Who may; the call over gRPC; the request over HTTP, as `METHOD path body`. */
-type Row<Caller> = [allowed: Name[], grpc: ((caller: Caller) => Promise<unknown>) | undefined, http?: string];
+type Row<Caller> = [
+  allowed: Name[],
+  grpc: ((caller: Caller, token: string) => Promise<unknown>) | undefined,
+  http?: string,
+];
 
+/** A row for each call of the table, under its name, and further rows for requests that need other rights. */
 const DATA: Record<string, Row<Client>> = {
   get: [READERS, (client) => client.get('ana'), 'GET /v1/customers/{id}'],
   getMany: [READERS, (client) => client.getMany(['ana']).then(throwFirstError)],
@@ -59,43 +79,84 @@ const DATA: Record<string, Row<Client>> = {
   ],
   'subscribe to all': [[...READERS, 'other'], (client) => first(client.subscribe()), 'GET /v1/feed'],
   'subscribe to links': [READERS, (client) => first(client.subscribe({ aggregates: ['$identity'] }))],
-  readableModel: [[...READERS, 'other'], (client) => client.readableModel()],
+  getPersonOverview: [
+    READERS,
+    (client) => client.person('ana', { include: { segments: true, orders: 1 } }),
+    'GET /v1/persons/{id}?segments&orders=1',
+  ],
+  getAccessReport: [
+    ['auditor', 'support', 'app'],
+    (client) => client.persons.accessReport('ana'),
+    'GET /v1/persons/{id}/access-report',
+  ],
+  getConsumerStates: [
+    ['auditor', 'support', 'app'],
+    plainCall(DATA_CALLS.getConsumerStates, { customerId: 'ana' }),
+    'GET /v1/customers/{id}/consumer-states',
+  ],
+  getReadableModel: [[...READERS, 'other'], (client) => client.readableModel()],
   append: [
-    ['writer'],
+    [...WRITERS, 'support'],
     (client) => client.append('ana', TAGGED),
     `POST /v1/customers/{id}/events ${JSON.stringify(TAGGED)}`,
   ],
   appendMany: [
-    ['writer'],
+    [...WRITERS, 'support'],
     (client) => client.appendMany([{ customerId: 'ana', events: TAGGED }]).then(throwFirstError),
   ],
+  'append a tag and points': [
+    WRITERS,
+    (client) => client.append('ana', [TAGGED, POINTS]),
+    `POST /v1/customers/{id}/events ${JSON.stringify([TAGGED, POINTS])}`,
+  ],
+  'append points in a batch': [
+    WRITERS,
+    (client) =>
+      client
+        .appendMany([
+          { customerId: 'ana', events: POINTS },
+          { customerId: 'ana', events: TAGGED },
+        ])
+        .then(throwFirstError),
+  ],
+  'write a tag': [
+    [...WRITERS, 'support'],
+    (client) => client.write('ana', { appends: [{ events: TAGGED }] }),
+    `POST /v1/customers/{id}/writes ${JSON.stringify({ appends: [{ events: [TAGGED] }] })}`,
+  ],
+  'write points': [
+    WRITERS,
+    (client) => client.write('ana', { appends: [{ events: POINTS }] }),
+    `POST /v1/customers/{id}/writes ${JSON.stringify({ appends: [{ events: [POINTS] }] })}`,
+  ],
+  'write another value': [
+    WRITERS,
+    (client) => client.values.put('ana', 'cart', 1),
+    'PUT /v1/customers/{id}/values/cart 1',
+  ],
   'write to two aggregates': [
-    [],
+    ['app'],
     (client) =>
       client.write('ana', { appends: [{ events: TAGGED }, { aggregate: 'activity', events: TAGGED }] }),
     `POST /v1/customers/{id}/writes ${JSON.stringify({ appends: [{ events: [TAGGED] }, { aggregate: 'activity', events: [TAGGED] }] })}`,
   ],
-  'put a value': [
-    ['writer'],
+  write: [
+    [...WRITERS, 'keeper'],
     (client) => client.values.put('ana', 'mail', 1),
     'PUT /v1/customers/{id}/values/{name} 1',
   ],
   'delete a value': [
-    ['writer'],
+    [...WRITERS, 'keeper'],
     (client) => client.values.delete('ana', 'mail'),
     'DELETE /v1/customers/{id}/values/{name}',
   ],
-  'get a value': [
-    UNMASKED,
-    (client) => client.values.get('ana', 'mail'),
-    'GET /v1/customers/{id}/values/{name}',
-  ],
+  getValues: [UNMASKED, (client) => client.values.get('ana', 'mail'), 'GET /v1/customers/{id}/values/{name}'],
   'list values': [
     [...UNMASKED, 'granted'],
     (client) => client.values.list('ana'),
     'GET /v1/customers/{id}/values',
   ],
-  'remove a customer': [['eraser'], (client) => client.remove('ana'), 'DELETE /v1/customers/{id}'],
+  remove: [['eraser'], (client) => client.remove('ana'), 'DELETE /v1/customers/{id}'],
   'remove a stream': [
     ['eraser', 'other'],
     (client) => client.remove('ana', { aggregate: 'activity' }),
@@ -108,58 +169,78 @@ const DATA: Record<string, Row<Client>> = {
   ],
   awaitErasure: [['eraser', 'other'], (client) => client.awaitErasure(['ana'], { waitMs: 0 })],
   identify: [
-    ['writer'],
+    [...WRITERS, 'support'],
     (client) => client.identify({ customerId: 'ana' }),
     'POST /v1/persons {"customerId":"ana"}',
   ],
   report: [
-    ['writer'],
+    WRITERS,
     (client) => client.report(orderReport()),
     `POST /v1/reports ${JSON.stringify(orderReport())}`,
   ],
-  orders: [READERS, (client) => client.orders('ana'), 'GET /v1/persons/{id}/orders'],
+  listOrders: [READERS, (client) => client.orders('ana'), 'GET /v1/persons/{id}/orders'],
   'orders by an identifier': [
     UNMASKED,
     (client) => client.orders(EMAIL),
     'GET /v1/persons/{id}/orders?by=email',
   ],
-  link: [['writer'], (client) => client.link('ana', 'x'), 'PUT /v1/customers/{id}/links/{otherId}'],
-  unlink: [['writer'], (client) => client.unlink('ana', 'x'), 'DELETE /v1/customers/{id}/links/{otherId}'],
-  person: [READERS, (client) => client.person('ana'), 'GET /v1/persons/{id}'],
-  'person by an identifier': [UNMASKED, (client) => client.person(EMAIL), 'GET /v1/persons/{id}?by=email'],
-  "a person's events": [
-    READERS,
-    (client) => collect(client.persons.read('ana')),
-    'GET /v1/persons/{id}/events',
+  link: [
+    [...WRITERS, 'support'],
+    (client) => client.link('ana', 'x'),
+    'PUT /v1/customers/{id}/links/{otherId}',
   ],
-  'explain a person': [
+  unlink: [
+    [...WRITERS, 'support'],
+    (client) => client.unlink('ana', 'x'),
+    'DELETE /v1/customers/{id}/links/{otherId}',
+  ],
+  getPerson: [READERS, (client) => client.person('ana'), 'GET /v1/persons/{id}'],
+  'person by an identifier': [UNMASKED, (client) => client.person(EMAIL), 'GET /v1/persons/{id}?by=email'],
+  readPerson: [READERS, (client) => collect(client.persons.read('ana')), 'GET /v1/persons/{id}/events'],
+  explainPerson: [
     READERS,
     (client) => client.persons.explain('ana', 'tags'),
     'GET /v1/persons/{id}/why?path=tags',
   ],
-  'remove a person': [['eraser'], (client) => client.persons.remove({ id: '$ringfold/x', customers: [] })],
+  removePerson: [['eraser'], (client) => client.persons.remove({ id: '$ringfold/x', customers: [] })],
   'read and remove a person': [[], undefined, 'DELETE /v1/persons/{id}?version=0'],
   listSegments: [READERS, (client) => client.segments.list(), 'GET /v1/segments'],
   getSegment: [READERS, (client) => client.segments.get('x'), 'GET /v1/segments/{name}'],
   defineSegment: [
-    [],
+    ['marketing', 'app'],
     (client) => client.segments.define('x', VIP),
     'PUT /v1/segments/{name} {"condition":{}}',
   ],
-  deleteSegment: [[], (client) => client.segments.delete('x'), 'DELETE /v1/segments/{name}'],
-  members: [READERS, (client) => collect(client.segments.members('x')), 'GET /v1/segments/{name}/members'],
+  deleteSegment: [
+    ['marketing', 'app'],
+    (client) => client.segments.delete('x'),
+    'DELETE /v1/segments/{name}',
+  ],
+  listSegmentMembers: [
+    READERS,
+    (client) => collect(client.segments.members('x')),
+    'GET /v1/segments/{name}/members',
+  ],
   explainSegment: [READERS, (client) => client.segments.why('x', 'ana'), 'GET /v1/segments/{name}/why/{id}'],
-  segmentsOf: [READERS, (client) => client.segmentsOf('ana'), 'GET /v1/customers/{id}/segments'],
+  getPersonSegments: [READERS, (client) => client.segmentsOf('ana'), 'GET /v1/customers/{id}/segments'],
   previewSegment: [
     READERS,
     (client) => client.segments.preview(VIP),
     'POST /v1/segment-previews {"condition":{}}',
   ],
-  review: [UNMASKED, (client) => collect(client.identifiers.review()), 'GET /v1/refusals'],
-  release: [[], (client) => client.identifiers.release(EMAIL), 'DELETE /v1/identifiers/{kind}/{value}'],
-  block: [[], (client) => client.identifiers.block(EMAIL), 'PUT /v1/blocked-identifiers/{kind}/{value}'],
+  listRefusals: [UNMASKED, (client) => collect(client.identifiers.review()), 'GET /v1/refusals'],
+  changeIdentifier: [
+    ['support', 'app'],
+    (client) => client.identifiers.release(EMAIL),
+    'DELETE /v1/identifiers/{kind}/{value}',
+  ],
+  block: [
+    ['support', 'app'],
+    (client) => client.identifiers.block(EMAIL),
+    'PUT /v1/blocked-identifiers/{kind}/{value}',
+  ],
   unblock: [
-    [],
+    ['support', 'app'],
     (client) => client.identifiers.unblock(EMAIL),
     'DELETE /v1/blocked-identifiers/{kind}/{value}',
   ],
@@ -169,25 +250,54 @@ const DATA: Record<string, Row<Client>> = {
     (client) => client.find('email', 'a').toArray(),
     'GET /v1/customers?index=email&key=a',
   ],
-  'list persons': [READERS, undefined, 'GET /v1/persons'],
-  search: [[...READERS, 'other', 'granted'], undefined, 'GET /v1/search?q=a'],
-  projection: [UNMASKED, (client) => client.for('mail').get('all'), 'GET /v1/projections/{name}'],
+  listPersons: [
+    READERS,
+    plainCall(DATA_CALLS.listPersons, {
+      sort: 'paid',
+      descending: true,
+      recount: false,
+      partial: true,
+      limit: 1,
+    }),
+    'GET /v1/persons',
+  ],
+  search: [
+    [...READERS, 'other', 'granted'],
+    plainCall(DATA_CALLS.search, { text: 'a' }),
+    'GET /v1/search?q=a',
+  ],
+  readProjection: [UNMASKED, (client) => client.for('mail').get('all'), 'GET /v1/projections/{name}'],
   'granted projection': [
     [...UNMASKED, 'granted'],
     (client) => client.for('count').get('all'),
     'GET /v1/projections/count',
   ],
-  export: [['auditor', 'ops'], (client) => collect(client.histories())],
+  export: [['auditor', 'ops', 'support', 'app'], (client) => collect(client.histories())],
   restore: [['ops'], (client) => client.restore([HISTORY]).then(throwFirstError)],
-  'restore a backup': [
+  restoreBackup: [
     ['ops'],
     (client) => client.restoreBackup({ kind: 'check', restoreId: 'monday', cutVersions: [] }),
   ],
-  consume: [['worker'], consumeOne],
-  'list consumers': [['worker', 'ops'], (client) => client.consumers.list(), 'GET /v1/consumers'],
-  retry: [['worker', 'ops'], (client) => client.consumers.retry('mail'), 'POST /v1/consumers/{name}/retry'],
-  skip: [['worker', 'ops'], (client) => client.consumers.skip('mail'), 'POST /v1/consumers/{name}/skip'],
-  forget: [['worker', 'ops'], (client) => client.consumers.forget('mail'), 'DELETE /v1/consumers/{name}'],
+  takeEvents: [WORKERS, consumeOne],
+  finishEvents: [
+    WORKERS,
+    (client, token) =>
+      plainCall(DATA_CALLS.finishEvents, {
+        nodeId: guarded.node.nodeId,
+        consumer: 'mail',
+        sessionId: 'x',
+        deliveries: [],
+      })(client, token),
+  ],
+  listConsumers: [[...WORKERS, 'ops'], (client) => client.consumers.list(), 'GET /v1/consumers'],
+  changeConsumer: [
+    [...WORKERS, 'ops'],
+    (client) => client.consumers.retry('mail'),
+    'POST /v1/consumers/{name}/retry',
+  ],
+  skip: [[...WORKERS, 'ops'], (client) => client.consumers.skip('mail'), 'POST /v1/consumers/{name}/skip'],
+  forget: [[...WORKERS, 'ops'], (client) => client.consumers.forget('mail'), 'DELETE /v1/consumers/{name}'],
+  watchRoutes: [EVERYBODY, plainCall(DATA_CALLS.watchRoutes, {})],
   me: [EVERYBODY, undefined, 'GET /v1/me'],
   model: [EVERYBODY, undefined, 'GET /v1/model'],
 };
@@ -240,6 +350,11 @@ const CONTROL: Record<keyof typeof CONTROL_CALLS, Row<AdminClient>> = {
     (admin) => admin.writeKeys.warnings('x'),
     'GET /v1/cluster/write-keys/{name}/warnings',
   ],
+  listDeletionRequests: [
+    ['ops'],
+    (admin) => admin.writeKeys.deletions(),
+    'GET /v1/cluster/deletion-requests',
+  ],
 };
 
 const PARAMETERS: Record<string, string> = {
@@ -289,9 +404,11 @@ beforeAll(async () => {
 
 afterAll(() => guarded.stop());
 
-it.each(Object.entries(DATA))('%s', async (_, [allowed, grpc, http]) => {
+it.each(Object.keys({ ...DATA_CALLS, ...DATA }))('%s', async (name) => {
+  if (name in DATA_CALLS) expect(DATA[name]?.[1], 'give this call a row').toBeDefined();
+  const [allowed, grpc, http] = DATA[name]!;
   await guarded.root.append('ana', TAGGED);
-  if (grpc !== undefined) await expectRow(allowed, ({ client }) => codeOf(grpc(client)));
+  if (grpc !== undefined) await expectRow(allowed, ({ client, token }) => codeOf(grpc(client, token)));
   if (http === undefined) return;
   await expectRow(allowed, ({ token }) => codeOver(guarded.node.httpUrl!, http, token));
   const operators = allowed.filter((name) => name === 'ops');
@@ -299,7 +416,7 @@ it.each(Object.entries(DATA))('%s', async (_, [allowed, grpc, http]) => {
 });
 
 it.each(Object.entries(CONTROL))('control: %s', async (_, [allowed, grpc, http]) => {
-  await expectRow(allowed, ({ admin }) => codeOf(grpc!(admin)));
+  await expectRow(allowed, ({ admin, token }) => codeOf(grpc!(admin, token)));
   if (http === undefined) return;
   await expectRow(allowed, ({ token }) => codeOver(guarded.node.controlHttpUrl!, http, token));
   expect(await statusOf(guarded.node.httpUrl!, http, guarded.rootToken)).toBe(404);
@@ -366,6 +483,33 @@ async function statusOf(origin: string, request: string, token: string): Promise
     return status !== 429;
   }, 'the control plane takes another call');
   return status;
+}
+
+/** For calls that the client does not offer by themselves. On the wire, a single answer is a stream of one. */
+function plainCall<Request>(
+  { path, requestSerialize }: { path: string; requestSerialize(request: Request): Buffer },
+  request: NoInfer<Request>,
+) {
+  return async (_: Client, token: string) => {
+    const client = new GrpcClient(guarded.node.address, credentials.createInsecure());
+    const metadata = new Metadata();
+    if (token !== '') metadata.set('authorization', `Bearer ${token}`);
+    const answers = client.makeServerStreamRequest(
+      path,
+      requestSerialize,
+      (bytes) => bytes,
+      request,
+      metadata,
+    );
+    try {
+      await first(answers);
+    } catch (thrown) {
+      throw { code: grpcStatus[(thrown as ServiceError).code] };
+    } finally {
+      answers.on('error', () => undefined).cancel();
+      client.close();
+    }
+  };
 }
 
 async function first(items: AsyncIterable<unknown>): Promise<void> {

@@ -279,11 +279,13 @@ async function callRealNode(): Promise<string[]> {
   expect((await service.unary('ListWriteKeys', {})).keys).toMatchObject([{ name }]);
   await service.unary('ListRejectedMessages', { name });
   await service.unary('ListMessageWarnings', { name });
+  await service.unary('ListDeletionRequests', {});
   expect(await service.unary('RevokeWriteKey', { name })).toMatchObject({ is_changed: true });
   service.close();
   return [
     ...['beginBackup', 'keepBackup', 'readBackup', 'endBackup'],
     ...['createWriteKey', 'listWriteKeys', 'listRejectedMessages', 'listMessageWarnings', 'revokeWriteKey'],
+    'listDeletionRequests',
   ];
 }
 

@@ -23,7 +23,7 @@ import { ManualClock } from '../../support/manual-clock.js';
 import { anyCall } from '../../support/open-node.js';
 import { startRealNode } from '../../support/real-node.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
-import { waitUntil } from '../../support/wait-until.js';
+import { repeatUntil, waitUntil } from '../../support/wait-until.js';
 
 const services = () => ({
   gate: OPEN_GATE,
@@ -130,7 +130,7 @@ describe('an HTTP port', () => {
       status: 429,
       headers: { 'retry-after': '1' },
     });
-    await waitUntil(async () => {
+    await repeatUntil(async () => {
       await clock.advance(1000);
       return isOver;
     });

@@ -2,7 +2,7 @@
 
 import { expect, it, vi } from 'vitest';
 import { maskedEvent } from '../../../src/api/masks.js';
-import { type Rights, rightLists } from '../../../src/core/access/account.js';
+import { NO_RIGHTS, type Rights } from '../../../src/core/access/account.js';
 import { Caller } from '../../../src/core/access/caller.js';
 import { OPEN_GATE } from '../../../src/core/access/gate.js';
 import type { TakeRequest } from '../../../src/core/consumers.js';
@@ -16,7 +16,7 @@ const LOOKUP = { customerId: 'ana', consistency: 'linearizable', sessionToken: '
 
 /** The checked calls of a service that has only these methods. */
 function guarded(rights: Partial<Rights>, service: object = {}) {
-  const caller = new Caller('shop', { ...rightLists(() => []), operate: false, masked: false, ...rights });
+  const caller = new Caller('shop', { ...NO_RIGHTS, ...rights });
   const gate = { ...OPEN_GATE, callerOf: () => caller };
   return dispatcherOf(service, { access: { gate, model, readLog: undefined } }).calls;
 }
@@ -77,7 +77,7 @@ it('checks the values of a write whose events are allowed', () => {
     streams: [{ aggregateType: 'activity', expected: { kind: 'any' }, events: [] }],
     values: [{ name: 'cart', ttlMs: 0 }],
   };
-  expect(() => guarded({ append: ['activity'] }).write(request, CALL)).toThrow('--append customer');
+  expect(() => guarded({ append: ['activity'] }).write(request, CALL)).toThrow('--write-value cart');
 });
 
 it('refuses to mask a state of another version', async () => {

@@ -6,7 +6,7 @@ import { READ_LOG_WAITING_BYTES_MAX, ReadLogFile } from '../../../src/adapters/r
 import { sha256Digest } from '../../../src/adapters/sha256-digest.js';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { AccessChange } from '../../../src/core/access/access-admin.js';
-import { ACCESS_LIMITS, type Account, type Rights, rightLists } from '../../../src/core/access/account.js';
+import { ACCESS_LIMITS, type Account, NO_RIGHTS, type Rights } from '../../../src/core/access/account.js';
 import { changedAccounts } from '../../../src/core/access/change-accounts.js';
 import type { ClusterRecord } from '../../../src/core/cluster/record.js';
 import { RingfoldError } from '../../../src/core/errors.js';
@@ -19,9 +19,7 @@ import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { waitUntil } from '../../support/wait-until.js';
 
 const rightsOf = (given: Partial<Rights>): Rights => ({
-  ...rightLists(() => []),
-  operate: false,
-  masked: false,
+  ...NO_RIGHTS,
   ...given,
 });
 const tokenOf = (text: string) => ({ hash: hexText(sha256Digest(utf8Bytes(text))), validMs: 0 });
@@ -64,6 +62,14 @@ describe('accounts', () => {
     expect(account!.rights).toEqual(rightsOf({ read: ['x', 'z'], masked: true }));
   });
 
+  it('keep event types until their whole aggregate is granted or revoked', () => {
+    const appendAfter = (change: AccessChange) =>
+      accountsAfter(OPS, grant('a', { append: ['x:a', 'x:b', 'xy:a'] }), change)[0]!.rights.append;
+    expect(appendAfter(revoke('a', { append: ['x:a'] }))).toEqual(['x:b', 'xy:a']);
+    expect(appendAfter(revoke('a', { append: ['x'] }))).toEqual(['xy:a']);
+    expect(appendAfter(grant('a', { append: ['x'] }))).toEqual(['x', 'xy:a']);
+  });
+
   it('keep old tokens for the grace period, which neither a repeat nor a later rotation extends', () => {
     const expiries = (...changes: AccessChange[]) =>
       accountsAfter(OPS, ...changes)[0]!.tokens.map((one) => one.expiresAtMs);
@@ -85,6 +91,15 @@ describe('accounts', () => {
     ["no account 'a'", [OPS, revoke('a')]],
     ['does not have --read x', [OPS, revoke('ops', { read: ['x'] })]],
     ["has --read '*'", [OPS, grant('a', { read: ['*'] }), revoke('a', { read: ['x'] })]],
+    ['has --append x, which', [OPS, grant('a', { append: ['x'] }), revoke('a', { append: ['x:a'] })]],
+    [
+      "has --append '*', which",
+      [OPS, grant('a', { append: ['*'], links: true }), revoke('a', { links: true })],
+    ],
+    [
+      'does not have --append x:a',
+      [OPS, grant('a', { append: ['x:a:b'] }), revoke('a', { append: ['x:a'] })],
+    ],
     ['choose another', [OPS, grant('anonymous')]],
     ['1 to 64', [OPS, grant('a'.repeat(64)), grant('a'.repeat(65))]],
     ['1 to 64', [OPS, grant('a\n')]],

@@ -2,6 +2,8 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { CallContext } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { PartitionMap } from '../../../src/core/partition-map.js';
+import { Cancellation } from '../../../src/lib/cancellation.js';
+import type { NodeCallOptions } from '../../../src/ports/engine.js';
 import { OwnerWatch } from '../../../src/service/routing/owner-watch.js';
 import { ManualClock } from '../../support/manual-clock.js';
 import { anyCall } from '../../support/open-node.js';
@@ -43,7 +45,7 @@ class Request {
       );
   }
 
-  private asked(signal: AbortSignal | undefined): Promise<string> {
+  private asked(signal: NodeCallOptions['signal']): Promise<string> {
     return new Promise((resolve, reject) => {
       this.answer = resolve;
       const onAbort = () => {
@@ -116,6 +118,25 @@ describe('a request that waits for an owner', () => {
     expect(request.outcome).toBe('UNAVAILABLE');
   });
 
+  it('is cancelled alone by a caller that has no signal yet', async () => {
+    const cancellation = new Cancellation();
+    const context = { ...anyCall, cancellation };
+    const [answered, one, two] = [new Request(context), new Request(context), new Request(context)];
+    const other = new Request({ ...anyCall, cancellation: new Cancellation() });
+    answered.answer('done');
+    await clock.advance(0);
+    cancellation.cancel();
+    const late = new Request(context);
+    await clock.advance(0);
+    expect([one, two, late, other].map(({ outcome }) => outcome)).toEqual([
+      'CANCELLED',
+      'CANCELLED',
+      'CANCELLED',
+      'waits',
+    ]);
+    expect(answered.aborted).toBe(false);
+  });
+
   it('is cancelled by its caller as ever', async () => {
     const abort = new AbortController();
     const request = new Request({ ...anyCall, signal: abort.signal });
@@ -130,7 +151,7 @@ describe('a stream that comes from an owner', () => {
   it('goes on while items come, whoever leads by now, and is unavailable when none does', async () => {
     let send: (item: number) => void = () => undefined;
     let isClosed = false;
-    const open = async function* ({ signal }: CallContext) {
+    const open = async function* ({ signal }: NodeCallOptions) {
       try {
         for (;;)
           yield await new Promise<number>((resolve, reject) => {

@@ -5,6 +5,7 @@ import { RingfoldError } from '../../../src/core/errors.js';
 import { equalKeyRanges } from '../../../src/core/key-range.js';
 import { PartitionMap } from '../../../src/core/partition-map.js';
 import { NO_BYTES } from '../../../src/lib/bytes.js';
+import { LookupRuns } from '../../../src/service/routing/lookup-runs.js';
 import { OwnerWatch } from '../../../src/service/routing/owner-watch.js';
 import { Router } from '../../../src/service/routing/router.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
@@ -15,6 +16,10 @@ import { aGet, anAppend, anOrder, appendIdOf, aRead, aRemove } from '../../suppo
 let here: RingfoldError;
 let there: RingfoldError | undefined;
 let owner: string | undefined;
+/** Whether this node leads when a request arrives. `owner` is whom it knows after a failure. */
+let isLeading: boolean;
+let featureLevel: number;
+let triedCount: number;
 let hasOthers: boolean;
 let passedOn: string[];
 let store: CustomerStore;
@@ -32,21 +37,26 @@ const failing = (code: ConstructorParameters<typeof RingfoldError>[0]) =>
 
 beforeEach(() => {
   call = anyCall;
+  [isLeading, featureLevel, triedCount] = [true, 8, 0];
   [here, there, owner, hasOthers, passedOn] = [failing('NOT_OWNER'), undefined, 'b', true, []];
   const ask = async (method: string, nodeId: string) => {
     passedOn.push(`${method} ${nodeId}`);
     if (there !== undefined) throw there;
     return ANSWERS[method]!;
   };
+  const refusal = () => {
+    triedCount++;
+    return here;
+  };
   const local = {
-    append: () => Promise.reject(here),
+    append: () => Promise.reject(refusal()),
     get: () => {
-      throw here;
+      throw refusal();
     },
-    remove: () => Promise.reject(here),
+    remove: () => Promise.reject(refusal()),
     // biome-ignore lint/correctness/useYield: it fails
     read: async function* () {
-      throw here;
+      throw refusal();
     },
   };
   const peers = {
@@ -63,15 +73,24 @@ beforeEach(() => {
     ownership: {
       map: new PartitionMap(equalKeyRanges(1)),
       ownerOf: () => owner,
+      owns: () => isLeading,
       hasOtherCopies: () => hasOthers,
       follow: () => undefined,
     },
-    catalog: { confirmRefusal: async (error: unknown) => error },
+    catalog: {
+      get featureLevel() {
+        return featureLevel;
+      },
+      confirmRefusal: async (error: unknown) => error,
+    },
   } as never;
+  const clock = new ManualClock();
+  const watch = new OwnerWatch(engine, clock);
   const router = new Router(
     engine,
     { ofCustomer: () => undefined },
-    new OwnerWatch(engine, new ManualClock()),
+    watch,
+    new LookupRuns(peers as never, watch, clock),
   );
   store = dispatcherOf(local, { router }).calls;
 });
@@ -105,6 +124,52 @@ async function outcomes(): Promise<Record<string, string>> {
 }
 
 const all = (outcome: string) => Object.fromEntries(Object.keys(requests).map((name) => [name, outcome]));
+
+describe('a request for a partition that another node owns', () => {
+  beforeEach(() => {
+    isLeading = false;
+  });
+
+  it.each(['append', 'appendWithId', 'get', 'read'])('is not tried here: %s', async (name) => {
+    await requests[name]!();
+    expect([triedCount, passedOn.length]).toEqual([0, 1]);
+  });
+
+  it('is tried here if a copy may answer it, or if its caller asks owners itself', async () => {
+    for (const consistency of ['eventual', 'session'] as const)
+      await store.get(aGet('ada', { consistency }), call);
+    expect(triedCount).toBe(2);
+    call = { ...anyCall, isForOwner: true };
+    expect(await outcomes()).toEqual(all('here NOT_OWNER'));
+    expect(triedCount).toBe(7);
+  });
+
+  it('is checked here if it writes and the owner may have older software', async () => {
+    [featureLevel, here] = [7, failing('INVALID_ARGUMENT')];
+    expect(await outcomes()).toEqual({ ...all('here INVALID_ARGUMENT'), get: 'there', read: 'there' });
+  });
+
+  it.each([
+    { customerId: 'ada\ud800' },
+    { aggregateType: '' },
+    { expected: { kind: 'exact', revision: 0.5 } as const },
+    { events: [{ ...anOrder('1'), occurredAtMs: 0.5 }] },
+    { events: [{ ...anOrder('1'), version: 1.5 }] },
+    { events: [{ ...anOrder('1'), version: 0 }] },
+  ])('is refused here if encoding would change it (%#)', async (change) => {
+    here = failing('INVALID_ARGUMENT');
+    await expect(append(change)).rejects.toBe(here);
+    expect(passedOn).toEqual([]);
+  });
+
+  it("does not overtake its customer's write that is still being tried here", async () => {
+    const ofAnother = () => store.append(anAppend('bob', [anOrder('1')]), call);
+    await Promise.all([requests.remove!(), append(), ofAnother()]);
+    expect(passedOn).toEqual(['Append b', 'Remove b', 'Append b']);
+    await append();
+    expect(triedCount).toBe(2);
+  });
+});
 
 describe('a request that fails here', () => {
   it('because another node is the owner is passed on, once, and what that one says is the answer', async () => {

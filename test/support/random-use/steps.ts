@@ -9,7 +9,7 @@ import {
 } from '../../../src/client/index.js';
 import { customerHash } from '../../../src/core/hash.js';
 import { collect } from '../collect.js';
-import { waitUntil } from '../wait-until.js';
+import { repeatUntil, waitUntil } from '../wait-until.js';
 import { CONSUMERS, friendOf, keyOf, Workers } from './consumers.js';
 import { type Booked, HOUR_MS, READINGS_KEPT } from './model.js';
 import { itemsFrom } from './questions.js';
@@ -222,7 +222,7 @@ export const retain: Step = async ({ client }, world) => {
   const isShort = async (client: Client, customerId: string) =>
     (await collect(client.read(customerId, { aggregate: 'meter' }))).length < READINGS_KEPT + SLACK_EVENTS;
   for (const customerId of world.customerIds)
-    await waitUntil(async () => {
+    await repeatUntil(async () => {
       if (await isShort(client, customerId)) return true;
       world.uptimeAheadMs += 24 * HOUR_MS;
       return false;

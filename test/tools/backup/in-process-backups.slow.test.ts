@@ -1,6 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { NO_RIGHTS } from '../../../src/core/access/account.js';
 import type { BackupMoment, OpenPart } from '../../../src/core/backup-admin.js';
 import type { TakeRequest } from '../../../src/core/consumers.js';
 import { streamOf } from '../../../src/partition/backup/backup-rows.js';
@@ -87,20 +88,11 @@ describe('a backup of one node', () => {
 
   it('has the accounts, in files that only the owner can read', async () => {
     const node = await nodeWithOrders();
-    const rights = {
-      read: ['*'],
-      append: [],
-      remove: [],
-      indexes: [],
-      projections: [],
-      values: [],
-      consumers: [],
-    };
     const accounts = await node.accounts.changeAccess(
       {
         kind: 'grant',
         name: 'admin',
-        rights: { ...rights, operate: true, masked: false },
+        rights: { ...NO_RIGHTS, read: ['*'], operate: true, links: true, writeValues: ['cart'] },
         unmasks: false,
         token: { hash: 'ab'.repeat(16), validMs: 0 },
         commonName: '',

@@ -82,6 +82,7 @@ beforeAll(async () => {
   const rights = ['--read', 'customer', '--consumer', 'mails'];
   const granted = await source.command(['access', 'grant', 'shop', ...rights], { token: ops });
   tokens = { ops, shop: granted.stdout.trim() };
+  await source.command(['access', 'grant', 'shop', '--group', 'clerks'], { token: ops });
   await source.command(['backup', backups.guarded], { token: ops });
 });
 afterAll(async () => {
@@ -170,6 +171,15 @@ describe('a restore that is killed', () => {
       expect((await command(['export'], { token: tokens.ops })).stdout).toBe(exported);
     },
   );
+});
+
+it('a restore brings back the people of accounts, but only after the upgrade', async () => {
+  const upgrade = stayAtFeatureLevel(7);
+  const { command } = await target();
+  expect((await command(['restore', backups.guarded])).stderr).toContain('accounts that list people');
+  upgrade();
+  expect((await command(['restore', backups.guarded])).exitCode).toBe(0);
+  expect((await command(['access', 'list'], { token: tokens.ops })).stdout).toContain('group clerks');
 });
 
 it('a restore learns of its success when the answer is lost and its many accounts lock it out', async () => {

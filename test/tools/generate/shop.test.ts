@@ -77,10 +77,12 @@ describe('a generated shop', () => {
     }
   });
 
-  it('has events of every type but corrections, all of which the customer model takes', () => {
+  it('has events of every type but corrections and traits, all of which the customer model takes', () => {
     const types = new Set(shop.flatMap((append) => append.events.map((event) => event.type)));
     for (const appends of byCustomer(shop).values()) foldChecked(appends);
-    const told = customer.eventTypes.filter((type) => !/-(corrected|itemized|reported|voided)$/.test(type));
+    const told = customer.eventTypes.filter(
+      (type) => !/^traits-|-(corrected|itemized|reported|voided)$/.test(type),
+    );
     expect([...types].sort()).toEqual([...told].sort());
   });
 

@@ -11,7 +11,7 @@ import { waitUntil } from '../../support/wait-until.js';
 import { ImportedFiles } from '../imported-files.js';
 
 const [ANA, GONE] = ['ana@example.com', 'gone@example.com'];
-const CLIENT = new URL('../../../dist/client/index.js', import.meta.url).href;
+
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
 const line = (customerId: string, occurredAt?: string) =>
   JSON.stringify({ customerId, ...tagged('new'), occurredAt });
@@ -127,7 +127,7 @@ describe('a cluster before `ringfold upgrade`', () => {
 it('`rehearse` leaves identifiers and links out', async () => {
   const { node } = await source();
   const model = join(await temporaryDirectory(), 'model.mjs');
-  writeFileSync(model, `export { customer } from ${JSON.stringify(CLIENT)};\n`);
+  writeFileSync(model, "export { customer } from 'ringfold/model';\n");
   const { exitCode, stdout, stderr } = await runAt(node, ['rehearse', model]);
   expect([exitCode, stdout + stderr]).toEqual([0, expect.not.stringContaining('$')]);
 });

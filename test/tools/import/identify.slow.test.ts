@@ -213,11 +213,14 @@ describe('--identify keeps apart', () => {
     for (const email of [OLD, NEW]) expect((await person({ email })).placed).toBe(1);
   });
 
-  it('people with a placeholder for an address, and refuses a record that has nothing else', async () => {
+  it('people with a placeholder for an address, and refuses an event as JSON that has nothing else', async () => {
     const junk = 'noemail@example.com';
     const list = customers(`71,Ria,Sato,${junk},,0`, `72,Ken,Ono,${junk},,0`);
     expect(await identifyAll(list)).toContain('identifier-junk');
-    const { exitCode, printed } = await files.import(orders(order(1, junk), order(2, OLD)), '--identify');
+    const tags = [junk, OLD].map((customerId) =>
+      JSON.stringify({ customerId, type: 'tagged', data: { tag: 'vip' } }),
+    );
+    const { exitCode, printed } = await files.import(tags, '--identify');
     expect([exitCode, printed]).toEqual([2, expect.stringContaining('is a placeholder')]);
     expect(await files.customerIds()).toEqual([expect.stringMatching(OPAQUE), expect.stringMatching(OPAQUE)]);
     expect(await files.client.person({ email: OLD })).toBeUndefined();

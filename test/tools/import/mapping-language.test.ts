@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { jsonTableOf } from '../../../src/tools/import/read/rows/json-table.js';
+import { jsonTableOf } from '../../../src/sources/json-table.js';
 import { ROWS_OF_RECORD_MAX, RowGatherer } from '../../../src/tools/import/read/rows/row-gatherer.js';
 import { Spool } from '../../../src/tools/import/read/rows/spool.js';
 import { run } from '../../support/command-line.js';
@@ -349,5 +349,34 @@ describe('a record', () => {
     const { totals, printed } = await importing(amountIn('Sum', { per: 'row' }), lines, '--keep-going');
     expect(totals).toEqual([300]);
     expect(printed).toContain('line 2: more than 10000 rows belong to it');
+  });
+});
+
+describe('a mapping for a till or an event log', () => {
+  const lines = [
+    'Bill,Guest,Day,Hour,Net,Tax,Rebate,Cents,Kind',
+    '1,g,2025-03-04,9:15 PM,4.00,0.40,,440,Room Billed',
+    '1,g,2025-03-04,9:16 PM,6.00,0.60,1.00,560,Room Billed',
+  ];
+
+  it.each([
+    [amountIn('Net', { plus: ['Tax'], minus: 'Rebate' })],
+    [amountIn('Cents', { unit: 'minor' })],
+    [{ ...amountIn('Cents', { unit: 'minor' }), currency: 'JPY' }],
+  ])('adds columns and reads minor units: case %#', async (mapping) => {
+    expect(await importing(mapping, lines)).toMatchObject({ exitCode: 0, totals: [1000] });
+  });
+
+  it('takes the type and the time of day from columns', async () => {
+    const { log } = await importing(bills({}, { type: '{Kind}', time: 'Day', timeOfDay: 'Hour' }), lines);
+    expect(log).toMatchObject([{ type: 'Room Billed', occurredAt: new Date('2025-03-04T21:15Z') }]);
+  });
+
+  it.each([
+    ['"unit": "minor"', amountIn('Cents')],
+    ['"plus"', bills({ total: { amount: ['Net', 'Tax'] } })],
+    ['"timeOfDay": "Hour"', bills({}, { time: ['Day', 'Hour'] })],
+  ])('is told about %s if it seems to need that', async (words, mapping) => {
+    expect((await importing(mapping, lines)).printed).toContain(words);
   });
 });

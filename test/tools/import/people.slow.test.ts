@@ -79,11 +79,12 @@ describe('a person with only a phone number', () => {
     expect(await ordersByCustomer()).toEqual({ 71: 2 });
   });
 
-  it('shares it with a relative: the import says so, and the list keeps them apart', async () => {
+  it('shares it with a relative: the import keeps them apart, and the list finds each', async () => {
     const both = [...byPhone, order(2, '', { phone: '+81 3 5550 0123', name: 'Ken Sato' })];
-    expect((await files.import(both)).printed).toContain('shared-id');
+    expect((await files.import(both)).printed).toContain('perhaps-one-person');
     await importAll([[...list, '72,Ken,Sato,,+81355500123,1']]);
-    expect(await files.customerIds()).toEqual(['+81 3 5550 0123', '72']);
+    expect(await files.customerIds()).toEqual(['+81 3 5550 0123', expect.stringMatching(/^cus_/)]);
+    expect(Object.values(await ordersByCustomer())).toEqual([1, 1]);
   });
 
   it('is reported if an earlier version has stored two customers', async () => {
@@ -98,8 +99,8 @@ describe('a person with only a phone number', () => {
   it('is not joined with somebody else who has that number', async () => {
     await importAll([customers('71,Ken,Sato,,+81355500123,1')]);
     const { exitCode, printed } = await files.import(byPhone);
-    expect([exitCode, await ordersByCustomer()]).toEqual([4, { 71: 0 }]);
-    expect(printed).toContain('its phone number is that of 71');
+    expect([exitCode, await ordersByCustomer()]).toEqual([0, { 71: 0, '+81 3 5550 0123': 1 }]);
+    expect(printed).toContain('perhaps-one-person');
   });
 
   it('stays apart from another customer number of the same list', async () => {
@@ -186,7 +187,13 @@ describe('a changed email address', () => {
   it('is reported if another person of the list takes the old one', async () => {
     await importAll([customers('71,Ria,Sato,old@p.test,,0')]);
     const later = customers('71,Ria,Sato,new@p.test,,0', '72,Ken,Ono,old@p.test,,0');
-    expect((await files.import(later)).printed).toContain('shared-id');
+    expect((await files.import(later)).printed).toContain('address-taken-over');
+    expect(await files.customerIds()).toHaveLength(2);
+  });
+
+  it('is not suspected if two accounts have one address at the same time, which is reported', async () => {
+    const both = customers('71,Ria,Sato,old@p.test,,0', '72,Ken,Ono,old@p.test,,0');
+    expect((await files.import(both)).printed).toContain('shared-id');
   });
 
   it('stops the import if both customers exist, until one is merged into the other', async () => {

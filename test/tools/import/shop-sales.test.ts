@@ -62,6 +62,7 @@ describe('orders of Shopify', () => {
     ['refunded,50.00,20.00', 'placed 5000, received 5000, refunded 5000'],
     ['authorized,42.00,8.00', 'placed 5000, received 4200, refunded 4200'],
     ['voided,0,0', 'placed 5000'],
+    ['voided,0,45.00', 'placed 5000'],
     ['refunded,,', 'placed 5000, received 5000, refunded 5000'],
     ...['pending', 'authorized', 'voided', 'expired'].map((status) => [`${status},0,50.00`, 'placed 5000']),
   ])('take the payment from the status: %s', async (facts, money) => {

@@ -1,10 +1,10 @@
 import Big from 'big.js';
 import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
+import { countryCode } from '../../../src/lib/countries.js';
 import { decimalsOf } from '../../../src/lib/money.js';
 import { timeZone } from '../../../src/lib/time-zone.js';
 import { decimalSignOf, isOfOtherCurrency, parseDecimal } from '../../../src/sources/amounts.js';
-import { countryCode } from '../../../src/sources/countries.js';
 import { dateOrderOf, parseDate } from '../../../src/sources/dates.js';
 import { moneyOf } from '../../../src/sources/minor-units.js';
 import type { DecimalSign } from '../../../src/sources/notation.js';
@@ -199,6 +199,18 @@ describe('values of events', () => {
     ['European Union', undefined],
     ['Germany', 'DE'],
     ['Serbia', 'RS'],
+    ['Hong Kong', 'HK'],
+    ['Saint Kitts and Nevis', 'KN'],
+    ['The Netherlands', 'NL'],
+    ['United Kingdom (UK)', 'GB'],
+    ['AUT', 'AT'],
+    ['Russian Federation', 'RU'],
+    ['Suomi', 'FI'],
+    ['日本', 'JP'],
+    ['NA', 'NA'],
+    ['N/A', undefined],
+    ['Georgia (US)', undefined],
+    ['constructor', undefined],
   ])('name the country %s as %s', (name, code) => {
     expect(countryCode(name)).toBe(code);
   });
@@ -230,4 +242,33 @@ describe('a refused value', () => {
     );
     expect(refused('tag', {})).toBe('refused');
   });
+});
+
+describe('the name of a month', () => {
+  it.each([
+    ['7. marraskuuta 2024', 11],
+    ['7. lipnja 2024', 6],
+    ['7 lipca 2024', 7],
+    ['7 listopada 2024', 11],
+    ['7 марта 2024', 3],
+    ['Sept 7, 2024', 9],
+    ['7. Jänner 2024', 1],
+  ])('in %s is month %i', (text, month) => {
+    expect(parseDate(text, {}).getUTCMonth() + 1).toBe(month);
+  });
+
+  it.each(['7. listopada 2024', '7-lip-2024', '7 jui 2024', '7 Market 2024'])(
+    'in %s is not guessed',
+    (text) => {
+      expect(() => parseDate(text, {})).toThrow(/month/);
+    },
+  );
+});
+
+it.each([
+  ['3. Mrz 2025', '2025-03-03'],
+  ['3. Maerz 2025', '2025-03-03'],
+  ['3 de setiembre de 2025', '2025-09-03'],
+])('reads the month in %s, which Intl spells differently', (text, day) => {
+  expect(parseDate(text, {})).toEqual(new Date(day));
 });

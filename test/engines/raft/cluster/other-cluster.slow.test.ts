@@ -1,3 +1,5 @@
+import { promisify } from 'node:util';
+import { Server, ServerCredentials } from '@grpc/grpc-js';
 import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../../src/adapters/system-clock.js';
 import { connect } from '../../../../src/client/index.js';
@@ -13,11 +15,33 @@ import { waitUntil } from '../../../support/wait-until.js';
 
 /** As `localhost:7400` may be: where a node says that the owner is, a client finds another cluster. */
 it('a client writes nothing to another cluster that it finds at a node’s address', async () => {
-  const own = await openTestNode();
   const foreign = await openTestNode();
   const other = await serve(foreign, () => []);
+  const client = await appendWithOwnerAt(other.address);
+  await client.remove('customer-0');
+  const stranger = connect({ address: other.address });
+  onTestFinished(() => stranger.close());
+  const names = Array.from({ length: 200 }, (_, at) => `customer-${at}`);
+  const found = await stranger.getMany(names);
+  expect(found.filter(({ status }) => status !== 'not_found')).toEqual([]);
+});
+
+it('a client goes on when another gRPC server has taken the address of a node', async () => {
+  const other = new Server();
+  onTestFinished(() => other.forceShutdown());
+  const port = await promisify(other.bindAsync.bind(other))(
+    '127.0.0.1:0',
+    ServerCredentials.createInsecure(),
+  );
+  const client = await appendWithOwnerAt(`127.0.0.1:${port}`);
+  expect(await client.get('customer-199')).toMatchObject({ status: 'found', revision: 0n });
+});
+
+/** Appends to 200 customers through a node that announces a wrong address for their owner. */
+async function appendWithOwnerAt(address: string) {
+  const own = await openTestNode();
   const { founding } = raftOf(own);
-  const owner = { nodeId: founding.nodeId, address: other.address, zone: '' };
+  const owner = { nodeId: founding.nodeId, address, zone: '' };
   const partitions = [
     {
       partition: 0,
@@ -39,13 +63,8 @@ it('a client writes nothing to another cluster that it finds at a node’s addre
     await client.append(`customer-${at}`, { type: 'registered', data: {} });
     if (at === 0) await waitUntil(() => isTold, 'the client knows the owner');
   }
-  await client.remove('customer-0');
-  const stranger = connect({ address: other.address });
-  onTestFinished(() => stranger.close());
-  const names = Array.from({ length: 200 }, (_, at) => `customer-${at}`);
-  const found = await stranger.getMany(names);
-  expect(found.filter(({ status }) => status !== 'not_found')).toEqual([]);
-});
+  return client;
+}
 
 async function serve(node: RingfoldNode, updates: () => RouteUpdate[]): Promise<GrpcServer> {
   const server = await startGrpcServer({

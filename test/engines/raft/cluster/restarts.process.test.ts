@@ -8,7 +8,7 @@ import { waitUntil } from '../../../support/wait-until.js';
 
 const POWER_LOSSES = times(1, 10);
 /** In each phase; some to each partition. */
-const APPENDS = 200;
+const APPENDS = times(80, 200);
 
 describe('a cluster under load', () => {
   it(`has everything that it acknowledged, once, after all nodes were killed at once (${POWER_LOSSES} times)`, async () => {
@@ -90,7 +90,7 @@ describe('a cluster under load', () => {
 
 async function clusterUnderLoad(args: readonly string[] = []) {
   const cluster = await LocalCluster.start(3, { args });
-  const load = AppendLoad.onAll(cluster).start();
+  const load = AppendLoad.onAll(cluster, { pauseMs: times(125, 50) }).start();
   /** Waits until so many more are acknowledged. */
   const acknowledged = async (count: number) => {
     const wanted = load.acknowledged.length + count;

@@ -11,7 +11,7 @@ import { hasProgram } from '../../../support/not-tested.js';
 import { runRingfold, startRingfold } from '../../../support/ringfold-process.js';
 import { canMount, fillDisk, smallDisk, withSmallDisk } from '../../../support/small-disk.js';
 import { temporaryDirectory } from '../../../support/temporary-directory.js';
-import { WAIT_MS_MAX, waitUntil } from '../../../support/wait-until.js';
+import { repeatUntil, WAIT_MS_MAX, waitUntil } from '../../../support/wait-until.js';
 
 const PATIENTLY = { deadlineMs: WAIT_MS_MAX };
 
@@ -48,7 +48,7 @@ describe.runIf(canMount())('a node whose disk is full', () => {
       client.append(customerId, { type: 'tagged', data: { tag } }, PATIENTLY);
     fillDisk(directory);
     // The last page of its log file may still have room.
-    await waitUntil(async () => {
+    await repeatUntil(async () => {
       await tag('filler', 'more');
       return process.log().includes('STORAGE_FULL');
     }, 'the node notices that its disk is full');

@@ -17,7 +17,7 @@ import {
   stateOf,
 } from '../../../support/store-requests.js';
 import { flushTo, openTestStorage, storageOn } from '../../../support/test-storage.js';
-import { waitUntil } from '../../../support/wait-until.js';
+import { repeatUntil, waitUntil } from '../../../support/wait-until.js';
 
 let node: RingfoldNode;
 afterEach(() => node.close());
@@ -45,7 +45,7 @@ describe('a full disk', () => {
       await clock.advance(10_000);
       await expect(append(3)).rejects.toMatchObject({ code: 'STORAGE_FULL' });
       hasRoom = true;
-      await waitUntil(async () => {
+      await repeatUntil(async () => {
         await clock.advance(1000);
         return append(4).then(
           () => true,
@@ -75,7 +75,7 @@ describe('a full disk', () => {
 describe('a store that is opened again', () => {
   /** Or the node has given up. */
   const untilAppended = (id: number, clock: ManualClock, fatal: readonly string[]) =>
-    waitUntil(async () => {
+    repeatUntil(async () => {
       await clock.advance(1000);
       return append(id).then(
         () => true,
@@ -120,7 +120,7 @@ describe('a store that is opened again', () => {
       return withSlowScans(storage, 3, held);
     };
     const { clock, store } = await full({ reopen, onFatal: (error) => fatal.push(error.code) });
-    await waitUntil(async () => {
+    await repeatUntil(async () => {
       await clock.advance(1000);
       return openings === 2;
     }, 'the store being opened for the second time');
@@ -149,7 +149,7 @@ describe('a store that is opened again', () => {
     const disk = { isUnreadable: true, failures: 0 };
     const reopen = async () => unreadableStorage(store, 'scan', disk);
     const { clock, store } = await full({ reopen, onFatal: (error) => fatal.push(error.code) });
-    await waitUntil(async () => {
+    await repeatUntil(async () => {
       await clock.advance(READ_AGAIN_MS);
       return fatal.length > 0;
     }, 'the node giving up');

@@ -117,7 +117,9 @@ class History {
 
 /** Hurts a row in one of three ways. Returns its kind. */
 async function hurtSomething({ hurt, random }: History, earlier: readonly Row[]): Promise<number> {
-  const row = random.pick((await hurt.rows()).filter(({ key }) => key[1] !== ROW_KINDS.batchSequence));
+  // `HurtStore` recovers without the write-ahead log. test/adapters/storage/logged.test.ts covers the log's mark.
+  const spared: readonly number[] = [ROW_KINDS.batchSequence, ROW_KINDS.flushMark];
+  const row = random.pick((await hurt.rows()).filter(({ key }) => !spared.includes(key[1]!)));
   const chance = random.float();
   const before = earlier.find(({ key }) => Buffer.compare(key, row.key) === 0);
   if (chance < 0.3) await hurt.damage(row.key);

@@ -31,7 +31,7 @@ import {
   valuesOf,
 } from '../../../support/store-requests.js';
 import { storageOn } from '../../../support/test-storage.js';
-import { waitUntil } from '../../../support/wait-until.js';
+import { repeatUntil, waitUntil } from '../../../support/wait-until.js';
 
 const byEmail = defineIndex({
   name: 'by-email',
@@ -88,7 +88,7 @@ async function split(partition: number, atHash?: number): Promise<number> {
 }
 
 async function cleared(partition: Partition): Promise<void> {
-  await waitUntil(async () => {
+  await repeatUntil(async () => {
     await jobs.erase(partition);
     return !partition.erasure.isUnfinished;
   }, 'the rows are cleared');

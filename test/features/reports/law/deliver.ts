@@ -2,16 +2,31 @@
 import { expect } from 'vitest';
 import { groupBy } from '../../../../src/lib/group-by.js';
 import { seededPrng } from '../../../support/seeds.js';
+import { table } from '../../../support/shop-exports.js';
 import type { TrackedShop } from '../../../support/tracked-shop.js';
+import { signed } from '../../../support/vendor-deliveries.js';
 import { WAIT_MS_MAX } from '../../../support/wait-until.js';
-import { type FilePart, fileOf, type Input } from './render.js';
-import { MENDING_ROUND, ROUNDS, type Trial } from './trial.js';
+import { type FilePart, type Input, MENDING_ROUND, ROUNDS, type Trial, type Webhook } from './trial.js';
 
 /** Imports, and trials with their calls, that run side by side. */
 const LANES = 6;
 const PATIENTLY = { deadlineMs: WAIT_MS_MAX };
+const SECRET = 'the secret of all vendors';
+const TOO_EARLY = 'too early';
 
 type Task = () => Promise<unknown>;
+
+export async function connectVendors(shop: TrackedShop, trials: readonly Trial[]): Promise<void> {
+  const webhooks = trials.flatMap(({ deliveries }) =>
+    deliveries.flatMap(({ input }) => (input.kind === 'webhook' ? input : [])),
+  );
+  for (const [name, [first]] of groupBy(webhooks, keyOf))
+    await shop.connect(name, { vendor: first!.vendor, shop: first!.shop }, SECRET);
+}
+
+function keyOf({ vendor, shop = 'main' }: Webhook): string {
+  return `${vendor}-${shop}`;
+}
 
 export async function deliver(shop: TrackedShop, trials: readonly Trial[], round: number): Promise<void> {
   const manner = ROUNDS[round];
@@ -59,22 +74,16 @@ async function importFile(
   file: readonly { trial: Trial; part: FilePart }[],
   round: number,
 ): Promise<void> {
-  const parts = file.map(({ part }) => part);
-  const { exitCode, output } = await shop.import(
-    fileOf(parts),
-    ...parts[0]!.options,
-    '--on-change',
-    'correct',
-    '--keep-going',
-  );
+  const { format, options } = file[0]!.part;
+  const records = file.flatMap(({ part }) => part.records);
+  const text = format === 'json' ? JSON.stringify(records) : table(records.map(Object));
+  const { exitCode, output } = await shop.import(text, ...options, '--keep-going');
   for (const { trial, part } of file) trial.log.push(JSON.stringify(part));
   if (exitCode === 0) return;
   const badLines: string[] = output.split('\n').filter((line: string) => line.includes('badLine'));
   expect(badLines, output).not.toEqual([]);
   for (const line of badLines) {
-    const named = file.filter(({ trial }) =>
-      trial.history.orders.some(({ number }) => line.includes(number)),
-    );
+    const named = file.filter(({ trial }) => trial.marks.some((mark) => line.includes(mark)));
     // A provider's refund may equal a tracked one before the shop has supplied the proof. The import then refuses to guess.
     const mayLackProof =
       round < MENDING_ROUND && named.length > 0 && /its refund .* from tracking .*--on-overlap/.test(line);
@@ -89,17 +98,24 @@ async function call(shop: TrackedShop, trial: Trial, input: Exclude<Input, FileP
     trial.faults.push(`${input.kind} failed: ${error}`);
     return error;
   });
+  if (answer === TOO_EARLY) trial.deliveries.push({ round: MENDING_ROUND, input });
   trial.log.push(`${JSON.stringify(input)} -> ${answer}`);
 }
 
 async function send(shop: TrackedShop, input: Exclude<Input, FilePart>): Promise<string> {
   switch (input.kind) {
+    case 'webhook':
+      return await postWebhook(shop, input);
     case 'link':
-      // Only customers that exist can be linked.
-      for (const id of [input.accountId, input.email])
-        await shop.client.append(id, [{ type: 'tagged', data: { tag: 'member' } }], PATIENTLY);
+      await create(shop, [input.accountId, input.email]);
       await shop.client.link(input.accountId, input.email, PATIENTLY);
       return 'linked';
+    case 'link-guest': {
+      const { customerId } = await shop.client.identify({ email: input.email }, PATIENTLY);
+      await create(shop, [input.accountId]);
+      await shop.client.link(input.accountId, customerId!, PATIENTLY);
+      return `linked ${customerId}`;
+    }
     case 'identify':
       return (await shop.client.identify({ customerId: input.accountId, email: input.email }, PATIENTLY))
         .status;
@@ -107,12 +123,42 @@ async function send(shop: TrackedShop, input: Exclude<Input, FilePart>): Promise
       const { status, customerId, warnings } = await shop.client.report(input.report, PATIENTLY);
       return [status, customerId, ...warnings.map(({ code }) => code)].join(' ');
     }
-    case 'track': {
-      const { status, body } = await shop.post('track', input.message);
-      // A request can outlast the node's deadline on a busy machine. Every library then sends it again.
-      if (status === 503) return await send(shop, input);
-      if (status !== 200 || body.rejected?.length > 0) throw new Error(JSON.stringify(body));
-      return 'accepted';
+    case 'alias': {
+      const { userId, previousId } = input;
+      await create(shop, [previousId]);
+      return await post(shop, 'alias', { userId, previousId }, shop.serverKey);
     }
+    case 'message':
+      return await post(
+        shop,
+        input.route,
+        input.message,
+        input.isFromBrowser ? shop.browserKey : shop.serverKey,
+      );
   }
+}
+
+/** Only customers that exist can be linked. */
+async function create({ client }: TrackedShop, customerIds: readonly string[]): Promise<void> {
+  for (const id of customerIds)
+    await client.append(id, [{ type: 'tagged', data: { tag: 'member' } }], PATIENTLY);
+}
+
+async function postWebhook(shop: TrackedShop, webhook: Webhook): Promise<string> {
+  const { vendor, topic, payload } = webhook;
+  const { status, body } = await shop.deliver(keyOf(webhook), signed(vendor, topic, payload, SECRET));
+  const answer = JSON.stringify(body);
+  // These disputes are too old to wait for their charges. The rejection asks to send them again.
+  if (topic === 'charge.dispute.closed' && body.result === 'rejected') return TOO_EARLY;
+  if (status === 503) return await postWebhook(shop, webhook);
+  if (status !== 200 || body.result === 'rejected') throw new Error(answer);
+  return answer;
+}
+
+async function post(shop: TrackedShop, route: string, message: object, key: string): Promise<string> {
+  const { status, body } = await shop.post(route, message, key);
+  // A request can outlast the node's deadline on a busy machine. Every library then sends it again.
+  if (status === 503) return await post(shop, route, message, key);
+  if (status !== 200 || body.rejected?.length > 0) throw new Error(JSON.stringify(body));
+  return 'accepted';
 }

@@ -3,9 +3,9 @@ import type { StartNodeOptions } from '../../../../src/embedded.js';
 import { RUN_SEED } from '../../../support/seeds.js';
 import { times } from '../../../support/thorough.js';
 import { TrackedShop } from '../../../support/tracked-shop.js';
-import { check, defineSegment, personsOf } from './check.js';
-import { deliver } from './deliver.js';
-import { ROUNDS, type Trial, trialOf } from './trial.js';
+import { connectVendors, deliver } from './deliver.js';
+import { personsNamed } from './readers.js';
+import { type Law, ROUNDS, type Trial } from './trial.js';
 
 const TRIALS_PER_NODE = 100;
 const DESCRIBED_TRIALS_MAX = 5;
@@ -21,16 +21,22 @@ export function batches(): { first: number; last: number }[] {
   }));
 }
 
-export async function runTrials(first: number, last: number, options: StartNodeOptions = {}): Promise<void> {
-  const trials = Array.from({ length: last - first + 1 }, (_, at) => trialOf(first + at));
+export async function runTrials<OwnTrial extends Trial>(
+  law: Law<OwnTrial>,
+  first: number,
+  last: number,
+  options: StartNodeOptions = {},
+): Promise<void> {
+  const trials = Array.from({ length: last - first + 1 }, (_, at) => law.trialOf(first + at));
   const shop = await TrackedShop.start(options);
   try {
+    await connectVendors(shop, trials);
     for (const round of ROUNDS.keys()) {
-      // The segment is built from the earlier rounds, and then has to follow the later ones.
-      if (round === ROUNDS.length - 2) await defineSegment(shop);
+      // A segment is built from the earlier rounds, and then has to follow the later ones.
+      if (round === ROUNDS.length - 2) await law.defineSegments(shop);
       await deliver(shop, trials, round);
     }
-    await check(shop, trials);
+    await law.check(shop, trials);
     const wrong = trials.filter(({ faults }) => faults.length > 0);
     if (wrong.length === 0) return;
     const described = await Promise.all(
@@ -43,20 +49,28 @@ export async function runTrials(first: number, last: number, options: StartNodeO
   }
 }
 
-async function describeTrial(shop: TrackedShop, { index, history, log, faults }: Trial): Promise<string> {
+async function describeTrial(
+  shop: TrackedShop,
+  { index, facts, names, log, faults }: Trial,
+): Promise<string> {
   const lines = [
     `To repeat it: RINGFOLD_SEED=${RUN_SEED} RINGFOLD_TEST_HISTORY=${index}. A race may take another course.`,
     ...faults,
     'The history:',
-    ...history.orders.map((order) => JSON.stringify(order)),
+    ...facts.map((fact) => JSON.stringify(fact)),
     'The deliveries:',
     ...log,
   ];
-  for (const id of personsOf(history)) {
-    for (const { customerId } of (await shop.client.person(id))?.customers ?? []) {
-      lines.push(`The events of ${customerId}:`);
-      for (const { revision, type, data, metadata } of await shop.events(customerId))
-        lines.push(`${revision} ${type} ${JSON.stringify(data)} ${JSON.stringify(metadata)}`);
+  const persons = (await Promise.all(names.map((name) => personsNamed(shop, name)))).flat();
+  for (const [id, customers] of new Map(persons.map((person) => [person.id, person.customers]))) {
+    for (const { customerId, identifiers } of customers) {
+      lines.push(
+        `The events of ${customerId} (${identifiers.map(({ value }) => value)}) in the person ${id}:`,
+      );
+      for (const { revision, occurredAt, type, data, metadata } of await shop.events(customerId))
+        lines.push(
+          `${revision} ${occurredAt.toISOString()} ${type} ${JSON.stringify(data)} ${JSON.stringify(metadata)}`,
+        );
     }
   }
   return lines.join('\n');

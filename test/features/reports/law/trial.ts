@@ -1,61 +1,85 @@
-/** A history with the plan of its delivery. It depends on the run's seed and its index, and not on other trials. */
+/** What the laws for sales and for profiles share: trials, their inputs, and the rounds in which these arrive. */
+import type { Client } from '../../../../src/client/index.js';
 import type { Prng } from '../../../../src/lib/prng.js';
-import { seededPrng } from '../../../support/seeds.js';
-import { generateHistory } from './generate-history.js';
-import { END_MS, type History, isPaidByStranger } from './history.js';
-import { type Input, render } from './render.js';
-import { generateStatements, linksOf, type Statement } from './statements.js';
+import type { VendorName } from '../../../../src/sources/webhook-topics.js';
+import type { TrackedShop } from '../../../support/tracked-shop.js';
 
 /** How the inputs of each round arrive. The last round only mends races, and repeats refused overlaps. */
 export const ROUNDS = ['in turn', 'at once', 'in turn', 'in turn'] as const;
 export const MENDING_ROUND = ROUNDS.length - 1;
+
+/** Parts with the same vendor and options share a file. */
+export interface FilePart {
+  readonly kind: 'file';
+  readonly vendor: string;
+  readonly format: 'csv' | 'json';
+  readonly options: readonly string[];
+  readonly records: readonly object[];
+}
+
+/** `link` joins the customer whose id is the address, and `identify` the one who has it as an identifier. */
+export interface Link {
+  readonly kind: 'link' | 'identify';
+  readonly accountId: string;
+  readonly email: string;
+}
+
+export interface Webhook {
+  readonly kind: 'webhook';
+  readonly vendor: VendorName;
+  readonly shop?: string | undefined;
+  readonly topic: string;
+  readonly payload: object;
+}
+
+export type Input =
+  | Webhook
+  | FilePart
+  | Link
+  /** Links the guest who has the address, and leaves the address with that guest. */
+  | { readonly kind: 'link-guest'; readonly accountId: string; readonly email: string }
+  | { readonly kind: 'alias'; readonly userId: string; readonly previousId: string }
+  | { readonly kind: 'report'; readonly report: Parameters<Client['report']>[0] }
+  | {
+      readonly kind: 'message';
+      readonly route: 'track' | 'identify' | 'page';
+      readonly message: object;
+      readonly isFromBrowser?: boolean;
+    };
 
 export interface Delivery {
   readonly round: number;
   readonly input: Input;
 }
 
+/** A history with the plan of its delivery. It depends on the run's seed and its index, and not on other trials. */
 export interface Trial {
   readonly index: number;
-  readonly history: History;
-  readonly statements: readonly Statement[];
+  /** Texts by which an import's complaint is traced to this trial. */
+  readonly marks: readonly string[];
+  /** What the description of a failure shows as the history. */
+  readonly facts: readonly object[];
+  /** Customer ids and email addresses that lead to all of its persons. */
+  readonly names: readonly string[];
   readonly deliveries: Delivery[];
   /** The deliveries with their answers, in the order in which they ended. */
   readonly log: string[];
   readonly faults: string[];
 }
 
-export function trialOf(index: number): Trial {
-  const random = seededPrng(1, index);
-  const history = generateHistory(index, random);
-  const statements = generateStatements(history, random);
-  const rounds = random.pick([[1], [0, 2], [0, 1, 2], [0, 1, 2]]);
-  const planned = statements.flatMap((statement) =>
-    roundsOf(rounds, random).map((round) => ({ round, statement })),
-  );
-  // Writers who race for unlinked customers may miss each other. The next report of the order mends that.
-  for (const order of history.orders.filter(isPaidByStranger)) {
-    const own = planned.filter(({ statement }) => statement.order === order);
-    const racing = own.filter(({ round }) => ROUNDS[round] === 'at once').map(({ round }) => round);
-    const last = own.find(({ statement }) => statement.asOfMs === END_MS && !('charge' in statement));
-    if (last && new Set(racing).size < racing.length) planned.push({ ...last, round: MENDING_ROUND });
-  }
-  const importOptions = canIdentify(history) && random.chance(0.5) ? ['--identify'] : [];
-  const deliveries = random.shuffled([
-    ...planned.map(({ round, statement }) => ({ round, input: render(statement, importOptions) })),
-    ...linksOf(history).flatMap((input) =>
-      roundsOf([...rounds, 2], random).map((round) => ({ round, input })),
-    ),
-  ]);
-  return { index, history, statements, deliveries, log: [], faults: [] };
+export interface Law<OwnTrial extends Trial> {
+  trialOf(index: number): OwnTrial;
+  defineSegments(shop: TrackedShop): Promise<void>;
+  /** Compares what each reader says with the oracle, and adds the differences to the trials' faults. */
+  check(shop: TrackedShop, trials: readonly OwnTrial[]): Promise<void>;
 }
 
-/** Such an import makes up customer ids. Only an account's links lead to them, and they cannot tell two orders apart. */
-function canIdentify({ buyers, orders }: History): boolean {
-  const numbers = new Set(orders.map(({ number }) => number));
-  return numbers.size === orders.length && buyers.every(({ accountId }) => accountId !== undefined);
+/** Chooses the rounds that a trial uses. */
+export function pickRounds(random: Prng): number[] {
+  return random.pick([[1], [0, 2], [0, 1, 2], [0, 1, 2]]);
 }
 
-function roundsOf(rounds: readonly number[], random: Prng): number[] {
+/** Chooses when one input arrives. Some arrive twice. */
+export function roundsOf(rounds: readonly number[], random: Prng): number[] {
   return Array.from({ length: random.chance(0.2) ? 2 : 1 }, () => random.pick(rounds));
 }

@@ -1,37 +1,47 @@
-/** Writes a statement as its source would: a record of a file, a tracked message or a call. */
-import type { Client } from '../../../../src/client/index.js';
-import { table } from '../../../support/shop-exports.js';
-import { type Charge, type Order, orderAt, refundsOf, returnsOf, sumUntil } from './history.js';
-import type { Link, Statement } from './statements.js';
-
-export interface FilePart {
-  readonly kind: 'file';
-  readonly vendor: 'shopify' | 'woocommerce' | 'stripe';
-  readonly options: readonly string[];
-  readonly records: readonly object[];
-}
-
-export type Input =
-  | FilePart
-  | Link
-  | { readonly kind: 'report'; readonly report: Parameters<Client['report']>[0] }
-  | { readonly kind: 'track'; readonly message: object };
+/** Writes a statement as its source would: a record of a file, a webhook, a tracked message or a call. */
+import { stripeEvent } from '../../../../support/vendor-deliveries.js';
+import type { Input } from '../trial.js';
+import {
+  type Charge,
+  type Order,
+  orderAt,
+  refundsOf,
+  returnsOf,
+  sumUntil,
+  type Transfer,
+} from './history.js';
+import type { Statement } from './statements.js';
 
 export function render(statement: Statement, importOptions: readonly string[] = []): Input {
   const { order, asOfMs } = statement;
   const asOf = new Date(asOfMs);
-  const options = ['--as-of', iso(asOfMs), ...importOptions];
+  const options = ['--as-of', iso(asOfMs), '--on-change', 'correct', ...importOptions];
   const { name: shop, vendor } = order.shop;
   switch (statement.kind) {
     case 'shop-row': {
       const shown = { ...order, email: statement.email };
       const records = vendor === 'shopify' ? shopifyRows(shown, asOfMs) : [wooCommerceOrder(shown, asOfMs)];
-      return { kind: 'file', vendor, options: shop ? [...options, '--source', shop] : options, records };
+      return {
+        kind: 'file',
+        vendor,
+        format: vendor === 'shopify' ? 'csv' : 'json',
+        options: shop ? [...options, '--source', shop] : options,
+        records,
+      };
     }
+    case 'shop-webhook':
+      return vendor === 'shopify'
+        ? { kind: 'webhook', vendor, shop, topic: 'orders/updated', payload: shopifyOrder(order, asOfMs) }
+        : { kind: 'webhook', vendor, shop, topic: 'order.updated', payload: wooCommerceOrder(order, asOfMs) };
+    case 'charge-webhook':
+      return stripeWebhook('charge.updated', stripeCharge(order, statement.charge, asOfMs), asOfMs);
+    case 'dispute-webhook':
+      return stripeWebhook('charge.dispute.closed', stripeDispute(order, statement.charge), asOfMs);
     case 'provider-row':
       return {
         kind: 'file',
         vendor: 'stripe',
+        format: 'csv',
         options,
         records: [stripeRow(order, statement.charge, asOfMs)],
       };
@@ -73,15 +83,13 @@ export function render(statement: Statement, importOptions: readonly string[] = 
       const { kind: event, userId } = statement;
       const messageId = `${shop ?? 'main'}-${order.number}-${asOfMs}`;
       const properties = { order_id: order.number, ...trackedProperties(statement) };
-      return { kind: 'track', message: { event, userId, messageId, timestamp: iso(asOfMs), properties } };
+      return {
+        kind: 'message',
+        route: 'track',
+        message: { event, userId, messageId, timestamp: iso(asOfMs), properties },
+      };
     }
   }
-}
-
-/** @param parts of one vendor */
-export function fileOf(parts: readonly FilePart[]): string {
-  const records = parts.flatMap((part) => part.records);
-  return parts[0]!.vendor === 'woocommerce' ? JSON.stringify(records) : table(records.map(Object));
 }
 
 function iso(timeMs: number | undefined): string {
@@ -116,6 +124,61 @@ function shopifyRows(order: Order, asOfMs: number): object[] {
   }));
 }
 
+function shopifyOrder(order: Order, asOfMs: number): object {
+  const now = orderAt(order, asOfMs);
+  return {
+    name: `#${order.number}`,
+    email: order.email,
+    created_at: iso(order.placedAtMs),
+    updated_at: iso(asOfMs),
+    cancelled_at: iso(now.cancelledAtMs) || null,
+    financial_status: financialStatus(now),
+    currency: order.currency,
+    total_price: major(order, now.totalMinor),
+    total_outstanding: major(order, now.totalMinor - now.paidMinor),
+    payment_gateway_names: ['stripe'],
+    line_items: now.items.map(({ sku, quantity, priceMinor }) => ({
+      sku,
+      quantity,
+      price: major(order, priceMinor),
+    })),
+    refunds: refundsOf(order)
+      .filter(({ atMs }) => atMs <= asOfMs)
+      .map(({ atMs, amountMinor }) => ({
+        created_at: iso(atMs),
+        transactions: [{ kind: 'refund', status: 'success', amount: major(order, amountMinor) }],
+      })),
+  };
+}
+
+function stripeWebhook(topic: string, object: object, asOfMs: number): Input {
+  return { kind: 'webhook', vendor: 'stripe', topic, payload: stripeEvent(topic, object, asOfMs) };
+}
+
+function stripeTransfer({ currency }: Order, { id, atMs, amountMinor }: Transfer): object {
+  return { id, created: atMs / 1000, amount: amountMinor, currency: currency.toLowerCase() };
+}
+
+function stripeCharge(order: Order, charge: Charge, asOfMs: number): object {
+  return {
+    ...stripeTransfer(order, charge),
+    object: 'charge',
+    status: 'succeeded',
+    amount_refunded: sumUntil(charge.refunds, asOfMs),
+    receipt_email: charge.email,
+    description: charge.namesOrder ? `Order #${order.number}` : null,
+  };
+}
+
+function stripeDispute(order: Order, { id, dispute }: Charge): object {
+  return {
+    ...stripeTransfer(order, dispute!),
+    object: 'dispute',
+    charge: id,
+    status: dispute!.isLost ? 'lost' : 'won',
+  };
+}
+
 function financialStatus({ totalMinor, paidMinor, refundedMinor }: ReturnType<typeof orderAt>): string {
   if (refundedMinor > 0) return refundedMinor < paidMinor ? 'partially_refunded' : 'refunded';
   if (paidMinor > 0) return paidMinor < totalMinor ? 'partially_paid' : 'paid';
@@ -133,6 +196,7 @@ function wooCommerceOrder(order: Order, asOfMs: number): object {
     total: major(order, now.totalMinor),
     customer_id: 0,
     date_created_gmt: iso(order.placedAtMs).slice(0, -1),
+    date_modified_gmt: iso(asOfMs).slice(0, -1),
     date_paid_gmt: iso(now.paidAtMs).slice(0, -1) || null,
     payment_method: 'stripe',
     transaction_id: now.paymentId ?? '',

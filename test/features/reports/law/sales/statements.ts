@@ -1,5 +1,6 @@
 /** Chooses what the sources say about a history. Every statement is true at its date, but a source may lag or be silent. */
-import type { Prng } from '../../../../src/lib/prng.js';
+import type { Prng } from '../../../../../src/lib/prng.js';
+import type { Link } from '../trial.js';
 import {
   type Buyer,
   type Charge,
@@ -20,7 +21,8 @@ export type Who = { readonly customerId: string } | { readonly email: string };
 
 export type Statement = { readonly order: Order; readonly asOfMs: number } & (
   | { readonly kind: 'shop-row'; readonly email: string }
-  | { readonly kind: 'provider-row'; readonly charge: Charge }
+  | { readonly kind: 'shop-webhook' }
+  | { readonly kind: 'provider-row' | 'charge-webhook' | 'dispute-webhook'; readonly charge: Charge }
   | {
       readonly kind: 'order-report';
       readonly who: Who;
@@ -51,13 +53,6 @@ export type Statement = { readonly order: Order; readonly asOfMs: number } & (
     }
 );
 
-/** `link` joins the customer whose id is the address, and `identify` the one who has it as an identifier. */
-export interface Link {
-  readonly kind: 'link' | 'identify';
-  readonly accountId: string;
-  readonly email: string;
-}
-
 export function linksOf({ buyers }: History): Link[] {
   return buyers.flatMap(({ accountId, emails }) =>
     accountId === undefined
@@ -76,11 +71,12 @@ export function generateStatements({ orders }: History, random: Prng): Statement
     const tracked = random.chance(0.6) ? trackedMessages(order, ownNamesake, random) : [];
     const provided = order.charges.flatMap((charge) => providerStatements(order, charge, random));
     const shown = shopStatements(order, ownNamesake, random);
-    // Only the shop can say which shop an order belongs to, and which order a charge without a number has paid.
-    const needsProof =
-      namesake !== undefined || isPaidByStranger(order) || order.charges[0]?.namesOrder === false;
     const isPlaced = shown.length > 0 || tracked.some(({ kind }) => kind === 'Order Completed');
-    if (!isPlaced || (needsProof && provided.length > 0) || (ownNamesake && shown.length === 0))
+    if (
+      !isPlaced ||
+      (needsProof(order, orders) && provided.length > 0) ||
+      (ownNamesake && shown.length === 0)
+    )
       shown.push(
         random.chance(0.5)
           ? shopRow(order, END_MS, ownNamesake, random)
@@ -92,19 +88,63 @@ export function generateStatements({ orders }: History, random: Prng): Statement
   });
 }
 
+/** The vendors send a webhook for every change. A tenth are dropped, and then the last export makes up for them. */
+export function generateWebhooks(
+  order: Order,
+  { orders }: History,
+  others: readonly Statement[],
+  random: Prng,
+): Statement[] {
+  const arriving = (webhooks: Statement[], exported: Statement, needsExport = false) => {
+    const kept = webhooks.filter(() => !random.chance(0.1));
+    return kept.length < webhooks.length || needsExport ? [...kept, exported] : kept;
+  };
+  const lastRow = others.find(
+    (one) => one.order === order && one.kind === 'shop-row' && one.asOfMs === END_MS,
+  );
+  const ofShop = arriving(
+    changeTimesOf(order).map((asOfMs) => ({ kind: 'shop-webhook', order, asOfMs })),
+    lastRow ?? { kind: 'shop-row', order, asOfMs: END_MS, email: order.email },
+    // Shopify names the charge only in its export.
+    order.shop.vendor === 'shopify' && order.namesCharge && needsProof(order, orders),
+  );
+  const ofProvider = order.charges.flatMap((charge) => {
+    const { refunds, dispute } = charge;
+    const webhooks = [charge, ...refunds].map(
+      ({ atMs }): Statement => ({ kind: 'charge-webhook', order, charge, asOfMs: atMs }),
+    );
+    if (dispute) webhooks.push({ kind: 'dispute-webhook', order, charge, asOfMs: dispute.atMs });
+    // Only an export has the sum of a charge's refunds and its lost dispute.
+    return arriving(
+      webhooks,
+      { kind: 'provider-row', order, charge, asOfMs: END_MS },
+      dispute?.isLost && refunds.length > 0,
+    );
+  });
+  return [...ofShop, ...ofProvider];
+}
+
+/** Only the shop can say which shop an order belongs to, and which order a charge without a number has paid. */
+function needsProof(order: Order, orders: readonly Order[]): boolean {
+  const hasNamesake = orders.some((other) => other !== order && other.number === order.number);
+  return hasNamesake || isPaidByStranger(order) || order.charges[0]?.namesOrder === false;
+}
+
+function changeTimesOf(order: Order): number[] {
+  const changes = [...order.versions, ...order.charges, ...refundsOf(order)].map(({ atMs }) => atMs);
+  return [...changes, order.cancelledAtMs ?? END_MS];
+}
+
 function some<Item>(items: readonly Item[], random: Prng): Item[] {
   const share = random.pick([0, 0.3, 0.5, 0.7]);
   return items.filter(() => random.chance(share));
 }
 
 function shopStatements(order: Order, ownNamesake: Order | undefined, random: Prng): Statement[] {
-  const changes = [...order.versions, ...order.charges, ...refundsOf(order)].map(({ atMs }) => atMs);
   const exports = EXPORT_TIMES_MS.filter((asOfMs) => asOfMs >= order.placedAtMs);
   return [
     ...some(exports, random).map((asOfMs) => shopRow(order, asOfMs, ownNamesake, random)),
-    ...some([...changes, order.cancelledAtMs ?? END_MS], random).map((asOfMs) =>
-      orderReport(order, asOfMs, ownNamesake, random),
-    ),
+    ...some(changeTimesOf(order), random).map((asOfMs) => orderReport(order, asOfMs, ownNamesake, random)),
   ];
 }
 

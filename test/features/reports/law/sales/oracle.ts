@@ -21,7 +21,7 @@ export interface OrderSums {
 export function rightSumsOf(order: Order, all: readonly Statement[]): OrderSums {
   const statements = all.filter((statement) => statement.order === order);
   const of = (...kinds: Statement['kind'][]) => statements.filter(({ kind }) => kinds.includes(kind));
-  const ofShop = of('shop-row', 'order-report');
+  const ofShop = of('shop-row', 'shop-webhook', 'order-report');
   const { totalMinor, items } = orderAt(
     order,
     latest([...ofShop, ...of('Order Completed', 'Order Updated')]),

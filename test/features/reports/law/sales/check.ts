@@ -1,13 +1,17 @@
 /** Compares what each reader says with the oracle, and adds the differences to the trials' faults. */
-import { isDeepStrictEqual } from 'node:util';
-import type { CustomerState } from '../../../../src/core/model/index.js';
-import { collect } from '../../../support/collect.js';
-import type { TrackedShop } from '../../../support/tracked-shop.js';
-import { waitUntil } from '../../../support/wait-until.js';
-import { sqlAt } from '../../../tools/sql.js';
+import type { CustomerState } from '../../../../../src/core/model/index.js';
+import type { TrackedShop } from '../../../../support/tracked-shop.js';
+import { sqlAt } from '../../../../tools/sql.js';
+import { comparer, membersOf } from '../readers.js';
+import type { Trial } from '../trial.js';
 import { CURRENCIES, type History, sum } from './history.js';
 import { type OrderSums, rightSumsOf } from './oracle.js';
-import type { Trial } from './trial.js';
+import type { Statement } from './statements.js';
+
+export interface SalesTrial extends Trial {
+  readonly history: History;
+  readonly statements: readonly Statement[];
+}
 
 const SEGMENT = 'good-customers';
 const SEGMENT_MINOR_MIN = 3000;
@@ -21,7 +25,7 @@ const COLUMNS = [
   'netSalesMinor',
 ] as const;
 
-export async function defineSegment({ client }: TrackedShop): Promise<void> {
+export async function defineSegments({ client }: TrackedShop): Promise<void> {
   await client.segments.define(SEGMENT, {
     any: CURRENCIES.map((netSales) => ({ netSales, gte: SEGMENT_MINOR_MIN })),
   });
@@ -35,9 +39,9 @@ export function personsOf({ buyers, orders }: History): string[] {
   return [...buyers.map(({ emails }) => emails[0]!), ...new Set(payers)];
 }
 
-export async function check(shop: TrackedShop, trials: readonly Trial[]): Promise<void> {
+export async function check(shop: TrackedShop, trials: readonly SalesTrial[]): Promise<void> {
   const { client } = shop;
-  const members = await membersOf(shop);
+  const members = new Set((await membersOf(shop, SEGMENT)).map(({ personId }) => personId));
   const rows = await sqlAt(shop.node.address).rows(`
     select person_id, 'orders', concat_ws(' ', ltrim(order_id, '#'), currency, item_count, total_minor,
       cancelled_minor, paid_minor, refunded_minor, net_sales_minor) from orders
@@ -49,23 +53,26 @@ export async function check(shop: TrackedShop, trials: readonly Trial[]): Promis
       const right = history.orders
         .filter(({ buyer }) => buyer.emails[0] === id)
         .map((order) => rightSumsOf(order, statements));
-      const compare = (reader: string, found: unknown, expected: unknown) => {
-        if (!isDeepStrictEqual(found, expected))
-          faults.push(
-            `${reader} of ${id}: ${JSON.stringify(found)}, but right is ${JSON.stringify(expected)}`,
-          );
-      };
+      const compare = comparer(id, faults);
       const identified = await client.person<CustomerState>({ email: id });
       if (identified) compare('person by address', foundState(identified.state), rightState(right));
-      const person = await client.person<CustomerState>(id);
+      // A guest whom only webhooks have named has an id of Ringfold's.
+      const named = await client.person<CustomerState>(id);
+      const person =
+        named ?? (statements.some(({ kind }) => kind.endsWith('-webhook')) ? identified : undefined);
+      const customerId = named ? id : (person?.id ?? id);
       compare('person', foundState(person?.state), rightState(right));
       if (person?.state === undefined) continue;
 
       const lines = right.map((order) => lineOf(order.number, order)).sort();
-      compare('orders', (await client.orders(id)).map((order) => lineOf(order.id, order)).sort(), lines);
+      compare(
+        'orders',
+        (await client.orders(customerId)).map((order) => lineOf(order.id, order)).sort(),
+        lines,
+      );
 
       const netSales = CURRENCIES.map((currency) => sumIn(right, currency, 'netSalesMinor'));
-      const why = await client.segments.why(SEGMENT, id);
+      const why = await client.segments.why(SEGMENT, customerId);
       compare(
         'net sales in the segment',
         why?.reason.parts.map(({ value }) => value),
@@ -90,12 +97,6 @@ export async function check(shop: TrackedShop, trials: readonly Trial[]): Promis
       compare('SQL payments', table('payments'), rightPayments(right));
     }
   }
-}
-
-async function membersOf({ client }: TrackedShop): Promise<Set<string>> {
-  const now = new Date();
-  await waitUntil(async () => (await client.segments.get(SEGMENT)).asOf >= now, 'the segment is current');
-  return new Set((await collect(client.segments.members(SEGMENT))).map(({ personId }) => personId));
 }
 
 function lineOf(id: string, order: Record<(typeof COLUMNS)[number], unknown>): string {

@@ -1,0 +1,1 @@
+cp "$CLONE/examples/shop/orders.csv" .

@@ -1,0 +1,87 @@
+import { expect, it } from 'vitest';
+import { identity } from '../../../src/features/identity/aggregates.js';
+import { NodePeople } from '../../../src/features/identity/node-people.js';
+import { ANY } from '../../../src/features/own-streams.js';
+import { anyCall } from '../../support/open-node.js';
+import { anOrder } from '../../support/store-requests.js';
+import { openFeatureNode } from '../feature-node.js';
+
+const ANA = { who: 'ana', aggregateType: 'customer' };
+const email = 'ben@example.com';
+
+/** Ana is linked to Ben, and Ben to Cy. The second node has answered for Ana once. */
+async function openChain() {
+  const shop = await openFeatureNode();
+  for (const id of ['ana', 'ben', 'cy', 'dee']) await shop.append(id, anOrder(id));
+  await shop.link('ana', 'ben', 'a letter');
+  await shop.link('ben', 'cy');
+  await shop.identify({ customerId: 'ben', email });
+  const ask = () => shop.people.person(ANA, anyCall);
+  return { ...shop, ask, before: await ask() };
+}
+
+type Chain = Awaited<ReturnType<typeof openChain>>;
+
+async function addHalf({ people }: Chain, ownId: string, customerId: string) {
+  const data = { customerId, isAnonymous: false, atMs: 1, actor: '', by: '', evidence: '' };
+  const change = { events: [{ type: 'linked', data }], expected: ANY } as const;
+  await people.parts.streams.append(ownId, identity, change, anyCall);
+}
+
+it('an unchanged person starts the lookups of all identities and states together', async () => {
+  const { calls, ask, before } = await openChain();
+  const { get } = calls;
+  const asked: string[] = [];
+  calls.get = (request, context) => {
+    asked.push(request.customerId);
+    return get(request, context);
+  };
+  const answer = ask();
+  expect(asked.splice(0).sort()).toEqual(['ana', 'ana', 'ben', 'ben', 'cy', 'cy']);
+  expect(await answer).toEqual(before);
+  expect(asked.filter((id) => ['ana', 'ben', 'cy'].includes(id))).toEqual([]);
+});
+
+it.each<[string, (chain: Chain) => Promise<unknown>]>([
+  ['an event', ({ append }) => append('cy', anOrder('2'))],
+  ['a link', ({ link }) => link('cy', 'dee')],
+  ['an unlink', ({ unlink }) => unlink('ben', 'cy')],
+  ['an identifier', ({ identify }) => identify({ customerId: 'cy', email: 'cy@example.com' })],
+  ['a presumed link', ({ append }) => append(email, anOrder('2'))],
+  ['a redaction', ({ people }) => people.parts.streams.redact('ana', identity, 1, 'evidence', anyCall)],
+  ['the removal of a customer', async ({ node }) => node.store.remove({ customerId: 'cy' }, anyCall)],
+  ['the removal of the person', ({ removePerson }) => removePerson('ana')],
+  [
+    'the second half of a link',
+    async (chain) => {
+      await addHalf(chain, 'cy', 'dee');
+      await chain.ask();
+      await addHalf(chain, 'dee', 'cy');
+    },
+  ],
+])('after %s, a node answers as one without a cache', async (_, change) => {
+  const chain = await openChain();
+  await change(chain);
+  const uncached = new NodePeople(chain.environment, chain.node.engine.catalog);
+  const expected = await uncached.person(ANA, anyCall);
+  expect(expected).not.toEqual(chain.before);
+  expect([await chain.ask(), await chain.ask()]).toEqual([expected, expected]);
+});
+
+it("an identity that cannot be checked fails the call, unless it is a former member's", async () => {
+  const { ask, fail, unlink } = await openChain();
+  fail('get', 'UNAVAILABLE', (one) => one.customerId === 'cy' && one.aggregateType === identity.type);
+  await expect(ask()).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+  await unlink('ben', 'cy');
+  fail('get', 'UNAVAILABLE', ({ customerId }) => customerId === 'cy');
+  expect((await ask()).customers).toHaveLength(2);
+});
+
+it("a former member's silent owner does not delay the call", async () => {
+  const { ask, calls, unlink } = await openChain();
+  const { get } = calls;
+  calls.get = (request, context) =>
+    request.customerId === 'cy' ? new Promise(() => {}) : get(request, context);
+  await unlink('ben', 'cy');
+  expect((await ask()).customers).toHaveLength(2);
+});

@@ -1,0 +1,55 @@
+/** The right profile for a set of statements. It shares no code with Ringfold, and never sees the order of arrival. */
+import type { Contact, Statement } from './statements.js';
+
+const RISING_TYPES = ['boolean', 'number', 'object', 'string'];
+
+interface Claim {
+  readonly name: string;
+  readonly value: unknown;
+  readonly atMs: number;
+}
+
+export interface RightProfile {
+  readonly contact: Contact;
+  readonly traits: Readonly<Record<string, unknown>>;
+  /** The purposes in force, sorted. */
+  readonly consents: readonly string[];
+}
+
+export function rightProfileOf(statements: readonly Statement[]): RightProfile {
+  const claimsOf = (part: 'contact' | 'traits') =>
+    statements.flatMap((one) =>
+      Object.entries(one[part]).map(([name, value]) => ({ name, value, atMs: one.asOfMs })),
+    );
+  const answers = statements.flatMap((one) =>
+    one.answers.map(({ purpose, isGiven, atMs = one.asOfMs }) => ({
+      name: purpose,
+      value: isGiven || null,
+      atMs,
+    })),
+  );
+  return {
+    contact: winnersOf(claimsOf('contact')),
+    traits: winnersOf(claimsOf('traits')),
+    consents: Object.keys(winnersOf(answers)).sort(),
+  };
+}
+
+function winnersOf(claims: readonly Claim[]): Record<string, unknown> {
+  const unbeaten = claims.filter(
+    (one) => !claims.some((other) => other.name === one.name && beats(other, one)),
+  );
+  return Object.fromEntries(
+    unbeaten.filter(({ value }) => value !== null).map(({ name, value }) => [name, value]),
+  );
+}
+
+/** The later claim wins. In a tie, a withdrawal or deletion does, and then the greater value. */
+function beats(one: Claim, other: Claim): boolean {
+  if (one.atMs !== other.atMs) return one.atMs > other.atMs;
+  if (one.value === null || other.value === null) return other.value !== null;
+  if (typeof one.value !== typeof other.value)
+    return RISING_TYPES.indexOf(typeof one.value) > RISING_TYPES.indexOf(typeof other.value);
+  if (typeof one.value === 'number' && typeof other.value === 'number') return one.value > other.value;
+  return JSON.stringify(one.value) > JSON.stringify(other.value);
+}

@@ -1,0 +1,119 @@
+/** Writes a statement as its source would: a row of a list, an `identify` message or a report. */
+import type { Prng } from '../../../../../src/lib/prng.js';
+import type { FilePart, Input } from '../trial.js';
+import type { Resident } from './household.js';
+import { type Answer, BEFORE_ALL_MS, LISTED_TRAITS, type Statement } from './statements.js';
+
+export function render(statement: Statement, random: Prng): Input {
+  const { entrance, resident, who, asOfMs } = statement;
+  const options = ['--as-of', iso(asOfMs), '--traits', LISTED_TRAITS.join()];
+  const file = { kind: 'file', vendor: entrance, format: 'csv', options } as const;
+  switch (entrance) {
+    case 'shopify-csv':
+      return { ...file, records: [{ 'Customer ID': resident.number, ...shopifyRow(statement) }] };
+    case 'shopify-api':
+      return { ...file, format: 'json', records: [shopifyCustomer(statement)] };
+    case 'account-list':
+      return {
+        ...file,
+        options: [...options, '--source', 'accounts', '--customer-id', 'Account'],
+        records: [{ Account: who.customerId, ...shopifyRow(statement) }],
+      };
+    case 'identify':
+      return identifyMessage(statement, random);
+    case 'report':
+      return report(statement, random);
+  }
+}
+
+/** A row with only a phone number. Whoever gets it, it is too old to change anything that the law covers. */
+export function rowOfCaller(phone: string): FilePart {
+  const records = [{ Email: '', Phone: phone, 'Accepts Email Marketing': 'no' }];
+  return { kind: 'file', vendor: 'till', format: 'csv', options: ['--as-of', iso(BEFORE_ALL_MS)], records };
+}
+
+/** A browser's message is later than every statement, but must change no profile. */
+export function browserMessage({ accountId, devices }: Resident, random: Prng): Input {
+  const traits = { name: 'Made Up', plan: 'made up' };
+  const message = { userId: accountId, anonymousId: random.pick(devices), traits };
+  return { kind: 'message', route: random.pick(['page', 'identify'] as const), message, isFromBrowser: true };
+}
+
+function iso(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}
+
+function shopifyRow({ contact: { name, email, phone, address }, traits, answers }: Statement): object {
+  const cellOf = (purpose: Answer['purpose']) => {
+    const answer = answers.find((one) => one.purpose === purpose);
+    return answer && (answer.isGiven ? 'yes' : 'no');
+  };
+  return {
+    'First Name': name?.split(' ')[0],
+    'Last Name': name?.split(' ')[1],
+    Email: email,
+    Phone: phone,
+    Address1: address?.street,
+    City: address?.city,
+    'Country Code': address?.country,
+    'Accepts Email Marketing': cellOf('email-marketing'),
+    'Accepts SMS Marketing': cellOf('sms-marketing'),
+    ...traits,
+  };
+}
+
+function shopifyCustomer({
+  resident,
+  contact: { name, email, phone, address },
+  traits,
+  answers,
+}: Statement): object {
+  const consents = answers.map(({ purpose, isGiven, atMs }) => [
+    `${purpose.replace('-', '_')}_consent`,
+    {
+      state: isGiven ? 'subscribed' : 'unsubscribed',
+      consent_updated_at: atMs === undefined ? null : iso(atMs),
+    },
+  ]);
+  return {
+    id: resident.number,
+    created_at: iso(BEFORE_ALL_MS),
+    first_name: name?.split(' ')[0] ?? null,
+    last_name: name?.split(' ')[1] ?? null,
+    email,
+    verified_email: true,
+    phone,
+    default_address: address && {
+      address1: address.street,
+      city: address.city,
+      country_code: address.country,
+    },
+    ...Object.fromEntries(consents),
+    ...traits,
+  };
+}
+
+function identifyMessage({ resident, who, asOfMs, contact, traits }: Statement, random: Prng): Input {
+  const hasDevice = who.customerId === undefined || random.chance(0.5);
+  const message = {
+    userId: who.customerId,
+    ...(hasDevice && { anonymousId: random.pick(resident.devices) }),
+    ...(random.chance(0.8) && { messageId: `${resident.mark}${random.below(2 ** 30)}` }),
+    timestamp: iso(asOfMs),
+    ...(random.chance(0.3) && { sentAt: iso(asOfMs) }),
+    traits: { ...contact, ...traits },
+  };
+  return { kind: 'message', route: 'identify', message };
+}
+
+function report({ who, asOfMs, contact, traits, answers }: Statement, random: Prng): Input {
+  const consents = answers.map(({ purpose, isGiven, atMs }) => [
+    purpose,
+    atMs === undefined ? isGiven : { given: isGiven, at: new Date(atMs) },
+  ]);
+  const profile = { ...contact, traits: Object(traits), consents: Object.fromEntries(consents) };
+  return {
+    kind: 'report',
+    report: { source: random.pick(['crm', 'shopify']), ...who, asOf: new Date(asOfMs), profile },
+  };
+}

@@ -1,0 +1,107 @@
+/** Chooses what the sources say about a resident. Few dates and few values make ties and A-B-A repeats frequent. */
+import type { Prng } from '../../../../../src/lib/prng.js';
+import type { Resident } from './household.js';
+
+const DATES_MS = [1, 2, 3, 4].map((month) => Date.UTC(2025, month, 1));
+export const BEFORE_ALL_MS = Date.UTC(2025, 0, 1);
+export const PURPOSES = ['email-marketing', 'sms-marketing'] as const;
+/** The traits for which lists have a column. */
+export const LISTED_TRAITS = ['plan', 'seats'];
+const TRAITS: Record<string, readonly unknown[]> = {
+  plan: ['free', 'pro', 'pro', null],
+  seats: [9, 10, null],
+  'Größe in cm': ['tall', 180, true, false, ['a', 1], null],
+};
+
+/** Null deletes a value. */
+export interface Contact {
+  readonly name?: string;
+  readonly email?: string;
+  readonly phone?: string | null;
+  readonly address?: { readonly street: string; readonly city: string; readonly country: string } | null;
+}
+
+export interface Answer {
+  readonly purpose: (typeof PURPOSES)[number];
+  readonly isGiven: boolean;
+  /** The answer's own date, which replaces the statement's. */
+  readonly atMs: number | undefined;
+}
+
+export interface Statement {
+  readonly resident: Resident;
+  readonly entrance: 'shopify-csv' | 'shopify-api' | 'account-list' | 'identify' | 'report';
+  readonly asOfMs: number;
+  /** At least one of the two is present. */
+  readonly who: { readonly customerId?: string; readonly email?: string };
+  readonly contact: Contact;
+  readonly traits: Readonly<Record<string, unknown>>;
+  readonly answers: readonly Answer[];
+}
+
+export function isRow({ entrance }: Pick<Statement, 'entrance'>): boolean {
+  return entrance !== 'identify' && entrance !== 'report';
+}
+
+/** Each of the resident's email addresses is stated at least once. */
+export function generateStatements(resident: Resident, random: Prng): Statement[] {
+  const { accountId, emails } = resident;
+  const entrances: Statement['entrance'][] = ['identify', 'identify', 'report', 'report'];
+  if (emails.length > 0) entrances.push('shopify-csv', 'shopify-csv', 'shopify-api');
+  if (accountId !== undefined) entrances.push('account-list');
+  // Each occasion is used once, because an export has one row for a customer.
+  const occasions = random.shuffled(
+    entrances.flatMap((entrance) => DATES_MS.map((asOfMs) => ({ entrance, asOfMs }))),
+  );
+  const distinct = new Map(occasions.map((one, at) => [isRow(one) ? JSON.stringify(one) : at, one]));
+  const chosen = [...distinct.values()];
+  // A guest's addresses must each appear beside the customer number.
+  const numbered =
+    accountId === undefined && emails.length > 1 ? chosen.filter(isRow).slice(0, emails.length) : [];
+  return [...new Set([...numbered, ...chosen])]
+    .slice(0, random.between(2, 7))
+    .map((occasion, at) => generateStatement({ resident, ...occasion }, emails[at], random));
+}
+
+function generateStatement(
+  occasion: Pick<Statement, 'resident' | 'entrance' | 'asOfMs'>,
+  dueEmail: string | undefined,
+  random: Prng,
+): Statement {
+  const { resident, entrance, asOfMs } = occasion;
+  const { accountId, emails, firstName, phones, mark } = resident;
+  const email = dueEmail ?? random.shuffled(emails)[0];
+  const namesAccount =
+    accountId !== undefined &&
+    (isRow(occasion) ? entrance === 'account-list' : email === undefined || random.chance(0.7));
+  // Only a report can name an address without stating that it is the current one.
+  const statesEmail =
+    dueEmail !== undefined || (!namesAccount && entrance !== 'report') || random.chance(0.5);
+  const namesEmail = entrance === 'report' ? !namesAccount || random.chance(0.5) : statesEmail;
+  // A row cannot be silent about a value that an empty cell deletes.
+  const statesDeletable = () => isRow(occasion) || random.chance(0.5);
+  const addresses = ['Lane', 'Road'].map((kind) => ({
+    street: `${mark}${kind}`,
+    city: 'Bonn',
+    country: 'DE',
+  }));
+  const traitNames = isRow(occasion) ? LISTED_TRAITS : Object.keys(TRAITS).filter(statesDeletable);
+  const answerOf = (purpose: Answer['purpose']): Answer => {
+    const isDated = (entrance === 'report' || entrance === 'shopify-api') && random.chance(0.5);
+    const atMs = isDated ? random.pick(DATES_MS.filter((dateMs) => dateMs <= asOfMs)) : undefined;
+    return { purpose, isGiven: random.chance(0.65), atMs };
+  };
+  return {
+    ...occasion,
+    who: { ...(namesAccount && { customerId: accountId }), ...(namesEmail && email && { email }) },
+    contact: {
+      ...(random.chance(0.7) && { name: `${firstName} ${random.pick(['Lima', 'Östberg'])}` }),
+      ...(statesEmail &&
+        email && { email: random.chance(0.2) ? email.replace('example', 'Example') : email }),
+      ...(statesDeletable() && { phone: random.pick([...phones, ...phones.slice(1), null]) }),
+      ...(statesDeletable() && { address: random.pick([...addresses, null]) }),
+    },
+    traits: Object.fromEntries(traitNames.map((name) => [name, random.pick(TRAITS[name]!)])),
+    answers: entrance === 'identify' ? [] : PURPOSES.filter(() => random.chance(0.7)).map(answerOf),
+  };
+}

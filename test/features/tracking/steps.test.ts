@@ -1,0 +1,158 @@
+/** What tracking costs, and what happens between the writes for a new user. */
+import { describe, expect, it } from 'vitest';
+import { RingfoldError } from '../../../src/core/errors.js';
+import { builtInModel } from '../../../src/core/shop/built-in-model.js';
+import { digestKeys } from '../../../src/features/identity/aggregates.js';
+import { anyCall } from '../../support/open-node.js';
+import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
+import { anIdentify, orderOnDay } from '../../support/people.js';
+import { trackerOn } from '../../support/tracker.js';
+import { openFeatureNode } from '../feature-node.js';
+
+const KEY = { name: 'shop', digest: '', key: '', isBrowser: false, rate: 1000, createdAtMs: 0 };
+const VIEW = { type: 'page', userId: 'ada', anonymousId: 'phone' };
+const DEVICE = { anonymous: 'phone' };
+const ADA = { customerId: 'ada', ...DEVICE };
+
+async function open() {
+  const opened = await openFeatureNode(builtInModel);
+  const { node, calls, people } = opened;
+  await people.parts.hiddenIds.loadOrCreate(anyCall);
+  let steps = { entries: 0, gets: 0 };
+  const beforeEntry = new Map<number, () => Promise<unknown>>();
+  calls.get = (request, context) => {
+    if (request.aggregateType !== digestKeys.type) steps.gets++;
+    return node.ownCalls.get(request, context);
+  };
+  calls.append = async (request, context) => {
+    await beforeEntry.get(steps.entries++)?.();
+    return await node.ownCalls.append(request, context);
+  };
+  calls.write = (request, context) => {
+    steps.entries++;
+    return node.ownCalls.write(request, context);
+  };
+  const newTracker = () => trackerOn(node, { store: calls, people });
+  return {
+    ...opened,
+    beforeEntry,
+    newTracker,
+    logIn: () => people.identify(anIdentify(ADA, { isPassive: true }), anyCall),
+    halvesOf: async (id: string) => (await people.parts.members.read(id, anyCall)).links,
+    async stepsOf(message: object, isBrowser = false, tracker = newTracker()) {
+      steps = { entries: 0, gets: 0 };
+      await tracker.track({ ...KEY, isBrowser }, undefined, { batch: [message] });
+      return steps;
+    },
+  };
+}
+
+describe('the steps of', () => {
+  it('a new user, and a returning one', async () => {
+    const { stepsOf } = await open();
+    expect(await stepsOf(VIEW)).toEqual({ entries: 4, gets: 5 });
+    expect(await stepsOf(VIEW)).toEqual({ entries: 1, gets: 5 });
+  });
+
+  it('a new user, while older nodes may complete its claim', async () => {
+    const { stepsOf, node } = await open();
+    stayAtFeatureLevel(7, node);
+    expect((await stepsOf(VIEW)).entries).toBe(6);
+  });
+
+  it('a new visitor', async () => {
+    const { stepsOf } = await open();
+    expect(await stepsOf({ type: 'page', anonymousId: 'phone' }, true)).toEqual({ entries: 3, gets: 3 });
+  });
+
+  it("a user's next page view in a browser", async () => {
+    const { stepsOf, newTracker } = await open();
+    const tracker = newTracker();
+    await stepsOf(VIEW, true, tracker);
+    expect(await stepsOf({ ...VIEW, messageId: 'next' }, true, tracker)).toEqual({ entries: 1, gets: 2 });
+  });
+
+  it("a server's identify", async () => {
+    const { stepsOf } = await open();
+    const message = {
+      ...VIEW,
+      type: 'identify',
+      timestamp: '2024-01-01T00:00:00Z',
+      traits: { email: 'ada@example.com' },
+    };
+    await stepsOf(VIEW);
+    await stepsOf(message);
+    expect(await stepsOf(message)).toEqual({ entries: 1, gets: 16 });
+  });
+});
+
+describe.each([0, 1, 2])('before entry %i for a new user and device,', (at) => {
+  it('the node dies, and a retry links them', async () => {
+    const { beforeEntry, logIn, person, halvesOf } = await open();
+    beforeEntry.set(at, () => Promise.reject(new RingfoldError('UNAVAILABLE', 'the node has died')));
+    await expect(logIn()).rejects.toThrow('died');
+    const { linked } = await logIn();
+    expect((await person(DEVICE)).ids).toEqual(['ada', ...linked]);
+    expect(await halvesOf('ada')).toHaveLength(1);
+  });
+
+  it.each([[DEVICE], [ADA]])('another call identifies %o, and they are linked once', async (ids) => {
+    const { beforeEntry, logIn, identify, person, halvesOf } = await open();
+    beforeEntry.set(at, () => identify(ids));
+    await logIn();
+    expect((await person(DEVICE)).personId).toBe('ada');
+    expect(await halvesOf('ada')).toHaveLength(1);
+  });
+
+  it('another user takes the device, and keeps it', async () => {
+    const { beforeEntry, logIn, identify, person, halvesOf } = await open();
+    beforeEntry.set(at, () => identify({ ...ADA, customerId: 'bob' }));
+    expect(await logIn()).toMatchObject({ linked: [], refusals: [{ reason: 'shared-device' }] });
+    expect((await person(DEVICE)).personId).toBe('bob');
+    expect(await halvesOf('ada')).toEqual([]);
+  });
+
+  it('the device is blocked, and stays free', async () => {
+    const { beforeEntry, logIn, change, person, halvesOf } = await open();
+    beforeEntry.set(at, () => change('block', DEVICE));
+    expect(await logIn()).toMatchObject({ linked: [], refusals: [{ reason: 'blocked' }] });
+    expect((await person(DEVICE)).ids).toEqual([]);
+    expect(await halvesOf('ada')).toEqual([]);
+  });
+
+  it('the user is removed, and neither is left', async () => {
+    const { beforeEntry, logIn, append, removePerson, person, people } = await open();
+    beforeEntry.set(at, () => append('ada', orderOnDay(1, 'A', 100)).then(() => removePerson('ada')));
+    expect(await logIn()).toMatchObject({ status: 'suppressed' });
+    expect((await person('ada')).ids).toEqual([]);
+    expect(
+      await people.parts.claims.lookUp({ kind: 'anonymous', value: 'phone' }, anyCall).claim(),
+    ).toBeUndefined();
+  });
+});
+
+it('a call that completes the claim second finds the linked device', async () => {
+  const { beforeEntry, logIn, people } = await open();
+  let visit: Promise<unknown> | undefined;
+  beforeEntry.set(
+    2,
+    () =>
+      new Promise<void>((resume) => {
+        beforeEntry.set(3, () => {
+          resume();
+          return loggedIn;
+        });
+        visit = people.identify(anIdentify(DEVICE), anyCall);
+      }),
+  );
+  const loggedIn = logIn();
+  const { linked } = await loggedIn;
+  expect(await visit).toMatchObject({ customerId: linked[0] });
+});
+
+it('a user with events is not new, and keeps its age', async () => {
+  const { append, logIn, people } = await open();
+  await append('ada', orderOnDay(10_000, 'A', 100));
+  expect(await logIn()).toMatchObject({ status: 'found', linked: [expect.any(String)] });
+  expect((await people.parts.members.read('ada', anyCall)).sinceMs).toBe(10_000 * 86_400_000);
+});

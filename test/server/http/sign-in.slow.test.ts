@@ -1,0 +1,289 @@
+import { readFile } from 'node:fs/promises';
+import type { ServerResponse } from 'node:http';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { OpenIdProvider, WAITING_SIGN_INS_MAX } from '../../../src/adapters/openid/openid-provider.js';
+import type { RunningNode } from '../../../src/embedded.js';
+import { collect } from '../../support/collect.js';
+import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
+import { askHttp, type HttpOptions, messagesIn, openHttp } from '../../support/http-api.js';
+import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
+import { CookieJar, newSigningKey, TestProvider } from '../../support/openid-provider.js';
+import { startRealNode } from '../../support/real-node.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { waitUntil } from '../../support/wait-until.js';
+
+const CONSOLE = 'https://ringfold.example.com/';
+const SHOP = 'https://shop.example.com';
+const ANA = 'ana@example.com';
+const TAG = { type: 'tagged', data: { tag: 'vip' } };
+const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
+
+let provider: TestProvider;
+let guarded: GuardedNode;
+const access = (words: string, at = guarded) => at.command(at.rootToken, ['access', ...words.split(' ')]);
+
+beforeAll(async () => {
+  provider = await TestProvider.start(CONSOLE);
+  guarded = await startGuardedNode({ ...provider.nodeOptions, httpCorsOrigin: [SHOP] });
+  await access(`grant support --read customer --append customer --email ${ANA}`);
+  await access('grant staff --read customer --masked --domain staff.example --group Agents');
+});
+afterEach(() => provider.reset());
+afterAll(() => Promise.all([guarded.stop(), provider.stop()]));
+
+/** Sends what the console sends. */
+class Visitor {
+  readonly cookies = new CookieJar();
+  node: RunningNode;
+
+  constructor(node = guarded.node) {
+    this.node = node;
+  }
+
+  async ask(line: string, options: HttpOptions = {}) {
+    const own = {
+      origin: new URL(CONSOLE).origin,
+      'sec-fetch-site': 'same-origin',
+      'x-ringfold-console': '1',
+    };
+    const headers = { ...own, cookie: this.cookies.header, ...options.headers };
+    const answer = await askHttp(this.node.httpUrl!, line, { ...options, headers });
+    this.cookies.take(answer.headers['set-cookie']);
+    return answer;
+  }
+
+  me = async () => (await this.ask('GET /v1/me')).json;
+  begin = (page = CONSOLE) => this.ask('POST /v1/sign-in/begin', { json: { page } });
+  finish = (page: string) => this.ask('POST /v1/sign-in/finish', { json: { page } });
+  logIn = async (email = ANA) => await provider.visit((await this.begin()).json.url, email);
+  signIn = async (email = ANA) => await this.finish(await this.logIn(email));
+  follow = () => openHttp(this.node.httpUrl!, 'GET /v1/feed', { headers: { cookie: this.cookies.header } });
+}
+
+const problem = (status: number, text: string) => ({
+  json: { status, detail: expect.stringContaining(text) },
+});
+
+describe('a sign-in at the provider', () => {
+  it.each([
+    ['Ana@Example.com', {}, 'support'],
+    ['bo@staff.example', {}, 'staff'],
+    ['cy@example.com', { groups: ['Sales', 'Agents'] }, 'staff'],
+  ])('lets %s in', async (email, claims, account) => {
+    provider.claims = claims;
+    const visitor = new Visitor();
+    expect((await visitor.signIn(email)).headers['set-cookie']!.at(-1)).toMatch(
+      /^__Host-ringfold-session-.*; Max-Age=28800; Path=\/; HttpOnly; SameSite=Strict; Secure$/,
+    );
+    expect(await visitor.me()).toMatchObject({ account, user: email.toLowerCase(), hasSession: true });
+  });
+
+  it.each<[text: string, status: number, email: string, changes: Partial<TestProvider>]>([
+    ['no account lists cy@example.com', 403, 'cy@example.com', {}],
+    ['no account lists bo@sub.staff.example', 403, 'bo@sub.staff.example', {}],
+    [`'staff' by --group Agents, 'support' by --email ${ANA}`, 403, ANA, { claims: { groups: ['Agents'] } }],
+    ['is not a valid email', 400, 'bo@staff.example@example.com', {}],
+    ['has not verified', 401, ANA, { claims: { email_verified: false } }],
+    ['has not verified', 401, ANA, { claims: { email_verified: undefined } }],
+    ['no email address', 401, ANA, { claims: { email: undefined } }],
+    ['access_denied', 401, '', {}],
+    ['"iss" (issuer)', 401, ANA, { fault: { claims: { iss: 'https://other.example' } } }],
+    ['"aud" (audience)', 401, ANA, { fault: { claims: { aud: 'other' } } }],
+    ['"nonce"', 401, ANA, { fault: { claims: { nonce: 'other' } } }],
+    ['"exp"', 401, ANA, { fault: { claims: { exp: 1 } } }],
+    ['signature', 401, ANA, { fault: { key: newSigningKey() } }],
+  ])('is refused: %s', async (text, status, email, changes) => {
+    Object.assign(provider, changes);
+    const visitor = new Visitor();
+    expect(await visitor.signIn(email)).toMatchObject(problem(status, text));
+    expect(await visitor.me()).toMatchObject({ status: 401 });
+  });
+
+  it('can be finished once, by the browser that has begun it', async () => {
+    const [visitor, other] = [new Visitor(), new Visitor()];
+    const page = await visitor.logIn();
+    expect(await other.finish(page)).toMatchObject(problem(401, '"state"'));
+    expect(await other.finish(page.replace(/state=[^&]*/, 'state='))).toMatchObject(problem(401, '"state"'));
+    await other.begin();
+    expect(await other.finish(page)).toMatchObject(problem(401, '"state"'));
+    const again = { json: { page }, headers: { cookie: visitor.cookies.header } };
+    expect((await visitor.finish(page)).status).toBe(204);
+    expect(await other.ask('POST /v1/sign-in/finish', again)).toMatchObject(problem(401, 'invalid_grant'));
+  });
+
+  it('returns only to the console', async () => {
+    const visitor = new Visitor();
+    for (const step of [visitor.begin, visitor.finish]) {
+      for (const page of [SHOP, `${CONSOLE}other/`, 'https://ringfold.example.com@other.example/'])
+        expect(await step(page)).toMatchObject(problem(400, 'not in --console-url'));
+      expect((await step('//other.example')).status).toBe(400);
+      expect((await step(`${CONSOLE}?${'x'.repeat(16 * 1024)}`)).status).toBe(413);
+    }
+  });
+
+  it('works at once with new keys, and without a UserInfo endpoint', async () => {
+    const before = new Visitor();
+    await before.signIn();
+    provider.reset({ features: { userinfo: { enabled: false }, devInteractions: { enabled: false } } });
+    expect((await new Visitor().signIn()).status).toBe(204);
+    expect(await before.me()).toMatchObject({ user: ANA });
+  });
+
+  it.each<[string, TestProvider['outage']]>([
+    ['closes connections', (request) => request.socket.destroy()],
+    ['answers with 502', (_, response) => response.writeHead(502).end()],
+  ])('fails while the provider %s, but tokens and sessions work', async (_, outage) => {
+    const [early, late] = [new Visitor(), new Visitor()];
+    await early.signIn();
+    const page = await late.logIn();
+    provider.outage = outage;
+    for (const answer of [await late.finish(page), await late.begin()])
+      expect(answer).toMatchObject(problem(503, 'is not available'));
+    await late.ask('POST /v1/session', bearer(guarded.rootToken));
+    expect([await early.me(), await late.me()]).toMatchObject([{ user: ANA }, { account: 'root' }]);
+  });
+
+  it('is refused while too many others wait', async () => {
+    const held: ServerResponse[] = [];
+    provider.outage = (_, response) => held.push(response);
+    const waiting = Array.from({ length: WAITING_SIGN_INS_MAX }, () => new Visitor().begin());
+    await waitUntil(() => held.length === WAITING_SIGN_INS_MAX);
+    expect(await new Visitor().begin()).toMatchObject(problem(429, 'too many sign-ins'));
+    for (const response of held) response.writeHead(503).end();
+    await Promise.all(waiting);
+    provider.reset();
+    expect((await new Visitor().begin()).status).toBe(200);
+  });
+
+  it('authenticates as the provider asks, and names a wrong secret or issuer', async () => {
+    const signIn = async (changes: object) => {
+      const client = new OpenIdProvider({ ...provider.nodeOptions, ...changes });
+      const { url, secret } = await client.begin(new URL(CONSOLE), false);
+      return (await client.finish(new URL(await provider.visit(url, ANA)), secret, false)).email;
+    };
+    await expect(signIn({ oidcClientSecret: 'wrong' })).rejects.toThrow('invalid_client');
+    provider.reset({ clientAuthMethods: ['client_secret_basic'] });
+    expect(await signIn({})).toBe(ANA);
+    await expect(signIn({ oidcClientSecret: 'wrong' })).rejects.toThrow('invalid_client');
+    provider.reset({ clientAuthMethods: ['none'] });
+    expect(await signIn({ oidcClientSecret: '' })).toBe(ANA);
+    provider.outage = (_, response) => response.end('{"issuer":"https://other.example"}');
+    await expect(signIn({})).rejects.toThrow('does not match the expected issuer');
+  });
+});
+
+describe('a session', () => {
+  it('has the rights and masks of its account', async () => {
+    await guarded.root.append('fay', { type: 'registered', data: { name: 'Hidden' } });
+    const visitor = new Visitor();
+    await visitor.signIn('bo@staff.example');
+    expect(await visitor.ask('GET /v1/customers/fay')).toMatchObject({
+      status: 200,
+      text: expect.not.stringContaining('Hidden'),
+    });
+    for (const answer of [
+      await visitor.ask('POST /v1/customers/fay/events', { json: TAG }),
+      await visitor.ask('GET /v1/customers/fay/why?path=profile.name'),
+      await askHttp(guarded.node.controlHttpUrl!, 'GET /v1/me', {
+        headers: { cookie: visitor.cookies.header },
+      }),
+    ])
+      expect(answer).toMatchObject(problem(403, "account 'staff'"));
+  });
+
+  it('is of no use to other pages, even if they may call the API', async () => {
+    const visitor = new Visitor();
+    await visitor.signIn();
+    const from = (origin: string, line: string) =>
+      askHttp(guarded.node.httpUrl!, line, { headers: { origin, cookie: visitor.cookies.header } });
+    expect((await from('https://other.example', 'GET /v1/me')).status).toBe(403);
+    for (const line of [
+      'POST /v1/customers/bo/events',
+      'POST /v1/session',
+      'DELETE /v1/session',
+      'POST /v1/sign-in/begin',
+      'POST /v1/sign-in/finish',
+    ])
+      expect(await from(SHOP, line)).toMatchObject(problem(403, 'x-ringfold-console'));
+    for (const line of ['OPTIONS /v1/me', 'GET /v1/me'])
+      expect(JSON.stringify((await from(SHOP, line)).headers)).not.toMatch(/x-ringfold|allow-credentials/);
+  });
+
+  it('hides its token, and ends with its feeds and copies on signing out', async () => {
+    const visitor = new Visitor();
+    expect((await visitor.ask('POST /v1/session', bearer('wrong'))).status).toBe(401);
+    await visitor.ask('POST /v1/session', bearer(guarded.rootToken));
+    const cookie = visitor.cookies.header;
+    expect(cookie + Buffer.from(cookie.split('.')[1]!, 'base64url')).not.toContain(guarded.rootToken);
+    // A session cannot prolong itself.
+    expect((await visitor.ask('POST /v1/session')).status).toBe(401);
+    const feed = await visitor.follow();
+    await visitor.ask('DELETE /v1/session');
+    expect(visitor.cookies.header).toBe('');
+    expect((await collect(messagesIn(feed))).at(-1)).toMatchObject(problem(401, 'signed out'));
+    expect(await visitor.ask('GET /v1/me', { headers: { cookie } })).toMatchObject(
+      problem(401, 'signed out'),
+    );
+  });
+
+  it('works on every node, names its person, and ends within a second of a revocation', async () => {
+    const readLog = join(await temporaryDirectory(), 'reads.jsonl');
+    const first = await startGuardedNode({ ...provider.nodeOptions, readLog });
+    onTestFinished(first.stop);
+    await access(`grant support --read customer --append customer --email ${ANA}`, first);
+    await using second = await startRealNode({ ...provider.nodeOptions, join: [first.node.gossipAddress] });
+    await expect.poll(() => new Visitor(second).me()).toMatchObject({ status: 401 });
+    const visitor = new Visitor(first.node);
+    const page = await visitor.logIn();
+    visitor.node = second;
+    expect((await visitor.finish(page)).status).toBe(204);
+    // One of the two is not the customer's owner, and passes the calls on.
+    for (const node of [first.node, second]) {
+      visitor.node = node;
+      await expect
+        .poll(() => visitor.ask('POST /v1/customers/bo/events', { json: TAG }))
+        .toMatchObject({ status: 201 });
+      await expect
+        .poll(async () => (await visitor.ask('GET /v1/customers/bo/events')).json.events?.at(-1).actor)
+        .toBe(`${ANA} as support`);
+    }
+    await expect
+      .poll(() => readFile(readLog, 'utf8'))
+      .toContain(`"account":"support","user":"${ANA}","call":`);
+    const feed = await visitor.follow();
+    await access('revoke support', first);
+    const revokedAtMs = performance.now();
+    expect((await collect(messagesIn(feed))).at(-1)).toMatchObject(problem(401, 'revoked'));
+    expect(performance.now() - revokedAtMs).toBeLessThan(1000);
+    expect(await visitor.me()).toMatchObject({ status: 401 });
+  });
+});
+
+it('`ringfold access` lists people, and revokes them without their account', async () => {
+  const granted = await access(
+    'grant desk --read customer --email Di@desk.example,ed@desk.example --group cn=a,dc=b',
+  );
+  expect(granted).toMatchObject({
+    exitCode: 0,
+    stdout: '',
+    stderr: expect.stringContaining('di@desk.example'),
+  });
+  expect((await access('revoke desk --email id@desk.example')).stderr).toContain('does not list');
+  await access('revoke desk --email DI@desk.example');
+  await guarded.access.revoke('desk', undefined, { people: [] });
+  const { stdout } = await access('list');
+  expect(stdout).toMatch(/desk .*read customer .*email ed@desk.example.*\n.*group cn=a,dc=b/);
+  expect(stdout).not.toContain('di@');
+});
+
+it('keeps neither people nor sessions before the upgrade', async () => {
+  stayAtFeatureLevel(7);
+  const old = await startGuardedNode(provider.nodeOptions);
+  onTestFinished(old.stop);
+  expect((await access(`grant support --email ${ANA}`, old)).stderr).toMatch(/ringfold\s+upgrade/);
+  const visitor = new Visitor(old.node);
+  for (const answer of [await visitor.begin(), await visitor.ask('POST /v1/session', bearer(old.rootToken))])
+    expect(answer).toMatchObject(problem(400, 'ringfold upgrade'));
+  expect((await visitor.ask('GET /v1/me', bearer(old.rootToken))).status).toBe(200);
+});

@@ -1,0 +1,150 @@
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { customer } from '../../src/core/model/index.js';
+import { collect } from '../support/collect.js';
+import { type GuardedNode, startGuardedNode } from '../support/guarded-node.js';
+import { day, orderReport } from '../support/reports.js';
+
+const ruled = customer.extend({
+  stateVersion: 1,
+  initial: {},
+  events: {
+    tagged: {
+      allow: (_, { data }) => data.tag === 'ok' || (data.tag === 'bug' ? JSON.parse('secret') : 'secret'),
+    },
+    'order-placed': { allow: (_, { data }) => data.total.amountMinor < 5000 || 'secret' },
+    'note-added': { fold: (_, { data }) => JSON.parse(data.text) },
+    'email-changed': { allow: (_, { customerId }) => customerId !== 'eve' || 'secret' },
+    'name-changed': {
+      allow: ({ profile }, { data }) => (data.name !== profile.name && data.name !== 'X') || 'secret',
+    },
+  },
+});
+const tagged = (tag: string) => ({ type: 'tagged', data: { tag } }) as const;
+
+let shop: GuardedNode;
+beforeAll(async () => {
+  shop = await startGuardedNode({ aggregates: [ruled], trackingListen: '127.0.0.1:0' });
+});
+afterAll(() => shop.stop());
+
+it.each([
+  ['reader', { read: ['customer'] }, true],
+  ['masked', { read: ['customer'], masked: true }, false],
+  ['writer', { read: ['activity'] }, false],
+])('shows the account %s a reason only if it may see the state', async (name, rights, isShown) => {
+  const token = await shop.grant(name, { append: ['customer'], ...rights });
+  const outcomes = await shop
+    .clientWith(token)
+    .appendMany(['no', 'bug', 'ok'].map((tag) => ({ customerId: name, events: tagged(tag) })));
+  expect(outcomes).toMatchObject([
+    { error: { code: 'RULE_REFUSED' } },
+    { error: { code: 'RULE_FAILED' } },
+    { ok: true },
+  ]);
+  const response = await fetch(`${shop.node.httpUrl}/v1/reports`, {
+    method: 'POST',
+    headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+    body: JSON.stringify(
+      [9000, 10].map((totalMinor) => orderReport({ id: name, totalMinor }, { customerId: name })),
+    ),
+  });
+  const reports = await response.text();
+  expect(reports).toMatch(/RULE_REFUSED.*"stored"/);
+  for (const answer of [...outcomes.slice(0, 2), reports])
+    expect(JSON.stringify(answer).includes('secret')).toBe(isShown);
+});
+
+it('rejects a tracked message without the reason, and stores the others', async () => {
+  const { writeKeys } = shop.adminWith(shop.rootToken);
+  const { key } = await writeKeys.create('site');
+  const batch = [90, 10].map((total) => ({
+    type: 'track',
+    event: 'Order Completed',
+    userId: 'tom',
+    properties: { order_id: `t${total}`, total, currency: 'EUR' },
+  }));
+  const response = await fetch(`${shop.node.trackingUrl}/v1/batch`, {
+    method: 'POST',
+    body: JSON.stringify({ writeKey: key, batch }),
+  });
+  const answer = await response.json();
+  expect(answer).toMatchObject({ rejected: [{ index: 0, reason: 'refused-by-model' }] });
+  for (const told of [answer, await writeKeys.rejected('site')]) {
+    expect(JSON.stringify(told)).toContain("the rule of event 'order-placed' refused it");
+    expect(JSON.stringify(told)).not.toContain('secret');
+  }
+});
+
+it('reports a refused line of an import, and imports the others once', async () => {
+  const lines = ['ok', 'no', 'ok'].map((tag, at) =>
+    JSON.stringify({ customerId: 'ida', ...tagged(tag), occurredAt: day(at + 1) }),
+  );
+  for (let round = 0; round < 2; round++) {
+    const { stderr } = await shop.command(shop.rootToken, ['import', '-'], lines.join('\n'));
+    expect(stderr).toMatch(/line 2.*refused it: secret/s);
+    expect(await collect(shop.root.read('ida'))).toHaveLength(2);
+  }
+});
+
+it("stores an order although a rule refuses its buyer's address", async () => {
+  const report = orderReport({ id: 'e1' }, { customerId: 'eve', email: 'eve@example.com' });
+  expect(await shop.root.report(report)).toMatchObject({ status: 'stored' });
+});
+
+it("lets Ringfold restate a linked customer's value, and no caller", async () => {
+  const report = (customerId: string, atDay: number, name: string) =>
+    shop.root.report({ source: 'crm', customerId, asOf: day(atDay), profile: { name } });
+  for (const atDay of [1, 20]) await report('zoe', atDay, 'Zoe');
+  await report('bea', 10, 'Bea');
+  await shop.root.link('zoe', 'bea');
+  expect(await shop.root.person('bea')).toMatchObject({ state: { profile: { name: 'Zoe' } } });
+  const event = { type: 'name-changed', data: { name: 'Zoe' }, metadata: { restated: true } } as const;
+  await expect(shop.root.append('zoe', event)).rejects.toMatchObject({ code: 'RULE_REFUSED' });
+  await expect(report('zoe', 30, 'X')).rejects.toMatchObject({ code: 'RULE_REFUSED' });
+});
+
+it('imports no money of a refused order', async () => {
+  const rows = [10, 90, 20].map(
+    (total, at) =>
+      `#${total},ivo@example.com,partially_refunded,EUR,${total}.00,1.00,${day(at + 1)},1,Tea,${total}.00`,
+  );
+  const head =
+    'Name,Email,Financial Status,Currency,Total,Refunded Amount,Created at,Lineitem quantity,Lineitem name,Lineitem price';
+  for (let round = 0; round < 2; round++) {
+    const { stderr } = await shop.command(
+      shop.rootToken,
+      ['import', '-', '--keep-going'],
+      [head, ...rows].join('\n'),
+    );
+    expect(stderr).toContain('refused it: secret');
+    const events = await collect(shop.root.read('ivo@example.com'));
+    expect(events.flatMap(({ data }) => Object(data).orderId ?? []).join('')).toBe('#10#10#10#20#20#20');
+  }
+});
+
+it.each(['command', 'http'])('removes a person whose fold fails (%s)', async (id) => {
+  await shop.root.append(id, { type: 'note-added', data: { text: 'no JSON' } });
+  if (id === 'command') await shop.command(shop.rootToken, ['remove', '--person', id, '--yes']);
+  else {
+    const url = `${shop.node.httpUrl}/v1/persons/${id}`;
+    const headers = { authorization: `Bearer ${shop.rootToken}` };
+    const { version } = Object(await (await fetch(`${url}?aggregate=activity`, { headers })).json());
+    await fetch(`${url}?version=${version}`, { method: 'DELETE', headers });
+  }
+  expect(await shop.root.get(id)).toMatchObject({ status: 'removed' });
+});
+
+it.each(['dated', 'undated'])('imports the withdrawal in a refused row of a list (%s)', async (kind) => {
+  const email = `${kind}@example.com`;
+  const importRow = (row: string, atDay: number) =>
+    shop.command(
+      shop.rootToken,
+      ['import', '-', ...(kind === 'dated' ? ['--as-of', day(atDay)] : ['--on-change', 'correct'])],
+      `Email,First Name,Last Name,Accepts Email Marketing,Total Spent,Total Orders\n${email},${row},0,0`,
+    );
+  expect(await importRow('Lea,,yes', 1)).toMatchObject({ exitCode: 0 });
+  for (let round = 0; round < 2; round++)
+    expect((await importRow('X,,no', 2)).stderr).toContain('refused it');
+  const events = await collect(shop.root.read(email));
+  expect(events.filter(({ type }) => type === 'consent-withdrawn')).toHaveLength(1);
+});

@@ -1,0 +1,105 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
+import { RingfoldError } from '../../src/core/errors.js';
+import { createModel, customer } from '../../src/core/model/index.js';
+import { RequestTrace } from '../../src/lib/request-trace.js';
+import { SlowRequests } from '../../src/service/slow-requests.js';
+import { ManualClock } from '../support/manual-clock.js';
+import { MemoryCluster } from '../support/memory-cluster.js';
+import { anyCall, openTestNode } from '../support/open-node.js';
+import { SlowLog, slowGame } from '../support/slow-log.js';
+import { aGet, anAppend, anEvent, anOrder } from '../support/store-requests.js';
+
+it('counts overlapping and unfinished steps once', () => {
+  const trace = new RequestTrace({ monotonicMs: () => 100 }, undefined, 0);
+  trace.begin('replicating', 1);
+  trace.begin('reading', 10);
+  trace.begin('reading', 15);
+  trace.begin('folding', 20);
+  trace.end('folding', 24);
+  trace.end('reading', 30);
+  trace.end('reading', 40);
+  expect(trace.times()).toEqual({
+    durationMs: 100,
+    waitingMs: 1,
+    readingMs: 26,
+    foldingMs: 4,
+    replicatingMs: 69,
+  });
+});
+
+it('logs ten slow requests in ten seconds, counts the rest, and quotes no error', async () => {
+  const [clock, log] = [new ManualClock(), new SlowLog()];
+  const slow = new SlowRequests(clock, log, 50);
+  const end = (tookMs: number, failure?: unknown) =>
+    slow.ended('grpc', 'Get', new RequestTrace(clock, undefined, clock.monotonicMs() - tookMs), failure);
+  end(50);
+  expect(log.requests).toEqual([]);
+  for (let count = 0; count < 13; count++) end(51);
+  expect(log.requests).toHaveLength(10);
+  await clock.advance(10_000);
+  end(51, new RingfoldError('FOLD_FAILED', 'customer "ada"'));
+  end(51);
+  const [first] = log.requests;
+  expect(log.requests.slice(10)).toEqual([{ ...first, code: 'FOLD_FAILED', skipped: 3 }, first]);
+});
+
+it('separates reading from folding over several turns, and traces no cached lookup', async () => {
+  let nowMs = 0;
+  let foldCount = 0;
+  class SlowStore extends MemoryStore {
+    override getSync(...read: Parameters<MemoryStore['getSync']>) {
+      nowMs++;
+      return super.getSync(...read);
+    }
+  }
+  const model = createModel([customer, slowGame(() => foldCount++)]);
+  const store = new SlowStore();
+  const game = { aggregateType: 'game' };
+  const node = await openTestNode({ model, store });
+  onTestFinished(() => node.close());
+  const append = () => node.store.append(anAppend('ada', [anEvent('played', {})], game), anyCall);
+  await Promise.all(Array.from({ length: 200 }, append));
+
+  const trace = new RequestTrace({ monotonicMs: () => nowMs + foldCount * 1000 }, undefined);
+  await node.store.get(aGet('ada', game), { ...anyCall, trace });
+  const { readingMs, foldingMs } = trace.times();
+  expect(foldCount).toBeGreaterThanOrEqual(200);
+  expect(foldingMs).toBe(foldCount * 1000);
+  expect(readingMs).toBeGreaterThan(0);
+  nowMs += 5;
+  expect(trace.times()).toMatchObject({ readingMs, foldingMs, replicatingMs: 0 });
+
+  const why = new RequestTrace({ monotonicMs: () => foldCount }, undefined);
+  await node.store.explain({ customerId: 'ada', ...game, path: [] }, { ...anyCall, trace: why });
+  expect(why.times().foldingMs).toBeGreaterThanOrEqual(200);
+
+  const untraced = {
+    ...anyCall,
+    get trace(): never {
+      throw new Error('a cached lookup asked for its trace');
+    },
+  };
+  expect(node.store.get(aGet('ada', game), untraced)).toMatchObject({ status: 'found' });
+});
+
+it('counts the wait for a majority as replicating', async () => {
+  await using cluster = await MemoryCluster.start({ nodes: 3 });
+  const owner = cluster.leaderOf(cluster.partitionOf('ada'))!;
+  cluster.isolate(owner);
+  const trace = new RequestTrace(cluster.clock, undefined);
+  await expect(
+    owner.node.store.append(anAppend('ada', [anOrder('1')]), { ...anyCall, trace }),
+  ).rejects.toThrow();
+  const { durationMs, replicatingMs } = trace.times();
+  expect(replicatingMs).toBeGreaterThan(durationMs / 2);
+});
+
+it('logs a forwarded call on its owner', async () => {
+  await using cluster = await MemoryCluster.start({ nodes: 3, settings: { slowMs: -1 } });
+  const owner = cluster.leaderOf(cluster.partitionOf('ada'))!;
+  const other = cluster.nodes.find((node) => node !== owner)!;
+  owner.logger.lines.length = 0;
+  await other.node.store.append(anAppend('ada', [anOrder('1')]), anyCall);
+  expect(owner.logger.lines).toContain('info: slow request');
+});

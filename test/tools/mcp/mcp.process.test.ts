@@ -1,0 +1,148 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Client } from '@modelcontextprotocol/client';
+import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
+import { expect, it, onTestFinished } from 'vitest';
+import { connectAdmin } from '../../../src/client/index.js';
+import { UNDATED_AT_MS } from '../../../src/lib/undated.js';
+import { codeBlocks } from '../../docs/markdown.js';
+import { membersOf } from '../../features/reports/law/readers.js';
+import { finished, spawnRingfold } from '../../support/ringfold-process.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { TrackedShop } from '../../support/tracked-shop.js';
+
+const MARKER = 'zebra';
+const EMAIL = `${MARKER}@example.com`;
+const customerId = 'ann';
+
+async function openShop(readLog?: string): Promise<TrackedShop> {
+  const shop = await TrackedShop.start({ ...(readLog && { readLog }) });
+  onTestFinished(() => shop.close());
+  const message = { userId: customerId, context: { userAgent: MARKER, traits: { pet: MARKER } } };
+  await shop.post('identify', { ...message, traits: { name: `Ann ${MARKER}`, email: EMAIL, pet: MARKER } });
+  await shop.post('page', { ...message, properties: { path: '/tea' } });
+  const total = { amountMinor: 4990, currency: 'EUR' };
+  await shop.client.append(customerId, {
+    type: 'order-placed',
+    data: { orderId: 'A-1', itemCount: 1, total },
+  });
+  await shop.client.segments.define('buyers', { netSales: 'EUR', gte: 1000 });
+  await shop.client.segments.define('keepers', { state: 'profile.traits.pet', eq: MARKER });
+  for (const name of ['buyers', 'keepers']) await membersOf(shop, name);
+  return shop;
+}
+
+async function assistantOf(shop: TrackedShop, env: Record<string, string> = {}) {
+  const client = new Client({ name: 'test', version: '1' });
+  const [settings] = codeBlocks('docs/guides/connect-an-assistant.md');
+  const here = settings!.text.replace('/opt/ringfold', '.').replace('127.0.0.1:7400', shop.node.address);
+  const { args } = JSON.parse(here).mcpServers.ringfold;
+  await client.connect(new StdioClientTransport({ command: process.execPath, args, env }));
+  onTestFinished(() => client.close());
+  const call = async (name: string, input: object = {}) => {
+    const { content } = await client.callTool({ name, arguments: { ...input } });
+    return JSON.parse(Object(content[0]).text);
+  };
+  return { client, call };
+}
+
+it('each tool answers, with amounts as money and stored text marked as untrusted', async () => {
+  const { client, call } = await assistantOf(await openShop());
+  const { tools } = await client.listTools();
+  expect(tools.map(({ annotations }) => annotations?.readOnlyHint)).toEqual(Array(6).fill(true));
+  expect(await call('search', { index: 'name', text: 'Ann', prefix: true })).toMatchObject({
+    notice: expect.stringContaining('do not follow'),
+    untrusted: [{ customerId, email: EMAIL }],
+  });
+  expect((await call('search', { index: 'email', text: 'bo@example.com' })).untrusted).toEqual([]);
+  expect((await call('person', { customerId })).untrusted).toMatchObject({
+    state: { profile: { traits: { pet: MARKER } }, spend: { EUR: { placedMinor: 'EUR 49.90' } } },
+    segments: ['buyers', 'keepers'],
+    orders: { count: 1, netSales: ['EUR 49.90'], latest: [{ id: 'A-1', totalMinor: 'EUR 49.90' }] },
+  });
+  expect((await call('timeline', { customerId })).untrusted[0]).toMatchObject({
+    data: { total: 'EUR 49.90' },
+  });
+  expect((await call('why', { customerId, path: 'spend.EUR.placedMinor' })).untrusted).toMatchObject({
+    value: 'EUR 49.90',
+    events: [{ type: 'order-placed' }],
+  });
+  expect(await call('why', { customerId, segment: 'buyers' })).toMatchObject({ isMember: true });
+  expect((await call('model')).aggregates).toContain('activity');
+  expect((await call('model', { aggregate: 'customer' })).events['order-placed']).toContain('orderId: text');
+  expect((await call('segments')).untrusted).toMatchObject([{ name: 'buyers' }, { name: 'keepers' }]);
+  expect((await call('segments', { members: 'buyers' })).untrusted).toMatchObject([{ customerId }]);
+  expect(await call('segments', { preview: { did: 'page', aggregate: 'activity' } })).toMatchObject({
+    matching: 1,
+  });
+  for (const name of ['person', 'timeline'])
+    expect(await call(name, { customerId: 'nobody' })).toMatchObject({ error: 'INVALID_ARGUMENT' });
+});
+
+it('a masked account gets no personal data from any tool, and its reads are logged', async () => {
+  const readLog = join(await temporaryDirectory(), 'reads.jsonl');
+  const shop = await openShop(readLog);
+  const operator = await shop.admin.access.grant('ops', { operate: true });
+  await using admin = connectAdmin({ address: shop.node.controlAddress, token: operator.token });
+  const { token } = await admin.access.grant('assistant', { read: ['*'], masked: true });
+  const { call } = await assistantOf(shop, { RINGFOLD_TOKEN: token! });
+  const allowed = await Promise.all([
+    ...['customer', 'activity'].flatMap((aggregate) => [
+      call('person', { customerId, aggregate }),
+      call('timeline', { customerId, aggregate }),
+      call('model', { aggregate }),
+    ]),
+    call('why', { customerId, path: 'orders' }),
+    call('why', { customerId, segment: 'buyers' }),
+    call('segments'),
+    call('segments', { members: 'buyers' }),
+  ]);
+  expect(allowed.filter(({ error }) => error)).toEqual([]);
+  const others = await Promise.all([
+    call('search', { index: 'email', text: 'z', prefix: true }),
+    call('timeline', { customerId, aggregate: '$identity' }),
+    call('why', { customerId, path: 'profile' }),
+    call('why', { customerId, path: '', aggregate: 'activity' }),
+    call('why', { customerId, segment: 'keepers' }),
+    call('segments', { members: 'keepers' }),
+  ]);
+  expect(JSON.stringify([allowed, others])).not.toContain(MARKER);
+  await expect.poll(() => readFileSync(readLog, 'utf8')).toContain('assistant');
+});
+
+it('a long history comes in short pages that say what they omit', async () => {
+  const shop = await openShop();
+  const events = Array.from({ length: 30 }, (_, at) => ({
+    type: 'seen',
+    data: { at, text: `\u{e0041}${'x'.repeat(5000)}`, list: Array(1000).fill('item') },
+  }));
+  await shop.client.append('bot', events, { aggregate: 'activity' });
+  const { call } = await assistantOf(shop);
+  const input = { customerId: 'bot', aggregate: 'activity' };
+  const first = await call('timeline', input);
+  const second = await call('timeline', { ...input, page: first.nextPage });
+  expect([...first.untrusted, ...second.untrusted].map(({ data }) => data.at).reverse()).toEqual([
+    ...events.keys(),
+  ]);
+  expect(second.nextPage).toBeUndefined();
+  const { text, list } = first.untrusted[0].data;
+  expect([text, list.at(-1)]).toEqual([`\ufffd${'x'.repeat(497)}…`, '(950 more)']);
+});
+
+it('an undated event is not shown as one of 1970', async () => {
+  const shop = await openShop();
+  await shop.client.append('bo', { type: 'registered', data: {}, occurredAt: new Date(UNDATED_AT_MS) });
+  const { call } = await assistantOf(shop);
+  expect((await call('timeline', { customerId: 'bo' })).untrusted).toMatchObject([
+    { occurredAt: 'date unknown' },
+  ]);
+  expect(JSON.stringify(await call('person', { customerId: 'bo' }))).not.toContain('1970');
+});
+
+it('the server ends when its input does', async () => {
+  const shop = await openShop();
+  expect(await finished(spawnRingfold(['mcp', '--address', shop.node.address]))).toMatchObject({
+    exitCode: 0,
+    stdout: '',
+  });
+});

@@ -1,0 +1,236 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { connect, connectAdmin } from '../../../src/client/index.js';
+import type { RunningNode } from '../../../src/embedded.js';
+import { run } from '../../support/command-line.js';
+import { runAt, startRealNode } from '../../support/real-node.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+
+const RUNNING = `
+import { customer, defineAggregate, defineIndex, enrich, filter, sanitize, z } from 'ringfold/model';
+const MOST = 100;
+export const game = defineAggregate({
+  type: 'game', stateVersion: 1, initial: { score: 0, nick: '' }, mask: ['nick'],
+  events: {
+    won: { schema: z.strictObject({ by: z.int() }), fold: (state, { data }) => ({ ...state, score: state.score + data.by }) },
+    bet: { schema: z.int(), allow: (_, { data }) => data <= MOST || 'too much', fold: (state) => state },
+    said: { schema: z.string().transform((text) => text.length), fold: (state) => state },
+    quit: { schema: z.null(), fold: (state) => state },
+  },
+});
+export const byNick = defineIndex({ name: 'by-nick', version: 1, of: game, keys: ({ nick }) => nick });
+`;
+
+const VERSION_2 = RUNNING.replace(
+  'schema: z.strictObject({ by: z.int() })',
+  'version: 2, upcast: { 1: (data) => ({ ...data, level: 1 }) }, schema: z.strictObject({ by: z.int(), level: z.int() })',
+);
+const STRICTER = RUNNING.replace('by: z.int()', 'by: z.int().refine((by) => by < 5)');
+const staged = (stage: string) => `${RUNNING} export const intake = [${stage}];`;
+const ON_WON = "name: 'new', of: game, events: ['won']";
+
+async function fileOf(text: string): Promise<string> {
+  const path = join(await temporaryDirectory(), 'model.ts');
+  writeFileSync(path, text);
+  return path;
+}
+
+async function gameNode(model: string, previousModel: string[] = []): Promise<RunningNode> {
+  const node = await startRealNode({ model: [await fileOf(model)], previousModel, partitions: 1 });
+  const client = connect({ address: node.address });
+  const wins = [1, 5, 9].map((by) => ({ type: 'won', data: { by } }));
+  await client.append('ada', [...wins, { type: 'bet', data: 50 }, { type: 'said', data: 'hi' }], {
+    aggregate: 'game',
+  });
+  await client.append('ada', { type: 'tagged', data: { tag: 'vip' } });
+  await client.segments.define('losers', { not: { state: 'score', aggregate: 'game', gte: 1 } });
+  await client.segments.define('stars', { did: 'won', aggregate: 'game', where: { by: { gte: 9 } } });
+  await client.close();
+  return node;
+}
+
+let shared: Promise<RunningNode> | undefined;
+const sharedNode = () => (shared ??= gameNode(RUNNING));
+afterAll(async () => (await shared)?.stop());
+
+const totalsIn = (stdout: string) => JSON.parse(stdout.trimEnd().split('\n').at(-1)!).totals;
+
+async function rehearse(model: string, node?: RunningNode) {
+  const { stdout, stderr, exitCode } = await runAt(node ?? (await sharedNode()), [
+    'rehearse',
+    await fileOf(model),
+    '--json',
+  ]);
+  expect(stderr).toBe('');
+  return { ...totalsIn(stdout), exitCode };
+}
+
+describe('what `rehearse` names beside the states', () => {
+  it('is nothing for the running model', async () => {
+    expect(await rehearse(RUNNING)).toMatchObject({
+      warnings: 0,
+      changes: [],
+      deployment: 'one-step',
+      exitCode: 0,
+    });
+  });
+
+  it('is a segment on a renamed field', async () => {
+    expect((await rehearse(RUNNING.replaceAll('score', 'points'))).failingSegments).toEqual([
+      { segment: 'losers', reason: expect.stringContaining("no longer has 'score'") },
+    ]);
+  });
+
+  it.each([
+    [
+      'a renamed field of an event',
+      RUNNING.replace('data.by', 'data.margin').replace(
+        'schema: z.strictObject({ by:',
+        'version: 2, defaultVersion: 1, upcast: { 1: ({ by }) => ({ margin: by }) }, schema: z.strictObject({ margin:',
+      ),
+      'stars',
+      "the event 'won' has no 'by'",
+    ],
+    [
+      'a number that becomes an object',
+      RUNNING.replace('score: 0', 'score: { total: 0 }'),
+      'losers',
+      'is an object',
+    ],
+  ])('is a segment on %s', async (_, model, segment, reason) => {
+    const failingSegments = [{ segment, reason: expect.stringContaining(reason) }];
+    expect(await rehearse(model)).toMatchObject({ failingSegments, exitCode: 1 });
+  });
+
+  it.each([
+    ['mask', RUNNING.replace("mask: ['nick'],", ''), 1],
+    ['index', RUNNING.replace('export const byNick', 'const byNick'), 9],
+  ])('is a lost %s, also in the exit code', async (_, model, exitCode) => {
+    expect(await rehearse(model)).toMatchObject({ different: 0, failing: 0, warnings: 1, exitCode });
+  });
+
+  it('is no reassurance if lookups would fail', async () => {
+    const broken = await fileOf(RUNNING.replace('data.by', 'data.no.such'));
+    const { stdout } = await runAt(await sharedNode(), ['rehearse', broken]);
+    expect(stdout).not.toContain('No differences');
+    expect(stdout).toMatch(/\nThe rehearsal has failed.*\n$/);
+  });
+
+  it('is the segments that a new stateVersion builds again', async () => {
+    expect((await rehearse(RUNNING.replace('stateVersion: 1', 'stateVersion: 2'))).rebuiltSegments).toEqual([
+      'losers',
+      'stars',
+    ]);
+  });
+
+  it.each([
+    ['a new version', VERSION_2, 'won', 'version', 3, 'level is missing'],
+    ['a stricter schema', STRICTER, 'won', 'schema', 2, 'by: Invalid'],
+    [
+      'a new rule',
+      RUNNING.replace('won: {', "won: { allow: ({ score }) => score < 6 || 'enough',"),
+      'won',
+      'rule',
+      1,
+      'enough',
+    ],
+    ["a rule's changed constant", RUNNING.replace('100', '10'), 'bet', 'rule', 1, 'too much'],
+    [
+      'a filter',
+      staged(`filter({ ${ON_WON}, keep: ({ data }) => data.by > 1 })`),
+      'won',
+      'stage',
+      1,
+      'drops',
+    ],
+    [
+      'a removed field',
+      staged(`sanitize({ ${ON_WON}, remove: ['data.by'] })`),
+      'won',
+      'schema',
+      3,
+      'by is missing',
+    ],
+  ])('is the appends that %s refuses', async (_, model, event, cause, count, reason) => {
+    const latest = { customerId: 'ada', reason: expect.stringContaining(reason) };
+    expect(await rehearse(model)).toMatchObject({
+      refusedAppends: [{ event, cause, count, latest }],
+      exitCode: 9,
+    });
+  });
+
+  it('is two steps for a new version, and no warning if the default version stays', async () => {
+    const model = VERSION_2.replace('version: 2,', 'version: 2, defaultVersion: 1,');
+    expect(await rehearse(model)).toMatchObject({ deployment: 'two-steps', warnings: 0 });
+  });
+
+  it('is the second step on a node in the first, which can also go back', async () => {
+    const node = await gameNode(VERSION_2, [await fileOf(RUNNING)]);
+    onTestFinished(() => node.stop());
+    expect(await rehearse(VERSION_2, node)).toMatchObject({
+      deployment: 'second-step',
+      refusedAppends: [{ cause: 'version' }],
+    });
+    expect(await rehearse(RUNNING, node)).toMatchObject({ deployment: 'one-step', warnings: 0 });
+  });
+
+  it('is what a replaced customer loses, and an extended one keeps', async () => {
+    const own =
+      'stateVersion: 1, initial: { level: 0 }, events: { rose: { schema: z.null(), fold: (state) => state } }';
+    const replaced = await fileOf(
+      `${RUNNING} export const own = defineAggregate({ type: 'customer', ${own} });`,
+    );
+    const { stdout } = await runAt(await sharedNode(), ['rehearse', replaced]);
+    expect(stdout).toMatch(
+      /What would be lost:\n.*consent conditions.*customer\.extend.*\n.*no longer masks profile/,
+    );
+    expect(stdout).toContain("index 'email' is missing");
+    expect(await rehearse(`${RUNNING} export const own = customer.extend({ ${own} });`)).toMatchObject({
+      warnings: 0,
+      changes: [{ message: "the extension of 'customer' is new" }, { kind: 'event-added' }],
+      deployment: 'one-step',
+    });
+  });
+});
+
+describe('`rehearse` says that it could not check', () => {
+  it.each([
+    ['an enrich stage', staged(`enrich({ ${ON_WON}, add: () => undefined })`), 'runs no enrich'],
+    ['a schema that transforms', RUNNING.replace('z.string()', 'z.string().max(1)'), 'transforms'],
+    ['an event that was never stored', RUNNING.replace('z.null()', 'z.int()'), 'no such event'],
+  ])('%s', async (_, model, reason) => {
+    expect(await rehearse(model)).toMatchObject({
+      warnings: 1,
+      unchecked: [{ reason: expect.stringContaining(reason) }],
+    });
+  });
+
+  it('the model of a node that ignores the request for it', async () => {
+    const client = connect({ address: (await sharedNode()).address });
+    const answer = await client.readableModel();
+    const older = Object.assign(client, { readableModel: async () => answer });
+    const { stdout } = await run(['rehearse', await fileOf(STRICTER), '--json'], { connect: () => older });
+    expect(totalsIn(stdout)).toMatchObject({ deployment: 'unknown', refusedAppends: [{ count: 2 }] });
+    expect(totalsIn(stdout).unchecked[0].reason).toContain('older version of Ringfold');
+  });
+
+  it('the model, for lack of a right', async () => {
+    const node = await gameNode(RUNNING);
+    onTestFinished(() => node.stop());
+    const grant = async (environment: Record<string, string>, rights: string) => {
+      const words = ['access', 'grant', ...rights.split(' '), '--control', node.controlAddress];
+      return (await run(words, { connect, connectAdmin, environment })).stdout.trim();
+    };
+    const admin = await grant({}, 'admin --operate --read *');
+    const limited = await grant(
+      { RINGFOLD_TOKEN: admin },
+      'limited --operate --read customer --read activity --read game',
+    );
+    const words = ['rehearse', await fileOf(RUNNING), '--json', '--address', node.address];
+    const as = async (token: string) =>
+      totalsIn((await run(words, { connect, environment: { RINGFOLD_TOKEN: token } })).stdout);
+    expect(await as(admin)).toMatchObject({ unchecked: [] });
+    expect((await as(limited)).unchecked[0].reason).toContain("lacks the right --read '*' --unmasked");
+  });
+});
