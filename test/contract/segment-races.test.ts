@@ -23,7 +23,7 @@ afterEach(() => node.close());
 
 const store = () => node.store;
 const { append, link, unlink } = peopleOf(store);
-const { changes } = segmentsOf(store);
+const { changes, of, why, members } = segmentsOf(store);
 const { settled, built } = listsOf(store, () => clock);
 const importTo = (id: string, event: ReturnType<typeof anOrder>) =>
   node.store.append(anAppend(id, [event], { isImported: true }), anyCall);
@@ -251,6 +251,12 @@ describe('a condition that reads two streams', () => {
   const VISITED: Condition = { state: 'types.page-viewed.events', aggregate: 'activity', gte: 1 };
   const CONSENT: Condition = { consent: 'mail' };
 
+  async function withdrawAndVisit(): Promise<void> {
+    await append('ana', anEvent('consent-withdrawn', { purpose: 'mail' }));
+    const visit = anAppend('ana', [anEvent('page-viewed', { path: '/' })], { aggregateType: 'activity' });
+    await node.store.append(visit, anyCall);
+  }
+
   /** The evaluation reads the consent before its withdrawal, and the activity after the visit that follows it. */
   async function changesAfterOvertaking(condition: Condition): Promise<string[]> {
     await append('ana', anEvent('consent-given', { purpose: 'mail' }));
@@ -259,9 +265,7 @@ describe('a condition that reads two streams', () => {
     const reading = holdCall('get', ({ aggregateType }) => aggregateType === 'activity');
     await append('ana', anOrder('1', 1));
     await reading.caught();
-    await append('ana', anEvent('consent-withdrawn', { purpose: 'mail' }));
-    const visit = anAppend('ana', [anEvent('page-viewed', { path: '/' })], { aggregateType: 'activity' });
-    await node.store.append(visit, anyCall);
+    await withdrawAndVisit();
     await reading.release();
     await settled('mail');
     return await changes('ana');
@@ -275,5 +279,39 @@ describe('a condition that reads two streams', () => {
     expect(await changesAfterOvertaking({ any: [{ not: CONSENT }, { not: VISITED }] })).toEqual([
       'backfill-entered mail: definition',
     ]);
+  });
+
+  const isMemberBy: Record<string, () => Promise<boolean>> = {
+    segmentsOf: async () => (await of('ana')).includes('mail'),
+    why: async () => (await why('mail', 'ana')).reason!.holds,
+    'the check of one member': async () => {
+      const request = { name: 'mail', customerId: 'ana', limit: 1, pageToken: '' };
+      return (await node.store.listSegmentMembers(request, anyCall)).members.length > 0;
+    },
+  };
+
+  /** The withdrawal and the visit come just before the call reads the activity for the nth time. */
+  async function overtaken<Answer>(condition: Condition, nth: number, ask: () => Promise<Answer>) {
+    await append('ana', anEvent('consent-given', { purpose: 'mail' }));
+    await built('mail', condition);
+    await settled('mail');
+    let reads = 0;
+    const reading = holdCall('get', ({ aggregateType }) => aggregateType === 'activity' && ++reads === nth);
+    const answer = ask();
+    await reading.caught();
+    await withdrawAndVisit();
+    await reading.release();
+    return await answer;
+  }
+
+  describe.each([1, 2])('with writes during evaluation %i', (nth) => {
+    it.each(Object.entries(isMemberBy))('is false in %s if its parts never held together', async (_, ask) => {
+      expect(await overtaken({ all: [CONSENT, VISITED] }, nth, ask)).toBe(false);
+    });
+
+    it('lists a member for whom one of its parts always held', async () => {
+      const condition = { any: [{ not: CONSENT }, { not: VISITED }] };
+      expect(await overtaken(condition, nth, () => members('mail'))).toEqual(['ana']);
+    });
   });
 });

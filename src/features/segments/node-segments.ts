@@ -28,15 +28,8 @@ import { linksOf } from '../identity/person-graph.js';
 import { InnerContext } from '../own-streams.js';
 import { failureKey, memberKey, membersIndex } from './aggregates.js';
 import { checkRule } from './check-rule.js';
-import {
-  type Contact,
-  consentedContact,
-  contactIn,
-  namesConsent,
-  purposesBehind,
-} from './consented-contact.js';
+import { type Contact, consentedContact, contactIn, purposesBehind } from './consented-contact.js';
 import { type Definition, isInEffect } from './definitions.js';
-import { evaluate, type Facts } from './evaluate.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import { lostValueOf } from './model-fit.js';
 import { isDataFailure, membersOf, PersonFacts } from './person-facts.js';
@@ -44,6 +37,7 @@ import type { ReconcileParts } from './reconcile.js';
 import { readsAggregatesOf, refusalOf } from './rights.js';
 import { nearest, parseRule, type Rule } from './rule.js';
 import { inTurns, preview, sampledStates } from './sample.js';
+import { confirmedVerdict, confirmedVerdicts } from './verdicts.js';
 
 export interface SegmentsParts extends ReconcileParts {
   readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
@@ -173,11 +167,10 @@ export class NodeSegments implements Segments {
     if (segments.length === 0) return [];
     const facts = await this.factsOf(request.customerId, new InnerContext(caller));
     if ((await facts.firstStream()) === undefined) return [];
-    const names: string[] = [];
-    for (const segment of segments)
-      if ((await withoutDetails(request, () => verdictOn(ruleOf(segment), facts))).holds)
-        names.push(segment.name);
-    return names;
+    const evaluations = await withoutDetails(request, () =>
+      confirmedVerdicts(segments.map(ruleOf), request.customerId, facts),
+    );
+    return segments.filter((_, at) => evaluations[at]!.verdict?.holds).map(({ name }) => name);
   }
 
   async explainSegment(
@@ -185,13 +178,11 @@ export class NodeSegments implements Segments {
     caller: CallContext,
   ): Promise<SegmentExplanation> {
     const rule = ruleOf(await this.named(request));
-    const facts = await this.factsOf(request.customerId, new InnerContext(caller));
-    const personId = facts.members[0]!.customerId;
-    if ((await facts.firstStream()) === undefined) return { personId, reason: undefined };
-    return {
-      personId,
-      reason: await withoutDetails(request, () => verdictOn(rule, facts, (some) => some.explained())),
-    };
+    const first = await this.factsOf(request.customerId, new InnerContext(caller));
+    const { facts, verdict } = await withoutDetails(request, () =>
+      confirmedVerdict(rule, request.customerId, first, (some) => some.explained()),
+    );
+    return { personId: facts.members[0]!.customerId, reason: verdict };
   }
 
   async previewSegment(request: ConditionRequest, caller: CallContext): Promise<SegmentPreview> {
@@ -263,28 +254,25 @@ export class NodeSegments implements Segments {
   /** Undefined if the listed customer's person is no member by now, or if another of its customers is listed too. */
   private async member(customerId: string, { name, viewer }: SegmentName, rule: Rule, context: CallContext) {
     const { streams } = this.parts.parts;
-    const facts = await this.factsOf(customerId, context);
+    const first = await this.factsOf(customerId, context);
+    // The segment's `problem` reports persons who cannot be evaluated.
+    const evaluation = await confirmedVerdict(rule, customerId, first).catch((thrown) =>
+      isDataFailure(thrown) ? undefined : Promise.reject(thrown),
+    );
+    if (!evaluation?.verdict?.holds) return undefined;
+    const { facts } = evaluation;
     const customerIds = facts.members.map((member) => member.customerId);
     for (const earlierId of customerIds.slice(0, customerIds.indexOf(customerId)))
       if ((await streams.get(earlierId, segmentEvents, context))?.state.own.includes(name)) return undefined;
-    try {
-      if ((await facts.firstStream()) === undefined || !(await verdictOn(rule, facts)).holds)
-        return undefined;
-    } catch (thrown) {
-      // The segment's `problem` reports such persons.
-      if (isDataFailure(thrown)) return undefined;
-      throw thrown;
-    }
     const { phone: _, ...member } = await this.#describe(facts, { viewer }, rule);
     return member;
   }
 
   /** Unlike a list, this fails if the person cannot be evaluated. */
   async #personAsMember(customerId: string, request: Viewed, rule: Rule, context: CallContext) {
-    const facts = await this.factsOf(customerId, context);
-    if ((await facts.firstStream()) === undefined) return undefined;
-    const { holds } = await withoutDetails(request, () => verdictOn(rule, facts));
-    return holds ? await this.#describe(facts, request, rule) : undefined;
+    const first = await this.factsOf(customerId, context);
+    const { facts, verdict } = await withoutDetails(request, () => confirmedVerdict(rule, customerId, first));
+    return verdict?.holds ? await this.#describe(facts, request, rule) : undefined;
   }
 
   async #describe(facts: PersonFacts, { viewer }: Viewed, rule: Rule) {
@@ -316,13 +304,6 @@ export class NodeSegments implements Segments {
       `For the reason, run: ringfold segments why ${name} ${JSON.stringify(customers[0]!.customerId)}`
     );
   }
-}
-
-/** A presumed link makes nobody a member, but a withdrawal behind it counts at once. */
-async function verdictOn(rule: Rule, facts: PersonFacts, view = (some: PersonFacts): Facts => some) {
-  const verdict = await evaluate(rule, view(facts));
-  const presumed = verdict.holds && namesConsent(rule) ? await facts.presumed() : undefined;
-  return presumed === undefined ? verdict : await evaluate(rule, view(presumed));
 }
 
 async function contactOf(rule: Rule, state: CustomerState, facts: PersonFacts): Promise<Contact> {

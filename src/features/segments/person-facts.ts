@@ -121,6 +121,12 @@ export class PersonFacts implements Facts {
     });
   }
 
+  /** New facts of the person that the customer belongs to by now. */
+  async reread(customerId: string): Promise<PersonFacts> {
+    const { sources, context } = this;
+    return new PersonFacts(sources, await membersOf(sources, customerId, context), context);
+  }
+
   /** The present facts with the customers behind presumed links. Undefined if there are no such links. */
   presumed(): Promise<PersonFacts | undefined> {
     const { sources, context } = this;
