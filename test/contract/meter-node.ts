@@ -77,6 +77,13 @@ export class MeterNode {
     );
   }
 
+  /** Lets an hour pass, and runs the timers of a few more seconds. */
+  async passHour(): Promise<void> {
+    this.clock.jump(HOUR_MS);
+    const endMs = this.clock.monotonicMs() + 5000;
+    await this.clock.runUntil('the seconds pass', async () => this.clock.monotonicMs() >= endMs);
+  }
+
   /** Lets an hour pass, and runs one step of the retention job. For the embedded engine only. */
   async retain(): Promise<void> {
     this.clock.jump(HOUR_MS);

@@ -39,6 +39,24 @@ describe('a stream that retains its latest events', () => {
     expect(await meters.state('ada')).toEqual({ sum: sumTo(125), last: noteOf('ada', 125) });
   });
 
+  it('is truncated within the hour although it grows no further', async () => {
+    await meters.node.close();
+    await meters.open(meter({ retain: { maxCount: 10 } }));
+    // The day's scan is over after the first two rounds.
+    for (const count of [33, 32]) {
+      await meters.measure('ada', count);
+      await meters.truncate();
+    }
+    await meters.measure('ada', 15);
+    await meters.passHour();
+    expect(await meters.revisions('ada')).toHaveLength(25);
+    await meters.measure('ada', 1);
+    const startMs = meters.clock.monotonicMs();
+    await meters.truncate();
+    expect(meters.clock.monotonicMs() - startMs).toBeLessThan(DAY_MS / 12);
+    expect(await meters.revisions('ada')).toHaveLength(10);
+  });
+
   it('gives a rule the state that includes the truncated events', async () => {
     await meters.measure('ada', 125);
     await meters.truncate();

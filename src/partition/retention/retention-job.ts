@@ -115,12 +115,17 @@ export class RetentionJob implements Job {
     this.sweepIntervalMs = Math.min(SWEEP_INTERVAL_MS_MAX, ...agesMs.map((ageMs) => ageMs * SLACK));
   }
 
-  /** Whether a stream should be checked after this commit. That is so now and then, judged by revisions alone. */
-  isDue(aggregateType: string, firstRevision: number, lastRevision: number): boolean {
+  hasLimit(aggregateType: string): boolean {
+    return this.byType.has(aggregateType);
+  }
+
+  /** A stream is checked when new events use up its slack, and again each time that it has grown by as much. */
+  isDue({ aggregateType, firstRevision, lastRevision }: StreamHead, addedEvents: number): boolean {
     const retain = this.byType.get(aggregateType);
     if (retain === undefined || !('maxCount' in retain)) return false;
-    const every = slackOf(retain.maxCount);
-    return Math.floor(firstRevision / every) !== Math.floor((lastRevision + 1) / every);
+    const slack = slackOf(retain.maxCount);
+    const excess = lastRevision - firstRevision + 1 - retain.maxCount;
+    return excess >= slack && excess % slack < addedEvents;
   }
 
   queue(address: CustomerAddress, aggregateType: string): void {

@@ -13,6 +13,7 @@ import type {
   SplitEntry,
 } from '../../core/stream/log-entry.js';
 import type { RemovedStream, StreamHead } from '../../core/stream/records.js';
+import { headOf } from '../../core/stream/records.js';
 import { latin1Text } from '../../lib/bytes.js';
 import type { StateMachine } from '../../ports/partition-log.js';
 import type { RowHold } from '../../ports/remote-rows.js';
@@ -50,7 +51,7 @@ export interface StateMachineOptions {
   splitting: Splitting;
   /** The jobs learn of new work as soon as its rows are durable. */
   expiry: ExpiryJob;
-  retention: Pick<RetentionJob, 'isDue' | 'queue'>;
+  retention: Pick<RetentionJob, 'hasLimit' | 'isDue' | 'queue'>;
   erasure: Pick<ErasureJob, 'eraser' | 'leftovers'>;
 }
 
@@ -272,6 +273,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     batch: RowBatch,
   ): Outcome {
     const { customerId } = address;
+    const { retention } = this.options;
     const isHistory = outcome.kind === 'restored';
     if (commits.length > 0 || isHistory) this.copy.journal.record(index, address.hash);
     for (const { aggregateType, firstRevision, commit } of commits) {
@@ -287,9 +289,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       } as const;
       this.target.rows.putCommit(batch, address, applied);
       this.applied.push(applied);
-      if (
-        this.options.retention.isDue(aggregateType, firstRevision, firstRevision + commit.events.length - 1)
-      )
+      if (!retention.hasLimit(aggregateType)) continue;
+      if (retention.isDue(headOf(this.target.rows.latest(address), aggregateType)!, commit.events.length))
         this.applied.push({ kind: 'growth', address, aggregateType });
     }
     if (removals !== undefined) this.recordRemovals(removals, address, index);
