@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto';
+import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { mutantsNamed } from './test/mutants/mutants.js';
 import { applyMutants } from './test/mutants/vite-plugin.js';
@@ -27,6 +28,11 @@ if (process.env.NODE_EXTRA_CA_CERTS !== undefined) {
   process.env.TEST_EXTRA_CA_CERTS = process.env.NODE_EXTRA_CA_CERTS;
   delete process.env.NODE_EXTRA_CA_CERTS;
 }
+
+const optimizeLate = `--require=${JSON.stringify(fileURLToPath(new URL('test/support/optimize-late.cjs', import.meta.url)))}`;
+const { NODE_OPTIONS = '' } = process.env;
+if (!isThorough && !NODE_OPTIONS.includes(optimizeLate))
+  process.env.NODE_OPTIONS = `${NODE_OPTIONS} ${optimizeLate}`.trim();
 
 export default defineConfig({
   plugins: [applyMutants(process.cwd(), mutantsNamed(process.env.RINGFOLD_MUTANTS))],

@@ -46,6 +46,9 @@ export const SMALL: Scale = {
   comparison: { customers: 50, partitions: 4, warmUpMs: 20, durationMs: 50 },
 };
 
+/** For scenarios that run the same code on one node and on a cluster. */
+export const NODE_COUNTS: Record<Scale['name'], number[]> = { full: [1, 3], small: [1] };
+
 /** What came out of the repetitions. */
 export interface Spread {
   values: number[];

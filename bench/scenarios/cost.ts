@@ -1,11 +1,18 @@
 import { EVENTS_PER_CUSTOMER } from '../customers.js';
-import { closedLoop, type Measurement, measurement, type Scale, SEED, withDirectory } from '../harness.js';
+import {
+  closedLoop,
+  type Measurement,
+  measurement,
+  NODE_COUNTS,
+  type Scale,
+  SEED,
+  withDirectory,
+} from '../harness.js';
 import type { Operation } from '../peers/peer.js';
 import type { ClusterNode } from '../ringfold-cluster.js';
 import { type RunningRingfold, startRingfold } from '../ringfold-nodes.js';
 import type { Scenario } from '../scenario.js';
 
-const NODE_COUNTS = [1, 3];
 const CALLERS = 256;
 /** The compiler goes on optimising a node's code for more than 100,000 calls. */
 const WARM_UP_RUNS = 2;
@@ -25,8 +32,8 @@ export const costScenario: Scenario = {
   about: 'CPU time, fsyncs, rows and bytes of an append, and CPU time of a lookup',
   peers: [],
 
-  conditions: ({ appendsPerRun, repetitions, comparison: { customers } }) => ({
-    nodes: NODE_COUNTS,
+  conditions: ({ name, appendsPerRun, repetitions, comparison: { customers } }) => ({
+    nodes: NODE_COUNTS[name],
     clients: 1,
     callers: [CALLERS],
     data: `${customers} customers of ${EVENTS_PER_CUSTOMER} events are looked up, as many others appended to`,
@@ -38,7 +45,7 @@ export const costScenario: Scenario = {
 
   async run({ scale, note }) {
     const measurements: Measurement[] = [];
-    for (const nodeCount of NODE_COUNTS) {
+    for (const nodeCount of NODE_COUNTS[scale.name]) {
       note(nodeCount === 1 ? 'one node' : `${nodeCount} nodes`);
       measurements.push(...(await withDirectory((directory) => costs(directory, nodeCount, scale))));
     }

@@ -1,13 +1,20 @@
 import { type Comparison, type Contest, compare } from '../compare.js';
 import { EVENTS_PER_CUSTOMER } from '../customers.js';
-import { type Measurement, measurement, type Scale, SEED, spreadOf, withDirectory } from '../harness.js';
+import {
+  type Measurement,
+  measurement,
+  NODE_COUNTS,
+  type Scale,
+  SEED,
+  spreadOf,
+  withDirectory,
+} from '../harness.js';
 import type { Operation } from '../peers/peer.js';
 import { postgresql } from '../peers/postgresql.js';
 import { REVENUE_MODEL, startRingfold } from '../ringfold-nodes.js';
 import type { Run, Scenario } from '../scenario.js';
 
 const CALLERS = [1, 64];
-const NODE_COUNTS = [1, 3];
 const ORDERS: Record<Scale['name'], number> = { full: 1_000_000, small: 2000 };
 /** One after the other, for each p50. */
 const CALLS: Record<Scale['name'], number> = { full: 2000, small: 20 };
@@ -26,7 +33,7 @@ export const findScenario: Scenario = {
   peers: [postgresql],
 
   conditions: ({ name, repetitions, comparison: { customers, warmUpMs, durationMs } }) => ({
-    nodes: NODE_COUNTS,
+    nodes: NODE_COUNTS[name],
     clients: 1,
     callers: CALLERS,
     data: `${customers} customers of ${EVENTS_PER_CUSTOMER} events, ${ORDERS[name]} orders on 365 days`,
@@ -45,7 +52,7 @@ export const findScenario: Scenario = {
     const figures = comparisons.flatMap((one) => one.figures);
     const { skipped } = comparisons[0]!;
     const measurements: Measurement[] = [];
-    for (const nodeCount of NODE_COUNTS) measurements.push(...(await besideGet(nodeCount, run)));
+    for (const nodeCount of NODE_COUNTS[scale.name]) measurements.push(...(await besideGet(nodeCount, run)));
     return { comparison: { figures, skipped }, measurements };
   },
 };

@@ -4,6 +4,7 @@ import {
   closedLoop,
   type Measurement,
   measurement,
+  NODE_COUNTS,
   type Scale,
   SEED,
   spreadOf,
@@ -12,7 +13,6 @@ import {
 import { RingfoldCluster } from '../ringfold-cluster.js';
 import type { Run, Scenario } from '../scenario.js';
 
-const NODE_COUNTS = [1, 3];
 const SIZES = [1, 3, 20];
 const ORDERS_PER_CUSTOMER = 20;
 const PERSONS: Record<Scale['name'], number> = { full: 100, small: 2 };
@@ -25,7 +25,7 @@ export const personsScenario: Scenario = {
   peers: [],
 
   conditions: ({ name }) => ({
-    nodes: NODE_COUNTS,
+    nodes: NODE_COUNTS[name],
     clients: 1,
     callers: [1],
     data: `${PERSONS[name]} persons of each size; each customer has an email address and ${ORDERS_PER_CUSTOMER} orders`,
@@ -37,7 +37,8 @@ export const personsScenario: Scenario = {
 
   async run(run) {
     const measurements: Measurement[] = [];
-    for (const nodeCount of NODE_COUNTS) measurements.push(...(await besideGet(nodeCount, run)));
+    for (const nodeCount of NODE_COUNTS[run.scale.name])
+      measurements.push(...(await besideGet(nodeCount, run)));
     return { measurements };
   },
 };

@@ -1,8 +1,10 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import type { RingfoldError } from '../../src/core/errors.js';
 import { collect } from '../support/collect.js';
 import { LocalCluster } from '../support/local-cluster.js';
+import { times } from '../support/thorough.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const PASSED_ON = 'ringfold_proxied_requests_total';
@@ -171,6 +173,7 @@ describe('a client that was given one node', () => {
         } catch (error) {
           errors.push(error as RingfoldError);
         }
+        await pause(times(100, 0));
       }
     });
     // One that does nothing else has to hear of the others as well.

@@ -19,7 +19,7 @@ const DEADLINE_MS = 10_000;
 /** Between the calls of each caller: it is about what fails, not about how fast it goes. */
 const PAUSE_MS = times(100, 25);
 /** After each restart, before the next one. */
-const CALLS_BETWEEN = times(100, 3000);
+const CALLS_BETWEEN = times(50, 3000);
 const WAYS_BACK = times(1, 3);
 /** A removal has no id to be known by, so no client repeats it when its node stops before the answer. */
 const UNREPEATABLE = /^remove .* whether the removal was done is unknown/;

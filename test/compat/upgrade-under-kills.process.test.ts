@@ -19,7 +19,7 @@ const CUSTOMER_IDS = Array.from({ length: 40 }, (_, at) => `customer ${at}`);
 const CALLERS = 8;
 const DEADLINE_MS = 30_000;
 /** Answered calls between two kills. */
-const CALLS_BETWEEN = times(100, 3000);
+const CALLS_BETWEEN = times(50, 3000);
 
 it.for([1, 3])(
   'moves %i nodes of the second release to the write-ahead log, and loses nothing to kills around the upgrade',

@@ -7,6 +7,7 @@ import type { RingfoldNode } from '../../src/service/node.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall } from '../support/open-node.js';
 import { anAppend, appendIdOf } from '../support/store-requests.js';
+import { times } from '../support/thorough.js';
 import { openNode } from './engine.js';
 
 const nodes: RingfoldNode[] = [];
@@ -140,7 +141,7 @@ describe('the histories of a store', () => {
         expect(plain(await exported(again))).toEqual(plain(histories));
         await closeNodes();
       }),
-      { numRuns: 25 },
+      { numRuns: times(8, 100) },
     );
   });
 });

@@ -11,6 +11,7 @@ import { hasNamespaces } from '../support/network-namespaces.js';
 import { hasProgram } from '../support/not-tested.js';
 import { installedPostgres, sql } from '../support/postgres-server.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { times } from '../support/thorough.js';
 import { waitUntil } from '../support/wait-until.js';
 import { Cluster } from './kubernetes/cluster.js';
 import { startPostgresOn } from './postgres-host.js';
@@ -158,7 +159,7 @@ describe.runIf(hasHelm)('the Helm chart', () => {
 
       const load = AppendLoad.onAll(
         { clients: () => cluster.clients(), partitionCount: 8 },
-        { pauseMs: 200, attemptDeadlineMs: 2000 },
+        { pauseMs: times(600, 200), attemptDeadlineMs: 2000 },
       ).start();
       onTestFinished(() => load.stop());
       const restartedAtMs = performance.now();
@@ -250,7 +251,7 @@ describe.runIf(hasHelm)('the Helm chart', () => {
 
       const load = AppendLoad.onAll(
         { clients: () => cluster.clients(), partitionCount: 8 },
-        { pauseMs: 200, attemptDeadlineMs: 2000 },
+        { pauseMs: times(600, 200), attemptDeadlineMs: 2000 },
       ).start();
       onTestFinished(() => load.stop());
       writeFileSync(join(cluster.directory, 'model.ts'), MODEL);

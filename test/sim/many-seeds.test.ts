@@ -12,7 +12,7 @@ const run = promisify(execFile);
 const SOAK = 'dist-sim/test/sim/soak/main.js';
 const FROM_SEED = RUN_SEED + 1_000_001;
 /** Besides them the usual run simulates some in the tests' own process (ringfold.test.ts), which is slower. */
-const SEEDS = times(20, 6000);
+const SEEDS = times(10, 6000);
 /** Many times what it should take. */
 const TIMEOUT_MS = 3_600_000;
 

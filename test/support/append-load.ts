@@ -5,6 +5,7 @@ import { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
 import { equalKeyRanges, findKeyRange } from '../../src/core/key-range.js';
 import { type AcknowledgedAppend, AppendHistory, type AppendToMake } from './append-history.js';
+import { times } from './thorough.js';
 
 export interface AppendLoadOptions {
   /** Asked anew for each attempt: nodes come and go. Attempt by attempt the next one is tried. */
@@ -15,7 +16,7 @@ export interface AppendLoadOptions {
   workers?: number;
   /** Default: a new one. */
   history?: AppendHistory;
-  /** Between an answer and the next append. Default 50. */
+  /** Between an answer and the next append. Default: 125, and 50 in thorough runs. */
   pauseMs?: number;
   /** Beside each event, as metadata. Default 0. */
   paddingBytes?: number;
@@ -117,7 +118,7 @@ export class AppendLoad {
   }
 
   private async work(customerIds: readonly string[], share: number): Promise<void> {
-    const { pauseMs = 50, roundsMax = Number.POSITIVE_INFINITY } = this.options;
+    const { pauseMs = times(125, 50), roundsMax = Number.POSITIVE_INFINITY } = this.options;
     // Spread over the pause, so that not all append in the same millisecond.
     await pause(pauseMs * share);
     for (let round = 0; round < roundsMax && !this.isStopped; round++) {

@@ -237,7 +237,7 @@ function eventOf(fact: Fact, number: number) {
   });
 }
 
-it.each(Array.from({ length: times(2, 30) }, (_, at) => at + 1))(
+it.each(Array.from({ length: times(1, 30) }, (_, at) => at + 1))(
   'segments agree with a naive evaluation: seed %i',
   async (seed) => {
     const workload = new Workload(seed);

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { loadModel } from '../../../src/adapters/model-file.js';
@@ -44,6 +45,7 @@ it(`${EVENTS} events of ${CUSTOMERS} customers count once each while nodes are k
       if (look.status === 'fulfilled') balances.push(look.value);
       // On a busy machine a killed node may be missed for longer than a call waits.
       else if (!RingfoldError.from(look.reason).retryable) throw look.reason;
+      await pause(times(20, 0));
     }
   })();
   const killing = disturb(

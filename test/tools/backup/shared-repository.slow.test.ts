@@ -232,6 +232,6 @@ it('a cluster and its clone lose nothing to each other in one repository', async
       await world.expectRestorable();
       await world.expectErasable();
     }),
-    { numRuns: times(4, 150), endOnFailure: true },
+    { numRuns: times(2, 150), endOnFailure: true },
   );
 }, 3_600_000);

@@ -90,7 +90,7 @@ describe('a cluster under load', () => {
 
 async function clusterUnderLoad(args: readonly string[] = []) {
   const cluster = await LocalCluster.start(3, { args });
-  const load = AppendLoad.onAll(cluster, { pauseMs: times(125, 50) }).start();
+  const load = AppendLoad.onAll(cluster).start();
   /** Waits until so many more are acknowledged. */
   const acknowledged = async (count: number) => {
     const wanted = load.acknowledged.length + count;

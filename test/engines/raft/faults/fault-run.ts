@@ -45,7 +45,7 @@ const CUSTOMERS = 24;
 const CALL_DEADLINE_MS = 3_000;
 /** An attempt that hangs at a node which does not answer adds that much to what is measured; then another node is asked. */
 const PROBE_HEDGE_MS = 100;
-const PAUSE_MS = 20;
+const PAUSE_MS = times(80, 20);
 /** So long a fault lasts at least. */
 const HOLD_MS = 1_200;
 const POLL_INTERVAL_MS = 10;

@@ -2,7 +2,7 @@ import { it } from 'vitest';
 import { connect } from '../../../../src/client/index.js';
 import { LocalCluster } from '../../../support/local-cluster.js';
 import { canMount, withSmallDisk } from '../../../support/small-disk.js';
-import { isThorough } from '../../../support/thorough.js';
+import { isThorough, times } from '../../../support/thorough.js';
 import { clockFaults } from './clock-faults.js';
 import { crashFaults } from './crash-faults.js';
 import { DISK_FAULTS, diskFull } from './disk-faults.js';
@@ -15,7 +15,7 @@ import { wireFaults } from './wire-faults.js';
 
 const ROUNDS = isThorough ? 4 : 1;
 const PARTITIONS = 8;
-const REMOVE_PROBABILITY = 0.005;
+const REMOVE_PROBABILITY = times(0.02, 0.005);
 const TIMEOUT_MS = 3_600_000;
 const SMALL_DISK_NODE = 2;
 

@@ -31,7 +31,7 @@ it(
     const written = await filledDirectory(healthy);
     expect(await recoverQuietly(healthy, false)).toMatchObject({ healthy: true, findings: [], lost: {} });
     expect(await recoverQuietly(healthy, true)).toMatchObject({ healthy: true, findings: [], lost: {} });
-    for (let seed = 0; seed < times(20, 300); seed++) {
+    for (let seed = 0; seed < times(10, 300); seed++) {
       const directory = await temporaryDirectory();
       await cp(healthy, directory, { recursive: true });
       const damage = await damageSomewhere(join(directory, 'store'), seededPrng(seed));

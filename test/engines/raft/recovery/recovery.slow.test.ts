@@ -15,7 +15,7 @@ import { waitUntil } from '../../../support/wait-until.js';
 import { moveReplica } from './moved-replica.js';
 
 /** Each on a store of its own: some appends and removals, in part of them splits, then two rows hurt. */
-const RUNS = times(120, 9000);
+const RUNS = times(50, 9000);
 const TIMEOUT_MS = times(240_000, 600_000);
 const CUSTOMERS = ['ada', 'bob', 'cleo', 'dora', 'eve'];
 const AGGREGATES = ['cart', 'basket'];
