@@ -39,7 +39,10 @@ describe('a stream that retains its latest events', () => {
     expect(await meters.state('ada')).toEqual({ sum: sumTo(125), last: noteOf('ada', 125) });
   });
 
-  it('is truncated within the hour although it grows no further', async () => {
+  it.each([
+    { what: 'the limit', added: 15, atOnce: 1, kept: 25, later: 1 },
+    { what: 'a long append', added: 26, atOnce: 26, kept: 26, later: 10 },
+  ])('is truncated within the hour if it stops just past $what', async ({ added, atOnce, kept, later }) => {
     await meters.node.close();
     await meters.open(meter({ retain: { maxCount: 10 } }));
     // The day's scan is over after the first two rounds.
@@ -47,10 +50,13 @@ describe('a stream that retains its latest events', () => {
       await meters.measure('ada', count);
       await meters.truncate();
     }
-    await meters.measure('ada', 15);
+    await meters.measure('ada', added, atOnce);
     await meters.passHour();
-    expect(await meters.revisions('ada')).toHaveLength(25);
-    await meters.measure('ada', 1);
+    await meters.clock.runUntil(
+      'the round ends',
+      async () => (await meters.revisions('ada')).length === kept,
+    );
+    await meters.measure('ada', later);
     const startMs = meters.clock.monotonicMs();
     await meters.truncate();
     expect(meters.clock.monotonicMs() - startMs).toBeLessThan(DAY_MS / 12);

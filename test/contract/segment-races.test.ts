@@ -304,6 +304,20 @@ describe('a condition that reads two streams', () => {
     return await answer;
   }
 
+  it('counts a withdrawal behind a link that is made during the call', async () => {
+    await append('ana', anEvent('consent-given', { purpose: 'mail' }));
+    await append('ben', anEvent('consent-withdrawn', { purpose: 'mail' }));
+    await built('mail', { all: [CONSENT, BIG] });
+    await settled('mail');
+    const reading = holdCall('get', ({ aggregateType }) => aggregateType === 'customer');
+    const answer = of('ana');
+    await reading.caught();
+    await link('ana', 'ben');
+    await append('ana', anOrder('1', 1000));
+    await reading.release();
+    expect(await answer).toEqual([]);
+  });
+
   describe.each([1, 2])('with writes during evaluation %i', (nth) => {
     it.each(Object.entries(isMemberBy))('is false in %s if its parts never held together', async (_, ask) => {
       expect(await overtaken({ all: [CONSENT, VISITED] }, nth, ask)).toBe(false);

@@ -9,13 +9,15 @@ export interface Evaluation {
   readonly facts: PersonFacts;
   /** Undefined if the person has no events. */
   readonly verdict: Verdict | undefined;
+  /** The verdict includes customers behind presumed links. */
+  readonly isPresumed?: boolean;
 }
 
 type FactsView = (facts: PersonFacts) => Facts;
 
 /**
  * Returns an evaluation for each rule. Facts are read one after another, so a write between two reads can give a
- * verdict that never held. Such rules are evaluated twice, and a third evaluation decides if the two disagree.
+ * verdict that never held. A rule that takes several reads is evaluated twice, and a third time if the two disagree.
  */
 export async function confirmedVerdicts(
   rules: readonly Rule[],
@@ -24,17 +26,19 @@ export async function confirmedVerdicts(
   view: FactsView = (facts) => facts,
 ): Promise<Evaluation[]> {
   const latest = new Map<Rule, Evaluation>();
-  const evaluateAll = async (some: readonly Rule[]) => {
-    if (some.length === 0) return;
-    const facts = latest.size === 0 ? first : await first.reread(customerId);
-    for (const rule of some) latest.set(rule, { facts, verdict: await verdictOn(rule, facts, view) });
+  const evaluateAll = async (some: readonly Rule[], facts: PersonFacts) => {
+    for (const rule of some) latest.set(rule, await evaluationOf(rule, facts, view));
   };
   const holds = (rule: Rule) => latest.get(rule)!.verdict?.holds ?? false;
 
-  await evaluateAll(rules);
+  await evaluateAll(rules, first);
   const heldAtFirst = new Set(rules.filter(holds));
-  await evaluateAll(rules.filter((rule) => combinesReads(rule, first)));
-  await evaluateAll(rules.filter((rule) => holds(rule) !== heldAtFirst.has(rule)));
+  const second = await first.reread(customerId);
+  const isLinked = first.members.length > 1 || second.members.length > 1;
+  const doubtful = rules.filter((rule) => isLinked || latest.get(rule)!.isPresumed || combinesReads(rule));
+  await evaluateAll(doubtful, second);
+  const disputed = rules.filter((rule) => holds(rule) !== heldAtFirst.has(rule));
+  if (disputed.length > 0) await evaluateAll(disputed, await first.reread(customerId));
   return rules.map((rule) => latest.get(rule)!);
 }
 
@@ -48,17 +52,18 @@ export async function confirmedVerdict(
 }
 
 /** A presumed link makes nobody a member, but a withdrawal behind it counts at once. */
-async function verdictOn(rule: Rule, facts: PersonFacts, view: FactsView): Promise<Verdict | undefined> {
-  if ((await facts.firstStream()) === undefined) return undefined;
+async function evaluationOf(rule: Rule, facts: PersonFacts, view: FactsView): Promise<Evaluation> {
+  if ((await facts.firstStream()) === undefined) return { facts, verdict: undefined };
   const verdict = await evaluate(rule, view(facts));
   const presumed = verdict.holds && namesConsent(rule) ? await facts.presumed() : undefined;
-  return presumed === undefined ? verdict : await evaluate(rule, view(presumed));
+  if (presumed === undefined) return { facts, verdict };
+  return { facts, verdict: await evaluate(rule, view(presumed)), isPresumed: true };
 }
 
-/** False for a single condition on one customer, and for conditions that all look at one state. */
-function combinesReads(rule: Rule, { members }: PersonFacts): boolean {
+/** False for a single condition, and for conditions that all look at one state. */
+function combinesReads(rule: Rule): boolean {
   const reads = leavesOf(rule).map((leaf) =>
     'path' in leaf && activityTypeOf(leaf) === undefined ? leaf.aggregate.type : leaf,
   );
-  return members.length > 1 || new Set(reads).size > 1;
+  return new Set(reads).size > 1;
 }

@@ -119,13 +119,10 @@ export class RetentionJob implements Job {
     return this.byType.has(aggregateType);
   }
 
-  /** A stream is checked when new events use up its slack, and again each time that it has grown by as much. */
-  isDue({ aggregateType, firstRevision, lastRevision }: StreamHead, addedEvents: number): boolean {
+  isTooLong({ aggregateType, firstRevision, lastRevision }: StreamHead): boolean {
     const retain = this.byType.get(aggregateType);
     if (retain === undefined || !('maxCount' in retain)) return false;
-    const slack = slackOf(retain.maxCount);
-    const excess = lastRevision - firstRevision + 1 - retain.maxCount;
-    return excess >= slack && excess % slack < addedEvents;
+    return lastRevision - firstRevision + 1 >= retain.maxCount + slackOf(retain.maxCount);
   }
 
   queue(address: CustomerAddress, aggregateType: string): void {
@@ -159,7 +156,7 @@ export class RetentionJob implements Job {
         if (!(await this.truncate(scope, address, aggregateType, nowMs))) this.queue(address, aggregateType);
       } catch (thrown) {
         failure = scope.report(thrown);
-        // A stream that cannot be folded or is too large waits for the sweep, or such streams could fill the queue.
+        // A stream that cannot be folded or is too large waits for its next event or the sweep, or such streams could fill the queue.
         if (failure.retryable || failure.code === 'STORAGE_FAILED') this.queue(address, aggregateType);
       }
     }
@@ -193,10 +190,9 @@ export class RetentionJob implements Job {
     head: StreamHead,
     nowMs: number,
   ): Promise<boolean> {
-    const { aggregateType, firstRevision, lastRevision } = head;
+    const { aggregateType, firstRevision } = head;
     const retain = this.byType.get(aggregateType)!;
-    if ('maxCount' in retain)
-      return lastRevision - firstRevision + 1 >= retain.maxCount + slackOf(retain.maxCount);
+    if ('maxCount' in retain) return this.isTooLong(head);
     const row = await withRows(scope, () =>
       scope.get(scope.keys.commit(address, aggregateType, firstRevision)),
     );

@@ -51,7 +51,7 @@ export interface StateMachineOptions {
   splitting: Splitting;
   /** The jobs learn of new work as soon as its rows are durable. */
   expiry: ExpiryJob;
-  retention: Pick<RetentionJob, 'hasLimit' | 'isDue' | 'queue'>;
+  retention: Pick<RetentionJob, 'hasLimit' | 'isTooLong' | 'queue'>;
   erasure: Pick<ErasureJob, 'eraser' | 'leftovers'>;
 }
 
@@ -290,7 +290,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       this.target.rows.putCommit(batch, address, applied);
       this.applied.push(applied);
       if (!retention.hasLimit(aggregateType)) continue;
-      if (retention.isDue(headOf(this.target.rows.latest(address), aggregateType)!, commit.events.length))
+      if (retention.isTooLong(headOf(this.target.rows.latest(address), aggregateType)!))
         this.applied.push({ kind: 'growth', address, aggregateType });
     }
     if (removals !== undefined) this.recordRemovals(removals, address, index);
