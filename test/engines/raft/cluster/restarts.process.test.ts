@@ -56,8 +56,11 @@ describe('a cluster under load', () => {
     await node!.restart({ elsewhere: true });
     expect(node!.process.nodeId).toBe(before.nodeId);
     expect(node!.process.peerAddress).not.toBe(before.peerAddress);
-    const { members } = await cluster.settled();
-    expect(members.find(({ member }) => member.nodeId === before.nodeId)?.member.addresses).toEqual({
+    // The replicas can find each other before the cluster record has the new addresses.
+    const recorded = async () =>
+      (await cluster.settled()).members.find(({ member }) => member.nodeId === before.nodeId)?.member
+        .addresses;
+    await expect.poll(recorded).toEqual({
       client: node!.process.address,
       control: node!.process.controlAddress,
       peer: node!.process.peerAddress,
