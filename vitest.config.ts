@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { mutantsNamed } from './test/mutants/mutants.js';
 import { applyMutants } from './test/mutants/vite-plugin.js';
+import { HeavyFirst } from './test/support/heavy-first.js';
 import { isThorough } from './test/support/thorough.js';
 import { WAIT_MS_MAX } from './test/support/wait-until.js';
 
@@ -70,6 +71,7 @@ export default defineConfig({
     // Forked processes: the native store and gRPC keep state that worker threads would share.
     pool: 'forks',
     maxWorkers: 2,
+    sequence: { sequencer: HeavyFirst },
     // Test runs share transformed modules. The cache's key does not cover mutants.
     experimental: { fsModuleCache: process.env.RINGFOLD_MUTANTS === undefined },
     // `npm run coverage`: what stands for the promises (docs/internals/correctness.md).

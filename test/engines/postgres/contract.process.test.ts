@@ -28,10 +28,11 @@ const installed = installedPostgres();
 const newest = newestPostgres();
 const pgbouncer = findProgram('pgbouncer');
 if (pgbouncer === undefined) reportNotInstalled('pgbouncer');
+/** The other two runs cover both versions, both kinds of connection and both sizes of the cache. */
+const needsThirdRun = isThorough || given || !newest || !pgbouncer;
 
 describe('the contract suite passes', () => {
-  // The other two runs cover both versions, both kinds of connection and both sizes of the cache.
-  if (isThorough || given || !newest || !pgbouncer) {
+  if (needsThirdRun) {
     it.runIf(given ?? installed)('on the installed PostgreSQL', SUITE, async () => {
       await passContract(given ?? (await startServer(installed!)).url);
     });
@@ -47,7 +48,10 @@ describe('the contract suite passes', () => {
 });
 
 describe.runIf(hasNamespaces())('the tutorial runs as printed', () => {
-  it.runIf(installed)('on the installed PostgreSQL', async () => runTutorial(await startServer(installed!)));
+  if (needsThirdRun)
+    it.runIf(installed)('on the installed PostgreSQL', async () =>
+      runTutorial(await startServer(installed!)),
+    );
   it.runIf(newest)('on the newest PostgreSQL', async () => runTutorial(await startServer(newest!)));
   it.runIf(installed && pgbouncer)('through pgbouncer', async () => runTutorial(await startPooler()));
 });

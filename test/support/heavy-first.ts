@@ -1,0 +1,19 @@
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+
+/** These short files run for minutes. Together they also keep their load away from the tests that a clock judges. */
+const HEAVY = [
+  'engines/postgres/contract',
+  'mutants/reverted-fixes',
+  'repository/installed-package',
+  'repository/build',
+  'features/reports/law-on-postgres',
+  'docs/pages',
+].map((name) => `/test/${name}.process.test.ts`);
+
+/** In a new clone Vitest starts the largest files first, so one of these would run alone at the end. */
+export class HeavyFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const heavy = HEAVY.flatMap((path) => files.filter(({ moduleId }) => moduleId.endsWith(path)));
+    return [...heavy, ...(await super.sort(files.filter((file) => !heavy.includes(file))))];
+  }
+}
