@@ -339,7 +339,7 @@ async function replicaOf(
     interests,
     foldCache: new FoldCache(1000).of(1),
     expiry: new ExpiryJob(),
-    retention: { isDue: () => false, queue: () => undefined },
+    retention: { hasLimit: () => false, isTooLong: () => false, queue: () => undefined },
     erasure: { eraser: new Eraser(sha256Digest, splitting, 0), leftovers: new Leftovers() },
   });
   machine.startAt(0, knowsAppendIds ? 0 : undefined);
