@@ -2,13 +2,13 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** These short files run for minutes. Together they also keep their load away from the tests that a clock judges. */
 const HEAVY = [
-  'engines/postgres/contract',
-  'mutants/reverted-fixes',
-  'repository/installed-package',
-  'repository/build',
-  'features/reports/law-on-postgres',
-  'docs/pages',
-].map((name) => `/test/${name}.process.test.ts`);
+  'test/engines/postgres/contract.process.test.ts',
+  'test/mutants/reverted-fixes.process.test.ts',
+  'test/repository/installed-package.process.test.ts',
+  'test/repository/build.process.test.ts',
+  'test/features/reports/law-on-postgres.process.test.ts',
+  'test/docs/pages.process.test.ts',
+];
 
 /** In a new clone Vitest starts the largest files first, so one of these would run alone at the end. */
 export class HeavyFirst extends BaseSequencer {
