@@ -130,7 +130,7 @@ export function decodeShortCheckpoint(
   const { unit, base, offsets, widths, widthPlaces } = table;
   const cursors = new Map<number, Cursor>();
   for (const [partition, place] of widthPlaces.entries()) {
-    if (place === 0 || (origin !== undefined && rangeOf(partition, map) === undefined)) continue;
+    if (place === 0 || (origin !== undefined && map.rangeOf(partition) === undefined)) continue;
     const fromIndex = (base + offsets[partition]!) * unit;
     const width = widths[place - 1];
     if (width === undefined || !Number.isSafeInteger(fromIndex) || fromIndex < 0) throw invalidCheckpoint();
@@ -143,7 +143,7 @@ export function decodeShortCheckpoint(
   if (!areWithinBounds(inherited)) throw invalidCheckpoint();
   const encoded = [...cursors].map(([partition, cursor]): [number, Uint8Array] => {
     // The range of a partition that was split off after the backup is unknown, so its parent's cursor covers it.
-    const atBackup = origin && rangeOf(partition, map);
+    const atBackup = origin && map.rangeOf(partition);
     const range = atBackup && cursor.range && cursor.range.end < atBackup.end ? atBackup : cursor.range;
     return [
       partition,
@@ -185,12 +185,7 @@ function readTable(text: string): ringfold.internal.CursorTable {
 }
 
 function startOf(partition: number, map: PartitionMap): number {
-  const range = rangeOf(partition, map);
+  const range = map.rangeOf(partition);
   if (range !== undefined) return range.start;
   throw new RingfoldError('UNAVAILABLE', `this node has not heard of partition ${partition} yet; try again`);
-}
-
-function rangeOf(partition: number, map: PartitionMap): KeyRange | undefined {
-  const range = map.ranges[partition];
-  return range !== undefined && range.end > range.start ? range : undefined;
 }

@@ -35,6 +35,23 @@ export class PartitionMap {
     return this.inOrder[findKeyRange(this.ordered, hash)]!;
   }
 
+  /** Undefined if there is no such partition, or if this map does not have the split that gives it a range. */
+  rangeOf(number: number): KeyRange | undefined {
+    const range = this.ranges[number];
+    return range !== undefined && range.end > range.start ? range : undefined;
+  }
+
+  /** The partition and all that were split off from it, in order. Empty if the partition has no range. */
+  withDescendants(number: number): readonly number[] {
+    const founded = this.founded[number];
+    if (founded !== undefined) return this.numbersIn(founded);
+    if (this.rangeOf(number) === undefined) return [];
+    // The range that it was given ended where an older partition begins.
+    const following = this.inOrder.slice(this.inOrder.indexOf(number));
+    const olderAt = following.findIndex((other) => other < number);
+    return olderAt === -1 ? following : following.slice(0, olderAt);
+  }
+
   /** All partitions with hashes in the range, in order. */
   numbersIn({ start, end }: KeyRange): readonly number[] {
     return this.inOrder.filter((_, at) => this.ordered[at]!.start < end && this.ordered[at]!.end > start);

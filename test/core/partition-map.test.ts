@@ -35,8 +35,29 @@ it('finds the partition of each hash, however often partitions were split', () =
 });
 
 it('leaves out what is about to be split off', () => {
-  const map = new PartitionMap([...equalKeyRanges(2), { start: 5, end: 5 }]);
+  const map = new PartitionMap([...equalKeyRanges(2), { start: 5, end: 5 }], 2);
   expect(map.inOrder).toEqual([0, 1]);
   expect(map.numberOf(5)).toBe(0);
+  expect(map.rangeOf(2)).toBeUndefined();
+  expect(map.withDescendants(2)).toEqual([]);
   expect(map.split({ partition: 0, child: 2, atHash: 5 }).numberOf(5)).toBe(2);
+});
+
+it('knows the descendants of each partition', () => {
+  fc.assert(
+    fc.property(fc.integer({ min: 1, max: 4 }), fc.array(fc.nat(), { maxLength: 12 }), (count, picks) => {
+      let map = new PartitionMap(equalKeyRanges(count));
+      const ancestors = map.inOrder.map((number) => [number]);
+      for (const pick of picks) {
+        const [partition, child] = [pick % ancestors.length, ancestors.length];
+        const { start, end } = map.ranges[partition]!;
+        map = map.split({ partition, child, atHash: Math.floor((start + end) / 2) });
+        ancestors.push([...ancestors[partition]!, child]);
+      }
+      for (const number of map.inOrder)
+        expect(map.withDescendants(number)).toEqual(
+          map.inOrder.filter((one) => ancestors[one]!.includes(number)),
+        );
+    }),
+  );
 });

@@ -26,8 +26,8 @@ export function routedExport(
     // The store refuses, because the node belongs to no cluster yet.
     if (ownership.map.isEmpty) return yield* store.export(request, context);
     if (partition !== undefined) {
-      const range = ownership.map.ranges[partition];
-      if (range === undefined || range.start === range.end)
+      const range = ownership.map.rangeOf(partition);
+      if (range === undefined)
         throw new RingfoldError('INVALID_ARGUMENT', `this cluster has no partition ${partition}`);
       return yield* exportPart(request, range.start, context);
     }

@@ -1,10 +1,12 @@
 import { decodeCheckpoint, decodeCursor } from '../../codec/checkpoint.js';
 import type { CallContext, SubscribeRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { PartitionMap } from '../../core/partition-map.js';
 import { groupBy } from '../../lib/group-by.js';
 import { sleep } from '../../ports/clock.js';
 import { DAMAGE_CODES } from './blamed-partitions.js';
 import type { SubscriptionRoutes } from './subscription-routes.js';
+import { beingSplit, isAfterUnknownSplit } from './subscription-start.js';
 
 /** How often to check whether a partition has a new leader, which is then asked at once. */
 const POLL_INTERVAL_MS = 50;
@@ -29,6 +31,7 @@ interface Asked {
 export class LeaderIndexes {
   private readonly routes: Omit<SubscriptionRoutes, 'local' | 'stopping'>;
   private readonly context: { readonly principal: string; readonly signal: AbortSignal };
+  private readonly map: PartitionMap;
   private readonly found = new Map<number, number>();
   /** The cursors at these indexes, for a subscription from now on. */
   readonly cursors = new Map<number, Uint8Array>();
@@ -36,19 +39,23 @@ export class LeaderIndexes {
   private readonly pending = new Set<Promise<void>>();
   private failure: RingfoldError | undefined;
 
+  /** @param map the map from which the partitions were chosen */
   constructor(
     principal: string,
     signal: AbortSignal,
+    map: PartitionMap,
     routes: Omit<SubscriptionRoutes, 'local' | 'stopping'>,
   ) {
     this.context = { principal, signal };
+    this.map = map;
     this.routes = routes;
   }
 
   /**
    * @param onUpdate called with all indexes so far whenever there are more; only once if all leaders answer promptly
    * @returns the indexes by partition; undefined if the signal is aborted first
-   * @throws STORAGE_DAMAGED or STORAGE_FAILED when no other node has the partition; INTERNAL
+   * @throws STORAGE_DAMAGED or STORAGE_FAILED when no other node has the partition; UNAVAILABLE when a leader
+   *   has split its partition since the map; INTERNAL
    */
   async of(
     partitions: readonly number[],
@@ -138,6 +145,11 @@ export class LeaderIndexes {
   /** The first answer counts. An earlier leader's answer may still arrive. */
   private recordIndex(number: number, index: number, cursor: Uint8Array): void {
     if (this.found.has(number)) return;
+    // After a split, this index says nothing about the customers that have left.
+    if (isAfterUnknownSplit(number, cursor, this.map)) {
+      this.failure ??= beingSplit(number);
+      return;
+    }
     this.found.set(number, index);
     this.cursors.set(number, cursor);
   }

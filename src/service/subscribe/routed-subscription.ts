@@ -99,10 +99,12 @@ export class RoutedSubscription {
   private async begin(): Promise<void> {
     const { start } = this.request;
     const { catalog, ownership } = this.routes.engine;
-    if (ownership.map.isEmpty) throw nodeIsJoining();
-    const wanted = wantedPartitions(this.request.partitions, ownership.map);
+    // The whole start uses one map. The sources divide the cursors after a later split.
+    const { map } = ownership;
+    if (map.isEmpty) throw nodeIsJoining();
+    const wanted = wantedPartitions(this.request.partitions, map);
     const { principal } = this.context;
-    const leaders = new LeaderIndexes(principal, this.ending.signal, this.routes);
+    const leaders = new LeaderIndexes(principal, this.ending.signal, map, this.routes);
     const goals = leaders.of(wanted, (found) => this.sources.learn(found));
     if (start.kind === 'now') {
       this.goals = await this.inTime(goals, notBegun);
@@ -118,7 +120,6 @@ export class RoutedSubscription {
     const isKnown = !isInherited || origins().some((one) => one.clusterId === checkpoint.clusterId);
     // A restore that is under way may make the checkpoint valid. Its partitions answer once it has finished.
     if (!isKnown && (await this.inTime(goals, notChecked)) === undefined) return;
-    const { map } = ownership;
     const begun: Cursors = isInherited
       ? inheritedCursors(checkpoint, this.request.partitions, { clusterId, map, origins: origins() })
       : checkpoint.cursors;

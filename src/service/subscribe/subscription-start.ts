@@ -10,9 +10,9 @@ import { areWithinBounds, narrowedCursor } from '../../core/stream/inherited-cur
 export type Cursors = ReadonlyMap<number, Uint8Array>;
 
 /**
- * Returns the named partitions, each once, or all if none is named. A founding partition stands for everything that was
- * split off from it, so that programs that share out the partitions need not know of splits.
- * @throws INVALID_ARGUMENT (no such partition)
+ * Returns the named partitions, each once, or all if none is named. A partition stands for everything that was split
+ * off from it, so that programs that share out the partitions need not know of splits.
+ * @throws INVALID_ARGUMENT (no such partition); UNAVAILABLE if the split that creates one is not done here
  */
 export function wantedPartitions(named: readonly number[], map: PartitionMap): number[] {
   const count = map.ranges.length;
@@ -22,16 +22,16 @@ export function wantedPartitions(named: readonly number[], map: PartitionMap): n
     throw new RingfoldError('INVALID_ARGUMENT', message);
   }
   if (named.length === 0) return [...map.inOrder];
-  return [
-    ...new Set(named.flatMap((number) => map.numbersIn(map.foundedRange(number) ?? map.ranges[number]!))),
-  ];
+  const reserved = named.find((number) => map.rangeOf(number) === undefined);
+  if (reserved !== undefined) throw beingSplit(reserved);
+  return [...new Set(named.flatMap((number) => map.withDescendants(number)))];
 }
 
 /** Maps cursors to today's partitions. After a split, each part continues at the position of the whole. */
 export function dividedCursors(cursors: Cursors, map: PartitionMap): Map<number, Uint8Array> {
   const divided = new Map<number, Uint8Array>();
   for (const [number, encoded] of cursors) {
-    const current = map.ranges[number];
+    const current = map.rangeOf(number);
     const cursor = decodeCursor(encoded);
     const range = cursor.range ?? map.foundedRange(number);
     // A cursor of another store is left as it is. The node that serves the partition refuses it.
@@ -54,13 +54,17 @@ export function checkBounds(cursors: Cursors): void {
   if (!areWithinBounds(inherited)) throw invalidCheckpoint();
 }
 
-/** @throws UNAVAILABLE if a cursor is from after a split that this node does not know: it would miss the new partition */
+/** Whether the cursor is from after a split that the map does not have. With that map, one of the parts would be missed. */
+export function isAfterUnknownSplit(number: number, encoded: Uint8Array, map: PartitionMap): boolean {
+  const { range } = decodeCursor(encoded);
+  const current = map.rangeOf(number);
+  return current === undefined || (range !== undefined && isProperPartOf(range, current));
+}
+
+/** @throws UNAVAILABLE if a cursor is from after a split that this node does not know */
 export function checkSplitsAreKnown(cursors: Cursors, map: PartitionMap): void {
   for (const [number, encoded] of cursors) {
-    const { range } = decodeCursor(encoded);
-    const current = map.ranges[number];
-    const isKnown = current !== undefined && (range === undefined || !isProperPartOf(range, current));
-    if (isKnown) continue;
+    if (!isAfterUnknownSplit(number, encoded, map)) continue;
     const message =
       'the checkpoint is from after a split of which this node has not heard; try again. If that does not help, the store ' +
       'was restored from an older copy: subscribe from the beginning, or from a checkpoint that is as old';
@@ -127,7 +131,7 @@ function isSplitOff(one: KeyRange, other: KeyRange): boolean {
   return one.start === other.start || one.end === other.end;
 }
 
-function beingSplit(partition: number): RingfoldError {
+export function beingSplit(partition: number): RingfoldError {
   return new RingfoldError('UNAVAILABLE', `partition ${partition} is being split; try again`);
 }
 

@@ -28,14 +28,15 @@ class World {
 
   /** Whoever answers at once has done so then. */
   async ask(): Promise<void> {
-    const indexes = new LeaderIndexes('somebody', this.ending.signal, {
+    const layout = laidOut({
+      partitions: this.leaders.length,
+      ownerOf: (number) => this.leaders[number],
+      readersOf: () => [...this.servers],
+      readIndex: (number) => this.answer('a', [number], 0).then(() => 10 * number),
+    });
+    const indexes = new LeaderIndexes('somebody', this.ending.signal, layout.engine.ownership.map, {
       clock: this.clock,
-      ...laidOut({
-        partitions: 1,
-        ownerOf: (number) => this.leaders[number],
-        readersOf: () => [...this.servers],
-        readIndex: (number) => this.answer('a', [number], 0).then(() => 10 * number),
-      }),
+      ...layout,
       remote: {
         subscribe: (nodeId, { partitions }, { deadlineMs }) => this.subscribe(nodeId, partitions, deadlineMs),
       },
