@@ -10,6 +10,44 @@ const COPY_BEGUN_AFTER_SPLIT: Patch = {
 
 export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
   {
+    name: 'a partition that is only reserved counts as known',
+    scenario: 'test/scenarios/subscription-behind-split.test.ts',
+    patches: [
+      {
+        file: 'src/core/partition-map.ts',
+        find: 'range !== undefined && range.end > range.start ? range : undefined',
+        replace: 'range',
+      },
+    ],
+  },
+  {
+    name: "a subscription begins at a leader's index from after an unknown split",
+    scenario: 'test/scenarios/subscription-behind-split.test.ts',
+    patches: [
+      {
+        file: 'src/service/subscribe/leader-indexes.ts',
+        find: 'isAfterUnknownSplit(number, cursor, this.map)',
+        replace: 'false',
+      },
+    ],
+  },
+  {
+    name: 'a partition that was split off does not stand for its own parts',
+    scenario: 'test/scenarios/subscription-behind-split.test.ts',
+    patches: [{ file: 'src/core/partition-map.ts', find: 'other < number', replace: 'other !== number' }],
+  },
+  {
+    name: "a new customer does not inherit its address's suppression",
+    scenario: 'test/scenarios/inherited-suppression.test.ts',
+    patches: [
+      {
+        file: 'src/features/identity/identify.ts',
+        find: 'mayBeRemoved ? [naming, ...shared] : [naming]',
+        replace: '[naming]',
+      },
+    ],
+  },
+  {
     name: "a new link uses a device's stale half",
     scenario: 'test/scenarios/stale-half-of-device.test.ts',
     patches: [

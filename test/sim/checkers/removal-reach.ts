@@ -1,4 +1,11 @@
-import { type PeopleHistory, precedes, type Removal, type TrackedMessage } from '../people-history.js';
+import {
+  isAnswered,
+  type PeopleHistory,
+  precedes,
+  type Removal,
+  type Span,
+  type TrackedMessage,
+} from '../people-history.js';
 
 /** A node corrects a message's time only if the clocks differ by seconds. The correction includes the time in transit. */
 const CORRECTED_FROM_MS = 2000;
@@ -17,7 +24,10 @@ export class RemovalReach {
 
   /** Whether a removal may have deleted the message, or may have suppressed it. */
   mayBeMissing(message: TrackedMessage): boolean {
-    return this.#removalsOf(message).some((removal) => !this.#surelyFollows(message, removal));
+    return (
+      this.#removalsOf(message).some((removal) => !this.#surelyFollows(message, removal)) ||
+      this.#inheritedRemovalsOf(message).some((removal) => !this.#looksNewer(message, removal))
+    );
   }
 
   /**
@@ -49,7 +59,30 @@ export class RemovalReach {
   #surelyFollows(message: TrackedMessage, removal: Removal): boolean {
     if (!precedes(removal, message.attempts[0]!)) return false;
     if (removal.kind === 'customer') return true;
-    return beginsAnew(message) && message.statedAtMs - this.#toleranceMs > removal.completedAtMs;
+    return beginsAnew(message) && this.#looksNewer(message, removal);
+  }
+
+  #looksNewer({ statedAtMs }: TrackedMessage, { completedAtMs }: Removal): boolean {
+    return statedAtMs - this.#toleranceMs > completedAtMs;
+  }
+
+  /**
+   * A user that begins with a removed person's address inherits the time of that removal. Its older messages then stay
+   * out, also if they have no address.
+   */
+  #inheritedRemovalsOf(message: TrackedMessage): Removal[] {
+    if (message.userId === undefined) return [];
+    const answered = message.attempts.filter(isAnswered);
+    const mayComeFirst = (span: Span) => !answered.some((attempt) => precedes(attempt, span));
+    const addresses = [...this.#history.messages.values()].flatMap(({ userId, email, attempts }) =>
+      userId === message.userId && email !== undefined && attempts.some(mayComeFirst) ? email : [],
+    );
+    return this.#history.removals.filter(
+      (removal) =>
+        removal.kind === 'person' &&
+        mayComeFirst(removal) &&
+        addresses.some((address) => removal.names.some(isOfFamily(address))),
+    );
   }
 
   #removalsOf({ userId, deviceId, email }: TrackedMessage): Removal[] {
