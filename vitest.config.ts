@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { mutantsNamed } from './test/mutants/mutants.js';
 import { applyMutants } from './test/mutants/vite-plugin.js';
-import { HeavyFirst } from './test/support/heavy-first.js';
+import { HeavyFirst } from './test/runner/heavy-first.js';
 import { isThorough } from './test/support/thorough.js';
 import { WAIT_MS_MAX } from './test/support/wait-until.js';
 
@@ -30,7 +30,7 @@ if (process.env.NODE_EXTRA_CA_CERTS !== undefined) {
   delete process.env.NODE_EXTRA_CA_CERTS;
 }
 
-const optimizeLate = `--require=${JSON.stringify(fileURLToPath(new URL('test/support/optimize-late.cjs', import.meta.url)))}`;
+const optimizeLate = `--require=${JSON.stringify(fileURLToPath(new URL('test/runner/optimize-late.cjs', import.meta.url)))}`;
 const { NODE_OPTIONS = '' } = process.env;
 if (!isThorough && !NODE_OPTIONS.includes(optimizeLate))
   process.env.NODE_OPTIONS = `${NODE_OPTIONS} ${optimizeLate}`.trim();
@@ -65,7 +65,7 @@ export default defineConfig({
     // With RINGFOLD_THOROUGH=1 tests with chance in them try many more times.
     // Only what hangs should meet it: how fast tests run is the benchmarks' business.
     testTimeout: isThorough ? LONG_TIMEOUT_MS : 240_000,
-    setupFiles: ['test/support/fail-on-warnings.ts', 'test/support/seed-each-test.ts'],
+    setupFiles: ['test/runner/fail-on-warnings.ts', 'test/runner/seed-each-test.ts'],
     expect: { poll: { timeout: WAIT_MS_MAX, interval: 20 } },
     hookTimeout: 240_000,
     // Forked processes: the native store and gRPC keep state that worker threads would share.

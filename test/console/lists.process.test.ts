@@ -23,7 +23,7 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
       startRealNode({
         partitions: 2,
         trackingListen: '127.0.0.1:0',
-        model: ['test/support/models/shop-totals.ts'],
+        model: ['test/console/models/shop-totals.ts'],
       }),
     ]);
     client = connect(node.address);
@@ -144,7 +144,7 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
   });
 
   it('waits for an index that is being built, and says so', async () => {
-    const slow = await startRealNode({ partitions: 1, model: ['test/support/models/slow-index.ts'] });
+    const slow = await startRealNode({ partitions: 1, model: ['test/console/models/slow-index.ts'] });
     onTestFinished(async () => {
       vi.unstubAllEnvs();
       await slow.stop();

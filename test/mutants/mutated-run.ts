@@ -31,7 +31,7 @@ export async function errorsOf(
   mutants: readonly Mutant[],
   testName = '.',
 ): Promise<string[]> {
-  const cwd = await buildMutated([...files, 'test/support/seed-each-test.ts'], mutants);
+  const cwd = await buildMutated([...files, 'test/runner/seed-each-test.ts'], mutants);
   await writeFile(join(cwd, 'vitest.config.js'), CONFIG);
   const args = [VITEST, 'run', '--reporter=json', '--outputFile=report.json', '--testNamePattern', testName];
   await once(spawn(process.execPath, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'] }), 'exit');

@@ -2,7 +2,7 @@ import { insertAfter, type Mutant } from './mutant.js';
 
 const LOG = 'src/engines/raft/replica/replicated-log.ts';
 
-/** Lets test/support/node-preload.mjs crash a real process at named places, or turn on a bug in it. */
+/** Lets test/engines/raft/faults/node-preload.mjs crash a real process at named places, or turn on a bug in it. */
 export const ORDERED_NODE: Mutant = {
   name: 'a node takes orders from a test',
   patches: [

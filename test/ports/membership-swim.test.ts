@@ -1,4 +1,4 @@
-import { SwimWorld } from '../support/swim-world.js';
+import { SwimWorld } from '../adapters/swim/swim-world.js';
 import { membershipConformance } from './membership.js';
 
 membershipConformance('swimMembership', () => new SwimWorld());

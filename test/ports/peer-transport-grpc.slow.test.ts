@@ -1,5 +1,5 @@
 import { freePorts } from '../../bench/free-ports.js';
-import { grpcPeer, NODE_TLS, SMALL_BOUNDS } from '../support/grpc-peers.js';
+import { grpcPeer, NODE_TLS, SMALL_BOUNDS } from '../adapters/grpc-peer/grpc-peers.js';
 import { peerTransportConformance } from './peer-transport.js';
 
 // The suite restarts transports at their addresses.

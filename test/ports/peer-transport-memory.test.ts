@@ -1,5 +1,5 @@
 import { systemClock } from '../../src/adapters/system-clock.js';
-import { SMALL_BOUNDS } from '../support/grpc-peers.js';
+import { SMALL_BOUNDS } from '../adapters/grpc-peer/grpc-peers.js';
 import { memoryPeerNetwork } from '../support/memory-peers.js';
 import { peerTransportConformance } from './peer-transport.js';
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { brokenImportRules, circularImports, type SourceFile } from '../support/import-rules.js';
+import { brokenImportRules, circularImports, type SourceFile } from './import-rules.js';
 
 const SOURCE_DIRECTORY = join(import.meta.dirname, '../../src');
 

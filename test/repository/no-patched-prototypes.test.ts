@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { expect, it } from 'vitest';
-import { tokensOf } from '../support/source-tokens.js';
+import { tokensOf } from './source-tokens.js';
 
 const TEST_DIRECTORY = join(import.meta.dirname, '..');
 const WORDS = ['prototype', 'getPrototypeOf', 'setPrototypeOf'];

@@ -6,11 +6,11 @@ import { PEER_SERVICE } from '../../../src/adapters/grpc-peer/grpc-options.js';
 import { encodePacket, type LinkPart, PART } from '../../../src/codec/peer-link.js';
 import { parseHostPort } from '../../../src/lib/host-port.js';
 import type { Prng } from '../../../src/lib/prng.js';
-import { grpcPeer } from '../../support/grpc-peers.js';
-import { introduce, NEVER, numbered, numberOf, type PeerNode, peerNodes } from '../../support/peer-nodes.js';
 import { seededPrng } from '../../support/seeds.js';
 import { times } from '../../support/thorough.js';
 import { waitUntil } from '../../support/wait-until.js';
+import { grpcPeer } from './grpc-peers.js';
+import { introduce, NEVER, numbered, numberOf, type PeerNode, peerNodes } from './peer-nodes.js';
 import { RawLink } from './raw-link.js';
 
 const UNHURRIED = { deadlineMs: NEVER };

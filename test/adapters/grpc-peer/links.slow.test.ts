@@ -12,11 +12,11 @@ import type { PeerBounds } from '../../../src/adapters/grpc-peer/peer-bounds.js'
 import { encodeHello, PART } from '../../../src/codec/peer-link.js';
 import { CERTIFICATES } from '../../support/certificates.js';
 import { collect, take } from '../../support/collect.js';
-import { grpcPeer, NODE_TLS, TEST_KEY } from '../../support/grpc-peers.js';
-import { introduce, NEVER, numbered, numberOf, peerNodes } from '../../support/peer-nodes.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
 import { TcpProxy } from '../../support/tcp-proxy.js';
 import { repeatUntil, waitUntil } from '../../support/wait-until.js';
+import { grpcPeer, NODE_TLS, TEST_KEY } from './grpc-peers.js';
+import { introduce, NEVER, numbered, numberOf, peerNodes } from './peer-nodes.js';
 import { RawLink } from './raw-link.js';
 
 type Options = Partial<Parameters<typeof grpcPeer>[0]>;

@@ -8,9 +8,9 @@ import {
   type LinkPart,
   PEER_LINK_PATH,
 } from '../../../src/codec/peer-link.js';
-import { TEST_KEY } from '../../support/grpc-peers.js';
 import { seededRandom } from '../../support/seeds.js';
 import { waitUntil } from '../../support/wait-until.js';
+import { TEST_KEY } from './grpc-peers.js';
 
 const same = (bytes: Buffer): Buffer => bytes;
 

@@ -8,9 +8,9 @@ import type { SwimMembership } from '../../../src/adapters/swim/swim-membership.
 import type { Prng } from '../../../src/lib/prng.js';
 import { memberOf, profileOf, startAll, untilAgreed, useWorld } from '../../ports/membership/nodes.js';
 import { seededPrng } from '../../support/seeds.js';
-import { KEY_A, KEY_B, portOf, SwimWorld } from '../../support/swim-world.js';
 import { times } from '../../support/thorough.js';
 import { waitUntil } from '../../support/wait-until.js';
+import { KEY_A, KEY_B, portOf, SwimWorld } from './swim-world.js';
 
 const DATAGRAMS = times(4_000, 120_000);
 /** What a socket's buffer takes at once. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { profileOf, untilHealth, useWorld } from '../../ports/membership/nodes.js';
-import { SwimWorld } from '../../support/swim-world.js';
+import { SwimWorld } from './swim-world.js';
 
 let world: SwimWorld;
 useWorld(() => {

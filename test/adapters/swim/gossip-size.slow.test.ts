@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { SWIM_DEFAULTS } from '../../../src/adapters/swim/bounds.js';
 import type { Membership } from '../../../src/ports/membership.js';
 import { healthOf, profileOf, useWorld } from '../../ports/membership/nodes.js';
-import { QUICK, SwimWorld } from '../../support/swim-world.js';
 import { isThorough, times } from '../../support/thorough.js';
 import { waitUntil } from '../../support/wait-until.js';
+import { QUICK, SwimWorld } from './swim-world.js';
 
 const NODES = times(8, 20);
 

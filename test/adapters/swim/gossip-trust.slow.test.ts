@@ -12,8 +12,8 @@ import {
   untilHealth,
   useWorld,
 } from '../../ports/membership/nodes.js';
-import { KEY_A, KEY_B, portOf, SwimWorld } from '../../support/swim-world.js';
 import { waitUntil } from '../../support/wait-until.js';
+import { KEY_A, KEY_B, portOf, SwimWorld } from './swim-world.js';
 
 let swimWorld: SwimWorld;
 useWorld(() => {

@@ -107,7 +107,10 @@ describe('the search by name', () => {
   });
 
   it("leaves a model's own index of that name as it is", async () => {
-    const node = await startRealNode({ partitions: 1, model: ['test/support/models/own-name-index.ts'] });
+    const node = await startRealNode({
+      partitions: 1,
+      model: ['test/features/directory/models/own-name-index.ts'],
+    });
     onTestFinished(() => node.stop());
     await using client = connect(node.address);
     await client.append('c1', registered('Ana Lima'));

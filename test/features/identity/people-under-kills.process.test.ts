@@ -6,10 +6,10 @@ import { CALLS } from '../../../src/api/calls.js';
 import { errorFromStatus } from '../../../src/client/transport/error-mapping.js';
 import type { Prng } from '../../../src/lib/prng.js';
 import { LocalCluster } from '../../support/local-cluster.js';
-import { type PeoplePort, PeopleWorkload } from '../../support/people-property/workload.js';
 import { seededPrng } from '../../support/seeds.js';
 import { times } from '../../support/thorough.js';
 import { waitUntil } from '../../support/wait-until.js';
+import { type PeoplePort, PeopleWorkload } from './property/workload.js';
 
 const CALLS_BY_NAME = new Map(rowsOf(CALLS));
 const STEPS_BETWEEN_KILLS = 60;

@@ -7,9 +7,9 @@ import type { FeatureCalls } from '../../../src/features/own-streams.js';
 import { withReservedAggregates } from '../../../src/features/reserved-aggregates.js';
 import type { Prng } from '../../../src/lib/prng.js';
 import { anyCall, openTestNode } from '../../support/open-node.js';
-import { type PeoplePort, PeopleWorkload } from '../../support/people-property/workload.js';
 import { seededPrng } from '../../support/seeds.js';
 import { times } from '../../support/thorough.js';
+import { type PeoplePort, PeopleWorkload } from './property/workload.js';
 
 /** Fails some writes before or after they are done, as the death of the node that runs a call would. */
 function failing(calls: FeatureCalls, random: Prng, probability: number): FeatureCalls {

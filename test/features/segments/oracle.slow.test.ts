@@ -4,10 +4,10 @@ import type { Prng } from '../../../src/lib/prng.js';
 import { anyCall } from '../../support/open-node.js';
 import { seededPrng } from '../../support/seeds.js';
 import { DAY_MS, segmentsOf } from '../../support/segments.js';
-import { CONDITIONS, type Fact, IDLE, Oracle } from '../../support/segments-property/oracle.js';
-import { World } from '../../support/segments-property/world.js';
 import { anAppend, anEvent, appendIdOf } from '../../support/store-requests.js';
 import { times } from '../../support/thorough.js';
+import { CONDITIONS, type Fact, IDLE, Oracle } from './property/oracle.js';
+import { World } from './property/world.js';
 
 const CUSTOMERS = ['ana', 'ben', 'cem', 'dia', 'eva', 'fay', 'gus', 'han'];
 const NAMES = ['first', 'second', 'third', 'fourth'];

@@ -11,7 +11,7 @@ import { contentsOf } from '../../support/replica-contents.js';
 import { seededPrng } from '../../support/seeds.js';
 import { times } from '../../support/thorough.js';
 
-const MODEL = fileURLToPath(new URL('../../support/models/sales.ts', import.meta.url));
+const MODEL = fileURLToPath(new URL('./models/sales.ts', import.meta.url));
 const CUSTOMERS = times(200, 10_000);
 const EVENTS = times(20_000, 1_000_000);
 /** Each appends sales and as many payments. */

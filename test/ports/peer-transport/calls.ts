@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import type { PeerCallContext } from '../../../src/ports/peer-transport.js';
-import { introduce, NEVER, numbered, numberOf, peerNodes } from '../../support/peer-nodes.js';
+import { introduce, NEVER, numbered, numberOf, peerNodes } from '../../adapters/grpc-peer/peer-nodes.js';
 import { waitUntil } from '../../support/wait-until.js';
 import type { PeerNetwork } from '../peer-transport.js';
 

@@ -1,6 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { Prng } from '../../../src/lib/prng.js';
-import { introduce, numbered, numberOf, type PeerNode, peerNodes } from '../../support/peer-nodes.js';
+import {
+  introduce,
+  numbered,
+  numberOf,
+  type PeerNode,
+  peerNodes,
+} from '../../adapters/grpc-peer/peer-nodes.js';
 import { repeatUntil, waitUntil } from '../../support/wait-until.js';
 import type { PeerNetwork } from '../peer-transport.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { introduce, NEVER, numbered, numberOf, peerNodes } from '../../support/peer-nodes.js';
+import { introduce, NEVER, numbered, numberOf, peerNodes } from '../../adapters/grpc-peer/peer-nodes.js';
 import { repeatUntil, waitUntil } from '../../support/wait-until.js';
 import type { PeerNetwork } from '../peer-transport.js';
 

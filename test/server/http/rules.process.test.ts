@@ -5,7 +5,7 @@ import { LocalCluster } from '../../support/local-cluster.js';
 import { waitUntil } from '../../support/wait-until.js';
 
 it('64 HTTP callers spend exactly 1,000 points while the owner is killed', async () => {
-  const args = ['--model', resolve('test/support/models/wallet.ts')];
+  const args = ['--model', resolve('test/server/http/models/wallet.ts')];
   const cluster = await LocalCluster.start(3, { partitionCount: 1, args });
   const urls = cluster.running.map(({ process }) => process.httpUrl);
   let attempts = 0;

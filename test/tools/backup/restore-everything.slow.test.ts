@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, it } from 'vitest';
-import { finishConsumers } from '../../support/random-use/consumers.js';
-import { type Answers, askEverything, retryEverything } from '../../support/random-use/questions.js';
-import { retain, STEPS, type Step } from '../../support/random-use/steps.js';
-import { Cluster, World } from '../../support/random-use/world.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { times } from '../../support/thorough.js';
+import { finishConsumers } from './random-use/consumers.js';
+import { type Answers, askEverything, retryEverything } from './random-use/questions.js';
+import { retain, STEPS, type Step } from './random-use/steps.js';
+import { Cluster, World } from './random-use/world.js';
 
 const SEEDS = Array.from({ length: times(1, 30) }, (_, at) => at + 1);
 const CUSTOMERS = 8;

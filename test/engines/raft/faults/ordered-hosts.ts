@@ -8,7 +8,7 @@ import type { NodeHosts, NodePlace } from '../../../support/node-hosts.js';
 import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { waitUntil } from '../../../support/wait-until.js';
 
-const PRELOAD = fileURLToPath(new URL('../../../support/node-preload.mjs', import.meta.url));
+const PRELOAD = fileURLToPath(new URL('./node-preload.mjs', import.meta.url));
 const START_BUILD = fileURLToPath(new URL('../../../support/start-build.mjs', import.meta.url));
 
 /** node-preload.mjs describes the orders. */

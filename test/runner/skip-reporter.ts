@@ -1,6 +1,6 @@
 import type { UserConsoleLog } from 'vitest';
 import type { Reporter, TestModule, Vitest } from 'vitest/node';
-import { NOT_INSTALLED, NOT_TESTED } from './not-tested.js';
+import { NOT_INSTALLED, NOT_TESTED } from '../support/not-tested.js';
 
 /**
  * Keeps CI from passing by skipping. It lists what a run has left out, and fails the run if a program was missing or

@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import fc from 'fast-check';
 import { beforeEach, expect } from 'vitest';
-import { RUN_SEED, seedIdsFor } from './seeds.js';
+import { RUN_SEED, seedIdsFor } from '../support/seeds.js';
 
 fc.configureGlobal({ seed: RUN_SEED });
 seedIdsFor(basename(expect.getState().testPath ?? ''));

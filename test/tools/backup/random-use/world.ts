@@ -1,12 +1,12 @@
 import { onTestFinished } from 'vitest';
-import { systemClock } from '../../../src/adapters/system-clock.js';
-import { type AdminClient, type Client, connect, connectAdmin } from '../../../src/client/index.js';
-import type { RunningNode } from '../../../src/embedded.js';
-import { Prng } from '../../../src/lib/prng.js';
-import { uuidText } from '../../../src/lib/uuid.js';
-import { run } from '../command-line.js';
-import type { FakeClient } from '../fake-client.js';
-import { startRealNode } from '../real-node.js';
+import { systemClock } from '../../../../src/adapters/system-clock.js';
+import { type AdminClient, type Client, connect, connectAdmin } from '../../../../src/client/index.js';
+import type { RunningNode } from '../../../../src/embedded.js';
+import { Prng } from '../../../../src/lib/prng.js';
+import { uuidText } from '../../../../src/lib/uuid.js';
+import { run } from '../../../support/command-line.js';
+import type { FakeClient } from '../../../support/fake-client.js';
+import { startRealNode } from '../../../support/real-node.js';
 import { MODEL } from './model.js';
 
 /** A write that was accepted. With `isOther` it sends other content under the same append id. */

@@ -6,10 +6,10 @@ import {
   type NewEvent,
   RingfoldError,
   type ValueChange,
-} from '../../../src/client/index.js';
-import { customerHash } from '../../../src/core/hash.js';
-import { collect } from '../collect.js';
-import { repeatUntil, waitUntil } from '../wait-until.js';
+} from '../../../../src/client/index.js';
+import { customerHash } from '../../../../src/core/hash.js';
+import { collect } from '../../../support/collect.js';
+import { repeatUntil, waitUntil } from '../../../support/wait-until.js';
 import { CONSUMERS, friendOf, keyOf, Workers } from './consumers.js';
 import { type Booked, HOUR_MS, READINGS_KEPT } from './model.js';
 import { itemsFrom } from './questions.js';

@@ -210,7 +210,7 @@ function brokenByTarget(path: string, layer: string, specifier: string, target: 
   if (COMPOSITION_ROOTS.includes(targetLayer)) return 'only a composition root imports another';
   const rule = LAYER_RULES[layer];
   if (rule === undefined)
-    return `src/${path} belongs to no layer; give it one in test/support/import-rules.ts`;
+    return `src/${path} belongs to no layer; give it one in test/repository/import-rules.ts`;
   if (path.startsWith('tools/backup/') && ROW_FORMATS.test(target)) return undefined;
   const allowed = rule.layers.some((name) => name === targetLayer || `${name}.ts` === target);
   return allowed ? undefined : `${layer} may import from ${listed(rule.layers)} only`;

@@ -1,5 +1,5 @@
 import { afterEach } from 'vitest';
-import type { PeerHandlers, PeerTransport } from '../../src/ports/peer-transport.js';
+import type { PeerHandlers, PeerTransport } from '../../../src/ports/peer-transport.js';
 
 /** One that can be found by its id, and what came to it. */
 export interface PeerNode {

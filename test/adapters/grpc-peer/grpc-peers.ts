@@ -1,12 +1,12 @@
 import {
   type GrpcPeerTransportOptions,
   grpcPeerTransport,
-} from '../../src/adapters/grpc-peer/grpc-peer-transport.js';
-import { systemClock } from '../../src/adapters/system-clock.js';
-import type { PeerTransport } from '../../src/ports/peer-transport.js';
-import { CERTIFICATES } from './certificates.js';
-import { RecordingLogger } from './recording-logger.js';
-import { seededRandom } from './seeds.js';
+} from '../../../src/adapters/grpc-peer/grpc-peer-transport.js';
+import { systemClock } from '../../../src/adapters/system-clock.js';
+import type { PeerTransport } from '../../../src/ports/peer-transport.js';
+import { CERTIFICATES } from '../../support/certificates.js';
+import { RecordingLogger } from '../../support/recording-logger.js';
+import { seededRandom } from '../../support/seeds.js';
 
 export const TEST_KEY = new Uint8Array(32).fill(7);
 

@@ -7,9 +7,9 @@ import {
   type RemovalItem,
   RingfoldError,
   type SubscriptionItem,
-} from '../../../src/client/index.js';
-import { collect } from '../collect.js';
-import { waitUntil } from '../wait-until.js';
+} from '../../../../src/client/index.js';
+import { collect } from '../../../support/collect.js';
+import { waitUntil } from '../../../support/wait-until.js';
 import { CONSUMERS, friendOf } from './consumers.js';
 import { AGGREGATES, INDEXES, PROJECTIONS } from './model.js';
 import type { Cluster } from './world.js';

@@ -1,7 +1,7 @@
 /** Two consumers of `account`: `loyalty` has states, timers, effects and parked events, and `mail` only a position. */
-import type { Attempt, Consumer, Effects, RecordedEvent, TimerCall } from '../../../src/client/index.js';
-import { collect } from '../collect.js';
-import { waitUntil } from '../wait-until.js';
+import type { Attempt, Consumer, Effects, RecordedEvent, TimerCall } from '../../../../src/client/index.js';
+import { collect } from '../../../support/collect.js';
+import { waitUntil } from '../../../support/wait-until.js';
 import { type Booked, HOUR_MS } from './model.js';
 import type { Cluster } from './world.js';
 

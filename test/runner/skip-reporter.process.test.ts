@@ -2,10 +2,11 @@ import { spawn } from 'node:child_process';
 import { symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { finished } from './ringfold-process.js';
-import { temporaryDirectory } from './temporary-directory.js';
+import { finished } from '../support/ringfold-process.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
-const SUPPORT = join(import.meta.dirname, '.');
+const NOT_TESTED = join(import.meta.dirname, '../support/not-tested.ts');
+const REPORTER = join(import.meta.dirname, 'skip-reporter.ts');
 const MODULES = join(import.meta.dirname, '../../node_modules');
 
 it.each([
@@ -27,9 +28,9 @@ it.each([
   const cwd = await temporaryDirectory();
   await symlink(MODULES, join(cwd, 'node_modules'));
   const imports = `import { it } from 'vitest';
-    import { hasProgram, reportNotTested } from ${JSON.stringify(join(SUPPORT, 'not-tested.ts'))};`;
+    import { hasProgram, reportNotTested } from ${JSON.stringify(NOT_TESTED)};`;
   await writeFile(join(cwd, 'a.test.ts'), `${imports}\n${body}`);
-  const args = [join(MODULES, 'vitest/vitest.mjs'), 'run', '--reporter', join(SUPPORT, 'skip-reporter.ts')];
+  const args = [join(MODULES, 'vitest/vitest.mjs'), 'run', '--reporter', REPORTER];
   const ended = await finished(spawn(process.execPath, args, { cwd }));
   expect(ended).toMatchObject({ exitCode, stdout: expect.stringContaining(line) });
 });

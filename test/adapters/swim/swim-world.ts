@@ -1,15 +1,15 @@
-import type { SwimOptions } from '../../src/adapters/swim/bounds.js';
+import type { SwimOptions } from '../../../src/adapters/swim/bounds.js';
 import {
   type SwimMembership,
   type SwimMembershipOptions,
   swimMembership,
-} from '../../src/adapters/swim/swim-membership.js';
-import { systemClock } from '../../src/adapters/system-clock.js';
-import { parseHostPort } from '../../src/lib/host-port.js';
-import type { GossipProfile, Membership } from '../../src/ports/membership.js';
-import type { MembershipWorld } from '../ports/membership.js';
-import { RecordingLogger } from './recording-logger.js';
-import { seededRandom } from './seeds.js';
+} from '../../../src/adapters/swim/swim-membership.js';
+import { systemClock } from '../../../src/adapters/system-clock.js';
+import { parseHostPort } from '../../../src/lib/host-port.js';
+import type { GossipProfile, Membership } from '../../../src/ports/membership.js';
+import type { MembershipWorld } from '../../ports/membership.js';
+import { RecordingLogger } from '../../support/recording-logger.js';
+import { seededRandom } from '../../support/seeds.js';
 import { UdpNetwork } from './udp-network.js';
 
 /** As fast as a busy machine's event loop allows without suspecting everybody. */

@@ -1,18 +1,18 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import type { Calls } from '../../../src/api/calls.js';
-import type { RestoreStep } from '../../../src/core/backup-restore.js';
-import { RingfoldError } from '../../../src/core/errors.js';
-import { createModel, customer } from '../../../src/core/model/index.js';
-import { activity } from '../../../src/core/shop/activity.js';
-import type { Prng } from '../../../src/lib/prng.js';
-import { Cluster } from '../../scenarios/support/cluster.js';
-import type { StoryNode } from '../../scenarios/support/story-node.js';
-import { type CommandLineResult, run } from '../command-line.js';
-import { FakeClient } from '../fake-client.js';
-import { runBackup } from '../node-backups.js';
-import { anyCall } from '../open-node.js';
-import { temporaryDirectory } from '../temporary-directory.js';
+import type { Calls } from '../../../../src/api/calls.js';
+import type { RestoreStep } from '../../../../src/core/backup-restore.js';
+import { RingfoldError } from '../../../../src/core/errors.js';
+import { createModel, customer } from '../../../../src/core/model/index.js';
+import { activity } from '../../../../src/core/shop/activity.js';
+import type { Prng } from '../../../../src/lib/prng.js';
+import { Cluster } from '../../../scenarios/support/cluster.js';
+import type { StoryNode } from '../../../scenarios/support/story-node.js';
+import { type CommandLineResult, run } from '../../../support/command-line.js';
+import { FakeClient } from '../../../support/fake-client.js';
+import { runBackup } from '../../../support/node-backups.js';
+import { anyCall } from '../../../support/open-node.js';
+import { temporaryDirectory } from '../../../support/temporary-directory.js';
 
 const ATTEMPT_MS = 3000;
 

@@ -1,11 +1,11 @@
 import { deepStrictEqual, ok } from 'node:assert';
-import type { Calls } from '../../../src/api/calls.js';
-import { RingfoldError } from '../../../src/core/errors.js';
-import type { Person } from '../../../src/core/people.js';
-import { utf8Text } from '../../../src/lib/bytes.js';
-import type { Prng } from '../../../src/lib/prng.js';
-import { anIdentify } from '../people.js';
-import { anAppend, anEvent } from '../store-requests.js';
+import type { Calls } from '../../../../src/api/calls.js';
+import { RingfoldError } from '../../../../src/core/errors.js';
+import type { Person } from '../../../../src/core/people.js';
+import { utf8Text } from '../../../../src/lib/bytes.js';
+import type { Prng } from '../../../../src/lib/prng.js';
+import { anIdentify } from '../../../support/people.js';
+import { anAppend, anEvent } from '../../../support/store-requests.js';
 import { foldTogether, Oracle, type OracleCustomer, type OracleEvent } from './oracle.js';
 
 export type PeopleCallName =

@@ -1,5 +1,11 @@
 /** A small model that uses every feature which leaves rows in a store. */
-import { defineAggregate, defineIndex, defineProjection, filter, z } from '../../../src/core/model/index.js';
+import {
+  defineAggregate,
+  defineIndex,
+  defineProjection,
+  filter,
+  z,
+} from '../../../../src/core/model/index.js';
 
 export const HOUR_MS = 3_600_000;
 export const READINGS_KEPT = 5;
