@@ -41,8 +41,8 @@ export function mutate(file: string, source: string, mutants: readonly Mutant[])
       const count = mutated.match(pattern)?.length ?? 0;
       if (count !== 1) {
         throw new Error(
-          `The mutant "${name}" no longer applies: ${file} has this code ${count} times instead of once:\n` +
-            `  ${find}\nRewrite the patch in test/mutants so that it makes the same change to the new code.`,
+          `The mutant "${name}" no longer applies: ${file} has its code ${count} times instead of once. ` +
+            '`npm test -- mutants` shows how to mend it.',
         );
       }
       mutated = mutated.replace(pattern, () => replace);
@@ -57,7 +57,7 @@ export function filesOf(mutants: readonly Mutant[]): string[] {
 }
 
 /** Matches the code however it is formatted, but not as a part of longer names. */
-function patternOf(code: string): RegExp {
+export function patternOf(code: string): RegExp {
   const tokens = code.replace(/,(?=\s*[)\]}])/g, '').match(/\w+|\S/g) ?? [];
   const parts = tokens.map((token, at) => {
     if (/\w/.test(token)) return `\\b${token}\\b`;

@@ -45,6 +45,15 @@ export const MUTANTS: readonly Mutant[] = [
   ORDERED_NODE,
 ];
 
+/** Returns the command that shows whether the mutant still has its effect. */
+export function commandThatChecks(mutant: Mutant): string {
+  const run = 'npm run test:all --';
+  if (mutant === ORDERED_NODE) return `${run} test/engines/raft/faults`;
+  if (TIMING_CHANGES.includes(mutant)) return `${run} reverted-fixes -t 'passes with other timing'`;
+  // The option takes a regular expression, and stands in a shell's quotes.
+  return `${run} planted-bugs reverted-fixes -t '${mutant.name.replace(/[^\w ,-]/g, '.')}'`;
+}
+
 /**
  * Returns the mutants of a list such as the value of RINGFOLD_MUTANTS: names with semicolons between them.
  * @throws when a name is unknown
