@@ -7,14 +7,13 @@ import { HeavyFirst } from './test/runner/heavy-first.js';
 import { isThorough } from './test/support/thorough.js';
 import { WAIT_MS_MAX } from './test/support/wait-until.js';
 
-/** In-process tests that take more than a few seconds, or use sockets. */
-const SLOW = ['test/**/*.slow.test.ts'];
-
-/** Tests that start processes. */
-const PROCESS = ['test/**/*.process.test.ts'];
-
+// A file's name decides its tier. CONTRIBUTING.md says which tests belong where.
+const GATE = 'test/**/*.gate.test.ts';
+const GATE_PROCESS = 'test/**/*.gate.process.test.ts';
+const SLOW = 'test/**/*.slow.test.ts';
+const PROCESS = 'test/**/*.process.test.ts';
 /** They wait for nothing and no clock judges them, so CI runs them at low priority beside the other parts. */
-const SIMULATED = ['test/sim/**/*.test.ts'];
+const SIMULATED = 'test/sim/**/*.slow.test.ts';
 
 const LONG_TIMEOUT_MS = 1_200_000;
 
@@ -40,28 +39,14 @@ export default defineConfig({
   test: {
     projects: [
       // In-process files share a worker's modules, because most would take longer to load than to run.
-      {
-        extends: true,
-        test: {
-          name: 'quick',
-          include: ['test/**/*.test.ts'],
-          exclude: [...SLOW, ...PROCESS, ...SIMULATED],
-          isolate: false,
-        },
-      },
-      { extends: true, test: { name: 'slow', include: SLOW, isolate: false } },
+      { name: 'quick', include: ['test/**/*.test.ts'], exclude: [GATE, SLOW, PROCESS], isolate: false },
+      { name: 'gate', include: [GATE], isolate: false },
+      { name: 'slow', include: [SLOW], exclude: [SIMULATED], isolate: false },
       // Each file gets a new worker, so that a process which one leaves behind cannot disturb the next.
-      { extends: true, test: { name: 'process', include: PROCESS } },
-      {
-        extends: true,
-        test: {
-          name: 'simulated',
-          include: SIMULATED,
-          exclude: [...SLOW, ...PROCESS],
-          testTimeout: LONG_TIMEOUT_MS,
-        },
-      },
-    ],
+      { name: 'gate-process', include: [GATE_PROCESS] },
+      { name: 'process', include: [PROCESS], exclude: [GATE_PROCESS] },
+      { name: 'simulated', include: [SIMULATED], testTimeout: LONG_TIMEOUT_MS },
+    ].map((test) => ({ extends: true, test })),
     // With RINGFOLD_THOROUGH=1 tests with chance in them try many more times.
     // Only what hangs should meet it: how fast tests run is the benchmarks' business.
     testTimeout: isThorough ? LONG_TIMEOUT_MS : 240_000,

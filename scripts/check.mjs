@@ -1,4 +1,4 @@
-// What a change must pass besides the tests: types, lint and format, generated files up to date, import rules.
+// What a change must pass besides the tests: types, lint and format, and generated files that are up to date.
 import { spawnSync } from 'node:child_process';
 import { toolScript } from './run-tool.mjs';
 
@@ -8,7 +8,6 @@ const steps = [
   ['lint and format', [toolScript('biome'), 'check', '--error-on-warnings', '.']],
   ['generated Python', ['scripts/generate-python.mjs', '--check']],
   ['generated docs', ['scripts/generate-docs.mjs', '--check']],
-  ['structure', [toolScript('vitest'), 'run', 'import-rules.test', 'no-patched-prototypes.test']],
 ];
 
 const failed = steps.filter(([name, args]) => {

@@ -1,3 +1,6 @@
+import { spawn } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type Comparison, compare } from '../../bench/compare.js';
 import { SMALL } from '../../bench/harness.js';
@@ -9,6 +12,8 @@ import { openLoopScenario } from '../../bench/scenarios/open-loop.js';
 import { shopDayScenario } from '../../bench/scenarios/shop-day.js';
 import { threeNodesScenario } from '../../bench/scenarios/three-nodes.js';
 import { reportNotInstalled } from '../support/not-tested.js';
+import { finished } from '../support/ringfold-process.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 /** These have their own tests below, which also pass without any peer. */
 const BESIDE_PEERS = [oneNodeScenario, threeNodesScenario, shopDayScenario];
@@ -70,6 +75,14 @@ describe('the benchmarks', () => {
     );
     expect(stopped).toBe(1);
   });
+});
+
+it('`npm run bench` builds the program, and writes its results', async () => {
+  const file = join(await temporaryDirectory(), 'results.json');
+  const args = ['run', 'bench', '--', '--small', '--only', 'startup', '--out', file];
+  const { exitCode, stderr } = await finished(spawn('npm', args));
+  expect(exitCode, stderr).toBe(0);
+  expect(await readFile(file, 'utf8')).toContain('"median"');
 });
 
 function small(scenario: Scenario, peers: readonly Peer[]): Promise<Findings> {

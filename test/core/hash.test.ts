@@ -51,7 +51,7 @@ describe('key ranges', () => {
         expect(ranges).toHaveLength(count);
         expect(ranges[0]!.start).toBe(0);
         expect(ranges.at(-1)!.end).toBe(HASH_SPACE_SIZE);
-        for (let i = 1; i < count; i++) expect(ranges[i]!.start).toBe(ranges[i - 1]!.end);
+        expect(ranges.slice(1).filter(({ start }, at) => start !== ranges[at]!.end)).toEqual([]);
       }),
     );
   });

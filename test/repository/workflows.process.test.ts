@@ -20,9 +20,9 @@ it.runIf(hasProgram('actionlint') && hasProgram('shellcheck'))('the workflows pa
   });
 });
 
-it('the CI workflow runs each part of .ci/run, and each shard of a part', () => {
+it('the workflow for all tests runs each part of .ci/run, and each shard of a part', () => {
   const parts = /^PARTS=\((.*)\)$/m.exec(readFileSync(join(ROOT, '.ci/run'), 'utf8'))![1]!.split(' ');
-  const jobs: string[] = parse(readFileSync(join(WORKFLOWS, 'ci.yml'), 'utf8')).jobs.test.strategy.matrix
+  const jobs: string[] = parse(readFileSync(join(WORKFLOWS, 'all.yml'), 'utf8')).jobs.test.strategy.matrix
     .part;
   const expected = parts.flatMap((part) => {
     const count = jobs.filter((job) => job.startsWith(`${part} --shard`)).length;
@@ -32,6 +32,25 @@ it('the CI workflow runs each part of .ci/run, and each shard of a part', () => 
   });
   expect(jobs).toEqual(expected);
 });
+
+it.runIf(hasProgram('shellcheck'))('the scripts in .ci pass shellcheck', () => {
+  const files = readdirSync(join(ROOT, '.ci')).map((file) => join('.ci', file));
+  expect(spawnSync('shellcheck', files, { cwd: ROOT, encoding: 'utf8' })).toMatchObject({
+    status: 0,
+    stdout: '',
+  });
+});
+
+it.each([[['slow']], [['since']], [['since', 'no-such-commit']], [['all', 'no-such-part']]])(
+  '.ci/run refuses %j',
+  (args) => {
+    expect(spawnSync(join(ROOT, '.ci/run'), args, { encoding: 'utf8' })).toMatchObject({
+      status: 2,
+      stdout: '',
+      stderr: expect.stringMatching(/^error: /),
+    });
+  },
+);
 
 it.each([
   [`v${version}`, 0],

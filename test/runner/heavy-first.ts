@@ -2,12 +2,13 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** These short files run for minutes. Together they also keep their load away from the tests that a clock judges. */
 const HEAVY = [
-  'test/engines/postgres/contract.process.test.ts',
+  'test/engines/postgres/contract.gate.process.test.ts',
+  'test/engines/postgres/newest.process.test.ts',
   'test/mutants/reverted-fixes.process.test.ts',
   'test/repository/installed-package.process.test.ts',
   'test/repository/build.process.test.ts',
-  'test/features/reports/law-on-postgres.process.test.ts',
   'test/docs/pages.process.test.ts',
+  'test/partition/jobs/faults.slow.test.ts',
 ];
 
 /** In a new clone Vitest starts the largest files first, so one of these would run alone at the end. */

@@ -3,9 +3,12 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { mutantsNamed } from '../mutants/mutants.js';
 import { buildMutated } from '../mutants/mutated-build.js';
+import { RUN_SEED } from '../support/seeds.js';
+import { isThorough } from '../support/thorough.js';
 import { waitUntil } from '../support/wait-until.js';
 import { together } from './named-worlds.js';
 import { ringfoldSubject } from './ringfold-subject.js';
@@ -71,6 +74,16 @@ describe('the soak', () => {
     const entries = ['test/sim/soak/main.ts', 'test/sim/soak/worker.ts'];
     return join(await buildMutated(entries, mutantsNamed('append ids are forgotten')), 'main.js');
   };
+
+  // The usual run has the seeds of ringfold.gate.test.ts.
+  if (isThorough) {
+    it('finds no fault in 6,000 new seeds', { timeout: 3_600_000 }, async () => {
+      const limits = ['--seeds', '6000', '--from-seed', String(RUN_SEED + 1_000_001)];
+      // The error of a failed process has its standard error output, which explains the seeds.
+      const { stdout } = await promisify(execFile)(process.execPath, [SOAK, ...limits, ...oneJob()]);
+      expect(JSON.parse(stdout)).toMatchObject({ seeds: 6000, failures: [] });
+    });
+  }
 
   it('simulates until the time is over, and says how much that was', async () => {
     const { code, stdout } = await run([SOAK, '--minutes', '0.03', '--from-seed', '7', ...oneJob()]);

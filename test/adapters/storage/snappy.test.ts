@@ -4,7 +4,7 @@ import { FormatError } from '../../../src/adapters/leveldb/verify/byte-reader.js
 import { unpackSnappy } from '../../../src/adapters/leveldb/verify/snappy.js';
 
 // Blocks by hand, from google/snappy's format_description.txt. Real ones, which LevelDB packed, are unpacked
-// in verify-files.slow.test.ts.
+// in verify-files.gate.test.ts.
 test('unpacks literals and each kind of copy', () => {
   const packed = Buffer.concat([
     Buffer.of(18),

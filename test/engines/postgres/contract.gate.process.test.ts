@@ -1,0 +1,26 @@
+/** Runs test/contract on PostgreSQL. A pooler allows least, so the usual run goes through one. */
+import { describe, it, onTestFinished } from 'vitest';
+import { findProgram } from '../../../bench/server-process.js';
+import { reportNotInstalled } from '../../support/not-tested.js';
+import { installedPostgres, startPgbouncer } from '../../support/postgres-server.js';
+import { isThorough } from '../../support/thorough.js';
+import { passContract, SUITE, startServer } from './run-contract.js';
+
+const given = process.env.RINGFOLD_TEST_POSTGRES;
+const installed = installedPostgres();
+const pgbouncer = findProgram('pgbouncer');
+if (pgbouncer === undefined) reportNotInstalled('pgbouncer');
+
+describe('the contract suite passes', () => {
+  it.runIf(installed && pgbouncer)('through pgbouncer', SUITE, async () => {
+    const pooler = await startPgbouncer(pgbouncer!, await startServer(installed!));
+    onTestFinished(() => pooler.stop());
+    await passContract(pooler.url);
+  });
+
+  if (isThorough || given || !pgbouncer) {
+    it.runIf(given ?? installed)('on the installed PostgreSQL', SUITE, async () => {
+      await passContract(given ?? (await startServer(installed!)).url);
+    });
+  }
+});

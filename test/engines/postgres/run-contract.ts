@@ -1,0 +1,48 @@
+import { spawn } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished } from 'vitest';
+import type { JsonTestResults } from 'vitest/node';
+import { ROOT } from '../../docs/markdown.js';
+import { PostgresServer, sql } from '../../support/postgres-server.js';
+import { finished } from '../../support/ringfold-process.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+
+/** The options of a test that runs the whole suite. */
+export const SUITE = { timeout: 1_500_000 };
+
+/** Starts a server without durability, which stops when the test ends. */
+export async function startServer(programs: string): Promise<PostgresServer> {
+  const server = await PostgresServer.start(programs, [
+    'fsync=off',
+    'wal_level=minimal',
+    'max_wal_senders=0',
+  ]);
+  onTestFinished(() => server.stop());
+  return server;
+}
+
+/** Runs all of test/contract on this database, and fails if a test fails or is left out. */
+export async function passContract(url: string, variables: Record<string, string> = {}): Promise<void> {
+  const report = join(await temporaryDirectory(), 'report.json');
+  const schemaCount = async () => (await sql(url, 'select from pg_namespace')).length;
+  const schemasBefore = await schemaCount();
+  const options = ['--project=quick', '--reporter=dot', '--reporter=json', `--outputFile=${report}`];
+  const vitest = spawn(
+    process.execPath,
+    ['node_modules/vitest/vitest.mjs', 'run', ...options, 'test/contract/'],
+    {
+      cwd: ROOT,
+      env: { ...process.env, RINGFOLD_TEST_ENGINE: 'postgres', RINGFOLD_TEST_POSTGRES: url, ...variables },
+    },
+  );
+  onTestFinished(() => void vitest.kill());
+  const { exitCode, stdout, stderr } = await finished(vitest);
+  expect(exitCode, stdout + stderr).toBe(0);
+
+  const results: JsonTestResults = JSON.parse(readFileSync(report, 'utf8'));
+  const files = readdirSync(join(ROOT, 'test/contract')).filter((name) => name.endsWith('.test.ts'));
+  expect(results.testResults).toHaveLength(files.length);
+  expect(results.numPassedTests).toBe(results.numTotalTests);
+  expect(await schemaCount()).toBeGreaterThan(schemasBefore);
+}

@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { sourceTree } from '../docs/links.js';
+import { testFiles } from './test-files.js';
+import { testsOfChanges } from './tests-of-changes.js';
+
+const TESTS = testFiles();
+
+it.each([
+  ['src/tools/import/compare/new-file.ts', ['test/tools/import/']],
+  ['src/client/index.ts', ['test/client/']],
+  ['src/adapters/postgres/pool.ts', ['test/adapters/', 'test/engines/postgres/']],
+  ['src/main.ts', ['test/cli/']],
+  ['docs/guides/sql.md', ['test/docs/']],
+  ['deploy/helm/values.yaml', ['test/deploy/']],
+  ['test/sim/checkers/quorums.ts', ['test/sim/']],
+  ['test/mutants/planted/raft.ts', ['planted-bug', 'test/mutants/']],
+  ['scripts/build.mjs', ['test/repository/']],
+])('a change of %s runs %j', (file, filters) => {
+  expect(testsOfChanges([file], TESTS)).toEqual(filters);
+});
+
+it('names each test once', () => {
+  const changed = ['src/partition/views/a.ts', 'src/partition/b.ts', 'test/partition/c.ts'];
+  expect(testsOfChanges(changed, TESTS)).toEqual(['test/partition/']);
+});
+
+it('gives each file of the repository only filters that find tests', () => {
+  const filters = new Set([...sourceTree().keys()].flatMap((file) => testsOfChanges([file], TESTS)));
+  expect([...filters].filter((filter) => !TESTS.some((test) => test.includes(filter)))).toEqual([]);
+});

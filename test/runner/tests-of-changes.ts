@@ -1,0 +1,50 @@
+import { posix } from 'node:path';
+
+/** Code whose tests are not, or not only, in the directory with its name. Each key is the beginning of a path. */
+const FURTHER_TESTS: Readonly<Record<string, readonly string[]>> = {
+  'src/adapters/openid/': ['test/server/http/'],
+  'src/adapters/postgres/': ['test/engines/postgres/'],
+  'src/api/': ['test/server/', 'test/service/'],
+  'src/core/raft/': ['test/engines/raft/', 'test/sim/'],
+  'src/core/shop/': ['test/features/reports/', 'test/tools/import/'],
+  'src/server/tracking/': ['test/features/tracking/'],
+  'src/sources/': ['test/features/webhooks/', 'test/tools/import/'],
+  'proto/': ['test/clients/', 'test/compat/'],
+  'examples/': ['test/docs/'],
+  'README.md': ['test/docs/'],
+  Dockerfile: ['test/deploy/'],
+  'docker-compose.yml': ['test/deploy/'],
+  'test/contract/': ['test/engines/postgres/newest'],
+  'test/mutants/': ['planted-bug'],
+  'test/scenarios/': ['test/mutants/'],
+};
+
+/**
+ * Returns Vitest's filters for the tests that belong to the changed files.
+ * @param testFiles the paths of all test files
+ */
+export function testsOfChanges(changedFiles: readonly string[], testFiles: readonly string[]): string[] {
+  const filters = new Set(changedFiles.flatMap((file) => testsOf(file, testFiles)));
+  const isCovered = (filter: string) =>
+    [...filters].some((other) => other !== filter && filter.startsWith(other));
+  return [...filters].filter((filter) => !isCovered(filter)).sort();
+}
+
+function testsOf(file: string, testFiles: readonly string[]): readonly string[] {
+  const further = Object.entries(FURTHER_TESTS).flatMap(([start, tests]) =>
+    file.startsWith(start) ? tests : [],
+  );
+  const found = [...nearestDirectory(file, testFiles), ...further];
+  if (found.length > 0) return found;
+  // The remaining files of src start and wire a node. All others build or check the repository.
+  return file.startsWith('src/') ? ['test/cli/'] : ['test/repository/'];
+}
+
+/** Returns the directory in test/ that is named like the file's own, or like the nearest one above it, if it has tests. */
+function nearestDirectory(file: string, testFiles: readonly string[]): string[] {
+  for (let at = posix.dirname(file.replace(/^(src|test)\//, '')); at !== '.'; at = posix.dirname(at)) {
+    const directory = `test/${at}/`;
+    if (testFiles.some((test) => test.startsWith(directory))) return [directory];
+  }
+  return [];
+}

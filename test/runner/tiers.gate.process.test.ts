@@ -1,0 +1,34 @@
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { relative } from 'node:path';
+import { expect, it } from 'vitest';
+import { REVERTED_FIXES } from '../mutants/mutants.js';
+import { testFiles } from './test-files.js';
+
+const LIST = ['node_modules/vitest/vitest.mjs', 'list', '--filesOnly', '--json'];
+const listed: { file: string; projectName: string }[] = JSON.parse(
+  execFileSync(process.execPath, LIST, { encoding: 'utf8' }).replace(/^[^[]*/, ''),
+);
+const filesOf = (some: typeof listed) => some.map(({ file }) => relative('.', file)).sort();
+
+it('each test file is in exactly one project', () => {
+  expect(filesOf(listed)).toEqual(testFiles());
+});
+
+// Otherwise a slip such as `.gate.slow` would take a test out of the gate.
+it('each test file has one of the known endings', () => {
+  const known = /\/[^.]+(\.gate|\.gate\.process|\.slow|\.process)?\.test\.ts$/;
+  expect(testFiles().filter((file) => !known.test(file))).toEqual([]);
+});
+
+it('the parts of .ci/run have every project', () => {
+  const script = readFileSync('.ci/run', 'utf8');
+  const parts = script.slice(script.indexOf('part_gate() {'), script.indexOf('run_part() {'));
+  const named = [...parts.matchAll(/--project (\S+)/g)].map(([, name]) => name);
+  expect(new Set(named)).toEqual(new Set(listed.map(({ projectName }) => projectName)));
+});
+
+it('the gate has the scenario of each reverted fix', () => {
+  const gate = filesOf(listed.filter(({ projectName }) => /^(quick|gate)/.test(projectName)));
+  expect(REVERTED_FIXES.map(({ scenario }) => scenario).filter((file) => !gate.includes(file))).toEqual([]);
+});
