@@ -9,7 +9,7 @@ permissions: {}
 
 jobs:
   ci:
-    uses: ./.github/workflows/ci.yml
+    uses: ./.github/workflows/all.yml
     permissions:
       contents: read
 
