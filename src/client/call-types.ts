@@ -245,7 +245,7 @@ export interface Explanation<Value = unknown> {
 export interface SubscribeOptions extends CallOptions {
   /** Default `now`. */
   from?: 'beginning' | 'now' | { checkpoint: string } | undefined;
-  /** Default: all. A partition includes the partitions that were split off from it. */
+  /** Default: all. A subscription keeps their customers when they are split. */
   partitions?: readonly number[] | undefined;
   aggregates?: readonly string[] | undefined;
   eventTypes?: readonly string[] | undefined;

@@ -122,6 +122,16 @@ test('a subscription to a partition that was split off misses nothing when that 
   const partitionsOf = (ids: string[]) =>
     new Set(ids.map((id) => mapOn(only).numberOf(customerHash('', id))));
   expect(partitionsOf(LEAVING), 'both parts have customers').toEqual(new Set([CHILD, 2]));
-  const start = { kind: 'checkpoint', checkpoint: checkpoint! } as const;
-  expect((await cluster.run(subscribeAt(only, { partitions: [CHILD], start }))).orderIds).toEqual(LEAVING);
+  const resume = (at: string | undefined) =>
+    cluster.run(subscribeAt(only, { partitions: [CHILD], start: { kind: 'checkpoint', checkpoint: at! } }));
+  const resumed = await resume(checkpoint);
+  expect(resumed.orderIds).toEqual(LEAVING);
+  const late = await cluster.run(subscribeAt(only, { partitions: [CHILD], start: { kind: 'now' } }));
+
+  // This checkpoint has a cursor for each part. A subscriber that began after the split has only the partition it names.
+  for (const customerId of LEAVING) await placeOrder(cluster, only, customerId, customerId);
+  expect((await resume(resumed.checkpoint)).orderIds).toEqual(LEAVING);
+  expect((await resume(late.checkpoint)).orderIds).toEqual(
+    LEAVING.filter((id) => partitionsOf([id]).has(CHILD)),
+  );
 });

@@ -16,7 +16,7 @@ import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import { FORGOTTEN_MARK, HistoryMarks, OMITTED_MARK } from '../../core/stream/history-marks.js';
 import { inheritCursor } from '../../core/stream/inherited-cursor.js';
 import { momentText } from '../../lib/moment.js';
-import type { Cursors } from './subscription-start.js';
+import { type Cursors, wantedPartitions } from './subscription-start.js';
 
 export interface RestoredCluster {
   readonly clusterId: string;
@@ -127,8 +127,10 @@ function checkSameCustomers(
   map: PartitionMap,
 ): void {
   if (named.length === 0) return;
-  const rangesIn = (one: PartitionMap) =>
-    named.flatMap((number) => one.withDescendants(number)).map((number) => one.ranges[number]!);
+  const rangesIn = (one: PartitionMap) => {
+    const existing = named.filter((number) => one.rangeOf(number) !== undefined);
+    return existing.length === 0 ? [] : wantedPartitions(existing, one).map((number) => one.ranges[number]!);
+  };
   const [before, now] = [rangesIn(mapOfOrigin(origin)), rangesIn(map)];
   const followed = shares.map(({ range }) => range);
   if (areSame(before, now) || (covers(followed, now) && !areSame(followed, before))) return;

@@ -102,21 +102,27 @@ export class RoutedSubscription {
     // The whole start uses one map. The sources divide the cursors after a later split.
     const { map } = ownership;
     if (map.isEmpty) throw nodeIsJoining();
-    const wanted = wantedPartitions(this.request.partitions, map);
+    const { clusterId } = catalog;
+    const checkpoint =
+      start.kind === 'checkpoint' ? decodeCheckpoint(start.checkpoint) : { clusterId, cursors: new Map() };
+    checkBounds(checkpoint.cursors);
+    const isInherited = checkpoint.clusterId !== clusterId;
+    const wanted = wantedPartitions(
+      this.request.partitions,
+      map,
+      isInherited ? undefined : checkpoint.cursors,
+    );
     const { principal } = this.context;
     const leaders = new LeaderIndexes(principal, this.ending.signal, map, this.routes);
     const goals = leaders.of(wanted, (found) => this.sources.learn(found));
+    // If the checkpoint is refused below, nothing waits for the leaders, and their failure would end the process.
+    goals.catch(() => undefined);
     if (start.kind === 'now') {
       this.goals = await this.inTime(goals, notBegun);
       this.sources.begin(this.goals === undefined ? new Map() : leaders.cursors, false);
       return;
     }
-    const { clusterId } = catalog;
     const origins = () => catalog.record?.origins ?? [];
-    const checkpoint =
-      start.kind === 'beginning' ? { clusterId, cursors: new Map() } : decodeCheckpoint(start.checkpoint);
-    checkBounds(checkpoint.cursors);
-    const isInherited = checkpoint.clusterId !== clusterId;
     const isKnown = !isInherited || origins().some((one) => one.clusterId === checkpoint.clusterId);
     // A restore that is under way may make the checkpoint valid. Its partitions answer once it has finished.
     if (!isKnown && (await this.inTime(goals, notChecked)) === undefined) return;

@@ -10,11 +10,16 @@ import { areWithinBounds, narrowedCursor } from '../../core/stream/inherited-cur
 export type Cursors = ReadonlyMap<number, Uint8Array>;
 
 /**
- * Returns the named partitions, each once, or all if none is named. A partition stands for everything that was split
- * off from it, so that programs that share out the partitions need not know of splits.
+ * Returns the named partitions, each once, or all if none is named. A founding partition stands for everything that was
+ * split off from it, so that programs that share out the partitions need not know of splits. Any other partition stands
+ * for those of its descendants that the cursors have followed, so that a subscriber keeps the customers it began with.
  * @throws INVALID_ARGUMENT (no such partition); UNAVAILABLE if the split that creates one is not done here
  */
-export function wantedPartitions(named: readonly number[], map: PartitionMap): number[] {
+export function wantedPartitions(
+  named: readonly number[],
+  map: PartitionMap,
+  cursors: Cursors = new Map(),
+): number[] {
   const count = map.ranges.length;
   const beyond = named.find((number) => number >= count);
   if (beyond !== undefined) {
@@ -24,7 +29,12 @@ export function wantedPartitions(named: readonly number[], map: PartitionMap): n
   if (named.length === 0) return [...map.inOrder];
   const reserved = named.find((number) => map.rangeOf(number) === undefined);
   if (reserved !== undefined) throw beingSplit(reserved);
-  return [...new Set(named.flatMap((number) => map.withDescendants(number)))];
+  const followed = dividedCursors(cursors, map);
+  const partsOf = (number: number) =>
+    map
+      .withDescendants(number)
+      .filter((part) => number < map.foundedCount || part === number || followed.has(part));
+  return [...new Set(named.flatMap(partsOf))];
 }
 
 /** Maps cursors to today's partitions. After a split, each part continues at the position of the whole. */

@@ -34,7 +34,9 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
   {
     name: 'a partition that was split off does not stand for its own parts',
     scenario: 'test/scenarios/subscription-behind-split.test.ts',
-    patches: [{ file: 'src/core/partition-map.ts', find: 'other < number', replace: 'other !== number' }],
+    patches: [
+      { file: 'src/service/subscribe/subscription-start.ts', find: '|| followed.has(part)', replace: '' },
+    ],
   },
   {
     name: "a new customer does not inherit its address's suppression",

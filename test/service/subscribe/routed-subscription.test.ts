@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { encodeCheckpoint, encodeCursor } from '../../../src/codec/checkpoint.js';
 import type { SubscribeRequest, SubscriptionStep } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
@@ -152,6 +152,34 @@ describe('a subscription from now on', () => {
     await clock.advance(51);
     expect(outcome).toBe('UNAVAILABLE');
   });
+});
+
+it('a leader that fails after the checkpoint was refused leaves no unhandled rejection', async () => {
+  const onUnhandled = vi.fn();
+  process.on('unhandledRejection', onUnhandled);
+  onTestFinished(() => void process.off('unhandledRejection', onUnhandled));
+  const start = { kind: 'checkpoint', checkpoint: at(1, 5) } as const;
+  const subscription = new RoutedSubscription(
+    { start, partitions: [], aggregateTypes: [], eventTypes: [] },
+    anyCall,
+    {
+      clock: new ManualClock(),
+      ...laidOut({
+        partitions: 1,
+        readIndex: () => Promise.reject(new RingfoldError('INTERNAL', 'for a test')),
+        ownerOf: () => 'a',
+        readersOf: () => ['a'],
+      }),
+      local: { subscribe: () => new Part() },
+      remote: { subscribe: () => new Part() },
+      stopping: new AbortController().signal,
+    },
+  );
+
+  await expect(subscription.steps().next()).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+  // Node.js reports unhandled rejections before the next turn of the event loop.
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(onUnhandled).not.toHaveBeenCalled();
 });
 
 describe('a part of a subscription that fails', () => {

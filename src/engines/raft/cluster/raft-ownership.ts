@@ -35,12 +35,11 @@ export class RaftOwnership implements Ownership {
 
   /** The partition was split here. */
   recordSplit(split: PartitionSplit): void {
-    const { child, atHash } = split;
-    const { start, end } = this.map.ranges[child] ?? { start: atHash, end: atHash };
     this.splits.delete(split);
-    if (start !== end) return;
+    if (this.map.rangeOf(split.child) !== undefined) return;
     this.splits.add(split);
-    this.map = this.map.split(split);
+    // A learner can apply a split before its record has the split that created the parent.
+    if (this.map.rangeOf(split.partition) !== undefined) this.map = this.map.split(split);
   }
 
   ownerOf(partition: number): string | undefined {
