@@ -43,18 +43,34 @@ class Story {
   }
 }
 
-describe("a user that begins with a removed person's address", () => {
+describe("a user that is given a removed person's address", () => {
   it('may lose its messages from before the removal, and no others', () => {
     const story = new Story();
     story.remove('person');
-    const storedBefore = story.identify('family0-user1', REMOVED_AT_MS - 1);
     story.identify('family0-user1', REMOVED_AT_MS + 1, ADDRESS);
     const older = story.identify('family0-user1', REMOVED_AT_MS - 1);
     const newer = story.identify('family0-user1', REMOVED_AT_MS + 1);
     const ofAnotherUser = story.identify('family0-user2', REMOVED_AT_MS - 1);
 
-    const messages = [storedBefore, older, newer, ofAnotherUser];
+    const messages = [older, newer, ofAnotherUser];
     expect(messages.filter((message) => story.mayBeMissing(message))).toEqual([older]);
+  });
+
+  it('loses nothing if it existed before', () => {
+    const story = new Story();
+    story.remove('person');
+    const first = story.identify('family0-user1', REMOVED_AT_MS - 1);
+    story.identify('family0-user1', REMOVED_AT_MS + 1, ADDRESS);
+    const later = story.identify('family0-user1', REMOVED_AT_MS - 1);
+    expect([first, later].filter((message) => story.mayBeMissing(message))).toEqual([]);
+  });
+
+  it('loses nothing if the message with the address came before the removal, or is dated before it', () => {
+    const story = new Story();
+    story.identify('family0-user1', REMOVED_AT_MS + 1, ADDRESS);
+    story.remove('person');
+    story.identify('family0-user1', REMOVED_AT_MS - 1, ADDRESS);
+    expect(story.mayBeMissing(story.identify('family0-user1', REMOVED_AT_MS - 1))).toBe(false);
   });
 
   it('loses nothing if only a customer was removed', () => {

@@ -1,11 +1,4 @@
-import {
-  isAnswered,
-  type PeopleHistory,
-  precedes,
-  type Removal,
-  type Span,
-  type TrackedMessage,
-} from '../people-history.js';
+import { type PeopleHistory, precedes, type Removal, type TrackedMessage } from '../people-history.js';
 
 /** A node corrects a message's time only if the clocks differ by seconds. The correction includes the time in transit. */
 const CORRECTED_FROM_MS = 2000;
@@ -67,21 +60,28 @@ export class RemovalReach {
   }
 
   /**
-   * A user that begins with a removed person's address inherits the time of that removal. Its older messages then stay
-   * out, also if they have no address.
+   * A user that is created with a removed person's address inherits the time of that removal. Its older messages then
+   * stay out, also if they have no address.
    */
   #inheritedRemovalsOf(message: TrackedMessage): Removal[] {
     if (message.userId === undefined) return [];
-    const answered = message.attempts.filter(isAnswered);
-    const mayComeFirst = (span: Span) => !answered.some((attempt) => precedes(attempt, span));
-    const addresses = [...this.#history.messages.values()].flatMap(({ userId, email, attempts }) =>
-      userId === message.userId && email !== undefined && attempts.some(mayComeFirst) ? email : [],
-    );
+    const ofUser = [...this.#history.messages.values()].filter(({ userId }) => userId === message.userId);
+    // Once the message is stored, or the user surely exists, no call can create the user.
+    const settling = ofUser
+      .filter((one) => one === message || (one.kind !== 'alias' && this.#removalsOf(one).length === 0))
+      .flatMap(({ attempts }) => attempts);
+    const mayCreateUser = (other: TrackedMessage, removal: Removal) =>
+      other.email !== undefined &&
+      removal.names.some(isOfFamily(other.email)) &&
+      this.mayLookNewer(other, removal) &&
+      other.attempts.some(
+        (attempt) => !precedes(attempt, removal) && !settling.some((one) => precedes(one, attempt)),
+      );
     return this.#history.removals.filter(
       (removal) =>
         removal.kind === 'person' &&
-        mayComeFirst(removal) &&
-        addresses.some((address) => removal.names.some(isOfFamily(address))),
+        !message.attempts.some((attempt) => precedes(attempt, removal)) &&
+        ofUser.some((other) => mayCreateUser(other, removal)),
     );
   }
 
