@@ -312,7 +312,8 @@ export function manySubscribers(profile: FaultProfile): FaultProfile {
     valueClientCount: 0,
     askerCount: 0,
     consumerCount: 0,
-    tuning: { ...profile.tuning, tailCommitsMax: 4, stepEventsMax: 3 },
+    // The checker expects every event, so retention must not truncate any.
+    tuning: { ...profile.tuning, tailCommitsMax: 4, stepEventsMax: 3, retainedEvents: 0 },
   };
 }
 
