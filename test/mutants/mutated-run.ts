@@ -45,6 +45,9 @@ export async function errorsOf(
 
 /** A load error, a timeout or a broken invariant of the product would show nothing about the scenario. */
 export function expectFailedAssertions(errors: readonly string[]): void {
-  expect(errors, 'the scenario passed').not.toEqual([]);
+  if (errors.length === 0)
+    expect.fail(
+      'The test passed with the mutant. Either the patch does not cause the bug, or the test misses it.',
+    );
   expect(errors.filter((error) => !/^AssertionError: (?!broken invariant)/.test(error))).toEqual([]);
 }

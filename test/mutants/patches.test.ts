@@ -69,9 +69,11 @@ describe('the advice on a patch that no longer applies', () => {
       'test/mutants/planted/raft.ts:3: a patch of "votes are lost" no longer applies.',
       'src/vote.ts does not exist. The patch looks for:',
       '  this.store.save(vote)',
+      'and replaces it with:',
+      '  (nothing)',
       'That code is at:',
       '  src/raft/vote.ts:2: this.store.save(vote);',
-      'Make the same change to the new code, and check it with:',
+      "Update the patch's file or code, and check that it still has its effect:",
       '  npm run hunt',
     ]);
   });

@@ -22,11 +22,17 @@ export function adviceOnStalePatches(mutant: Mutant, tree: Tree, command: string
       `${definitionOf(mutant, patch, tree)}: a patch of "${mutant.name}" no longer applies.`,
       `${patch.file} ${cause}. The patch looks for:`,
       `  ${patch.find}`,
+      'and replaces it with:',
+      `  ${patch.replace || '(nothing)'}`,
       ...candidatesFor(patch, own ?? [], tree),
     ];
   });
   if (lines.length === 0) return '';
-  return [...lines, 'Make the same change to the new code, and check it with:', `  ${command}`].join('\n');
+  return [
+    ...lines,
+    "Update the patch's file or code, and check that it still has its effect:",
+    `  ${command}`,
+  ].join('\n');
 }
 
 /** Returns the file and line at which the patch quotes its code, or else those of the mutant's name. */

@@ -4,7 +4,7 @@ import { sep } from 'node:path';
 /** Returns every file under test/ that is named like a test, by its path from the repository's root. */
 export function testFiles(): string[] {
   return readdirSync('test', { recursive: true, encoding: 'utf8' })
-    .filter((path) => /\.(test|spec)\./.test(path))
+    .filter((path) => /\.(test|spec|gate|slow|process)\./.test(path))
     .map((path) => `test/${path.split(sep).join('/')}`)
     .sort();
 }

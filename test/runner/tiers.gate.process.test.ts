@@ -18,7 +18,8 @@ it('each test file is in exactly one project', () => {
 // Otherwise a slip such as `.gate.slow` would take a test out of the gate.
 it('each test file has one of the known endings', () => {
   const known = /\/[^.]+(\.gate|\.gate\.process|\.slow|\.process)?\.test\.ts$/;
-  expect(testFiles().filter((file) => !known.test(file))).toEqual([]);
+  const misnamed = testFiles().filter((file) => !known.test(file));
+  expect(misnamed, '"Tiers" in CONTRIBUTING.md lists the endings').toEqual([]);
 });
 
 it('the parts of .ci/run have every project', () => {
