@@ -131,7 +131,11 @@ it('upgrades a cluster of the third release under load, and only then spreads it
     const exported = async () =>
       (await runRingfold('export', '--customer', 'ben', '--address', address)).stdout;
     expect(await exported()).toContain(email);
-    await client.persons.remove((await client.person(name))!, { deadlineMs: WAIT_MS_MAX });
+    // Leaders may still be moving, and the client does not repeat a removal whose outcome is unknown.
+    await patiently(async () => {
+      const person = await client.person(name);
+      if (person) await client.persons.remove(person, { deadlineMs: WAIT_MS_MAX });
+    });
     expect(await exported()).not.toContain(email);
   };
 
