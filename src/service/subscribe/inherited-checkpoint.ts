@@ -56,7 +56,7 @@ export function inheritedCursors(
   const origin = cluster.origins.find(({ clusterId }) => clusterId === checkpoint.clusterId);
   if (origin === undefined) throw unknownCluster(checkpoint.clusterId, cluster.clusterId);
   const shares = sharesOf(checkpoint, origin);
-  checkSameCustomers(named, shares, origin, cluster.map);
+  checkSameCustomers(named, checkpoint.cursors, shares, origin, cluster.map);
   const reasons = new Set(shares.map((share) => reasonToRefuse(share, origin)));
   const reason = REASONS.find((one) => reasons.has(one));
   if (reason === undefined) return translated(shares, origin, cluster);
@@ -122,16 +122,18 @@ function endingAt(cursor: Cursor, index: number): Cursor {
 /** With another number of partitions, the same partition numbers name other customers. */
 function checkSameCustomers(
   named: readonly number[],
+  cursors: Cursors,
   shares: readonly Share[],
   origin: Origin,
   map: PartitionMap,
 ): void {
   if (named.length === 0) return;
-  const rangesIn = (one: PartitionMap) => {
+  const rangesIn = (one: PartitionMap, ownCursors?: Cursors) => {
     const existing = named.filter((number) => one.rangeOf(number) !== undefined);
-    return existing.length === 0 ? [] : wantedPartitions(existing, one).map((number) => one.ranges[number]!);
+    if (existing.length === 0) return [];
+    return wantedPartitions(existing, one, ownCursors).map((number) => one.ranges[number]!);
   };
-  const [before, now] = [rangesIn(mapOfOrigin(origin)), rangesIn(map)];
+  const [before, now] = [rangesIn(mapOfOrigin(origin), cursors), rangesIn(map)];
   const followed = shares.map(({ range }) => range);
   if (areSame(before, now) || (covers(followed, now) && !areSame(followed, before))) return;
   const numbers = map.inOrder.filter((number) => covers(followed, [map.ranges[number]!]));
