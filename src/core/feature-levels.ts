@@ -87,6 +87,10 @@ export const FEATURE_LEVELS = {
   signIn: 8,
   /** A write key can take a vendor's webhooks, and the vendors' requests to delete customers are listed. */
   webhooks: 8,
+  /** A link that rests on a contact or a device is marked. Older software would neither confirm nor end it. */
+  provisionalLinks: 9,
+  /** A removal suppresses the person's sales, and indexes find vendors' customer numbers and the payers of sales. */
+  removedSales: 9,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */
