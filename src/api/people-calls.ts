@@ -42,11 +42,11 @@ const filterPerson: Filter<PersonRequest, Person | Promise<Person>> =
     };
   };
 
-/** The ids of orders come from events, which the caller may lack the right to read. */
+/** The ids of orders and the warnings come from events, which the caller may lack the right to read. */
 const filterLink: Filter<LinkRequest, Promise<LinkResult>> = (link, access) => async (request, context) => {
   const result = await link(request, context);
   return access.callerOf(context.principal)?.seesAllOf(CUSTOMER) === false
-    ? { ...result, sharedOrders: [] }
+    ? { ...result, sharedOrders: [], warnings: [] }
     : result;
 };
 
@@ -55,10 +55,11 @@ export const PEOPLE_CALLS = {
     kind: 'command',
     codec: identifyCodec,
     route: 'any_node',
-    right(caller, { identifiers }) {
+    right(caller, { identifiers, contact }) {
       needToLink(caller);
       // The answer says who has an identifier, which a mask is meant to hide.
       if (caller.rights.masked) for (const { kind } of identifiers) needToSearch(caller, kind);
+      if (caller.rights.masked && contact) needToSearch(caller, 'email');
     },
     exchangeField: 13,
   }),
@@ -77,8 +78,9 @@ export const PEOPLE_CALLS = {
     kind: 'lookup',
     codec: getPersonCodec,
     route: 'any_node',
-    right(caller, { who, aggregateType }) {
+    right(caller, { who, aggregateType, withRelated }) {
       caller.need('read', aggregateType);
+      if (withRelated) needToSearch(caller, 'order');
       if (typeof who !== 'string') needToSearch(caller, who.kind);
     },
     filter: filterPerson,

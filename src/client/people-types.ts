@@ -28,12 +28,16 @@ export interface IdentifyOptions extends CallOptions {
   guest?: boolean;
   /** When the data that you are about to store occurred. Default: now. */
   occurredAt?: Date | string;
-  /** The data is neither an order nor a registration, so it does not let a removed person begin anew. */
+  /** The data is no order, payment or registration, so it does not let a removed person begin anew. */
   passive?: boolean;
   /** Stores and links nothing. A customer that would get an id from Ringfold has an empty one. */
   dryRun?: boolean;
   /** The data is history from another system. A person who enters a segment by its links does so as a backfill. */
   imported?: boolean;
+  /** An email address that is only written on a sale, such as a receipt's. It stands in while the account has no own. */
+  contact?: string | undefined;
+  /** For `ringfold import`: a sale that has named this customer, although another one holds it. */
+  namedSale?: string;
 }
 
 export interface Identified {
@@ -49,6 +53,8 @@ export interface Identified {
   removedAt?: Date;
   /** False after a dry run on a cluster that has never had an identifier, nor removed a person. */
   hasIdentities: boolean;
+  /** The option `contact` stands in for the customer's address. */
+  usesContact?: boolean | undefined;
 }
 
 export interface LinkOptions extends CallOptions {
@@ -62,6 +68,8 @@ export interface Linked {
   personId: string;
   /** The orders that both sides have. The person's state counts them once. */
   sharedOrders: readonly string[];
+  /** Why the person may now be two people. Absent if nothing says so. */
+  warnings?: readonly string[];
 }
 
 export interface Unlinked {
@@ -79,6 +87,8 @@ export interface PersonOptions extends CallOptions {
 export interface PersonLookupOptions extends PersonOptions {
   /** Further parts to read in the same request. If one of them fails or is not allowed, the call fails. */
   include?: PersonIncludes;
+  /** Also searches for `relatedIds`, as before a removal. It needs all partitions. */
+  related?: boolean;
 }
 
 export interface PersonIncludes {
@@ -115,6 +125,8 @@ export interface Person<State = unknown> {
   links: PersonLink[];
   /** Guards that concurrent links have passed. Normally empty. */
   conflicts: readonly string[];
+  /** With `related`: other customers who have paid or held one of its sales, or have one of its vendors' numbers. */
+  relatedIds?: readonly string[];
   /** By name. This field and the next two are present only if `include` names them. */
   aggregates?: Record<string, PersonAggregate>;
   segments?: readonly string[];
@@ -148,7 +160,7 @@ export interface PersonReadOptions extends PersonOptions {
 }
 
 export interface ListedRefusal extends Omit<Refusal, 'reason'> {
-  /** With `aliased-accounts`, a tracked alias has linked `customerId` and `holderId`. */
+  /** If `kind` is `customer`, `customerId` and `holderId` may be two people. Unlinking `customerId` from `value` parts them. */
   reason: ReviewReason;
   /** The customer that gave the identifier. Absent for an entry of the block list. */
   customerId?: string;

@@ -1,4 +1,5 @@
-/** Finds the customers that have a person's email address or phone number, but are not part of the person. */
+/** Finds the customers that may have a person's data, but are not part of the person. */
+import { UNDATED_AT_MS } from '../lib/undated.js';
 import { isJunkEmail } from './email-address.js';
 import { RingfoldError } from './errors.js';
 import { normalEmail } from './model/normal-forms.js';
@@ -10,6 +11,8 @@ export interface CustomerSearch {
   stateOf(customerId: string): Promise<unknown>;
   /** Returns the ids of the person's known customers. */
   personOf(who: string | Identifier): Promise<readonly string[]>;
+  /** Returns the customers who share a sale or a vendor's number with a customer's person. */
+  relatedTo(customerId: string): Promise<readonly string[]>;
   /** Searches the index that is named like the identifier's kind. */
   find(identifier: Identifier): Promise<readonly string[]>;
 }
@@ -51,7 +54,7 @@ export async function doubtfulCustomers(
       searchFailure ??= 'this account cannot see identifiers';
   }
 
-  const ids = new Set<string>();
+  const ids = new Set(customers[0] && (await search.relatedTo(customers[0].customerId).catch(recordFailure)));
   for (const contact of contacts.values()) {
     const spellings = new Set(contact.kind === 'email' ? [contact.value, normalEmail(contact.value)] : []);
     const searches = [search.find(contact), ...[contact, ...spellings].map((who) => search.personOf(who))];
@@ -59,6 +62,37 @@ export async function doubtfulCustomers(
   }
   for (const { customerId } of customers) ids.delete(customerId);
   return { ...(ids.size > 0 && { leftOut: [...ids].sort() }), ...(searchFailure && { searchFailure }) };
+}
+
+/**
+ * Returns the customers whose own address it is, if the person who holds it has another one. A removal by that address
+ * could then erase the wrong person.
+ */
+export async function rightfulOwners(
+  search: CustomerSearch,
+  customers: readonly Omit<PersonCustomer, 'state'>[],
+  email: string,
+): Promise<string[]> {
+  const address = normalEmail(email);
+  const addressesOf = async (customerId: string) => {
+    const { profile, changedAtMs } = Object(await search.stateOf(customerId));
+    return typeof profile?.email === 'string'
+      ? [{ text: normalEmail(profile.email), isOwn: changedAtMs?.email !== UNDATED_AT_MS }]
+      : [];
+  };
+  const ownIds = knownIdsOf(customers);
+  const held = customers.flatMap(({ identifiers }) =>
+    identifiers.filter(({ kind }) => kind === 'email').map(({ value }) => value),
+  );
+  const stated = (await Promise.all(ownIds.map(addressesOf)))
+    .flat()
+    .flatMap(({ text, isOwn }) => (isOwn ? text : []));
+  if ([...ownIds, ...held, ...stated].every((one) => one === address || isJunkEmail(one))) return [];
+  const otherIds = (await search.find({ kind: 'email', value: address })).filter(
+    (id) => !ownIds.includes(id),
+  );
+  const others = await Promise.all(otherIds.map(addressesOf));
+  return otherIds.filter((_, at) => others[at]!.some(({ isOwn }) => isOwn));
 }
 
 export function knownIdsOf(customers: readonly Pick<PersonCustomer, 'customerId' | 'kind'>[]): string[] {

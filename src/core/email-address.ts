@@ -1,6 +1,8 @@
 const EMAIL = /^[^\s@]+@[^\s@]+$/;
 /** What clerks type when a form demands an address. */
 const PLACEHOLDER = /^(?:no-?reply|no-?e?mail|none|null|undefined|unknown)@|^test@test\./;
+/** WooCommerce writes it into every order whose buyer it has erased. */
+const ERASED_BUYER = 'deleted@site.invalid';
 
 export function isEmail(text: string): boolean {
   return EMAIL.test(text);
@@ -8,5 +10,10 @@ export function isEmail(text: string): boolean {
 
 /** Whether the address is malformed or a placeholder. @param address in its normal form */
 export function isJunkEmail(address: string): boolean {
-  return !isEmail(address) || PLACEHOLDER.test(address);
+  return !isEmail(address) || PLACEHOLDER.test(address) || isOfErasedBuyer(address);
+}
+
+/** @param address in its normal form */
+export function isOfErasedBuyer(address: string): boolean {
+  return address === ERASED_BUYER;
 }

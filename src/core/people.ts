@@ -20,6 +20,10 @@ export interface IdentifyRequest {
   readonly customerId?: string | undefined;
   /** Each kind at most once. */
   readonly identifiers: readonly Identifier[];
+  /** An email address that is only written on a sale. It stands in while the account has no own address. */
+  readonly contact?: string | undefined;
+  /** A sale that has named this customer, although another one holds it. A removal of either then names the other. */
+  readonly namedSale?: string | undefined;
   /** `customerId` is not an account: it was made from an email address or a phone number. */
   readonly isGuest?: boolean;
   /** When the caller's data occurred. Undefined: now. Data without a date has `UNDATED_AT_MS`. */
@@ -48,6 +52,8 @@ export interface IdentifyResult {
   readonly removedAtMs: number;
   /** False after a dry run on a cluster that has never had an identifier, nor removed a person. */
   readonly hasIdentities: boolean;
+  /** The request's contact stands in for the customer's address. */
+  readonly usesContact?: boolean | undefined;
 }
 
 export type RefusalReason = (typeof REFUSAL_REASONS)[number];
@@ -59,7 +65,7 @@ export interface Refusal extends Identifier {
 
 export type ReviewReason = (typeof REVIEW_REASONS)[number];
 
-/** A refusal that still stands, an alias between two accounts, or an entry of the block list. */
+/** A refusal that still stands, a doubtful link or number, or an entry of the block list. */
 export interface ListedRefusal extends Identifier {
   readonly reason: ReviewReason;
   /** The customer that gave the identifier. Empty for an entry of the block list. */
@@ -87,12 +93,16 @@ export interface LinkResult {
   readonly sharedOrders: readonly string[];
   /** After `unlink`: other links that still join the two, as a chain of customer ids. Empty if they are apart. */
   readonly remainingPath: readonly string[];
+  /** After `link`: why the person may now be two people, as sentences. */
+  readonly warnings: readonly string[];
 }
 
 export interface PersonRequest extends FoldedRequest {
   /** A customer id, or an identifier. */
   readonly who: string | Identifier;
   readonly aggregateType: string;
+  /** Also searches for `relatedIds`, which needs all partitions. */
+  readonly withRelated?: boolean | undefined;
 }
 
 export interface Person {
@@ -106,6 +116,8 @@ export interface Person {
   /** JSON in UTF-8. Empty if no customer has events, or the aggregate is not merged. */
   readonly state: Uint8Array;
   readonly stateVersion: number;
+  /** Other customers who have paid or held one of its sales, or have one of its vendors' numbers. */
+  readonly relatedIds?: readonly string[] | undefined;
 }
 
 /** An account is named by a caller's id, a guest by other identifiers, and an anonymous customer by a device. */

@@ -10,5 +10,11 @@ export const REFUSAL_REASONS = [
   'too-many-identifiers',
 ] as const;
 
-/** The review also lists a link that no guard refuses. */
-export const REVIEW_REASONS = [...REFUSAL_REASONS, 'aliased-accounts'] as const;
+/** The review also lists doubtful links and numbers, which no guard refuses. */
+export const REVIEW_REASONS = [
+  ...REFUSAL_REASONS,
+  'aliased-accounts',
+  'different-addresses',
+  'shared-contact',
+  'shared-number',
+] as const;

@@ -1,4 +1,5 @@
 import type { Calls } from '../api/calls.js';
+import type { FindRequest, FoundCustomer } from '../core/customer-queries.js';
 import type {
   AppendRequest,
   CallContext,
@@ -7,6 +8,7 @@ import type {
   GetResult,
 } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
+import { LIMITS } from '../core/limits.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { EventOf, StateOf } from '../core/model/definition.js';
 import { eventOf, type TypedEvent } from '../core/model/stored-json.js';
@@ -120,7 +122,7 @@ export class OwnStreams {
     customerId: string,
     aggregate: Defined,
     context: CallContext,
-  ): AsyncGenerator<TypedEvent<Defined> & { readonly metadata: Uint8Array }> {
+  ): AsyncGenerator<TypedEvent<Defined> & { readonly metadata: Uint8Array; readonly occurredAtMs: number }> {
     const all = {
       customerId,
       aggregateType: aggregate.type,
@@ -132,19 +134,24 @@ export class OwnStreams {
       context,
     ))
       for (const event of events)
-        yield Object.assign(eventOf(aggregate, event), { metadata: event.metadata });
+        yield Object.assign(eventOf(aggregate, event), {
+          metadata: event.metadata,
+          occurredAtMs: event.occurredAtMs,
+        });
   }
 
-  /** Erases one text field of a stored event. */
+  /** Erases one text field of a stored event. @param text replaces it. Default: the usual mark. */
   async redact(
     customerId: string,
     { type }: Aggregate,
     revision: number,
     field: string,
     context: CallContext,
+    text?: string,
   ): Promise<void> {
+    const replacement = text === undefined ? NO_BYTES : utf8Bytes(JSON.stringify(text));
     await this.calls.redact(
-      { customerId, aggregateType: type, revision, path: [field], replacement: NO_BYTES },
+      { customerId, aggregateType: type, revision, path: [field], replacement },
       context,
     );
   }
@@ -162,6 +169,22 @@ export class OwnStreams {
       unlessConflict(thrown);
     }
   }
+}
+
+/** Yields every match in an index, page by page. */
+export async function* findAll(
+  calls: Pick<FeatureCalls, 'find'>,
+  index: string,
+  keys: FindRequest['keys'],
+  context: CallContext,
+): AsyncIterable<FoundCustomer> {
+  const request = { index, keys, isDescending: false, limit: LIMITS.pageItemsMax };
+  let pageToken = '';
+  do {
+    const page = await calls.find({ ...request, pageToken }, context);
+    yield* page.customers;
+    pageToken = page.nextPageToken;
+  } while (pageToken !== '');
 }
 
 function unlessConflict(thrown: unknown): undefined {

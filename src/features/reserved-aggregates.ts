@@ -1,4 +1,5 @@
 import type { Aggregate } from '../core/model/aggregate.js';
+import { hasBuiltInFields } from '../core/model/built-in-versions.js';
 import type { Model } from '../core/model/model.js';
 import { segmentEvents } from '../core/model/segment-events.js';
 import {
@@ -7,10 +8,12 @@ import {
   earlierRefusalsIndex,
   identity,
   linksIndex,
+  namedSalesIndex,
   refusalsIndex,
   removal,
   rule,
 } from './identity/aggregates.js';
+import { numbersIndex } from './identity/numbered-customers.js';
 import { statedTimes } from './profiles/stated-times.js';
 import { membersIndex, segmentDefinitions } from './segments/aggregates.js';
 import { writeKeysAggregate } from './tracking/write-keys-aggregate.js';
@@ -32,9 +35,20 @@ const RESERVED: readonly Aggregate[] = [
 /** Returns a model that has the reserved indexes, and can look up the reserved aggregates. It does not list those. */
 export function withReservedAggregates(model: Model): Model {
   const { previous } = model;
+  const hasCustomer = model.aggregates.some(
+    (one) => one.type === numbersIndex.aggregateType && hasBuiltInFields(one),
+  );
   return {
     ...model,
-    indexes: [...model.indexes, membersIndex, linksIndex, refusalsIndex, earlierRefusalsIndex],
+    indexes: [
+      ...model.indexes,
+      membersIndex,
+      linksIndex,
+      refusalsIndex,
+      earlierRefusalsIndex,
+      namedSalesIndex,
+      ...(hasCustomer ? [numbersIndex] : []),
+    ],
     aggregate: lookUpWithReserved(model),
     previous: previous && { ...previous, aggregate: lookUpWithReserved(previous) },
   };

@@ -2,7 +2,7 @@ import { UNDATED_AT_MS } from '../lib/undated.js';
 
 export interface Occurrence {
   readonly atMs: number;
-  /** The record is neither an order nor a registration, so it does not let a removed person begin anew. */
+  /** The record is no order, payment or registration, so it does not let a removed person begin anew. */
   readonly isPassive: boolean;
 }
 
@@ -10,7 +10,9 @@ export interface Occurrence {
 export function occurrenceIn(
   events: readonly { type: string; occurredAt?: Date | string | number }[],
 ): Occurrence {
-  const beginnings = events.filter(({ type }) => type === 'order-placed' || type === 'registered');
+  const ofTypes = (...types: string[]) => events.filter(({ type }) => types.includes(type));
+  const placed = ofTypes('order-placed', 'registered');
+  const beginnings = placed.length > 0 ? placed : ofTypes('payment-received');
   const times = (beginnings.length > 0 ? beginnings : events).map(({ occurredAt }) =>
     occurredAt === undefined ? UNDATED_AT_MS : new Date(occurredAt).getTime(),
   );

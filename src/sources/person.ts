@@ -1,4 +1,5 @@
 import { normalEmail, normalPhone } from '../core/model/normal-forms.js';
+import { buyerNames } from '../core/shop/buyer-names.js';
 import { numberKindOf } from '../core/shop/profile/lists/shopify-ids.js';
 import { hexText, utf8Bytes } from '../lib/bytes.js';
 import { shortSha256 } from '../lib/sha256.js';
@@ -16,6 +17,10 @@ export interface Person {
   /** In the normal forms of the built-in indexes; empty if the record has none. */
   readonly email: string;
   readonly phone: string;
+  /** Set if the record's address is only a contact beside an account. `email` is that address too, except after `asAccount`. */
+  readonly contact?: string;
+  /** Beside a contact: the account's own address as the record spells it, or empty. */
+  readonly ownEmail?: string;
   /** The phone number as the file spells it. */
   readonly writtenPhone: string;
   readonly name: string;
@@ -45,6 +50,16 @@ export function payerOf({ vendor, number }: Person): Record<string, string> | un
   return vendor === 'stripe' && number.startsWith('cus_') ? { stripe: number } : undefined;
 }
 
+/** Returns the person as its account names it: with its own address or none, in place of a contact. */
+export function asAccount(person: Person): Person {
+  return person.contact === undefined ? person : { ...person, email: normalEmail(person.ownEmail ?? '') };
+}
+
+/** Returns the contact if it may stand in for the account's address. */
+export function standInOf({ contact, ownEmail }: Person): string | undefined {
+  return ownEmail ? undefined : contact;
+}
+
 /** Whether the phone number is the record's only identifier. */
 export function hasOnlyPhone({ email, number, phone, isIdChosen }: Person): boolean {
   return phone !== '' && email === '' && number === '' && !isIdChosen;
@@ -67,7 +82,7 @@ export function readPerson(
   const writtenPhone = cell('phone');
   const phone = normalPhone(writtenPhone);
   const number = vendor === undefined || cell('customerNumber') === '' ? '' : record.code('customerNumber');
-  return {
+  const person: Person = {
     email: normalEmail(EMAIL.exec(cell('email') || customerId)?.[0] ?? ''),
     // Colleagues share a number and differ in the extension, which the index drops.
     phone: phone.length >= PHONE_DIGITS_MIN && !/[\p{L}#]/u.test(writtenPhone) ? phone : '',
@@ -82,4 +97,14 @@ export function readPerson(
     source,
     isIdChosen: vendor === undefined || named.isIdChosen === true,
   };
+  // Only the sales of these vendors can have a contact beside the address of their account.
+  if (vendor === undefined || !Object.hasOwn(named.mapping.columns, 'ownEmail')) return person;
+  const { address } = buyerNames({
+    hasAccount: (accountOf(person) ?? payerOf(person)) !== undefined,
+    ownAddress: EMAIL.exec(cell('ownEmail'))?.[0],
+    contact: person.email,
+  });
+  return normalEmail(address) === person.email
+    ? person
+    : { ...person, contact: person.email, ownEmail: address };
 }

@@ -1,3 +1,5 @@
+import { isOfErasedBuyer } from '../core/email-address.js';
+import { normalEmail } from '../core/model/normal-forms.js';
 import { shorten } from '../lib/shorten.js';
 import { BadLine } from './bad-line.js';
 import { codeOf, EMAIL } from './cells.js';
@@ -12,6 +14,7 @@ import { evaluateAll, holds, type Item, type Scope } from './values.js';
 
 const SHOWN_MAX = 30;
 export const NO_CUSTOMER = 'without a customer';
+export const ERASED_BUYER = 'of a buyer whom the shop has erased';
 
 export type RecordEvents =
   | { readonly customerId: string; readonly events: readonly KeyedEvent[]; readonly isRowOfList: boolean }
@@ -24,6 +27,9 @@ export function recordEventsOf(scope: Scope, chosen: NamedMapping): RecordEvents
   const { mapping, sales } = chosen;
   const reason = chosen.reasonToLeaveOut?.(record);
   if (reason !== undefined) return { leftOut: reason, events: [] };
+  // The name is a placeholder too, but each language has its own.
+  if (sales !== undefined && isOfErasedBuyer(normalEmail(record.text('email'))))
+    return { leftOut: ERASED_BUYER, events: readableEventsOf(scope, chosen) };
   const customerId = customerIdOf(record, chosen);
   if (customerId === '') return { leftOut: NO_CUSTOMER, events: readableEventsOf(scope, chosen) };
   checkConsentWords(record, chosen);

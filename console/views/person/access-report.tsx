@@ -33,7 +33,7 @@ function outcomeOf({ warnings, leftOut, searchFailure }: AccessReport): Outcome 
   const gaps = [...warnings];
   if (leftOut)
     gaps.push(
-      `It leaves out these customers with the same email address or phone number: ${leftOut.join(', ')}`,
+      `It leaves out these customers who share an email address, a number or a sale: ${leftOut.join(', ')}`,
     );
   if (searchFailure)
     gaps.push(`The search for customers with the same address or number failed: ${searchFailure}`);

@@ -57,7 +57,7 @@ export function Erase({ person: { customerId, linked }, onDone }: PersonProps) {
     const outcome = outcomeOf(`Erased ${counted(ids.length, 'customer')}.`, receipt);
     const remarks = [
       leftOut.length > 0 &&
-        `Not erased, but with the same email address or phone number: ${leftOut.join(', ')}`,
+        `Not erased, although they share an email address, a number or a sale: ${leftOut.join(', ')}`,
       searchFailure && `Other customers may have the same email address or phone number: ${searchFailure}`,
     ].flatMap((text) => (text ? sentence(text) : []));
     return remarks.length === 0 ? outcome : { text: [outcome.text, ...remarks].join(' '), isPartial: true };

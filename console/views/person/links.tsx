@@ -142,12 +142,14 @@ function Link({ linked, person, onDone }: LinkProps) {
   const link = async (form: FormData): Promise<Outcome> => {
     const otherId = form.get('other');
     if (typeof otherId !== 'string') throw new Error('find the other customer, and choose it');
-    const { sharedOrders } = await ask<Linked>(linkPath([person.customerId, otherId], form), {
+    const { sharedOrders, warnings = [] } = await ask<Linked>(linkPath([person.customerId, otherId], form), {
       method: 'PUT',
     });
     const shared =
       sharedOrders.length > 0 ? ` They share ${counted(sharedOrders.length, 'order')}, counted once.` : '';
-    return { text: `${printable(otherId)} was linked.${shared}` };
+    return {
+      text: `${printable(otherId)} was linked.${shared}${warnings.map((warning) => ` ${printable(warning)}.`).join('')}`,
+    };
   };
   return (
     <Change

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type { ListedRefusal } from '../../client/people-types.js';
 import { printable } from '../../lib/printable.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -52,7 +53,7 @@ export function addIdentifiersCommand(program: Command, parts: ProgramParts): vo
     .addHelpText('after', EXAMPLES);
   const reviewCommand = identifiers
     .command('review')
-    .description('List what the guards have refused, and the block list.');
+    .description('List refusals, doubtful links and the block list.');
   setAction(reviewCommand, parts, review);
   for (const action of ['release', 'block', 'unblock'] as const) {
     const command = identifiers
@@ -74,9 +75,11 @@ Exit code 3: the identifier to release belongs to nobody.`;
 
 async function review(session: Session): Promise<ExitCode> {
   const rows = new RowList(session, ['customer', 'identifier', 'held by', 'reason'], false);
+  const remedies = new Set<string>();
   await session.withClient(async (client) => {
     for await (const refusal of client.identifiers.review(session.callOptions)) {
       const { customerId = '', holderId = '' } = refusal;
+      remedies.add(remedyFor(refusal));
       await rows.add({
         cells: [customerId, identifierText(refusal), holderId, reasonText(refusal)],
         json: refusal,
@@ -85,7 +88,16 @@ async function review(session: Session): Promise<ExitCode> {
   });
   await rows.end();
   if (rows.count === 0 && !session.settings.json) await session.notes.prose('There is nothing to review.');
+  if (!session.settings.json)
+    for (const remedy of remedies) if (remedy !== '') await session.notes.prose(remedy);
   return EXIT.ok;
+}
+
+function remedyFor({ kind, reason }: ListedRefusal): string {
+  const confirm = 'If they are one person, run `ringfold link CUSTOMER HELD-BY`.';
+  if (reason === 'shared-number') return `A shared number may hide one person in two customers. ${confirm}`;
+  if (kind !== 'customer' || reason === 'blocked' || reason === 'junk') return '';
+  return `In a row with customer=ID, the two customers are one person now. If they are two people, part them with \`ringfold unlink CUSTOMER ID\`. ${confirm}`;
 }
 
 async function change(session: Session, action: keyof typeof CHANGES, word: string): Promise<ExitCode> {

@@ -51,7 +51,7 @@ async function link(
   const linked = await session.withClient((client) =>
     client.link(customerId, otherId, { ...session.callOptions, evidence }),
   );
-  const { changed, personId, sharedOrders } = linked;
+  const { changed, personId, sharedOrders, warnings = [] } = linked;
   const lines = [
     `${changed ? 'linked' : 'already linked:'} ${customerId} and ${otherId}; their person is ${personId}`,
   ];
@@ -60,6 +60,7 @@ async function link(
       `both have ${counted(sharedOrders.length, 'order')}, counted once: ${shorten(sharedOrders.join(', '), ORDERS_LENGTH_MAX)}`,
     );
   await session.out.line(session.settings.json ? JSON.stringify(linked) : lines.map(printable).join('\n'));
+  for (const warning of warnings) await session.notes.prose(printable(`Warning: ${warning}.`));
   return EXIT.ok;
 }
 

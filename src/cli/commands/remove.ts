@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline/promises';
 import { type Command, Option } from 'commander';
 import type { Client, RemoveResult } from '../../client/types.js';
+import type { DoubtfulCustomers } from '../../core/doubtful-customers.js';
 import { RingfoldError } from '../../core/errors.js';
 import { personToRemove } from '../../core/person-to-remove.js';
 import { counted, printable } from '../../lib/printable.js';
@@ -9,7 +10,7 @@ import { parseRevision } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { findPerson, looksLikeIdentifier, personNamed } from '../find-person.js';
-import { nameDoubtful } from '../name-doubtful.js';
+import { checkAddressOwner, nameDoubtful } from '../name-doubtful.js';
 import { customersTable } from '../output/person-text.js';
 import { awaitReceipt, receiptText } from '../output/receipt.js';
 import type { ProgramParts } from '../program-parts.js';
@@ -114,6 +115,7 @@ async function removePerson(
     const lines = options.receipt ? ['nothing to remove; this receipt covers all earlier removals'] : [];
     return (await reportPerson(session, client, options, { result, ids: [], lines })) ?? EXIT.notFound;
   }
+  await checkAddressOwner(session, client, who, person);
   const customers = counted(person.customers.length, 'customer');
   // The list names the person, so it stays out of the receipt on stdout.
   if (!session.settings.json || !options.yes) await session.notes.line(customersTable(session, person));
@@ -159,15 +161,23 @@ async function reportPerson(
   session: Session,
   client: Client,
   options: RemoveCommandOptions,
-  { result, ids, lines }: { result: object; ids: readonly string[]; lines: readonly string[] },
+  { result, ids, lines }: { result: DoubtfulCustomers; ids: readonly string[]; lines: readonly string[] },
 ): Promise<ExitCode | undefined> {
   const receipt = options.receipt
     ? await awaitReceipt(session, client, ids, 'the removal is done')
     : undefined;
   if (session.settings.json) await session.out.line(JSON.stringify({ ...result, receipt }));
-  else if (receipt !== undefined) await session.out.line(receiptText(session, lines, receipt));
+  else if (receipt !== undefined)
+    await session.out.line(receiptText(session, [...lines, ...leftOutLines(result)], receipt));
   else if (lines.length > 0) await session.out.line(lines.join('\n'));
   return receipt?.complete === false ? EXIT.unavailable : undefined;
+}
+
+function leftOutLines({ leftOut, searchFailure }: DoubtfulCustomers): string[] {
+  return [
+    ...(leftOut ? [`left out, although they may have the person's data: ${leftOut.join(', ')}`] : []),
+    ...(searchFailure ? [`the search for customers to leave out was incomplete: ${searchFailure}`] : []),
+  ].map(printable);
 }
 
 /** Below feature level 8, only the person's own id is sure to find what a failure has left. */

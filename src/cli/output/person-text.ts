@@ -62,6 +62,9 @@ const REASONS: Readonly<Record<ListedRefusal['reason'], string>> = {
   'too-many-devices': 'the person has too many devices',
   'too-many-identifiers': 'the customer has too many identifiers',
   'aliased-accounts': 'an alias has linked two accounts',
+  'different-addresses': 'two accounts have different addresses',
+  'shared-contact': 'only a contact or a device joins them',
+  'shared-number': 'an import has stored the number under both',
 };
 
 export function reasonText({ kind, reason }: Pick<ListedRefusal, 'kind' | 'reason'>): string {

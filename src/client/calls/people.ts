@@ -46,10 +46,19 @@ import { callRemoval } from './removal.js';
 import { recordedEvent } from './results.js';
 
 const CALLS = CUSTOMER_STORE_SERVICE;
-const IDENTIFY_OPTIONS = [...CALL_OPTIONS, 'guest', 'occurredAt', 'passive', 'dryRun', 'imported'];
+const IDENTIFY_OPTIONS = [
+  ...CALL_OPTIONS,
+  'guest',
+  'occurredAt',
+  'passive',
+  'dryRun',
+  'imported',
+  'contact',
+  'namedSale',
+];
 const LINK_OPTIONS = [...CALL_OPTIONS, 'evidence'];
 const PERSON_OPTIONS = [...CALL_OPTIONS, 'aggregate'];
-const LOOKUP_OPTIONS = [...PERSON_OPTIONS, 'include'];
+const LOOKUP_OPTIONS = [...PERSON_OPTIONS, 'include', 'related'];
 const READ_OPTIONS = [...PERSON_OPTIONS, 'direction', 'limit', 'asStored'];
 
 /**
@@ -80,13 +89,19 @@ export class PeopleClient implements Persons, IdentifierControl {
         dryRun: isDryRun,
         imported: isImported,
         occurredAt,
+        contact,
+        namedSale,
       } = options;
+      if (contact !== undefined) checkText(contact, 'contact');
+      if (namedSale !== undefined) checkText(namedSale, 'namedSale');
       return CALLS.identify.requestSerialize({
         customerId,
         isGuest,
         isPassive,
         isDryRun,
         isImported,
+        contact,
+        namedSale,
         identifiers: given.filter(({ kind }) => kind !== 'customerId'),
         occurredAtMs: occurredAt === undefined ? undefined : timeMs(occurredAt, 'occurredAt'),
       });
@@ -98,14 +113,14 @@ export class PeopleClient implements Persons, IdentifierControl {
   }
 
   async link(customerId: string, otherId: string, options: LinkOptions = {}): Promise<Linked> {
-    const { isChanged, personId, sharedOrders } = await this.ask(
+    const { isChanged, personId, sharedOrders, warnings } = await this.ask(
       CALLS.link,
       customerId,
       options,
       LINK_OPTIONS,
       () => linkRequest(customerId, otherId, options),
     );
-    return { changed: isChanged, personId, sharedOrders };
+    return { changed: isChanged, personId, sharedOrders, ...(warnings.length > 0 && { warnings }) };
   }
 
   async unlink(customerId: string, otherId: string, options: LinkOptions = {}): Promise<Unlinked> {
@@ -121,7 +136,11 @@ export class PeopleClient implements Persons, IdentifierControl {
   ): Promise<Person<State> | undefined> {
     const who = checkedArguments(() => whoOf(given));
     const routingKey = typeof who === 'string' ? who : who.value;
-    const request = () => ({ who, aggregateType: aggregateType(options.aggregate) });
+    const request = () => ({
+      who,
+      aggregateType: aggregateType(options.aggregate),
+      withRelated: options.related,
+    });
     const include = options?.include;
     if (include !== undefined) {
       const overview = await this.ask(CALLS.getPersonOverview, routingKey, options, LOOKUP_OPTIONS, () => ({
@@ -313,6 +332,7 @@ function publicPerson<State>({
   customers,
   links,
   conflicts,
+  relatedIds,
 }: domain.Person): Person<State> | undefined {
   if (personId === '') return undefined;
   return {
@@ -331,5 +351,6 @@ function publicPerson<State>({
       ...(evidence && { evidence }),
     })),
     conflicts,
+    ...(relatedIds && { relatedIds }),
   };
 }

@@ -41,7 +41,17 @@ export const identifyCodec = {
   request: coding(
     v1.IdentifyRequest,
     (request: IdentifyRequest) => ({ ...request, identifiers: [...request.identifiers] }),
-    ({ customerId, identifiers, isGuest, occurredAtMs, isPassive, isDryRun, isImported }) => ({
+    ({
+      customerId,
+      identifiers,
+      isGuest,
+      occurredAtMs,
+      isPassive,
+      isDryRun,
+      isImported,
+      contact,
+      namedSale,
+    }) => ({
       customerId: customerId === '' ? undefined : customerId,
       identifiers: identifiers.map(identifierFromWire),
       occurredAtMs: occurredAtMs ?? undefined,
@@ -49,6 +59,8 @@ export const identifyCodec = {
       isPassive,
       isDryRun,
       isImported,
+      ...(contact && { contact }),
+      ...(namedSale && { namedSale }),
     }),
   ),
   response: coding(
@@ -59,13 +71,14 @@ export const identifyCodec = {
       linked: [...result.linked],
       refusals: [...result.refusals],
     }),
-    ({ status, customerId, linked, refusals, removedAtMs, hasIdentities }) => ({
+    ({ status, customerId, linked, refusals, removedAtMs, hasIdentities, usesContact }) => ({
       status: STATUSES.fromWire(status),
       refusals: refusals.map(refusalFromWire),
       customerId,
       linked,
       removedAtMs,
       hasIdentities,
+      ...(usesContact && { usesContact }),
     }),
   ),
 };
@@ -82,21 +95,27 @@ export const linkCodec = {
       ...result,
       sharedOrders: [...result.sharedOrders],
       remainingPath: [...result.remainingPath],
+      warnings: [...result.warnings],
     }),
-    ({ isChanged, personId, sharedOrders, remainingPath }) => ({
+    ({ isChanged, personId, sharedOrders, remainingPath, warnings }) => ({
       isChanged,
       personId,
       sharedOrders,
       remainingPath,
+      warnings,
     }),
   ),
 };
 
-export function personRequestToWire({ who, aggregateType }: PersonRequest): ringfold.v1.IGetPersonRequest {
+export function personRequestToWire({
+  who,
+  aggregateType,
+  withRelated,
+}: PersonRequest): ringfold.v1.IGetPersonRequest {
   const type = aggregateTypeToWire(aggregateType);
   return typeof who === 'string'
-    ? { customerId: who, aggregateType: type }
-    : { identifier: who, aggregateType: type };
+    ? { customerId: who, aggregateType: type, withRelated }
+    : { identifier: who, aggregateType: type, withRelated };
 }
 
 export function whoFromWire({
@@ -109,7 +128,11 @@ export function whoFromWire({
 }
 
 export function personRequestFromWire(message: ringfold.v1.GetPersonRequest): PersonRequest {
-  return { who: whoFromWire(message), aggregateType: aggregateTypeOrDefault(message.aggregateType) };
+  return {
+    who: whoFromWire(message),
+    aggregateType: aggregateTypeOrDefault(message.aggregateType),
+    ...(message.withRelated && { withRelated: true }),
+  };
 }
 
 export function personToWire(person: Person): ringfold.v1.IGetPersonResponse {
@@ -125,6 +148,7 @@ export function personToWire(person: Person): ringfold.v1.IGetPersonResponse {
     conflicts: [...person.conflicts],
     state: person.state,
     stateVersion: person.stateVersion,
+    relatedIds: person.relatedIds && [...person.relatedIds],
   };
 }
 
@@ -148,6 +172,7 @@ export function personFromWire(message: ringfold.v1.GetPersonResponse): Person {
     conflicts: message.conflicts,
     state: message.state,
     stateVersion: message.stateVersion,
+    ...(message.relatedIds.length > 0 && { relatedIds: message.relatedIds }),
   };
 }
 

@@ -8,7 +8,7 @@ import { Semaphore } from '../../lib/semaphore.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import { TimeSlice } from '../../ports/time-slice.js';
-import { isByBrowser } from '../identity/unconfirmed-links.js';
+import { isByBrowser } from '../identity/link-marks.js';
 import { InnerContext } from '../own-streams.js';
 import { reportDocument } from './document.js';
 import { checkSize } from './limits.js';

@@ -1,24 +1,19 @@
 import type { CallContext } from '../../core/customer-store.js';
-import { RingfoldError } from '../../core/errors.js';
-import { LIMITS } from '../../core/limits.js';
-import { normalEmail } from '../../core/model/normal-forms.js';
 import type { Identifier } from '../../core/people.js';
-import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
-import { utf8SizeBytes } from '../../lib/bytes.js';
-import { type CustomerParts, currentCustomer } from '../current-customer.js';
 import type { OwnStreams } from '../own-streams.js';
 import { identity } from './aggregates.js';
 import type { Claims } from './claims.js';
-import { CUSTOMER_ID, EMAIL, isJunk } from './identifiers.js';
+import { CUSTOMER_ID, EMAIL, isAddressId } from './identifiers.js';
 import type { Links } from './links.js';
 import { areLinked, halfOf, type Member, type Members } from './members.js';
-import { hasAddress } from './person-graph.js';
+import type { OwnAddresses } from './own-addresses.js';
 import type { RemovalGuards } from './removal-guards.js';
 
 /** The link only records what stored data already implies, so segments take it for a backfill. */
 export const SAME_ADDRESS = { by: EMAIL, evidence: '', isImported: true } as const;
 
-interface Parts extends CustomerParts {
+interface Parts {
+  readonly ownAddresses: OwnAddresses;
   readonly streams: OwnStreams;
   readonly members: Members;
   readonly claims: Claims;
@@ -104,31 +99,10 @@ export class Addresses {
     return claimantId ?? namedId;
   }
 
-  /** Whether one of the customers has an email address: as its id, as an identifier, or in its profile. */
-  async isAnyKnown(person: readonly Member[], context: CallContext): Promise<boolean> {
-    if (person.some(hasAddress)) return true;
-    return (await Promise.all(person.map(({ customerId }) => this.#inProfile(customerId, context)))).some(
-      Boolean,
-    );
-  }
-
   /** Activity does not count, because a browser's key can store it under any id. */
   async #profileAgrees(customerId: string, context: CallContext): Promise<boolean> {
-    const email = await this.#inProfile(customerId, context);
+    const email = (await this.#parts.ownAddresses.inProfile(customerId, context))?.address;
     return email === '' || email === customerId;
-  }
-
-  /** Returns the profile's address. It is empty if there is none, and undefined if there is no readable state. */
-  async #inProfile(customerId: string, context: CallContext): Promise<string | undefined> {
-    try {
-      const { state } = await currentCustomer(this.#parts, customerId, context);
-      // A model file may have replaced the aggregate, so the state can be anything.
-      const email = Object(state).profile?.email ?? Object(state).email;
-      return state === undefined ? undefined : normalEmail(String(email || ''));
-    } catch (thrown) {
-      if (['FOLD_FAILED', 'UNKNOWN_AGGREGATE'].includes(RingfoldError.from(thrown).code)) return undefined;
-      throw thrown;
-    }
   }
 
   /** A release erases the value, so any released address may have been the customer's id. */
@@ -141,14 +115,4 @@ export class Addresses {
     }
     return false;
   }
-}
-
-/** Whether the text is both a valid customer id and a usable email address in its normal form. */
-export function isAddressId(text: string): boolean {
-  return (
-    !isJunk({ kind: EMAIL, value: text }) &&
-    text === normalEmail(text) &&
-    utf8SizeBytes(text) <= LIMITS.customerIdBytesMax &&
-    !text.startsWith(HIDDEN_ID_PREFIX)
-  );
 }

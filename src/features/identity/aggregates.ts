@@ -7,6 +7,7 @@ import { defineReserved } from '../../core/model/define-aggregate.js';
 import { defineBuiltInIndex, reservedIndex } from '../../core/model/define-index.js';
 import type { CustomerKind, Identifier, Refusal } from '../../core/people.js';
 import { REFUSAL_REASONS } from '../../core/refusal-reasons.js';
+import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import { IDENTITY_LIMITS } from './limits.js';
 
 const identifier = { kind: z.string(), value: z.string() };
@@ -114,6 +115,8 @@ export const identity = defineReserved({
       schema: z.strictObject({ ...identifier, reason: z.enum(REFUSAL_REASONS) }),
       fold: (state, { data }) => ({ ...state, refusals: [...state.refusals, data] }),
     },
+    /** A sale has named this customer as its buyer or payer, and another customer holds it. */
+    'sale-named': { schema: z.strictObject({ sale: z.string() }), fold: (state) => state },
   },
 });
 
@@ -145,9 +148,12 @@ export interface Rule {
   readonly isBlocked: boolean;
   /** The hidden customers in which its latest removals were recorded. A finished removal has no record. */
   readonly recordIds?: readonly string[];
+  /** By purpose: when a consent was withdrawn after the removal. It applies if the person comes back. */
+  readonly withdrawals?: Readonly<Record<string, number>>;
 }
 
 const RECORD_IDS_MAX = 8;
+const { consentsMax } = CUSTOMER_STATE_LIMITS;
 
 export const NO_RULE: Rule = { removedAtMs: 0, isBlocked: false };
 
@@ -166,6 +172,17 @@ export const rule = defineReserved({
           recordIds: [...new Set([recordId, ...(state.recordIds ?? [])])].slice(0, RECORD_IDS_MAX),
         }),
       }),
+    },
+    withdrawn: {
+      schema: z.strictObject({ purpose: z.string(), atMs: z.number() }),
+      fold(state, { data: { purpose, atMs } }) {
+        const earlier = Object.entries(state.withdrawals ?? {});
+        if (earlier.some(([other, otherAtMs]) => other === purpose && otherAtMs >= atMs)) return state;
+        return {
+          ...state,
+          withdrawals: Object.fromEntries([...earlier.slice(1 - consentsMax), [purpose, atMs]]),
+        };
+      },
     },
     blocked: { schema: z.strictObject(identifier), fold: (state) => ({ ...state, isBlocked: true }) },
     unblocked: { schema: z.strictObject({}), fold: (state) => ({ ...state, isBlocked: false }) },
@@ -200,6 +217,20 @@ export const linksIndex = reservedIndex(
     events: ['linked'],
   }),
 );
+
+/** Finds the customers that a sale has named beside its holder. */
+export const namedSalesIndex = {
+  ...reservedIndex(
+    defineBuiltInIndex({
+      name: 'named-sales',
+      version: 1,
+      of: identity,
+      eventKeys: (event) => (event.type === 'sale-named' ? [customerHash('', event.data.sale)] : []),
+      events: ['sale-named'],
+    }),
+  ),
+  fromLevel: FEATURE_LEVELS.removedSales,
+};
 
 /** Finds the customers that were refused an identifier. Junk and blocked identifiers belong to nobody. */
 function refusalsIndexOf(version: number) {

@@ -21,8 +21,13 @@ import type { Member, Members } from './members.js';
 /** The customer to give a free identifier to. With `beginning`, the claim creates it. */
 export type Claimant = { customerId: string; beginning?: Beginning };
 
+export interface Withdrawal {
+  readonly purpose: string;
+  readonly atMs: number;
+}
+
 /** An identifier's rule under all keys. */
-export interface CheckedRule extends Required<Rule> {
+export interface CheckedRule extends Required<Omit<Rule, 'withdrawals'>> {
   /** The revision of the stream that a suppression would be appended to. */
   readonly revision: number | undefined;
 }
@@ -128,6 +133,25 @@ export class Claims {
     );
   }
 
+  /** Removes the identity of a customer without data, and its claims. */
+  async takeBack(member: Member, context: CallContext): Promise<void> {
+    const { customerId, revision } = member;
+    // Another call may have stored events since. Without the identity, no retry and no removal would find them.
+    // From feature level 8, the removal checks that again in its own entry.
+    if (
+      revision === undefined ||
+      (await this.members.presence({ ...member, isIdentified: false }, context)) === 'found'
+    )
+      return;
+    try {
+      await this.streams.remove(customerId, identity, revision, context);
+    } finally {
+      // A removal whose answer is lost may have taken effect, and no retry would find the claims.
+      if ((await this.members.read(customerId, context)).revision === undefined)
+        await this.erase(member, context);
+    }
+  }
+
   async ruleOf(identifier: Identifier, context: CallContext): Promise<CheckedRule> {
     let { removedAtMs, isBlocked } = NO_RULE;
     let revision: number | undefined;
@@ -150,6 +174,35 @@ export class Claims {
   ): Promise<void> {
     const events = [{ type: 'suppressed', data }] as const;
     await this.streams.append(this.hiddenIds.of(identifier)[0]!, rule, { events, expected: ANY }, context);
+  }
+
+  /** Keeps the withdrawals that are later than the identifier's removal. */
+  async keepWithdrawals(
+    identifier: Identifier,
+    withdrawals: readonly Withdrawal[],
+    context: CallContext,
+  ): Promise<void> {
+    const { removedAtMs } = await this.ruleOf(identifier, context);
+    const kept = await this.withdrawalsOf(identifier, context);
+    const events = withdrawals
+      .filter(
+        ({ purpose, atMs }) =>
+          atMs > removedAtMs && !kept.some((one) => one.purpose === purpose && one.atMs >= atMs),
+      )
+      .map(({ purpose, atMs }) => ({ type: 'withdrawn', data: { purpose, atMs } }) as const);
+    if (removedAtMs > 0 && events.length > 0)
+      await this.streams.append(this.hiddenIds.of(identifier)[0]!, rule, { events, expected: ANY }, context);
+  }
+
+  async withdrawalsOf(identifier: Identifier, context: CallContext): Promise<Withdrawal[]> {
+    const rules = await Promise.all(
+      this.hiddenIds.of(identifier).map((id) => this.streams.get(id, rule, context)),
+    );
+    return rules.flatMap((found) =>
+      Object.entries(found?.state.withdrawals ?? {}).flatMap(([purpose, atMs]) =>
+        atMs > found!.state.removedAtMs ? { purpose, atMs } : [],
+      ),
+    );
   }
 
   async setBlocked(identifier: Identifier, isBlocked: boolean, context: CallContext): Promise<void> {

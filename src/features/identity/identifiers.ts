@@ -1,8 +1,11 @@
 /** The kinds of identifiers, their normal forms, and the values that identify nobody. */
 import { isJunkEmail } from '../../core/email-address.js';
 import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
 import { normalEmail, normalPhone, trimmed } from '../../core/model/normal-forms.js';
 import type { Identifier } from '../../core/people.js';
+import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
+import { utf8SizeBytes } from '../../lib/bytes.js';
 import { shorten } from '../../lib/shorten.js';
 import { similarName } from '../../lib/similar-name.js';
 import { IDENTITY_LIMITS } from './limits.js';
@@ -102,4 +105,14 @@ export function isSameIdentifier(one: Identifier, other: Identifier): boolean {
 /** Returns a text that is equal for the same identifiers. */
 export function nameOf({ kind, value }: Identifier): string {
   return `${kind} ${value}`;
+}
+
+/** Whether the text is both a valid customer id and a usable email address in its normal form. */
+export function isAddressId(text: string): boolean {
+  return (
+    !isJunk({ kind: EMAIL, value: text }) &&
+    text === normalEmail(text) &&
+    utf8SizeBytes(text) <= LIMITS.customerIdBytesMax &&
+    !text.startsWith(HIDDEN_ID_PREFIX)
+  );
 }

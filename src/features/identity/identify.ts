@@ -1,5 +1,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { checkCustomerId } from '../../core/names.js';
 import type {
   Identifier,
@@ -9,6 +10,7 @@ import type {
   RefusalReason,
 } from '../../core/people.js';
 import { checkOrdinary } from '../../core/reserved.js';
+import { isSaleName } from '../../core/shop/sales/sale-names.js';
 import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
 import { asBuffer } from '../../lib/bytes.js';
 import { shorten } from '../../lib/shorten.js';
@@ -25,21 +27,27 @@ import {
   isSameIdentifier,
   nameOf,
   normalized,
+  PHONE,
 } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
+import {
+  BROWSER_EVIDENCE,
+  CONTACT_EVIDENCE,
+  CONTEXT_EVIDENCE,
+  confirms,
+  DEVICE_EVIDENCE,
+  isByBrowser,
+  isByContext,
+} from './link-marks.js';
+import { isJoined, type JoinOutcome } from './links.js';
 import { areLinked, halfOf, type Member } from './members.js';
 import { redactMentions } from './mentions.js';
 import { createCustomer } from './new-customer.js';
 import type { IdentityParts } from './parts.js';
 import { isKnown } from './person-graph.js';
+import { endDisprovedLinks, endLinksInTheWay, sideOf } from './provisional-links.js';
+import { recordNamedSale } from './related-customers.js';
 import type { RemovalGuards } from './removal-guards.js';
-import {
-  BROWSER_EVIDENCE,
-  CONTEXT_EVIDENCE,
-  confirms,
-  isByBrowser,
-  isByContext,
-} from './unconfirmed-links.js';
 
 /** An identifier that no guard has refused, with its rule. */
 type Usable = Identifier & CheckedRule;
@@ -59,6 +67,11 @@ export class Identification {
   /** The customer in whose stream this attempt has listed refusals. */
   private refusedId: string | undefined;
   private usable: readonly Usable[] = [];
+  /** Undefined beside an own address. */
+  private contact: Usable | undefined;
+  private usesContact = false;
+  /** This attempt has given the customer an identifier, or has linked a known customer to it. */
+  private hasNewNames = false;
   private hasKeys = true;
   /** By kind of identifier. */
   private readonly lookups = new Map<string, ClaimLookup>();
@@ -69,6 +82,11 @@ export class Identification {
     this.parts = parts;
     this.request = request;
     this.context = context;
+  }
+
+  /** The names in the request that a removal has suppressed, except for devices. */
+  get removedNames(): readonly Identifier[] {
+    return this.usable.filter(({ kind, removedAtMs }) => kind !== ANONYMOUS && removedAtMs > 0);
   }
 
   /** Returns undefined if a removal has overtaken the attempt. The next attempt then sees its suppression. */
@@ -83,7 +101,7 @@ export class Identification {
     const suppressed = await this.suppressedSince();
     if (suppressed.size === 0) return await attempt;
     // As in `attempt`, a removed person's device says nothing about a customer that has another name.
-    const isOnlyDevice = this.usable.every(
+    const isOnlyDevice = this.checkedNames.every(
       (one, at) => !suppressed.has(nameOf(one)) || (at > 0 && one.kind === ANONYMOUS),
     );
     for (const customerId of this.begunIds) await this.takeBack(customerId, isOnlyDevice);
@@ -94,34 +112,30 @@ export class Identification {
 
   /** Returns the names that were suppressed after this attempt had checked them. */
   private async suppressedSince(): Promise<Set<string>> {
-    const rules = await Promise.all(this.usable.map((one) => this.parts.claims.ruleOf(one, this.context)));
-    return new Set(this.usable.filter((one, at) => rules[at]!.removedAtMs > one.removedAtMs).map(nameOf));
+    const names = this.checkedNames;
+    const rules = await Promise.all(names.map((one) => this.parts.claims.ruleOf(one, this.context)));
+    return new Set(names.filter((one, at) => rules[at]!.removedAtMs > one.removedAtMs).map(nameOf));
+  }
+
+  private get checkedNames(): readonly Usable[] {
+    return this.contact === undefined ? this.usable : [...this.usable, this.contact];
   }
 
   private async takeBack(customerId: string, isOnlyDevice: boolean): Promise<void> {
-    const { members, claims, streams } = this.parts;
-    const member = await members.read(customerId, this.context);
-    if (member.revision === undefined || (isOnlyDevice && isKnown(member))) return;
-    // Another call may have stored events since. Without the identity, no retry and no removal would find them.
-    // From feature level 8, the removal checks that again in its own entry.
-    if ((await members.presence({ ...member, isIdentified: false }, this.context)) === 'found') return;
-    try {
-      await streams.remove(customerId, identity, member.revision, this.context);
-    } finally {
-      // A removal whose answer is lost may have taken effect, and no retry would find the claims.
-      const { revision } = await members.read(customerId, this.context);
-      if (revision === undefined) await claims.erase(member, this.context);
-    }
+    const member = await this.parts.members.read(customerId, this.context);
+    if (!isOnlyDevice || !isKnown(member)) await this.parts.claims.takeBack(member, this.context);
   }
 
   private async attempt(): Promise<IdentifyResult | undefined> {
     const { parts, request, context } = this;
-    const given = givenIdentifiers(request);
+    const { given, contact } = givenNames(request, this.marksLinks);
     if (request.isDryRun) this.hasKeys = await parts.hiddenIds.load(context);
     else await parts.hiddenIds.loadOrCreate(context);
     this.prefetch(request.isDryRun ? given.slice(0, 1) : given);
     let usable = await this.screen(given);
+    if (usable.length === 0) throw this.namesNobody();
     this.usable = usable;
+    if (contact !== undefined) [this.contact] = await this.screen([contact]);
     let found = await this.find(usable[0]!);
     // A caller may pass the id that it got for a visitor, together with what the visitor has revealed since.
     const visitor = usable[0]!.kind === CUSTOMER_ID && found?.kind === 'anonymous' ? found : undefined;
@@ -144,6 +158,7 @@ export class Identification {
     const hasBegunAnew = (found?.removedAtMs ?? 0) === removedAtMs;
     if (!this.isAfter(removedAtMs) || (request.isPassive && !hasBegunAnew))
       return this.result('suppressed', '', removedAtMs);
+    if (await this.hasRemovedContact(found)) return this.result('suppressed', '', this.contact!.removedAtMs);
     if (request.isDryRun)
       return this.result(isNew ? 'created' : 'found', found?.customerId ?? '', removedAtMs);
 
@@ -156,6 +171,7 @@ export class Identification {
     if (given.length === 1 && naming.kind === CUSTOMER_ID && !request.isPassive)
       await parts.claims.restore(subject, context);
     await this.recordRefusals(subject);
+    if (request.namedSale) await recordNamedSale(parts, subject, request.namedSale, context);
     return this.result(isNew && isCreated ? 'created' : 'found', subject.customerId, removedAtMs);
   }
 
@@ -173,12 +189,12 @@ export class Identification {
 
   /** Whether to try `create`. Imports often name customers that have events, and must mark their links. */
   private mayBeNew({ customerId, revision }: Member): boolean {
-    const { isDryRun, isImported } = this.request;
-    if (revision !== undefined || isDryRun || isImported) return false;
+    const { isDryRun, isImported, namedSale } = this.request;
+    if (revision !== undefined || isDryRun || isImported || namedSale) return false;
     return (
       this.guards.of(customerId) === NEVER_REMOVED &&
       this.usable[0]!.kind === CUSTOMER_ID &&
-      this.usable.every((one) => one.removedAtMs === 0)
+      this.checkedNames.every((one) => one.removedAtMs === 0)
     );
   }
 
@@ -188,7 +204,8 @@ export class Identification {
    */
   private async create(customerId: string, others: readonly Usable[]): Promise<IdentifyResult | undefined> {
     const { parts, context } = this;
-    const device = others.length === 1 ? await this.stakeDevice(others[0]!) : undefined;
+    const device =
+      others.length === 1 && this.contact === undefined ? await this.stakeDevice(others[0]!) : undefined;
     const record = parts.links.recordOf({ by: ANONYMOUS, evidence: this.markOf({ links: [] }) }, context);
     const links = device ? [{ customerId: device.customerId, isAnonymous: true, ...record }] : [];
     const beginning = this.beginningOf(this.request.isGuest ? 'guest' : 'account', 0);
@@ -228,7 +245,7 @@ export class Identification {
     return staked?.state;
   }
 
-  /** Returns the identifiers that are neither junk nor blocked. @throws INVALID_ARGUMENT if there is none */
+  /** Returns the identifiers that are neither junk nor blocked. */
   private async screen(given: readonly Identifier[]): Promise<Usable[]> {
     const usable: Usable[] = [];
     const rules = await Promise.all(
@@ -240,13 +257,16 @@ export class Identification {
         this.refuse(identifier, rule === undefined ? 'junk' : 'blocked');
       else usable.push({ kind: identifier.kind, value: identifier.value, ...rule });
     }
-    if (usable.length > 0) return usable;
+    return usable;
+  }
+
+  private namesNobody(): RingfoldError {
     const [first] = this.refusals;
-    if (first === undefined) throw invalid('identify needs a customerId, or an identifier such as email');
+    if (first === undefined) return invalid('identify needs a customerId, or an identifier such as email');
     const { kind, value, reason } = first;
     const what = `the ${kind === CUSTOMER_ID ? 'customer id' : `${kind} identifier`} ${JSON.stringify(shorten(value, 80))}`;
     const why = reason === 'junk' ? 'is a placeholder or malformed' : 'is on the block list';
-    throw new RingfoldError('INVALID_ARGUMENT', `${what} ${why}, and nothing else names the customer`, {
+    return new RingfoldError('INVALID_ARGUMENT', `${what} ${why}, and nothing else names the customer`, {
       details: { reason },
     });
   }
@@ -321,7 +341,59 @@ export class Identification {
 
   private async attachAll(subject: Member, identifiers: readonly Usable[]): Promise<void> {
     await this.settleAddress(subject);
-    for (const identifier of identifiers) await this.attach(subject, identifier);
+    const names = identifiers.filter(({ kind }) => kind !== ANONYMOUS);
+    for (const identifier of names) await this.attach(subject, identifier);
+    if (this.contact !== undefined) await this.attachContact(subject, this.contact);
+    // A link that ends here no longer makes the device that of the subject's own person.
+    if (names.length > 0 || this.contact !== undefined) await this.endDisproved(subject);
+    for (const device of identifiers.slice(names.length)) await this.attach(subject, device);
+  }
+
+  private get marksLinks(): boolean {
+    return this.parts.catalog.featureLevel >= FEATURE_LEVELS.provisionalLinks;
+  }
+
+  /** Of a new address and a concurrent provisional link, at least one sees the other here. */
+  private async endDisproved(subject: Member): Promise<void> {
+    if (this.marksLinks && (this.hasNewNames || subject.links.some(({ isAnonymous }) => !isAnonymous))) {
+      // An own address that a guard has refused must count too.
+      await this.recordRefusals(subject);
+      await endDisprovedLinks(this.parts, subject.customerId, this.context);
+    }
+  }
+
+  /** Whether the customer has an own address, or a customer does that more than a provisional link joins to it. */
+  private async hasOwnAddress(customerId: string): Promise<boolean> {
+    const { members, ownAddresses } = this.parts;
+    const person = await members.walkKnown(await members.read(customerId, this.context), this.context);
+    return await ownAddresses.existFor(sideOf(person[0]!, person), this.context);
+  }
+
+  /** While a contact stands in for the account's address, its suppression does too. The account does not inherit it. */
+  private async hasRemovedContact(found: Member | undefined): Promise<boolean> {
+    const { contact } = this;
+    if (!contact?.removedAtMs || (found !== undefined && (await this.hasOwnAddress(found.customerId))))
+      return false;
+    if (!this.isAfter(contact.removedAtMs)) return true;
+    return this.request.isPassive === true && (await this.find(contact)) === undefined;
+  }
+
+  /** The contact belongs to a guest of its own, so that there is a link to end. */
+  private async attachContact(subject: Member, contact: Usable): Promise<void> {
+    if (!this.isAfter(contact.removedAtMs) || (await this.hasOwnAddress(subject.customerId))) return;
+    await this.parts.addresses.settle(contact, this.guards, this.context, this.lookUp(contact));
+    const { subject: guest, isCreated } = await this.holderOrNew(contact);
+    // A guard would have to read the whole person for each further account.
+    const isFull =
+      guest.links.filter(({ isAnonymous }) => !isAnonymous).length + 1 >= IDENTITY_LIMITS.knownCustomersMax;
+    const outcome =
+      isFull && halfOf(guest, subject.customerId) === undefined
+        ? 'too-many-customers'
+        : await this.link(subject, guest, EMAIL, CONTACT_EVIDENCE);
+    this.usesContact = isJoined(outcome);
+    if (outcome === 'linked' && !isCreated) this.linked.push(guest.customerId);
+    // Accounts that stay apart despite a contact need no review.
+    if (outcome === 'too-many-customers') this.refuse(contact, outcome);
   }
 
   /** The customer whose id is the address gets it before any link, so that it keeps the address after an unlink. */
@@ -332,6 +404,7 @@ export class Identification {
     const pair = await this.parts.addresses.settle(address, this.guards, this.context, this.lookUp(address));
     if (pair.length > 0) this.joinedIds.add(pair[0]!);
     else if (halfOf(subject, address.value) !== undefined) this.joinedIds.add(customerId);
+    this.hasNewNames ||= pair.length > 0;
     if (pair.includes(customerId)) this.linked.push(...pair.filter((id) => id !== customerId));
   }
 
@@ -349,25 +422,46 @@ export class Identification {
       if (subject.identifiers.length >= IDENTITY_LIMITS.identifiersMax)
         return this.refuse(identifier, 'too-many-identifiers');
       holder = await this.take(identifier, { customerId: subject.customerId });
+      this.hasNewNames ||= kind === EMAIL;
     }
     if (holder.customerId !== subject.customerId) await this.join(subject, holder, identifier);
   }
 
   private async join(subject: Member, other: Member, evidence: Identifier): Promise<void> {
-    const { isImported } = this.request;
-    const grounds = { by: evidence.kind, evidence: this.markOf(other), isImported };
-    const isSettled = areLinked(subject, other) && !confirms(grounds, halfOf(other, subject.customerId)!);
+    const { kind } = evidence;
+    let partner = other;
+    let outcome = await this.link(subject, other, kind, this.markOf(other));
+    const guest = outcome === 'shared-device' ? await this.guestBehind(other, subject) : undefined;
+    if (guest !== undefined) {
+      partner = guest;
+      outcome = await this.link(subject, guest, kind, this.marksLinks ? DEVICE_EVIDENCE : '');
+      await this.endDisproved(subject);
+    } else if (await this.makesWay(subject, other, kind, outcome))
+      outcome = await this.link(subject, other, kind, '');
+    if (outcome === 'linked') this.linked.push(partner.customerId);
+    if (!isJoined(outcome)) this.refuse(evidence, outcome);
+  }
+
+  /** Weak evidence yields: provisional links end if only they have made a guard refuse. */
+  private async makesWay(subject: Member, other: Member, by: string, outcome: JoinOutcome): Promise<boolean> {
+    const isContested = outcome === 'shared-identifier' || outcome === 'too-many-customers';
+    if (!isContested || !this.marksLinks || by === PHONE) return false;
+    return await endLinksInTheWay(this.parts, [subject.customerId, other.customerId], by, this.context);
+  }
+
+  private async link(subject: Member, other: Member, by: string, evidence: string): Promise<JoinOutcome> {
+    const grounds = { by, evidence, isImported: this.request.isImported };
+    const isSettled =
+      areLinked(subject, other) && !confirms(grounds, halfOf(other, subject.customerId)!, !isKnown(other));
     const outcome = isSettled
       ? 'unchanged'
       : await this.parts.links.join(subject.customerId, other.customerId, grounds, this.context);
-    const guest = outcome === 'shared-device' ? await this.guestBehind(other, subject) : undefined;
-    if (guest !== undefined) return await this.join(subject, guest, evidence);
-    if (outcome === 'linked') this.linked.push(other.customerId);
     // An earlier try may have failed after the link. Devices are named too often to check for that.
-    const mayBeRetry = outcome === 'unchanged' && isKnown(other);
-    if (outcome === 'linked' || outcome === 'confirmed' || mayBeRetry) {
-      if (await this.mayHaveProfile(other)) this.joinedIds.add(subject.customerId);
-    } else if (outcome !== 'unchanged') this.refuse(evidence, outcome);
+    const isNew = outcome === 'linked' || outcome === 'confirmed';
+    if ((isNew || (outcome === 'unchanged' && isKnown(other))) && (await this.mayHaveProfile(other)))
+      this.joinedIds.add(subject.customerId);
+    this.hasNewNames ||= isNew && isKnown(other);
+    return outcome;
   }
 
   private markOf(other: Pick<Member, 'links'>): string {
@@ -378,14 +472,14 @@ export class Identification {
 
   /** Returns the guest who was the first to use the device, if nothing says that the account is somebody else. */
   private async guestBehind(device: Member, account: Member): Promise<Member | undefined> {
-    const { members, addresses } = this.parts;
+    const { members, ownAddresses } = this.parts;
     if (account.kind !== 'account' || this.request.isFromBrowser || !device.links.some(isByContext))
       return undefined;
     if (this.usable.some(({ kind }) => kind === EMAIL)) return undefined;
     const [, ...owners] = await members.walkKnown(device, this.context);
     if (owners.some(({ kind }) => kind === 'account')) return undefined;
     const person = await members.walkKnown(account, this.context);
-    return (await addresses.isAnyKnown(person, this.context)) ? undefined : owners[0];
+    return (await ownAddresses.existFor(person, this.context)) ? undefined : owners[0];
   }
 
   /** Few devices have a profile, and restating a person's reads all of its devices. */
@@ -424,9 +518,34 @@ export class Identification {
   }
 
   private result(status: IdentifyResult['status'], customerId: string, removedAtMs: number): IdentifyResult {
-    const { linked, refusals, hasKeys: hasIdentities } = this;
-    return { status, customerId, linked, refusals, removedAtMs, hasIdentities };
+    const { linked, refusals, hasKeys: hasIdentities, usesContact, contact } = this;
+    // Below feature level 9, a contact is an identifier like any other.
+    const isClaimed = !this.marksLinks && Boolean(this.request.contact) && refusals.length === 0;
+    return {
+      status,
+      customerId,
+      linked,
+      refusals,
+      removedAtMs: Math.max(removedAtMs, usesContact ? contact!.removedAtMs : 0),
+      hasIdentities,
+      ...((usesContact || isClaimed) && { usesContact: true }),
+    };
   }
+}
+
+/** A contact counts only beside a name that is no email address. */
+function givenNames(
+  request: IdentifyRequest,
+  marksLinks: boolean,
+): { given: Identifier[]; contact?: Identifier } {
+  const { contact: value, namedSale } = request;
+  if (namedSale && (namedSale.length > IDENTITY_LIMITS.identifierLengthMax || !isSaleName(namedSale)))
+    throw invalid('namedSale is no name of a sale: only `ringfold import` sets it');
+  const given = givenIdentifiers(request);
+  if (!value || given.some(({ kind }) => kind === EMAIL)) return { given };
+  const contact = normalized({ kind: EMAIL, value });
+  if (marksLinks && given.some(({ kind }) => kind !== ANONYMOUS)) return { given, contact };
+  return { given: givenIdentifiers({ ...request, identifiers: [...request.identifiers, contact] }) };
 }
 
 /** In their normal forms: the customer id first, then the strongest. Empty ones are left out. */

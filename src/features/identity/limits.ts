@@ -25,6 +25,13 @@ export const IDENTITY_LIMITS = {
    * unlink again.
    */
   keptApartMax: 2000,
+  /**
+   * @limit people A customer's latest events about sales that a removal reads. Older sales stay out only under the
+   * person's own ids and addresses.
+   */
+  removedSaleEventsMax: 20_000,
+  /** @limit people A customer's latest sales whose payers and former holders a removal or an export names. Others are not named. */
+  searchedSalesMax: 2000,
   /** @limit people Events of one aggregate in a person with several customers. `REQUEST_TOO_LARGE`. Read each customer. */
   mergedEventsMax: 200_000,
   /**

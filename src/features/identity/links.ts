@@ -1,5 +1,6 @@
 import { isActor } from '../../core/access/actor.js';
 import type { CallContext, ExpectedRevision } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
 import type { EventOf } from '../../core/model/definition.js';
 import type { RefusalReason } from '../../core/people.js';
 import { type Clock, sleep } from '../../ports/clock.js';
@@ -7,13 +8,17 @@ import type { Random } from '../../ports/random.js';
 import { type OwnStreams, STREAM_EXISTS, unchanged, untilDecided } from '../own-streams.js';
 import { identity, type LinkHalf } from './aggregates.js';
 import { PHONE } from './identifiers.js';
+import { CONFIRMED_EVIDENCE, confirms, isByBrowser } from './link-marks.js';
 import { areLinked, halfOf, type Member, type Members, wasRemoved } from './members.js';
 import { areKeptApart, haveRivalAccounts, isKnown, mayJoinByPhone, passedLimit } from './person-graph.js';
-import { confirms, isByBrowser } from './unconfirmed-links.js';
 
 const BACKOFF_MS_MAX = 128;
 
 export type JoinOutcome = 'linked' | 'confirmed' | 'unchanged' | RefusalReason;
+
+export function isJoined(outcome: JoinOutcome): outcome is Exclude<JoinOutcome, RefusalReason> {
+  return outcome === 'linked' || outcome === 'confirmed' || outcome === 'unchanged';
+}
 
 /** Why a link is made: by a kind of identifier, or with an empty `by` on a caller's word. */
 interface Grounds extends Pick<LinkHalf, 'by' | 'evidence'> {
@@ -76,6 +81,18 @@ export class Links {
           context,
         );
     return areLinked(one, other);
+  }
+
+  /**
+   * Ends a link as it was read. The first write ends it, so a failure leaves only a half that nobody follows.
+   * @throws REVISION_CONFLICT if the customer that goes first has changed
+   */
+  async end(one: Member, other: Member, context: CallContext): Promise<void> {
+    // A half that is left counts against a limit, so the customer with more links goes first.
+    const [first, second] = one.links.length > other.links.length ? [one, other] : [other, one];
+    if ((await this.drop(first, second.customerId, unchanged(first), context)) === undefined)
+      throw new RingfoldError('REVISION_CONFLICT', 'the customer has changed since its link was read');
+    await this.dropHalves({ ...first, links: [halfOf(first, second.customerId)!] }, context);
   }
 
   /** Drops the halves that lead to a removed customer or a lost device, so that they no longer count against a limit. */
@@ -151,14 +168,17 @@ export class Links {
 
   /** Gives an unconfirmed link its better grounds. Returns undefined if a customer has changed meanwhile. */
   private async confirm(first: Member, second: Member, grounds: Grounds, context: CallContext) {
+    const hasDevice = !isKnown(second);
     let outcome: JoinOutcome = 'unchanged';
     for (const [member, other] of [
       [first, second],
       [second, first],
     ] as const) {
       const half = halfOf(member, other.customerId)!;
-      if (!confirms(grounds, half)) continue;
-      const { evidence, isImported } = grounds;
+      if (!confirms(grounds, half, hasDevice)) continue;
+      const { isImported } = grounds;
+      const evidence =
+        grounds.evidence || (grounds.by === '' && half.by !== '' && !hasDevice ? CONFIRMED_EVIDENCE : '');
       const record = { by: half.by, atMs: half.atMs, actor: actorOf(context), evidence, isImported };
       if ((await this.addHalf(member, other, record, context)) === undefined) return undefined;
       outcome = 'confirmed';

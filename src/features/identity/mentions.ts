@@ -3,10 +3,10 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
-import { LIMITS } from '../../core/limits.js';
 import { eventOf } from '../../core/model/stored-json.js';
 import type { Identifier } from '../../core/people.js';
 import { Semaphore } from '../../lib/semaphore.js';
+import { findAll } from '../own-streams.js';
 import { identity, linksIndex, refusalsIndex } from './aggregates.js';
 import { CUSTOMER_ID, nameOf } from './identifiers.js';
 import { areLinked } from './members.js';
@@ -64,19 +64,15 @@ async function findInIndex(
   { kind, value }: Identifier,
   context: CallContext,
 ): Promise<string[]> {
-  const request = {
-    index: (kind === CUSTOMER_ID ? linksIndex : refusalsIndex).name,
-    keys: { equals: customerHash('', value) },
-    isDescending: false,
-    limit: LIMITS.pageItemsMax,
-  };
+  const { name } = kind === CUSTOMER_ID ? linksIndex : refusalsIndex;
   const customerIds: string[] = [];
-  let pageToken = '';
-  do {
-    const page = await streams.calls.find({ ...request, pageToken }, context);
-    customerIds.push(...page.customers.map(({ customerId }) => customerId));
-    pageToken = page.nextPageToken;
-  } while (pageToken !== '');
+  for await (const { customerId } of findAll(
+    streams.calls,
+    name,
+    { equals: customerHash('', value) },
+    context,
+  ))
+    customerIds.push(customerId);
   return customerIds;
 }
 

@@ -31,26 +31,32 @@ import { InnerContext, untilDecided } from '../own-streams.js';
 import { ProfileWriter } from '../profiles/profile-writer.js';
 import type { IdentityState } from './aggregates.js';
 import { CachedWalks, type Walk } from './cached-walks.js';
-import { CUSTOMER_ID, nameOf, normalized } from './identifiers.js';
+import type { Withdrawal } from './claims.js';
+import { doubtfulJoins } from './doubtful-joins.js';
+import { recordIdentifier } from './held-sales.js';
+import { CUSTOMER_ID, EMAIL, nameOf, normalized } from './identifiers.js';
 import { Identification } from './identify.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import type { JoinOutcome } from './links.js';
+import { unconfirmedDeviceIds } from './link-marks.js';
+import { isJoined, type JoinOutcome } from './links.js';
 import { type Member, wasRemoved } from './members.js';
 import { findMentions, redactMentions } from './mentions.js';
 import { type IdentityEnvironment, type IdentityParts, identityParts } from './parts.js';
 import { inOrder, isKnown, linksOf, outlineOf, type PersonOutline, pathBetween } from './person-graph.js';
 import { PersonHistories, type PersonState } from './person-histories.js';
 import {
+  isAsStored,
   presumedPerson,
   storePresumedLinkOf,
   storePresumedLinks,
   withPresumedLinks,
 } from './presumed-links.js';
+import { endDisprovedLinks, provisionalLinksOf } from './provisional-links.js';
+import { relatedCustomers } from './related-customers.js';
 import { RemovalGuards } from './removal-guards.js';
 import { unfinishedRemovalOf } from './removal-record.js';
 import { removePerson } from './remove-person.js';
 import { listRefusals } from './review.js';
-import { unconfirmedDeviceIds } from './unconfirmed-links.js';
 
 /** About the size of a message. */
 const BATCH_BYTES_MAX = 256 * 1024;
@@ -65,7 +71,7 @@ export class NodePeople implements People {
   readonly #walks: CachedWalks;
 
   constructor(environment: IdentityEnvironment, catalog: NodePeople['catalog']) {
-    this.parts = identityParts(environment);
+    this.parts = identityParts(environment, catalog);
     this.catalog = catalog;
     this.#walks = new CachedWalks(this.parts.streams);
     this.histories = new PersonHistories(this.parts);
@@ -90,8 +96,75 @@ export class NodePeople implements People {
       const identification = new Identification(this.parts, request, guards, context);
       const result = await identification.run();
       for (const id of identification.joinedIds) await this.profiles.restate(id, context, request.isImported);
+      if (result === undefined || result.status === 'suppressed' || request.isDryRun) return result;
+      const { customerId } = result;
+      try {
+        for (const name of identification.removedNames)
+          await this.#applyWithdrawals(name, customerId, guards, context);
+      } catch (thrown) {
+        if (guards.record(customerId, thrown)) return undefined;
+        throw thrown;
+      }
       return result;
     });
+  }
+
+  /** Puts the address that has identified a buyer into a profile without one. */
+  async completeProfile(
+    { identifiers, contact = '' }: IdentifyRequest,
+    { customerId, usesContact }: Pick<IdentifyResult, 'customerId' | 'usesContact'>,
+    context: CallContext,
+  ): Promise<void> {
+    const { ownAddresses, addresses, members } = this.parts;
+    const value = usesContact ? contact : identifiers.find(({ kind }) => kind === EMAIL)?.value;
+    if (value === undefined) return;
+    const address = normalized({ kind: EMAIL, value });
+    if (!(await ownAddresses.complete(customerId, address.value, context)) || !usesContact) return;
+    // The link to the contact may have ended since `identify`.
+    const person = await members.walkKnown(await members.read(customerId, context), context);
+    const holder = await addresses.holder(address, context);
+    if (!person.some((member) => member.customerId === holder?.customerId))
+      await ownAddresses.retract(person, new Set([address.value]), context);
+  }
+
+  /** A removed person's withdrawal stores no customer. It waits with the suppression until the person comes back. */
+  async keepWithdrawals(
+    { customerId, identifiers }: IdentifyRequest,
+    withdrawals: readonly Withdrawal[],
+    context: CallContext,
+  ): Promise<void> {
+    if (this.catalog.featureLevel < FEATURE_LEVELS.removedSales) return;
+    const names = [
+      ...(customerId ? [{ kind: CUSTOMER_ID, value: customerId }] : []),
+      ...identifiers.map(normalized),
+    ];
+    for (const name of names) await this.parts.claims.keepWithdrawals(name, withdrawals, context);
+  }
+
+  async #applyWithdrawals(
+    name: Identifier,
+    customerId: string,
+    guards: RemovalGuards,
+    context: CallContext,
+  ): Promise<void> {
+    const withdrawals = await this.parts.claims.withdrawalsOf(name, context);
+    if (withdrawals.length === 0) return;
+    const consents = withdrawals.map((withdrawal) => ({ ...withdrawal, isGiven: false }));
+    const statement = { profile: {}, consents, asOfMs: consents[0]!.atMs, isDated: true };
+    const notRemovedAfter = guards.of(customerId);
+    await this.profiles.write(
+      { customerId, notRemovedAfter, statement, isAccount: false, metadata: {} },
+      context,
+    );
+  }
+
+  /** Whether a removal has suppressed one of the names of a record. */
+  async isRecordRemoved(names: readonly string[], context: CallContext): Promise<boolean> {
+    const { hiddenIds, claims } = this.parts;
+    const hasRecords = this.catalog.featureLevel >= FEATURE_LEVELS.removedSales;
+    if (names.length === 0 || !hasRecords || !(await hiddenIds.load(context))) return false;
+    const rules = await Promise.all(names.map((name) => claims.ruleOf(recordIdentifier(name), context)));
+    return rules.some(({ removedAtMs }) => removedAtMs > 0);
   }
 
   async link(request: LinkRequest, caller: CallContext): Promise<LinkResult> {
@@ -119,10 +192,21 @@ export class NodePeople implements People {
       { by: '', evidence: request.evidence, yieldsToUnlink: request.yieldsToUnlink },
       context,
     );
-    if (!['linked', 'confirmed', 'unchanged'].includes(outcome)) throw refusedLink(outcome, second);
+    if (!isJoined(outcome)) throw refusedLink(outcome, second);
+    // The link may give a side of a provisional link its first own address.
+    if (provisionalLinksOf([...ofOne, ...ofOther]).length > 0)
+      await endDisprovedLinks(this.parts, first.customerId, context);
     await this.profiles.restate(first.customerId, context);
-    const { personId } = await this.around(request, context);
-    return { isChanged: outcome === 'linked', personId, sharedOrders, remainingPath: [] };
+    const person = await this.membersOf(request.customerId, context);
+    const doubts = await doubtfulJoins(this.parts, person, context);
+    const warnings = doubts.filter(({ reason }) => reason === 'different-addresses').map(differenceText);
+    return {
+      isChanged: outcome === 'linked',
+      personId: person[0]!.customerId,
+      sharedOrders,
+      remainingPath: [],
+      warnings,
+    };
   }
 
   async unlink(request: LinkRequest, caller: CallContext): Promise<LinkResult> {
@@ -135,12 +219,19 @@ export class NodePeople implements People {
     if (!isChanged)
       for (const member of pair)
         if ((await this.parts.members.presence(member, context)) === 'not_found') throw nobody(member);
-    return { isChanged, sharedOrders: [], ...(await this.around(request, context)) };
+    const person = await this.membersOf(request.customerId, context);
+    const remainingPath = pathBetween(linksOf(person), request.customerId, request.otherId);
+    return { isChanged, personId: person[0]!.customerId, sharedOrders: [], remainingPath, warnings: [] };
   }
 
   /** A person whose removal is not finished is found by all its names, so that the same command can finish it. */
   async person(request: PersonRequest, caller: CallContext): Promise<Person> {
     const person = await this.lookUp(request, caller);
+    if (person !== NOBODY && request.withRelated) {
+      const context = new InnerContext(caller);
+      const members = await this.membersOf(person.personId, context);
+      return { ...person, relatedIds: await relatedCustomers(this.parts, members, context) };
+    }
     if (person !== NOBODY) return person;
     const { who, aggregateType } = request;
     const name = typeof who === 'string' ? { kind: CUSTOMER_ID, value: who } : normalized(who);
@@ -170,7 +261,7 @@ export class NodePeople implements People {
     early?.catch(() => undefined);
     const isWhole =
       (await this.#walks.isCurrent(walk, context)) &&
-      (await withPresumedLinks(this.parts, walk.members, context)).addresses.length === 0;
+      isAsStored(await withPresumedLinks(this.parts, walk.members, context));
     if (isWhole) return withState(walk.outline, await (early ?? readState()));
     this.#walks.drop(walk);
     return undefined;
@@ -179,10 +270,11 @@ export class NodePeople implements People {
   async #fromNewWalk(who: PersonRequest['who'], aggregate: Aggregate, context: CallContext): Promise<Person> {
     const start = await this.find(who, context);
     if (start === undefined) return NOBODY;
-    const { members, addresses } = await presumedPerson(this.parts, start, context);
+    const presumed = await presumedPerson(this.parts, start, context);
+    const { members } = presumed;
     const ordered = inOrder(members);
     const outline = outlineOf(ordered);
-    if (typeof who === 'string' && addresses.length === 0) this.#walks.keep({ members, ordered, outline });
+    if (typeof who === 'string' && isAsStored(presumed)) this.#walks.keep({ members, ordered, outline });
     const found = await this.histories.state(ordered, aggregate, context);
     const isEmpty = members.length === 1 && found.state.length === 0;
     if (isEmpty && (await this.parts.members.presence(start, context)) !== 'found') return NOBODY;
@@ -343,14 +435,6 @@ export class NodePeople implements People {
     const presence = await this.parts.members.presence(member, context);
     if (presence !== 'found') throw presence === 'removed' ? wasRemoved(member.customerId) : nobody(member);
   }
-
-  private async around({ customerId, otherId }: LinkRequest, context: CallContext) {
-    const members = await this.membersOf(customerId, context);
-    return {
-      personId: members[0]!.customerId,
-      remainingPath: pathBetween(linksOf(members), customerId, otherId),
-    };
-  }
 }
 
 const NOBODY: Person = {
@@ -384,6 +468,11 @@ function refusedLink(reason: JoinOutcome, { customerId }: Member): RingfoldError
     reason === 'too-many-devices' ? `${anonymousCustomersMax} anonymous` : `${knownCustomersMax} known`;
   const message = `a person has at most ${limit} customers, and this link would make more: unlink some first`;
   return new RingfoldError('REQUEST_TOO_LARGE', message, { details: { reason } });
+}
+
+function differenceText({ customerId, holderId, value }: ListedRefusal): string {
+  const [one, other, partner] = [customerId, holderId, value].map((id) => JSON.stringify(id));
+  return `${one} and ${other} are one person now, but have different email addresses. If they are two people, unlink ${one} from ${partner}`;
 }
 
 function nobody({ customerId }: Member): RingfoldError {

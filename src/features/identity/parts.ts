@@ -1,5 +1,6 @@
 import type { Model } from '../../core/model/model.js';
 import type { Clock } from '../../ports/clock.js';
+import type { Catalog } from '../../ports/engine.js';
 import type { Random } from '../../ports/random.js';
 import { type FeatureCalls, OwnStreams, type ReadCopies } from '../own-streams.js';
 import { Addresses } from './addresses.js';
@@ -7,6 +8,7 @@ import { Claims } from './claims.js';
 import { HiddenIds } from './hidden-ids.js';
 import { Links } from './links.js';
 import { Members } from './members.js';
+import { OwnAddresses } from './own-addresses.js';
 
 export interface IdentityEnvironment {
   readonly calls: FeatureCalls;
@@ -20,14 +22,19 @@ export interface IdentityEnvironment {
 /** What the calls about people share on one node. */
 export type IdentityParts = ReturnType<typeof identityParts>;
 
-export function identityParts({ calls, readCopies, model, clock, random }: IdentityEnvironment) {
+export function identityParts(
+  { calls, readCopies, model, clock, random }: IdentityEnvironment,
+  catalog: Pick<Catalog, 'featureLevel'>,
+) {
   const streams = new OwnStreams(calls, random);
   const hiddenIds = new HiddenIds(streams, clock, random, readCopies);
   const members = new Members(streams, model, clock);
   const claims = new Claims(streams, hiddenIds, members, random);
   const links = new Links(streams, members, clock, random);
+  const ownAddresses = new OwnAddresses({ calls, model, streams });
   return {
     model,
+    catalog,
     clock,
     random,
     streams,
@@ -35,6 +42,7 @@ export function identityParts({ calls, readCopies, model, clock, random }: Ident
     members,
     claims,
     links,
-    addresses: new Addresses({ calls, model, streams, members, claims, links }),
+    ownAddresses,
+    addresses: new Addresses({ ownAddresses, streams, members, claims, links }),
   };
 }

@@ -3,7 +3,7 @@ import type { Link, Person, RefusalReason } from '../../core/people.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { CUSTOMER_ID, EMAIL, isAccountKind, PHONE } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import { halfOf, type Member } from './members.js';
+import { areLinked, halfOf, type Member } from './members.js';
 
 export function isKnown({ kind }: Member): boolean {
   return kind !== 'anonymous';
@@ -60,6 +60,28 @@ export function pathBetween(links: readonly Link[], fromId: string, toId: string
   return [];
 }
 
+/**
+ * Returns the customers that a chain of pairs joins to `start`, which comes first.
+ * @param candidatesOf the customers that may form a pair with one. Default: those that it is linked to.
+ */
+export function reachableFrom(
+  start: Member,
+  members: readonly Member[],
+  joins: (one: Member, other: Member) => boolean,
+  candidatesOf?: (member: Member) => readonly Member[],
+): Member[] {
+  const byId = new Map(members.map((member) => [member.customerId, member]));
+  const linkedTo = (member: Member) =>
+    member.links
+      .flatMap(({ customerId }) => byId.get(customerId) ?? [])
+      .filter((other) => areLinked(member, other));
+  const reached = new Set([start]);
+  for (const member of reached)
+    for (const other of (candidatesOf ?? linkedTo)(member))
+      if (!reached.has(other) && joins(member, other)) reached.add(other);
+  return [...reached];
+}
+
 /** @param known the known customers of a person, whose halves name its anonymous ones */
 function anonymousCount(known: readonly Member[]): number {
   return known.reduce((sum, { links }) => sum + links.filter(({ isAnonymous }) => isAnonymous).length, 0);
@@ -93,7 +115,7 @@ export function mayJoinByPhone(one: readonly Member[], other: readonly Member[])
   return ![...one, ...other].some(hasAddress) || one.every(isOnlyPhone) || other.every(isOnlyPhone);
 }
 
-export function hasAddress({ customerId, identifiers }: Member): boolean {
+function hasAddress({ customerId, identifiers }: Member): boolean {
   return customerId.includes('@') || identifiers.some(({ kind }) => kind === EMAIL);
 }
 

@@ -24,6 +24,7 @@ import { checkedCache } from '../checked-cache.js';
 import { StreamGrowth, type Version, versionOf } from '../stream-growth.js';
 import { combinedActivity } from './combined-activity.js';
 import { CountedHistory } from './counted-history.js';
+import { unconfirmedDeviceIds } from './link-marks.js';
 import type { Member } from './members.js';
 import { comparableTimes, isMerged } from './merge-events.js';
 import { type HistoryRequest, MergedHistory, sizeOf } from './merged-history.js';
@@ -31,7 +32,6 @@ import type { IdentityParts } from './parts.js';
 import { canContinue, foldPerson, type PersonFold } from './person-fold.js';
 import { isKnown } from './person-graph.js';
 import { sharedOrderIds, visitSales } from './person-sales.js';
-import { unconfirmedDeviceIds } from './unconfirmed-links.js';
 
 /** @limit people Cached states of persons with several customers, per node. The least recently used are folded again. */
 const CACHE_BYTES_MAX = 32 * 1024 * 1024;

@@ -1,14 +1,16 @@
 /**
  * One customer may have claimed an email address that is another's id, for example before an import. The next `identify`
- * with that address links them. Until then, readers presume the link, so that an export or a removal covers both.
+ * with that address links them. Until then, readers presume the link, so that an export or a removal covers both. Likewise
+ * they presume the end of a provisional link that a plain append has disproved.
  */
 import type { CallContext } from '../../core/customer-store.js';
-import { isAddressId, SAME_ADDRESS } from './addresses.js';
-import { EMAIL } from './identifiers.js';
+import { SAME_ADDRESS } from './addresses.js';
+import { EMAIL, isAddressId } from './identifiers.js';
 import { verdictOf } from './links.js';
 import type { Member } from './members.js';
 import type { IdentityParts } from './parts.js';
-import { isKnown } from './person-graph.js';
+import { isKnown, reachableFrom } from './person-graph.js';
+import { disprovedLinksOf, endDisprovedLinks, type Pair } from './provisional-links.js';
 import type { RemovalGuards } from './removal-guards.js';
 
 export interface PresumedPerson {
@@ -16,6 +18,12 @@ export interface PresumedPerson {
   readonly members: Member[];
   /** The address behind each presumed link. */
   readonly addresses: readonly string[];
+  /** The provisional links that are presumed to have ended. */
+  readonly disproved: readonly Pair[];
+}
+
+export function isAsStored({ addresses, disproved }: PresumedPerson): boolean {
+  return addresses.length + disproved.length === 0;
 }
 
 /** As `Members.walk`, and also follows presumed links. It stores nothing. */
@@ -28,12 +36,14 @@ export async function presumedPerson(
   return await withPresumedLinks(parts, stored, context);
 }
 
-/** @param stored as `Members.walk` returns them */
+/** @param walked as `Members.walk` returns them */
 export async function withPresumedLinks(
   parts: IdentityParts,
-  stored: Member[],
+  walked: Member[],
   context: CallContext,
 ): Promise<PresumedPerson> {
+  const disproved = await disprovedLinksOf(parts, walked, context);
+  const stored = disproved.length === 0 ? walked : withoutLinks(walked, disproved);
   const person = new Map(stored.map((member) => [member.customerId, member]));
   const addresses: string[] = [];
   const groups = [stored];
@@ -44,7 +54,7 @@ export async function withPresumedLinks(
       const others = await parts.members.walk(other, context);
       if (!mayJoin(group, others)) continue;
       // Two presumed links exclude each other. Choosing one would give each customer another person.
-      if (!mayJoin([...person.values()], others)) return { members: stored, addresses: [] };
+      if (!mayJoin([...person.values()], others)) return { members: stored, addresses: [], disproved };
       for (const member of others) person.set(member.customerId, member);
       for (const member of await asLinked(parts, [person.get(ownId)!, other], context))
         person.set(member.customerId, member);
@@ -52,16 +62,28 @@ export async function withPresumedLinks(
       addresses.push(address);
     }
   }
-  return { members: [...person.values()], addresses };
+  return { members: [...person.values()], addresses, disproved };
+}
+
+/** Returns what is left of the first customer's person. */
+function withoutLinks(person: readonly Member[], pairs: readonly Pair[]): Member[] {
+  const members = person.map((member) => {
+    const partnerIds = pairs
+      .filter((pair) => pair.includes(member))
+      .flatMap((pair) => pair.map(({ customerId }) => customerId));
+    return { ...member, links: member.links.filter(({ customerId }) => !partnerIds.includes(customerId)) };
+  });
+  return reachableFrom(members[0]!, members, () => true);
 }
 
 /** @throws CUSTOMER_REMOVED */
 export async function storePresumedLinks(
   parts: IdentityParts,
-  { addresses }: PresumedPerson,
+  { addresses, disproved }: PresumedPerson,
   guards: RemovalGuards,
   context: CallContext,
 ): Promise<void> {
+  for (const [{ customerId }] of disproved) await endDisprovedLinks(parts, customerId, context);
   for (const value of addresses) await parts.addresses.settle({ kind: EMAIL, value }, guards, context);
 }
 

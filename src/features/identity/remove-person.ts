@@ -1,17 +1,17 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { metadataOf } from '../../core/model/stored-json.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Identifier, RemovePersonRequest, RemovePersonResult } from '../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
 import { customer } from '../../core/shop/customer.js';
-import { numberKindOf, storedNumber } from '../../core/shop/profile/lists/shopify-ids.js';
-import { SHOPIFY } from '../../core/shop/sales/vendors.js';
+import { accountNameOf } from '../../core/shop/imported-numbers.js';
 import { Semaphore } from '../../lib/semaphore.js';
-import { shortSha256 } from '../../lib/sha256.js';
 import { identity } from './aggregates.js';
+import { recordIdentifier, salesToSuppress } from './held-sales.js';
 import { CUSTOMER_ID, isJunk, nameOf, normalized } from './identifiers.js';
 import type { Member } from './members.js';
 import { findMentions, redactMentions } from './mentions.js';
+import { customersOfNumber, identifierOf, numbersOf } from './numbered-customers.js';
 import type { IdentityParts } from './parts.js';
 import { conflictsOf, inOrder, isKnown, linksOf } from './person-graph.js';
 import { presumedPerson, storePresumedLinks } from './presumed-links.js';
@@ -51,6 +51,11 @@ export async function removePerson(
   // From here on tracking adds nothing to the person, but it may have until a moment ago.
   const person = await list(lastId);
   checkExpected(person, request, isRepeat);
+  if (parts.catalog.featureLevel >= FEATURE_LEVELS.removedSales)
+    for (const { customerId } of person) {
+      const sales = await salesToSuppress(parts, customerId, context);
+      await forEach(sales, (sale) => claims.suppress(sale, { atMs: suppression.atMs }, context));
+    }
   const claimIds = person.flatMap(({ identifiers }) => identifiers.flatMap((one) => hiddenIds.of(one)));
   // The index of links keeps only a customer's latest keys, so it may miss a former partner.
   const partnerIds = (
@@ -174,7 +179,11 @@ async function namesOf(
   const { customerId, identifiers } = member;
   const names: Identifier[] = [{ kind: CUSTOMER_ID, value: customerId }, ...identifiers];
   if (!isKnown(member)) return names;
-  for (const identifier of await profileIdentifiers(parts, customerId, context)) {
+  const stored = [
+    ...(await profileIdentifiers(parts, customerId, context)),
+    ...(await importedNumbers(parts, customerId, context)),
+  ];
+  for (const identifier of stored) {
     const holder = await parts.addresses.holder(identifier, context);
     if (holder === undefined || person.some((one) => one.customerId === holder.customerId))
       names.push(identifier);
@@ -196,10 +205,20 @@ async function profileIdentifiers(parts: IdentityParts, customerId: string, cont
     const { email, phone } = Object(event.data);
     add('email', email);
     add('phone', phone);
-    const metadata = metadataOf(event);
-    // Only the events of a list name the shop that their customer number belongs to.
-    if (metadata.source === SHOPIFY && metadata.list)
-      add(numberKindOf(String(Object(metadata.list).source ?? ''), shortSha256), storedNumber(metadata));
   }
   return [...found.values()];
+}
+
+/** A number that only a sale has brought may be that of somebody who gave the customer's address as a contact. */
+async function importedNumbers(
+  parts: IdentityParts,
+  customerId: string,
+  context: CallContext,
+): Promise<Identifier[]> {
+  const names: Identifier[] = [];
+  for (const number of await numbersOf(parts, customerId, context)) {
+    if (number.origin === 'list' || (await customersOfNumber(parts, number, context)).includes(customerId))
+      names.push(identifierOf(number) ?? recordIdentifier(accountNameOf(number, number.atMs)));
+  }
+  return names.filter((name) => !isJunk(name));
 }

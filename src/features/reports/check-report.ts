@@ -3,6 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { compiledSchema } from '../../core/model/compiled-schema.js';
 import type { IdentifyRequest } from '../../core/people.js';
 import { checkOrdinary } from '../../core/reserved.js';
+import { buyerNames } from '../../core/shop/buyer-names.js';
 import { ORDER_ITEMS_MAX } from '../../core/shop/customer-events.js';
 import type { ProfileStatement } from '../../core/shop/profile/decide.js';
 import { itemCountOf, type SaleReport } from '../../core/shop/sales/sale-report.js';
@@ -53,7 +54,10 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
   if (data === undefined) throw schemaError(error.issues);
   checkCharacters(data);
   const { source, customerId, order, payment, refund, profile } = data;
-  const email = data.email || profile?.email;
+  const { address: email } = buyerNames({
+    hasAccount: Boolean(customerId),
+    ownAddress: data.email || profile?.email,
+  });
   if (!customerId && !email) throw invalid('', 'needs a customerId or an email');
   if ([order, payment, refund, profile].filter(Boolean).length !== 1)
     throw invalid('', 'needs exactly one of order, payment, refund and profile');
@@ -69,7 +73,7 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
     identifiers: email ? [{ kind: 'email', value: email }] : [],
     isGuest: presumedKind(customerId ?? '') === 'guest',
   };
-  // Only an order or a registration brings a removed person back. A source that touches an old record must not.
+  // Only an order, a payment or a registration brings a removed person back. A source that touches an old record must not.
   if (profile) {
     const statement = statementOf(profile, data.asOf, nowMs);
     const { registeredAtMs, asOfMs } = statement;
@@ -81,7 +85,11 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
     return { source, import: data.import, statement, customer, leftOut };
   }
   const { sale, atMs } = saleOf(data, nowMs);
-  const customer = { ...named, occurredAtMs: atMs ?? UNDATED_AT_MS, isPassive: !order || atMs === undefined };
+  const customer = {
+    ...named,
+    occurredAtMs: atMs ?? UNDATED_AT_MS,
+    isPassive: Boolean(refund) || atMs === undefined,
+  };
   return { sale, customer, leftOut };
 }
 

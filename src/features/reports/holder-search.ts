@@ -20,13 +20,21 @@ export interface HolderSearch {
 export const NO_SEARCH: HolderSearch = { customerIds: [], lacksIndex: false, hasMore: false };
 
 /** Finds the customers who may have a part of the report's sale. @throws UNAVAILABLE while an index is being built */
-export async function searchHolders(
+export function searchHolders(
   parts: SearchParts,
   report: Report,
   context: CallContext,
 ): Promise<HolderSearch> {
-  const { orders, payments } = searchKeysOf(report);
-  return await search(
+  return searchSale(parts, searchKeysOf(report), context);
+}
+
+/** As `searchHolders`, by the keys of the indexes `order` and `payment`. */
+export function searchSale(
+  parts: SearchParts,
+  { orders, payments }: ReturnType<typeof searchKeysOf>,
+  context: CallContext,
+): Promise<HolderSearch> {
+  return search(
     parts,
     [
       ...orders.map((equals) => ({ index: 'order', equals })),

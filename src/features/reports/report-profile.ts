@@ -7,7 +7,6 @@ import type { NodeReportResult } from '../../core/reports.js';
 import { type ProfileStatement, withdrawalsOf } from '../../core/shop/profile/decide.js';
 import type { ProfileOutcome } from '../profiles/profile-writer.js';
 import { fieldWarning, unstoredWarnings } from '../profiles/warnings.js';
-import { completeProfile } from './buyer-address.js';
 import type { CheckedProfile } from './check-report.js';
 import { searchProfiles } from './holder-search.js';
 import type { SalesParts } from './parts.js';
@@ -52,6 +51,15 @@ export async function reportProfile(
   if (result?.status === 'suppressed' && !customer.isPassive) {
     result = await tryWrite(withdrawal);
     if (result && result.status !== 'suppressed') result = withWarnings(result, ['before-removal']);
+  }
+  if (result?.status === 'suppressed') {
+    const withdrawals = withdrawing.consents.map(({ purpose, atMs = statement.asOfMs }) => ({
+      purpose,
+      atMs,
+    }));
+    await parts.people.keepWithdrawals(customer, withdrawals, context);
+    // The person may have come back before the withdrawals were kept.
+    result = await tryWrite(withdrawal);
   }
   const named = customer.customerId === undefined ? customer.identifiers[0] : undefined;
   const address = checked.optOutPhone === undefined ? named : { kind: 'phone', value: checked.optOutPhone };
@@ -121,7 +129,7 @@ function store(
     const isUnguarded = notRemovedAfter === undefined && outcome.began.length > 0;
     if (isUnguarded && (await takeBack(parts, customer, customerId, context))) return SUPPRESSED;
     if (consents.some(({ isGiven }) => isGiven) && identified.refusals.length === 0)
-      await completeProfile(parts, customerId, customer, context);
+      await people.completeProfile(customer, identified, context);
     const codes: SaleWarning[] = [];
     if (outcome.wasRemoved && removedAtMs === 0) codes.push('was-removed');
     if (consents.length < statement.consents.length) codes.push('before-removal');

@@ -7,10 +7,11 @@ import type { IdentifyRequest, IdentifyResult } from '../../core/people.js';
 import type { NodeReportResult, ReportRequest } from '../../core/reports.js';
 import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
 import { factOf, isMoney, type Report } from '../../core/shop/sales/report.js';
+import { namesToCheck, reportedSaleOf } from '../../core/shop/sales/sale-names.js';
 import { reportOf } from '../../core/shop/sales/sale-report.js';
+import { recordNamedSale } from '../identity/related-customers.js';
 import { InnerContext } from '../own-streams.js';
 import { fieldWarning } from '../profiles/warnings.js';
-import { completeProfile } from './buyer-address.js';
 import { checkReport } from './check-report.js';
 import type { SalesParts } from './parts.js';
 import { reportProfile } from './report-profile.js';
@@ -54,14 +55,27 @@ export class Reporter {
     context: CallContext,
   ): Promise<NodeReportResult> {
     checkEvents(report, writingModel(this.#parts.model).aggregate(CUSTOMER));
+    const { people } = this.#parts;
+    const isRemoved = () => people.isRecordRemoved(namesToCheck(report), context);
+    // A removed sale must not create its new buyer either.
+    if (await isRemoved()) return SUPPRESSED;
     return await withCustomer(this.#parts, customer, context, async (identified, notRemovedAfter) => {
       const { customerId } = identified;
-      const outcome = await this.#writer.write({ customerId, report, notRemovedAfter }, context);
+      const outcome = await this.#writer.write({ customerId, report, notRemovedAfter, isRemoved }, context);
+      if (outcome.isRemoved) return SUPPRESSED;
+      const sale = outcome.customerId === customerId ? undefined : reportedSaleOf(report);
+      if (sale !== undefined)
+        await recordNamedSale(
+          people.parts,
+          await people.parts.members.read(customerId, context),
+          sale,
+          context,
+        );
       const isUnguarded = notRemovedAfter === undefined && outcome.appended?.beganStream;
       if (isUnguarded && (await takeBack(this.#parts, customer, outcome.customerId, context)))
         return SUPPRESSED;
       if (keepsAddress && outcome.refusal === undefined && identified.refusals.length === 0)
-        await completeProfile(this.#parts, customerId, customer, context);
+        await people.completeProfile(customer, identified, context);
       return resultOf(outcome, identified);
     });
   }

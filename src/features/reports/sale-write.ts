@@ -30,6 +30,8 @@ export interface SaleRequest extends RemovalGuarded {
   readonly appendId?: Uint8Array | undefined;
   /** Called if the person lacks the order. Returns other customers, who get the report if they have the order. */
   readonly otherBuyers?: (() => Promise<readonly string[]>) | undefined;
+  /** Whether a removal has suppressed the sale. It is asked after the reads, because a removal suppresses first. */
+  readonly isRemoved?: (() => Promise<boolean>) | undefined;
 }
 
 export interface SaleOutcome {
@@ -42,6 +44,8 @@ export interface SaleOutcome {
   readonly warnings: readonly SaleWarning[];
   /** The report's own append. Undefined if the stream lacked nothing. */
   readonly appended: AppendResult | undefined;
+  /** The sale was removed with its holder, and nothing was stored. */
+  readonly isRemoved?: boolean;
 }
 
 interface WriteParts extends SalesParts {
@@ -76,7 +80,17 @@ export class SaleWrite {
     const { report } = this.#request;
     // Tracking must go on while a partition is down, and an index needs all of them.
     const search = this.#isTracked ? NO_SEARCH : await searchHolders(this.#parts, report, this.#context);
-    const { placement, stored } = await this.#untilStored(() => this.#attempt(search.customerIds));
+    const attempted = await this.#untilStored(() => this.#attempt(search.customerIds));
+    if (attempted === 'removed')
+      return {
+        customerId: '',
+        refusal: undefined,
+        events: [],
+        warnings: [],
+        appended: undefined,
+        isRemoved: true,
+      };
+    const { placement, stored } = attempted;
     const { refusal, appended } = stored;
     const events = [...stored.events];
     const warnings = new Set([...placement.warnings.filter((code) => code !== 'moved'), ...stored.warnings]);
@@ -100,14 +114,17 @@ export class SaleWrite {
     );
   }
 
-  async #attempt(foundIds: readonly string[]): Promise<{ placement: Placement; stored: Stored } | undefined> {
-    const { report, appendId } = this.#request;
+  async #attempt(
+    foundIds: readonly string[],
+  ): Promise<{ placement: Placement; stored: Stored } | 'removed' | undefined> {
+    const { report, appendId, isRemoved } = this.#request;
     const linkedIds = await this.#linkedIds();
     const streams = await Promise.all([...new Set([...linkedIds, ...foundIds])].map((id) => this.#read(id)));
     for (const buyer of await this.#otherBuyers(streams)) {
       streams.push(buyer);
       linkedIds.add(buyer.customerId);
     }
+    if (await isRemoved?.()) return 'removed';
     const [own, ...others] = streams.map(({ customerId, ledger }) => ({
       customerId,
       ledger,

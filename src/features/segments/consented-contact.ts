@@ -3,8 +3,10 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { isJsonObject, valueAt } from '../../core/model/json-value.js';
 import type { CustomerKind, Identifier, Link } from '../../core/people.js';
-import { isAddressId } from '../identity/addresses.js';
-import { isByBrowser } from '../identity/unconfirmed-links.js';
+import { UNDATED_AT_MS } from '../../lib/undated.js';
+import { isAddressId } from '../identity/identifiers.js';
+import { hasOnlyContact, isByBrowser, isProvisional } from '../identity/link-marks.js';
+import { RETRACTED_ADDRESS } from '../identity/own-addresses.js';
 import { type LeafRule, leavesOf, type Rule } from './rule.js';
 
 export interface Contact {
@@ -122,9 +124,22 @@ function presentedBy(giver: LinkedCustomer, { customers, links }: LinkedPerson, 
   const held = heldBy(giver, channel);
   if (held.length > 0) return held;
   return links
-    .filter((link) => link.by === channel && joins(link, giver))
+    .filter((link) => link.by === channel && !isProvisional(link) && joins(link, giver))
     .map((link) => customers.filter((one) => joins(link, one)).flatMap((one) => heldBy(one, channel)))
     .flatMap((addresses) => (addresses.length === 1 ? addresses : []));
+}
+
+/** A contact in the giver's profile only stands in for an address, and its owner has not consented. */
+function isContactOf(giver: LinkedCustomer, { links }: LinkedPerson, address: string): boolean {
+  const isUndated = valueAt(giver.state, ['changedAtMs', 'email']) === UNDATED_AT_MS;
+  return (
+    address === RETRACTED_ADDRESS ||
+    (isUndated &&
+      hasOnlyContact(
+        giver,
+        links.filter((link) => joins(link, giver)),
+      ))
+  );
 }
 
 function addressOf(
@@ -144,6 +159,6 @@ function addressOf(
   const onlyEmail = hasOnlyEmail ? presented[0] : undefined;
   const address =
     own[channel] ?? ([giver.customerId, ...presented].some(isPersons) ? personsAddress : onlyEmail);
-  if (address === undefined) return undefined;
+  if (address === undefined || (channel === 'email' && isContactOf(giver, linked, address))) return undefined;
   return { address, key: keyOf(address), name: own.name, isPersons: isPersons(address) };
 }

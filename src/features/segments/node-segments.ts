@@ -23,7 +23,7 @@ import type {
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { shorten } from '../../lib/shorten.js';
 import type { Catalog } from '../../ports/engine.js';
-import { isAddressId } from '../identity/addresses.js';
+import { isAddressId } from '../identity/identifiers.js';
 import { linksOf } from '../identity/person-graph.js';
 import { InnerContext } from '../own-streams.js';
 import { failureKey, memberKey, membersIndex } from './aggregates.js';

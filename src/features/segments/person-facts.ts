@@ -15,7 +15,7 @@ import type { Member } from '../identity/members.js';
 import type { IdentityParts } from '../identity/parts.js';
 import { groupsOf, inOrder, linksOf } from '../identity/person-graph.js';
 import type { PersonHistories } from '../identity/person-histories.js';
-import { presumedPerson } from '../identity/presumed-links.js';
+import { isAsStored, presumedPerson } from '../identity/presumed-links.js';
 import { StreamGrowth } from '../stream-growth.js';
 import { CachedMatches, type MatchedStream } from './cached-matches.js';
 import type { FactEvent, FactOrder, Facts } from './evaluate.js';
@@ -131,8 +131,8 @@ export class PersonFacts implements Facts {
   presumed(): Promise<PersonFacts | undefined> {
     const { sources, context } = this;
     return this.once('presumed', async () => {
-      const { members, addresses } = await presumedPerson(sources.parts, this.members[0]!, context);
-      return addresses.length === 0 ? undefined : new PersonFacts(sources, inOrder(members), context);
+      const person = await presumedPerson(sources.parts, this.members[0]!, context);
+      return isAsStored(person) ? undefined : new PersonFacts(sources, inOrder(person.members), context);
     });
   }
 

@@ -8,7 +8,6 @@ import { identity } from '../identity/aggregates.js';
 import { ANONYMOUS, EMAIL, normalized } from '../identity/identifiers.js';
 import type { RemovalGuards } from '../identity/removal-guards.js';
 import { untilDecided } from '../own-streams.js';
-import { completeProfile } from '../reports/buyer-address.js';
 import { anonymousAppendIds } from './device-history.js';
 import { type Envelope, readMessage } from './message.js';
 import { asRejection, MessageWriter, type Recipient, type WriterParts } from './message-writer.js';
@@ -268,15 +267,8 @@ export class MessageGroup {
       if (typeof written === 'string') this.#outcomes[index] = written;
       else if (recipient.notRemovedAfter !== undefined) this.#outcomes[index] = 'stored';
       else this.#outcomes[index] = await this.#confirm(item, recipient, written.began);
-      if (tracked.order?.action === 'completed' && !item.isAddressRefused) {
-        const { streams, model } = this.#parts.people.parts;
-        await completeProfile(
-          { calls: streams.calls, model },
-          recipient.customerId,
-          requestOf([item]),
-          this.#context,
-        );
-      }
+      if (tracked.order?.action === 'completed' && !item.isAddressRefused)
+        await this.#parts.people.completeProfile(requestOf([item]), recipient, this.#context);
       for (const warning of [...tracked.message.warnings, ...warnings]) this.#warnings.push([index, warning]);
     } catch (thrown) {
       if (this.#guards.record(recipient.customerId, thrown)) this.#overtaken.add(tracked);

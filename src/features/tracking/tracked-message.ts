@@ -1,4 +1,5 @@
 import type { Identifier } from '../../core/people.js';
+import { buyerNames } from '../../core/shop/buyer-names.js';
 import { readEmail } from '../../core/shop/profile/fields.js';
 import { CUSTOMER_ID, EMAIL, isJunk, normalized } from '../identity/identifiers.js';
 import { isFields, type Message } from './message.js';
@@ -71,9 +72,9 @@ export function hasUser({ userId = '' }: Message): boolean {
 /** A device may be somebody else's, so without a user id the address in the context says whose message it is. */
 export function guestEmailOf(message: Message): string | undefined {
   const traits = message.context?.traits;
-  if (!isFields(traits) || hasUser(message)) return undefined;
-  const value = readEmail(traits.email);
-  return value === undefined || isJunk(normalized({ kind: EMAIL, value })) ? undefined : value;
+  if (!isFields(traits)) return undefined;
+  const { address: value } = buyerNames({ hasAccount: hasUser(message), contact: readEmail(traits.email) });
+  return isJunk(normalized({ kind: EMAIL, value })) ? undefined : value;
 }
 
 function orderIn(message: Message, canKeepMessages: boolean): Pick<TrackedMessage, 'order' | 'warning'> {

@@ -3,8 +3,12 @@ import { RingfoldError } from '../../core/errors.js';
 import type { Identifier, IdentifyRequest } from '../../core/people.js';
 import type { NodeReportResult } from '../../core/reports.js';
 import { checkOrdinary } from '../../core/reserved.js';
+import { withdrawalsOf } from '../../core/shop/profile/decide.js';
+import type { Report } from '../../core/shop/sales/report.js';
+import { namesToCheck, reportedSaleOf } from '../../core/shop/sales/sale-names.js';
 import type { RejectionReason } from '../../core/write-keys.js';
 import { uuidBytes } from '../../lib/uuid.js';
+import { holdersOfSale, suppressSale } from '../identity/held-sales.js';
 import { byStrength, CUSTOMER_ID } from '../identity/identifiers.js';
 import { ANY } from '../own-streams.js';
 import { searchPayers } from '../reports/holder-search.js';
@@ -17,8 +21,9 @@ import { asRejection } from '../tracking/message-writer.js';
 import { Rejection } from '../tracking/rejections.js';
 import type { DeletionRequests } from './deletion-requests.js';
 import type { DeliveryResult } from './delivery-counts.js';
+import { claimImportedAccount, isAccountRemoved } from './imported-account.js';
 import { WEBHOOK_LIMITS } from './limits.js';
-import type { DeliveryWarning, DeliveryWrite, Meaning } from './vendors/delivery.js';
+import type { DeliveredCustomer, DeliveryWarning, DeliveryWrite, Meaning } from './vendors/delivery.js';
 
 const REASONS: Record<Extract<Meaning, { kind: 'rejected' }>['reason'], RejectionReason> = {
   unreadable: 'invalid-message',
@@ -59,6 +64,8 @@ export class DeliveryWriter {
         return await this.#requestDeletion(meaning.number, meaning.customer).catch((thrown) =>
           this.#reject(thrown),
         );
+      case 'erased-buyer':
+        return await this.#requestBuyerDeletion(meaning.report).catch((thrown) => this.#reject(thrown));
       case 'writes':
         this.warnings.push(...meaning.warnings);
         return await this.#writeAll(meaning.writes);
@@ -70,6 +77,8 @@ export class DeliveryWriter {
     const results: DeliveryResult[] = [];
     for (const write of writes) {
       if ('customer' in write) this.names.push(...namesOf(write.customer));
+      if ('customer' in write && write.customer.contact)
+        this.names.push({ kind: 'email', value: write.customer.contact });
       try {
         const { status, customerId, warnings } = await this.#writeOne(write);
         results.push(status);
@@ -86,7 +95,18 @@ export class DeliveryWriter {
     );
   }
 
-  #writeOne(write: DeliveryWrite): Promise<NodeReportResult> {
+  async #writeOne(write: DeliveryWrite): Promise<NodeReportResult> {
+    const account = 'customer' in write ? write.customer.account : undefined;
+    if (account !== undefined) {
+      const { people } = this.#parts;
+      if (await isAccountRemoved(people, account, this.#context)) return SUPPRESSED;
+      const withdraws = write.kind === 'profile' && withdrawalsOf(write.statement) !== undefined;
+      await claimImportedAccount(people, account, withdraws, this.#context);
+    }
+    return await this.#store(write);
+  }
+
+  #store(write: DeliveryWrite): Promise<NodeReportResult> {
     switch (write.kind) {
       case 'sale':
         return this.#writeSale(write);
@@ -122,7 +142,7 @@ export class DeliveryWriter {
     paymentId,
     report,
   }: Extract<DeliveryWrite, { kind: 'refund' }>): Promise<NodeReportResult> {
-    const { reporter, clock } = this.#parts;
+    const { people, reporter, clock } = this.#parts;
     const {
       customerIds: [customerId],
       lacksIndex,
@@ -133,6 +153,7 @@ export class DeliveryWriter {
         'it names no customer, and the model lacks the built-in index `payment`',
       );
     if (customerId === undefined) {
+      if (await people.isRecordRemoved(namesToCheck(report), this.#context)) return SUPPRESSED;
       const cause = 'no customer has the payment that it refunds';
       if (clock.nowMs() - (report.asOfMs ?? 0) < WEBHOOK_LIMITS.waitingMsMax)
         throw new RingfoldError('UNAVAILABLE', cause);
@@ -176,8 +197,9 @@ export class DeliveryWriter {
   }
 
   /** A request links nobody. If nobody is found, it is listed under a customer whose id says so. */
-  async #requestDeletion(number: string, customer: IdentifyRequest): Promise<DeliveryResult> {
+  async #requestDeletion(number: string, customer: DeliveredCustomer): Promise<DeliveryResult> {
     const { people, deletions, clock } = this.#parts;
+    if (customer.account) await claimImportedAccount(people, customer.account, true, this.#context);
     const names = namesOf(customer);
     this.names.push(...names);
     for (const name of names) {
@@ -193,6 +215,21 @@ export class DeliveryWriter {
     await people.identify({ customerId, identifiers, isGuest: true, isPassive: true }, this.#context);
     await deletions.add(this.#keyName, customerId, this.#context);
     return 'deletion-request';
+  }
+
+  /** If nobody has the order, its own webhooks may be late. They then stay out. */
+  async #requestBuyerDeletion(report: Report): Promise<DeliveryResult> {
+    const { people, deletions } = this.#parts;
+    const sale = reportedSaleOf(report);
+    if (sale === undefined) return 'ignored';
+    const holderIds = await holdersOfSale(people.parts, sale, this.#context);
+    for (const customerId of holderIds) {
+      this.names.push({ kind: CUSTOMER_ID, value: customerId });
+      await deletions.add(this.#keyName, customerId, this.#context);
+    }
+    if (holderIds.length > 0) return 'deletion-request';
+    await suppressSale(people.parts, sale, this.#context);
+    return 'suppressed';
   }
 
   /** @throws a failure that will pass */

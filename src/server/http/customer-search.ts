@@ -1,8 +1,9 @@
 import type { Calls } from '../../api/calls.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { type CustomerSearch, knownIdsOf } from '../../core/doubtful-customers.js';
-import { LIMITS } from '../../core/limits.js';
+import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import { currentState } from '../../features/current-state.js';
+import { findAll } from '../../features/own-streams.js';
 
 /** Searches for doubtful customers with the rights of the request. */
 export function customerSearch(
@@ -13,15 +14,14 @@ export function customerSearch(
   return {
     stateOf: async (customerId) => (await currentState(calls, { customerId, aggregateType }, context)).state,
     personOf: async (who) => knownIdsOf((await calls.getPerson({ who, aggregateType }, context)).customers),
+    async relatedTo(who) {
+      const request = { who, aggregateType: IDENTITY_AGGREGATE, withRelated: true };
+      return (await calls.getPerson(request, context)).relatedIds ?? [];
+    },
     async find({ kind: index, value }) {
-      const request = { index, keys: { equals: value }, isDescending: false, limit: LIMITS.pageItemsMax };
       const customerIds: string[] = [];
-      let pageToken = '';
-      do {
-        const page = await calls.find({ ...request, pageToken }, context);
-        customerIds.push(...page.customers.map(({ customerId }) => customerId));
-        pageToken = page.nextPageToken;
-      } while (pageToken !== '');
+      for await (const { customerId } of findAll(calls, index, { equals: value }, context))
+        customerIds.push(customerId);
       return customerIds;
     },
   };

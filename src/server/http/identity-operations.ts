@@ -74,11 +74,16 @@ function link({ calls }: HttpEnvironment): Operation {
     summary: 'State that two customers are one person',
     answer: schemas.Linked,
     async run({ id, otherId, evidence }, { context }) {
-      const { isChanged, personId, sharedOrders } = await calls.link(
+      const { isChanged, personId, sharedOrders, warnings } = await calls.link(
         { customerId: id, otherId, evidence },
         context,
       );
-      return { changed: isChanged, personId, sharedOrders };
+      return {
+        changed: isChanged,
+        personId,
+        sharedOrders,
+        warnings: warnings.length > 0 ? warnings : undefined,
+      };
     },
   });
 }

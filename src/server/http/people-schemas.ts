@@ -21,7 +21,7 @@ export const Identify = named(
       .describe('By kind: `email`, `phone`, `anonymous`, or one of your own.'),
     guest: z.boolean().optional().describe('`customerId` was made from an email address or a phone number.'),
     occurredAt: time.optional().describe('When the data that you are about to store occurred. Default: now.'),
-    passive: z.boolean().optional().describe('The data is neither an order nor a registration.'),
+    passive: z.boolean().optional().describe('The data is no order, payment or registration.'),
   }),
 );
 
@@ -101,6 +101,7 @@ export const Linked = named(
     changed: z.boolean(),
     personId: z.string(),
     sharedOrders: names.describe('The orders that both sides have. They count once.'),
+    warnings: names.optional().describe('Why the person may now be two people.'),
   }),
 );
 
@@ -120,7 +121,9 @@ export const RemovedPerson = named(
     removedValues: count,
     leftOut: names
       .optional()
-      .describe('Customers with the same email address or phone number that were not removed.'),
+      .describe(
+        "Customers that were not removed, and share an email address, a phone number, a vendor's number or a sale.",
+      ),
     searchFailure: z.string().optional().describe('Why `leftOut` may be incomplete.'),
     receipt: Receipt.optional(),
   }),
@@ -133,7 +136,9 @@ export const AccessReport = named(
     warnings: names.describe('The parts that could not be read, each with its reason.'),
     leftOut: names
       .optional()
-      .describe('Customers with the same email address or phone number that are not in the report.'),
+      .describe(
+        "Customers that are not in the report, and share an email address, a phone number, a vendor's number or a sale.",
+      ),
     searchFailure: RemovedPerson.shape.searchFailure,
   }),
 );

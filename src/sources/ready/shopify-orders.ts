@@ -36,6 +36,7 @@ export const SHOPIFY_ORDERS: ReadyMapping = {
   columns: {
     number: 'Name',
     email: ['Email', 'contact_email', 'customer.email', 'customer.defaultEmailAddress.emailAddress'],
+    ownEmail: ['customer.email', 'customer.defaultEmailAddress.emailAddress'],
     customerNumber: ['customer.id', 'customer.legacyResourceId'],
     phone: ['Phone', 'customer.phone', 'Billing Phone'],
     billingName: ['Billing Name', 'billing_address.name'],

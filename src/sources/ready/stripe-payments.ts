@@ -48,6 +48,7 @@ export const STRIPE_PAYMENTS: ReadyMapping = {
     method: ['Payment Method Type', 'Card Brand', 'Payment Source Type', 'payment_method_details.type'],
     customerNumber: ['Customer ID', 'customer'],
     email: ['Customer Email', 'Email', 'receipt_email', 'billing_details.email'],
+    ownEmail: ['Customer Email', 'Email'],
     charge: 'latest_charge',
     intent: ['PaymentIntent ID', 'payment_intent', 'payment_intent.id'],
     shopPayment: ofMetadata('payment_id'),

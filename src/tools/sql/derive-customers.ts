@@ -1,3 +1,4 @@
+import { UNDATED_AT_MS } from '../../lib/undated.js';
 import type { Workspace } from './workspace.js';
 
 const STATE = JSON.stringify({
@@ -9,6 +10,7 @@ const STATE = JSON.stringify({
     // Traits stay JSON: they can have any number of names, and the names of columns would ignore case.
     traits: 'JSON',
   },
+  changedAtMs: { email: 'DOUBLE' },
   registeredAtMs: 'BIGINT',
   closed: { atMs: 'BIGINT' },
   consents: 'JSON',
@@ -19,7 +21,7 @@ const CONSENTS = '"MAP(VARCHAR, STRUCT(givenAtMs DOUBLE, withdrawnAtMs DOUBLE))"
 
 /**
  * Replaces the rows of the touched customers in `customers`. As in a segment's list, a customer's own consent ends with a
- * later withdrawal of a linked customer.
+ * later withdrawal of a linked customer, and does not cover a contact that stands in for its address.
  */
 export async function deriveCustomers(work: Workspace): Promise<void> {
   await work.run(`
@@ -30,11 +32,12 @@ export async function deriveCustomers(work: Workspace): Promise<void> {
     ), linked as (
       from ringfold_sync.links where customer_id in (from touched)
     ), stated as (
-      select customer_id, person_id, unnest(map_entries(from_json(s.consents, '${CONSENTS}')), recursive := true)
+      select customer_id, person_id, has_only_contact and s.changedAtMs.email = ${UNDATED_AT_MS} as is_contact,
+        unnest(map_entries(from_json(s.consents, '${CONSENTS}')), recursive := true)
       from own join linked using (customer_id)
     ), given as (
       select customer_id, list(key) as purposes from (
-        from stated qualify withdrawnAtMs is null
+        from stated qualify withdrawnAtMs is null and (is_contact is not true or key = 'sms-marketing')
           and coalesce(givenAtMs >= max(withdrawnAtMs) over (partition by person_id, key), true)
       ) group by customer_id
     ), joined as (

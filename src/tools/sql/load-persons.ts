@@ -3,6 +3,7 @@ import type { ReadableModel } from '../../client/types.js';
 import { CUSTOMER } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
 import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
+import { hasOnlyContact } from '../../features/identity/link-marks.js';
 import { batchesOf } from '../../lib/batches.js';
 import { counted } from '../../lib/printable.js';
 import { jsonText, type Workspace } from './workspace.js';
@@ -22,7 +23,7 @@ export async function loadPersons(work: Workspace, model: ReadableModel): Promis
   await work.run(`
     create or replace temp table touched as
       select distinct customer_id from changed where aggregate in ('${CUSTOMER}', '${IDENTITY_AGGREGATE}');
-    create or replace temp table members (customer_id VARCHAR, person_id VARCHAR, consents VARCHAR, traits VARCHAR);
+    create or replace temp table members (customer_id VARCHAR, person_id VARCHAR, consents VARCHAR, traits VARCHAR, has_only_contact VARCHAR);
     ${WITH_FELLOWS}`);
   const linked = `
     select customer_id from changed where aggregate = '${IDENTITY_AGGREGATE}'
@@ -38,10 +39,15 @@ export async function loadPersons(work: Workspace, model: ReadableModel): Promis
         const shared = [consents, profile?.traits].map((value) =>
           value === undefined ? null : jsonText(value),
         );
-        for (const { customerId } of person.customers) {
+        for (const customer of person.customers) {
+          const { customerId } = customer;
           if (found.has(customerId)) continue;
           found.add(customerId);
-          rows.push([customerId, person.id, ...shared]);
+          const links =
+            customer.kind === 'anonymous'
+              ? []
+              : person.links.filter(({ customerIds }) => customerIds.includes(customerId));
+          rows.push([customerId, person.id, ...shared, String(hasOnlyContact(customer, links))]);
         }
       }
     }

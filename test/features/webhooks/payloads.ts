@@ -8,7 +8,7 @@ export const SHOPIFY_ORDER = {
   id: 9001,
   name: '#1001',
   email: EMAIL,
-  customer: { id: 77 },
+  customer: { id: 77, email: EMAIL },
   billing_address: { name: 'Ann Lee' },
   created_at: PLACED,
   updated_at: CHANGED,

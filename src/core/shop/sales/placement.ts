@@ -138,8 +138,7 @@ export function placementOf(
 function holderOfOrder(head: Claim, holdings: readonly Holding[]): Holding {
   const home = holdings[0]!;
   const twins = twinsOf(head, holdings);
-  // Writers who mend a race must agree on the customer, or each could take the order from the other.
-  if (twins.some((one) => one !== home && !one.isLinked)) return leastOf(twins);
+  if (twins.some((one) => one !== home && !one.isLinked)) return latestBuyerOf(head, home, twins);
   const person = holdings.filter((one) => one === home || one.isLinked);
   const isStored = ({ id, source, move }: Claim) =>
     id === head.id && source === head.source && move !== 'out';
@@ -165,8 +164,18 @@ function twinsOf(head: Claim, holdings: readonly Holding[]): Holding[] {
   return isDated ? holdings.filter(({ claims }) => twins.some((twin) => claims.includes(twin))) : [];
 }
 
-function leastOf(holdings: readonly Holding[]): Holding {
-  return holdings.reduce((one, other) => (other.customerId < one.customerId ? other : one));
+/** A source can give an order to another buyer, as when it corrects a guest's address. Only dates can show that. */
+function latestBuyerOf(head: Claim, home: Holding, twins: readonly Holding[]): Holding {
+  const timesMs = twins
+    .flatMap(({ claims }) => claims.filter((claim) => isTwin(claim, head)))
+    .map(({ asOfMs }) => asOfMs);
+  if (timesMs.every((asOfMs) => asOfMs !== undefined && asOfMs < head.asOfMs!))
+    return twins.find((one) => one === home || one.isLinked) ?? home;
+  const asOfMsAt = ({ claims }: Holding) => claims.find((claim) => isTwin(claim, head))!.asOfMs ?? 0;
+  // Writers who mend a race must agree on the customer, or each could take the order from the other.
+  return twins.toSorted(
+    (one, other) => asOfMsAt(other) - asOfMsAt(one) || (one.customerId < other.customerId ? -1 : 1),
+  )[0]!;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { vendorNumber } from '../../../core/shop/imported-numbers.js';
 import { derivedId, keyName } from '../../../core/shop/sales/derived-ids.js';
 import { hexText, utf8Bytes } from '../../../lib/bytes.js';
 import { shortSha256 } from '../../../lib/sha256.js';
@@ -9,16 +10,18 @@ import { MappedRecord } from '../../../sources/mapped-record.js';
 import { occurrenceIn } from '../../../sources/occurrence.js';
 import {
   accountOf,
+  asAccount,
   derivedCustomerId,
   hasOnlyPhone,
   type Person,
   payerOf,
   readPerson,
+  standInOf,
 } from '../../../sources/person.js';
 import { withUsableIds } from '../../../sources/ready/id-cells.js';
 import type { NamedMapping } from '../../../sources/ready/index.js';
 import { DISPUTE_UNDECIDED } from '../../../sources/ready/stripe-payments.js';
-import { NO_CUSTOMER, recordEventsOf } from '../../../sources/record-events.js';
+import { ERASED_BUYER, NO_CUSTOMER, recordEventsOf } from '../../../sources/record-events.js';
 import { presumedKind } from '../../identity/members.js';
 import type { DeliveredCustomer, DeliverySource, DeliveryWrite, Meaning } from './delivery.js';
 
@@ -41,9 +44,14 @@ export class DeliveredRecord {
   }
 
   /** Applies the mapping, and passes the events to `writesOf` unless the record is left out. */
-  map(writesOf: (customerId: string, events: readonly KeyedEvent[]) => DeliveryWrite[]): Meaning {
+  map(
+    writesOf: (customerId: string, events: readonly KeyedEvent[]) => DeliveryWrite[],
+    ofErasedBuyer?: (events: readonly KeyedEvent[]) => Meaning,
+  ): Meaning {
     const read = recordEventsOf({ record: this.cells, perOf: () => 'row' }, this.chosen);
     if ('leftOut' in read) {
+      if (read.leftOut === ERASED_BUYER && read.events.length > 0 && ofErasedBuyer)
+        return ofErasedBuyer(read.events);
       const message = `a record ${read.leftOut} is not stored`;
       return read.leftOut === NO_CUSTOMER && read.events.length > 0
         ? { kind: 'rejected', reason: 'no-customer', message }
@@ -60,7 +68,7 @@ export class DeliveredRecord {
   }
 
   person(customerId: string): Person {
-    return readPerson(this.cells, this.chosen, customerId, this.source.shop);
+    return asAccount(readPerson(this.cells, this.chosen, customerId, this.source.shop));
   }
 
   /** A record without an email address keeps the id that an import gives it, and its identifiers link that customer. */
@@ -71,21 +79,33 @@ export class DeliveredRecord {
   ): DeliveredCustomer {
     const { email, phone, name, number, isIdChosen } = person;
     const { atMs, isPassive } = occurrenceIn(events);
-    // A report of a profile expects the email address first.
-    const ids = {
-      ...(email ? { email } : phone && { phone }),
+    const contact = standInOf(person);
+    const numbers = {
       ...accountOf(person),
       ...payerOf(person),
       ...(this.accountKind && { [this.accountKind]: number }),
     };
+    // A report of a profile expects the email address first.
+    const ids = { ...(email ? { email } : phone && !contact && { phone }), ...numbers };
+    const [kind] = Object.keys(numbers);
     // A family shares a phone number, so it only links their customers, which can be undone.
     const ownId = hasOnlyPhone(person) ? derivedCustomerId(phone, name) : customerId;
     return {
-      ...(email === '' && {
-        customerId: ownId,
-        isGuest: !isIdChosen || presumedKind(customerId) === 'guest',
-      }),
+      ...(email === '' &&
+        !contact && {
+          customerId: ownId,
+          isGuest: !isIdChosen || presumedKind(customerId) === 'guest',
+        }),
       identifiers: Object.entries(ids).map(([kind, value]) => ({ kind, value })),
+      contact,
+      account:
+        kind === undefined || number === ''
+          ? undefined
+          : {
+              number: vendorNumber(this.source.vendor, this.source.shop, number),
+              identifier: { kind, value: number },
+              registeredAtMs: atMs,
+            },
       ...(ownId !== customerId && { importedId: customerId }),
       occurredAtMs: atMs,
       isPassive,

@@ -1,5 +1,6 @@
 /** What a vendor's webhook asks a node to do. docs/reference/webhook-vendors.md has the rules. */
-import type { IdentifyRequest } from '../../../core/people.js';
+import type { Identifier, IdentifyRequest } from '../../../core/people.js';
+import type { VendorNumber } from '../../../core/shop/imported-numbers.js';
 import type { ProfileStatement } from '../../../core/shop/profile/decide.js';
 import type { NewSaleEvent, Report } from '../../../core/shop/sales/report.js';
 import type { Mapping } from '../../../sources/mapping.js';
@@ -21,7 +22,16 @@ export interface DeliverySource {
   readonly mapping?: Mapping | undefined;
 }
 
+/** An account at the vendor, as an import stores it and as an identifier. */
+export interface DeliveredAccount {
+  readonly number: VendorNumber;
+  readonly identifier: Identifier;
+  /** It counts only for a vendor whose sites each number their customers from 1. */
+  readonly registeredAtMs: number;
+}
+
 export interface DeliveredCustomer extends IdentifyRequest {
+  readonly account?: DeliveredAccount | undefined;
   /** For a buyer with only a phone number: the id under which an import without `--identify` stores that number's orders. */
   readonly importedId?: string;
 }
@@ -33,7 +43,7 @@ export type DeliveryWrite =
   | { readonly kind: 'refund'; readonly paymentId: string; readonly report: Report }
   | {
       readonly kind: 'profile';
-      readonly customer: IdentifyRequest;
+      readonly customer: DeliveredCustomer;
       readonly source: string;
       readonly statement: ProfileStatement;
       /** Its withdrawals apply to every customer with this phone number. */
@@ -41,7 +51,7 @@ export type DeliveryWrite =
     }
   | {
       readonly kind: 'event';
-      readonly customer: IdentifyRequest;
+      readonly customer: DeliveredCustomer;
       readonly aggregate: string;
       /** As the text of a UUID. An import with the same mapping derives the same id. */
       readonly appendId: string;
@@ -65,8 +75,10 @@ export type Meaning =
       readonly reason: 'unreadable' | 'api-version' | 'test-mode' | 'no-customer';
       readonly message: string;
     }
+  /** The vendor has erased the buyer of an order, which asks to delete the customer who has it. */
+  | { readonly kind: 'erased-buyer'; readonly report: Report }
   /** The vendor has deleted a customer, or asks for that. `number` is its id of the customer. */
-  | { readonly kind: 'deletion'; readonly number: string; readonly customer: IdentifyRequest };
+  | { readonly kind: 'deletion'; readonly number: string; readonly customer: DeliveredCustomer };
 
 export type Reading = Meaning & {
   /** Empty if the delivery names none. */

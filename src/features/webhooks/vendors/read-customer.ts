@@ -1,4 +1,3 @@
-import type { IdentifyRequest } from '../../../core/people.js';
 import type { ProfileStatement } from '../../../core/shop/profile/decide.js';
 import { readProfile } from '../../../core/shop/profile/fields.js';
 import { consentsOf } from '../../../core/shop/profile/lists/dated-row.js';
@@ -7,7 +6,7 @@ import { BadLine } from '../../../sources/bad-line.js';
 import { listCellsOf } from '../../../sources/list-cells.js';
 import { fieldWarning } from '../../profiles/warnings.js';
 import { type DeliveredRecord, plainEvent } from './delivered-record.js';
-import type { DeliveryWrite, Meaning } from './delivery.js';
+import type { DeliveredCustomer, DeliveryWrite, Meaning } from './delivery.js';
 
 /** Reads a customer as a row of a dated list. Tags and notes are no part of a statement, so only an import stores them. */
 export function readCustomer(
@@ -75,7 +74,7 @@ export function readDeletion(record: DeliveredRecord): Meaning {
 /** Unusable contact data is left out, with a remark. */
 export function profileWrite(
   { source, cells }: DeliveredRecord,
-  customer: IdentifyRequest,
+  customer: DeliveredCustomer,
   contact: Record<string, unknown>,
   rest: Omit<ProfileStatement, 'profile' | 'isDated'>,
 ): Extract<DeliveryWrite, { kind: 'profile' }> {

@@ -1,5 +1,5 @@
 import { defaultScope } from '../../../core/shop/sales/claim.js';
-import { factOf, isStating, type Line } from '../../../core/shop/sales/report.js';
+import { factOf, isStating, type Line, type Report } from '../../../core/shop/sales/report.js';
 import { denialsOf, reportOf } from '../../../core/shop/sales/sale-report.js';
 import { shortSha256 } from '../../../lib/sha256.js';
 import { BadLine } from '../../../sources/bad-line.js';
@@ -18,27 +18,38 @@ const TOO_MANY_ITEMS: Remark = {
 
 /** Reads an order or a charge, with all of its refunds so far. */
 export function readSale(record: DeliveredRecord, asOfMs: number): Meaning {
-  return record.map((customerId, events) => {
-    const customer = record.customer(customerId, events);
-    const origin = originOf(record, asOfMs);
-    const stated = events.filter(({ type }) => isStating(type)).map((event) => lineOf(record, event));
-    const denied = denialsOf(
-      origin,
-      stated[0]!,
-      stated.map(({ type }) => type),
-      shortSha256,
+  const writesOf = (customerId: string, events: readonly KeyedEvent[]) => {
+    const person = record.person(customerId);
+    const customer = record.customer(customerId, events, person);
+    const sale: DeliveryWrite = { kind: 'sale', customer, report: saleReportOf(record, events, asOfMs) };
+    const { email, ...fields } = Object.assign(
+      {},
+      ...events.filter(({ type }) => !isStating(type)).map(({ data }) => data),
     );
-    const sale: DeliveryWrite = {
-      kind: 'sale',
-      customer,
-      report: { ...origin, lines: [...stated, ...denied] },
-    };
-    const contact = events.filter(({ type }) => !isStating(type)).map(({ data }) => data);
-    if (contact.length === 0) return [sale];
-    // The buyer gave the name and address with the order, so a later refund must not bring them back.
-    const statement = { consents: [], asOfMs: Math.min(customer.occurredAtMs!, asOfMs) };
-    return [sale, profileWrite(record, customer, Object.assign({}, ...contact), statement)];
-  });
+    const ownEmail = person.contact === undefined ? email : person.ownEmail;
+    const stated = { ...fields, ...(ownEmail && { email: ownEmail }) };
+    if (Object.keys(stated).length === 0) return [sale];
+    // The buyer gave the name and address with the order, so a later refund must not bring them back. Earlier releases
+    // stored a contact with the order's time, and the account's own address must outrank it.
+    const statedAtMs = Math.min(customer.occurredAtMs!, asOfMs) + (person.ownEmail ? 1 : 0);
+    return [sale, profileWrite(record, customer, stated, { consents: [], asOfMs: statedAtMs })];
+  };
+  return record.map(writesOf, (events) => ({
+    kind: 'erased-buyer',
+    report: saleReportOf(record, events, asOfMs),
+  }));
+}
+
+function saleReportOf(record: DeliveredRecord, events: readonly KeyedEvent[], asOfMs: number): Report {
+  const origin = originOf(record, asOfMs);
+  const stated = events.filter(({ type }) => isStating(type)).map((event) => lineOf(record, event));
+  const denied = denialsOf(
+    origin,
+    stated[0]!,
+    stated.map(({ type }) => type),
+    shortSha256,
+  );
+  return { ...origin, lines: [...stated, ...denied] };
 }
 
 /** A lost dispute is a refund with an id of its own. The charge's `amount_refunded` never includes it. */

@@ -54,6 +54,8 @@ export interface UnplacedOrder {
   readonly orderId: string;
   readonly appendId: string;
   readonly source: string;
+  /** The shop has erased its buyer. */
+  readonly isErased: boolean;
 }
 
 export type ReadItem = NumberedAppend | RefusedLine | LeftOut;

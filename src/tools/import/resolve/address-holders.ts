@@ -1,7 +1,7 @@
 import type { Identifiers } from '../../../client/people-types.js';
 import { isEmail } from '../../../core/email-address.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { accountOf } from '../../../sources/person.js';
+import { accountOf, payerOf } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import { recentEntries } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
@@ -67,6 +67,22 @@ export class AddressHolders {
         : order.run([resolution.customerId, email], () => this.#claimOnce(resolved, email));
     });
     await Promise.all(calls);
+    if (all.length > 0 && (await this.#identities.existed()))
+      await unlessDenied(Promise.all(all.map((one) => this.#joinAccount(one))));
+  }
+
+  /** A webhook may have come first, and have given the vendor's number to a customer with another address. */
+  async #joinAccount({ record, resolution: { customerId } }: ResolvedRecord): Promise<void> {
+    const { person } = record;
+    const account = accountOf(person) ?? payerOf(person);
+    if (account === undefined || person.isIdChosen || person.contact === person.email) return;
+    const key = JSON.stringify([customerId, account]);
+    if (this.#claimed.has(key)) return;
+    this.#claimed.set(key, true);
+    if (['', customerId].includes(holderIdOf(await this.#identities.ask(account)))) return;
+    const email = customerId === person.email ? customerId : undefined;
+    if (!(await this.#identify(record, customerId, { ...account, customerId, email })))
+      this.#claimed.delete(key);
   }
 
   /**

@@ -1,7 +1,9 @@
-/** Contact data that a sale names its customer by, but that none of its events would store. */
+/** Adapts a sale's events about the profile to the customer that gets them. */
 import type { NewEvent } from '../../../client/types.js';
 import { customerEvents } from '../../../core/shop/customer-events.js';
+import { UNDER_CONTACT } from '../../../core/shop/imported-numbers.js';
 import { UNDATED_AT_MS } from '../../../lib/undated.js';
+import { asAccount, standInOf } from '../../../sources/person.js';
 import { AppendIds } from '../append-ids.js';
 import type { NumberedAppend } from '../imported-append.js';
 import type { PersonRecord } from './person-record.js';
@@ -11,10 +13,48 @@ import { isListRow } from './record-facts.js';
 export function phoneAppends(record: PersonRecord): NumberedAppend[] {
   const { person, appends } = record;
   const data = { phone: person.writtenPhone };
-  if (person.email !== '' || isListRow(record) || !customerEvents.phoneChanged.safeParse(data).success)
+  if (
+    person.email !== '' ||
+    person.contact !== undefined ||
+    isListRow(record) ||
+    !customerEvents.phoneChanged.safeParse(data).success
+  )
     return [];
   const { occurredAt, metadata } = appends[0]!.events[0]!;
   return [appendOf(record, `phone-${data.phone}`, { type: 'phone-changed', data, occurredAt, metadata })];
+}
+
+/**
+ * Returns a sale that has a contact beside an account with the account's own address, or with none.
+ * @param customerId default: the id that the file would give it without the contact
+ */
+export function forAccount(appends: readonly NumberedAppend[], customerId?: string): NumberedAppend[] {
+  const person = asAccount(appends[0]!.person!);
+  const { ownEmail: email, isIdChosen, source } = person;
+  const id = customerId ?? (isIdChosen ? appends[0]!.customerId : person.email || person.number);
+  return appends.flatMap((given) => {
+    const append = { ...given, customerId: id, person };
+    const [event] = given.events;
+    if (event?.type !== 'email-changed') return append;
+    if (!email) return [];
+    const appendId = new AppendIds(source).ofKey('customer', `email-${email}`);
+    return { ...append, appendId, isRepeatInFile: false, events: [{ ...event, data: { email } }] };
+  });
+}
+
+/** Returns a sale for the customer of its contact, who gets neither the buyer's name nor the buyer's number. */
+export function forContact(appends: readonly NumberedAppend[]): NumberedAppend[] {
+  const person = { ...appends[0]!.person!, number: '', name: '', phone: '' };
+  return appends
+    .filter(({ events }) => events[0]?.type !== 'name-changed')
+    .map((append) => ({
+      ...append,
+      person,
+      events: append.events.map((event) => ({
+        ...event,
+        metadata: { ...event.metadata, [UNDER_CONTACT]: true },
+      })),
+    }));
 }
 
 /** Whether a ready mapping reads the record's email address without storing it, as for a payment. */
@@ -22,7 +62,7 @@ export function omitsEmail(record: PersonRecord): boolean {
   const { person, appends } = record;
   return (
     person.vendor !== undefined &&
-    person.email !== '' &&
+    (person.email !== '' || standInOf(person) !== undefined) &&
     !isListRow(record) &&
     !appends.some(({ events }) => events[0]?.type === 'email-changed')
   );
@@ -30,7 +70,8 @@ export function omitsEmail(record: PersonRecord): boolean {
 
 /** Stores the address of a customer without one. A receipt can go anywhere, so any other statement takes precedence. */
 export function emailAppends(record: PersonRecord): NumberedAppend[] {
-  const { email, vendor } = record.person;
+  const { vendor } = record.person;
+  const email = record.person.email || standInOf(record.person);
   const data = { email };
   if (!omitsEmail(record) || !customerEvents.emailChanged.safeParse(data).success) return [];
   const event = {

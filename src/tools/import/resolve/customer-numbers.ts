@@ -1,7 +1,7 @@
 import type { CallOptions, Client, RecordedEvent } from '../../../client/types.js';
+import { holderNumberIn } from '../../../core/shop/imported-numbers.js';
 import { fieldOf } from '../../../core/shop/profile/lists/list-history.js';
 import { LIST_FIELD } from '../../../core/shop/profile/lists/list-row.js';
-import { storedNumber } from '../../../core/shop/profile/lists/shopify-ids.js';
 import type { Person } from '../../../sources/person.js';
 import { AppendIds } from '../append-ids.js';
 import { readStoredFeed } from '../compare/stored-feed.js';
@@ -34,7 +34,7 @@ export async function readCustomerNumbers(
   const eventTypes = ['registered', vendor === 'stripe' ? 'payment-received' : 'email-changed'];
   const isComplete = await readStoredFeed(client, callOptions, eventTypes, (event) => {
     const { metadata, customerId, type } = event;
-    const number = storedNumber(metadata);
+    const number = holderNumberIn(metadata);
     if (typeof number !== 'string' || metadata.source !== vendor || !isOfSource(event, ids)) return true;
     const other = customerIds.get(number) ?? customerId;
     if (other !== customerId) doubles.set(number, type === 'registered' ? other : customerId);

@@ -1,12 +1,13 @@
 import type { Identifiers } from '../../../client/people-types.js';
 import { isEmail } from '../../../core/email-address.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { accountOf, derivedCustomerId, payerOf } from '../../../sources/person.js';
+import { accountOf, derivedCustomerId, payerOf, standInOf } from '../../../sources/person.js';
 import type { OnRemoved } from '../choices.js';
+import { isSale } from '../compare/sales/sale-record.js';
 import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { recentEntries } from '../recent-entries.js';
-import { emailAppends, omitsEmail, phoneAppends } from './contact-appends.js';
+import { emailAppends, forContact, omitsEmail, phoneAppends } from './contact-appends.js';
 import { customersIn, type Evidence, type EvidenceFinder } from './evidence.js';
 import { FileOrder } from './file-order.js';
 import { type Answer, type Identities, isUsable, removedAtMs } from './identities.js';
@@ -47,7 +48,7 @@ interface Choice {
 
 /** The real id of the record's customer, or why the record is not stored there. */
 type Outcome =
-  | { readonly customerId: string; readonly clearance: Clearance }
+  | { readonly customerId: string; readonly clearance: Clearance; readonly usesContact: boolean }
   | 'suppressed'
   | 'unidentified'
   | RingfoldError;
@@ -106,20 +107,28 @@ export class IdentifyStage extends RecordWindows {
       if (outcome instanceof RingfoldError)
         this.badLines.add({ lineNumber, text, record: rows, error: outcome });
       else if (outcome === 'suppressed') this.result.suppressed.add(record.appends);
-      else if (outcome === 'unidentified') for (const append of record.appends) await this.target.add(append);
+      else if (outcome === 'unidentified')
+        for (const append of unidentified(record, resolutions[at] as Resolution))
+          await this.target.add(append);
       else {
-        const { customerId, clearance } = outcome;
+        const { customerId, clearance, usesContact } = outcome;
         suppressions.admit(rows, clearance);
-        const contacts = this.#contactsOf(record, resolutions[at] as Resolution);
+        const contacts = this.#contactsOf(record, resolutions[at] as Resolution, usesContact);
         for (const append of [...contacts, ...record.appends]) await sender.add({ ...append, customerId });
       }
     }
   }
 
   /** An opaque id does not show how to reach the customer, so the profile must. */
-  #contactsOf(record: NamedRecord, { customerId, isNew }: Resolution): NumberedAppend[] {
+  #contactsOf(
+    record: NamedRecord,
+    { customerId, isNew }: Resolution,
+    usesContact: boolean,
+  ): NumberedAppend[] {
     const { finder } = this.#parts;
-    const lacksEmail = omitsEmail(record) && finder.hasEmailIndex && !this.#addressedIds.has(customerId);
+    const hasAddress = record.person.email !== '' || usesContact;
+    const lacksEmail =
+      hasAddress && omitsEmail(record) && finder.hasEmailIndex && !this.#addressedIds.has(customerId);
     if (lacksEmail && this.#storesPayers) {
       this.#addressedIds.set(customerId, true);
       return emailAppends(record);
@@ -172,7 +181,10 @@ export class IdentifyStage extends RecordWindows {
       const chosen = record.failure ?? resolved;
       if (chosen instanceof RingfoldError) decided.push(chosen);
       else if (misdirected.has(record)) decided.push('suppressed');
-      else if (evidence[at]!.own === 'removed' && chosen.customerId === record.fileId)
+      else if (
+        chosen.buyer === 'contact' ||
+        (evidence[at]!.own === 'removed' && chosen.customerId === record.fileId)
+      )
         decided.push('unidentified');
       else decided.push(this.#choiceOf(record, chosen));
       if (chosen instanceof RingfoldError && !this.badLines.keepsGoing) break;
@@ -181,7 +193,12 @@ export class IdentifyStage extends RecordWindows {
     return await Promise.all(
       decided.map((choice) => {
         if (typeof choice === 'string' || !('ids' in choice)) return choice;
-        const keys = [choice.customerId, ...choice.doubleIds, ...Object.values(choice.ids)];
+        const keys = [
+          choice.customerId,
+          ...choice.doubleIds,
+          ...Object.values(choice.ids),
+          choice.record.person.contact,
+        ];
         return order.run(keys, () => this.#identify(choice));
       }),
     );
@@ -227,11 +244,20 @@ export class IdentifyStage extends RecordWindows {
     const isGuest = this.#realIds.has(chosenId) || this.#isGuest(chosenId, record.person);
     const identifyAgain = async () => {
       const when = occurrenceOf(record.appends);
-      const again = await this.#parts.identities.identify({ customerId, ...ids }, isGuest, when, chosenId);
+      const again = await this.#parts.identities.identify(
+        { customerId, ...ids },
+        isGuest,
+        when,
+        chosenId,
+        standInOf(record.person),
+      );
       if (again instanceof RingfoldError) throw again;
       return isUsable(again) ? 'identified' : 'suppressed';
     };
-    return { customerId, clearance: { followsRemovalAtMs: removedAtMs(answer), identifyAgain } };
+    // A dry run links nothing, so the node cannot say whether the contact would stand in.
+    const usesContact =
+      answer.usesContact ?? (this.#parts.identities.isDryRun && standInOf(record.person) !== undefined);
+    return { customerId, clearance: { followsRemovalAtMs: removedAtMs(answer), identifyAgain }, usesContact };
   }
 
   #isGuest(chosenId: string, person: NamedRecord['person']): boolean {
@@ -245,7 +271,8 @@ export class IdentifyStage extends RecordWindows {
   }
 
   async #call({ appends, person }: NamedRecord, chosenId: string, ids: Identifiers): Promise<Answer> {
-    const key = JSON.stringify([chosenId, ids]);
+    const contact = standInOf(person);
+    const key = JSON.stringify([chosenId, ids, contact]);
     const earlier = this.#answers.get(key);
     if (earlier !== undefined) return earlier;
     const { identities } = this.#parts;
@@ -258,6 +285,7 @@ export class IdentifyStage extends RecordWindows {
       realId !== undefined || this.#isGuest(chosenId, person),
       occurrenceOf(appends),
       chosenId,
+      contact,
     );
     if (!isUsable(answer)) return answer;
     for (const linkedId of answer.linked)
@@ -266,6 +294,15 @@ export class IdentifyStage extends RecordWindows {
     if (answer.removedAt === undefined) this.#answers.set(key, answer);
     return answer;
   }
+}
+
+/** An order that an earlier import has stored under its contact stays there, and brings nothing of its buyer along. */
+function unidentified(
+  { appends }: NamedRecord,
+  { buyer, customerId }: Resolution,
+): readonly NumberedAppend[] {
+  if (buyer !== 'contact') return appends;
+  return forContact(appends.filter(isSale)).map((append) => ({ ...append, customerId }));
 }
 
 /**

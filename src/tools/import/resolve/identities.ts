@@ -25,6 +25,7 @@ export class Identities {
   /** Removed persons who have begun anew in this dry run, which the node cannot know. */
   readonly #begunAnew = recentEntries<true>(REMEMBERED_MAX);
   #hasProfiles: Promise<boolean> | undefined;
+  #hasContacts: Promise<boolean> | undefined;
   #existed: Promise<boolean> | undefined;
 
   constructor(client: Client, callOptions: CallOptions, isDryRun: boolean) {
@@ -45,7 +46,18 @@ export class Identities {
   }
 
   /** @param name the same for all records of a customer */
-  async identify(ids: Identifiers, guest: boolean, when: Occurrence, name: string): Promise<Answer> {
+  async identify(
+    ids: Identifiers,
+    guest: boolean,
+    when: Occurrence,
+    name: string,
+    contact?: string,
+  ): Promise<Answer> {
+    if (contact !== undefined && !(await this.#knowsContacts())) {
+      // An earlier release would ignore the option.
+      const answer = await this.identify({ ...ids, email: contact }, guest, when, name);
+      return isUsable(answer) ? { ...answer, usesContact: true } : answer;
+    }
     const passive = when.isPassive && !this.#begunAnew.has(name);
     const options = {
       guest,
@@ -53,6 +65,7 @@ export class Identities {
       occurredAt: new Date(when.atMs),
       dryRun: this.isDryRun,
       imported: true,
+      contact,
     };
     const answer = await this.#identify(ids, options);
     if (this.isDryRun && isUsable(answer) && answer.removedAt !== undefined) this.#begunAnew.set(name, true);
@@ -67,6 +80,13 @@ export class Identities {
     const holder = await this.ask({ email });
     if (!isUsable(holder)) return undefined;
     return { customerId: holder.status === 'found' ? undefined : email, email };
+  }
+
+  /** Records that a sale has named the customer, although another one holds it. A customer without data needs no record. */
+  async recordNamedSale(customerId: string, namedSale: string): Promise<void> {
+    if (this.isDryRun || !(await this.#knowsContacts()) || this.isDenied) return;
+    if (holderIdOf(await this.ask({ customerId })) !== '')
+      await this.#identify({ customerId }, { namedSale, passive: true, imported: true });
   }
 
   /** Claims the identifiers in a customer's own stream again. */
@@ -111,6 +131,11 @@ export class Identities {
   hasProfiles(): Promise<boolean> {
     this.#hasProfiles ??= this.#hasLevel(FEATURE_LEVELS.profiles);
     return this.#hasProfiles;
+  }
+
+  #knowsContacts(): Promise<boolean> {
+    this.#hasContacts ??= this.#hasLevel(FEATURE_LEVELS.provisionalLinks);
+    return this.#hasContacts;
   }
 
   async #hasLevel(level: number): Promise<boolean> {

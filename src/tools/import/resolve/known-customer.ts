@@ -1,8 +1,8 @@
 import type { RecordedEvent } from '../../../client/types.js';
 import { normalEmail, normalPhone } from '../../../core/model/normal-forms.js';
 import { REDACTED } from '../../../core/redaction.js';
+import { holderNumberIn } from '../../../core/shop/imported-numbers.js';
 import { fieldOf, isAboutProfile } from '../../../core/shop/profile/lists/list-history.js';
-import { storedNumber } from '../../../core/shop/profile/lists/shopify-ids.js';
 import type { Person } from '../../../sources/person.js';
 import { plainWord } from '../../../sources/words.js';
 import type { StoredStream } from '../compare/stored-streams.js';
@@ -44,7 +44,7 @@ export function storedCustomer(
 ): KnownCustomer {
   const profile = events.filter(isAboutProfile);
   const numbers = events.map(({ metadata }) =>
-    metadata.source === vendor ? storedNumber(metadata) : undefined,
+    metadata.source === vendor ? holderNumberIn(metadata) : undefined,
   );
   const merge = events.findLast(({ type }) => type === 'merged-into');
   return {

@@ -58,3 +58,10 @@ export const SEVERAL_PEOPLE: Remark = {
     'joined relatives by their phone number. To separate them, remove the customer and import its files with ' +
     '--on-removed restore.',
 };
+
+export const STORED_UNDER_CONTACT: Remark = {
+  code: 'stored-under-contact',
+  text: (count) =>
+    `${counted(count, 'order')} had another email address than the buyer's account, and stayed under that address. ` +
+    'An import with --identify gives new orders to the account.',
+};

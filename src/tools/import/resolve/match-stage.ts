@@ -3,10 +3,10 @@ import { RingfoldError } from '../../../core/errors.js';
 import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
 import type { AddressHolders, ResolvedRecord } from './address-holders.js';
-import { phoneAppends } from './contact-appends.js';
+import { forAccount, forContact, phoneAppends } from './contact-appends.js';
 import { type Evidence, type EvidenceFinder, NO_EVIDENCE } from './evidence.js';
 import { NOT_CHECKED, PLACEHOLDER } from './match-remarks.js';
-import type { PersonRecord } from './person-record.js';
+import type { PersonRecord, Resolution } from './person-record.js';
 import type { PersonResolver } from './person-resolver.js';
 import { RecordWindows } from './record-windows.js';
 import type { ResolveOutput } from './resolve-result.js';
@@ -49,7 +49,7 @@ export class MatchStage extends RecordWindows {
       if (resolution instanceof RingfoldError)
         this.badLines.add({ lineNumber, text, record: rows, error: resolution });
       else if (misdirected?.has(record)) this.result.suppressed.add(record.appends);
-      else resolved.push({ record, evidence: evidence[at]!, resolution });
+      else resolved.push({ record: forBuyer(record, resolution), evidence: evidence[at]!, resolution });
     }
     await this.#store?.holders.claim(resolved);
     for (const { record, resolution } of resolved) {
@@ -71,4 +71,10 @@ export class MatchStage extends RecordWindows {
     if (finder.isIncomplete) this.result.remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
     return await holders.addTo(evidence, records);
   }
+}
+
+function forBuyer(record: PersonRecord, { buyer, customerId }: Resolution): PersonRecord {
+  if (buyer === undefined) return record;
+  const appends = buyer === 'account' ? forAccount(record.appends, customerId) : forContact(record.appends);
+  return { person: appends[0]!.person!, appends };
 }

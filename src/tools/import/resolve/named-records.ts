@@ -185,7 +185,8 @@ export class RecordNames {
   #newId({ appends, person }: Holders, stored: ReadonlyMap<string, KnownCustomer>): string | undefined {
     const fileId = appends[0]!.customerId;
     const hasAccount = accountOf(person) !== undefined;
-    if (!isAddress(fileId, person)) return hasAccount && !person.isIdChosen ? fileId : undefined;
+    if (!isAddress(fileId, person))
+      return (hasAccount || person.contact !== undefined) && !person.isIdChosen ? fileId : undefined;
     const isUsable = isEmail(fileId) ? person.email !== '' : person.phone !== '';
     if (isUsable && !this.isRival(stored.get(fileId) ?? { customerId: fileId, numbers: [] }, person))
       return fileId;

@@ -3,6 +3,7 @@ import type { StoredStreams } from '../compare/stored-streams.js';
 import type { ImportTarget } from '../import-target.js';
 import type { PeopleChecks } from '../write/guarded-writes.js';
 import { AddressHolders } from './address-holders.js';
+import { BuyerStage } from './buyer-stage.js';
 import { ChargeStage } from './charge-stage.js';
 import { EvidenceFinder } from './evidence.js';
 import { ExportedIdentities } from './exported-identities.js';
@@ -44,7 +45,9 @@ export function peopleChecks(
 export function peopleTarget(sender: ImportTarget, parts: Parts, options: Options): ImportTarget {
   const { people, output, streams } = parts;
   const target = resolvingTarget(new ChargeStage(sender, output.result.remarks), parts, options);
-  return people === undefined ? target : new GlobalIdStage(target, output, people.identities, streams);
+  if (people === undefined) return target;
+  const withStoredIds = new GlobalIdStage(target, output, people.identities, streams);
+  return new BuyerStage(withStoredIds, output, people.suppressions, options.identify === true);
 }
 
 function resolvingTarget(

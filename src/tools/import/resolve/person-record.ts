@@ -16,4 +16,6 @@ export interface Resolution {
   readonly doubleIds?: readonly string[];
   /** Somebody else has or had the record's email address, so it must link nobody. */
   readonly isAddressOfOther?: boolean;
+  /** For a sale with a contact beside an account: which of the two the customer is. */
+  readonly buyer?: 'account' | 'contact';
 }

@@ -2,7 +2,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import { fieldOf } from '../../../core/shop/profile/lists/list-history.js';
 import { isPlacedByLedger } from '../../../core/shop/sales/same-line.js';
 import type { Person } from '../../../sources/person.js';
-import { derivedCustomerId, hasOnlyPhone } from '../../../sources/person.js';
+import { asAccount, derivedCustomerId, hasOnlyPhone } from '../../../sources/person.js';
 import type { OnRemoved } from '../choices.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { recentEntries } from '../recent-entries.js';
@@ -18,6 +18,7 @@ import {
   SEVERAL_PEOPLE,
   SHARED_ID,
   STORED_TWICE,
+  STORED_UNDER_CONTACT,
 } from './match-remarks.js';
 import { hasOrder, orderKeyOf } from './order-match.js';
 import type { PersonRecord, Resolution } from './person-record.js';
@@ -92,6 +93,29 @@ export class PersonResolver {
 
   /** Remembers the choice, and warns if it may join two persons or split one. */
   #accept(record: PersonRecord, evidence: Evidence, resolution: Resolution): Resolution {
+    const { person, appends } = record;
+    if (person.contact === undefined) return this.#remember(record, evidence, resolution);
+    const { customerId } = resolution;
+    const stored = [...customersIn(evidence), evidence.addressHolder].find(
+      (one) => one?.customerId === customerId,
+    );
+    const buyer = resolution.buyer ?? buyerOf(record, customerId, this.#file.withId(customerId, stored));
+    if (buyer === 'account')
+      return { ...this.#remember({ person: asAccount(person), appends }, evidence, resolution), buyer };
+    if (!person.ownEmail) return this.#remember(record, evidence, resolution);
+    this.#remarks.add(STORED_UNDER_CONTACT, { lineNumber: appends[0]!.lineNumber, customerId });
+    const ofContact = { ...person, email: person.contact, number: '', name: '', phone: '' };
+    this.#file.add(customerOfFile(customerId, { person: ofContact, appends }), orderKeyOf(record));
+    return { ...resolution, buyer };
+  }
+
+  /** A contact says nothing about the other records with that address. */
+  #decide(record: PersonRecord, customerId: string): void {
+    const isByContact = record.person.contact === idOf(record);
+    if (!isByContact || customerId === idOf(record)) this.#decided.set(idOf(record), customerId);
+  }
+
+  #remember(record: PersonRecord, evidence: Evidence, resolution: Resolution): Resolution {
     const { customerId, isNew, isAddressOfOther, doubleIds = [] } = resolution;
     const where = { lineNumber: record.appends[0]!.lineNumber, customerId };
     const { own } = evidence;
@@ -140,6 +164,10 @@ export class PersonResolver {
     const { customerId } = order;
     const { person } = record;
     const atHolder = { customerId: holder.customerId };
+    // A contact links nobody, whichever of the two an earlier import has given the order.
+    if (person.ownEmail && [holder.customerId, holder.email].includes(person.contact!))
+      return { ...atHolder, buyer: 'contact' };
+    if (person.contact === customerId && holder.numbers.includes(person.number)) return atHolder;
     const decided = this.#decided.get(customerId);
     if (decided === holder.customerId || (own !== undefined && areMerged(own, holder))) return atHolder;
     // The order says nothing about other records with a phone number that a family shares, or with a reused address.
@@ -164,8 +192,8 @@ export class PersonResolver {
         '--customer-id for all files of a shop; if the file is from another shop, name that with --source';
       return { reason };
     }
-    this.#decided.set(customerId, holder.customerId);
-    this.#file.add(customerOfFile(holder.customerId, record), '');
+    this.#decide(record, holder.customerId);
+    this.#file.add(customerOfFile(holder.customerId, { ...record, person: asAccount(person) }), '');
     return atHolder;
   }
 
@@ -190,7 +218,7 @@ export class PersonResolver {
   #holderInFile(record: PersonRecord, { own }: Evidence): Resolution | undefined {
     const holder = this.#file.withOrder(orderKeyOf(record));
     if (holder === undefined || own !== undefined || !mayHaveName(holder, record.person)) return undefined;
-    if (!this.#decided.has(idOf(record))) this.#decided.set(idOf(record), holder.customerId);
+    if (!this.#decided.has(idOf(record))) this.#decide(record, holder.customerId);
     return { customerId: holder.customerId };
   }
 
@@ -209,7 +237,7 @@ export class PersonResolver {
     const chosen = this.#ownerOfNumber(record, byNumber) ??
       this.#ownerOfEmail(record, evidence) ??
       this.#ownerOfPhone(record, this.#sharersOfPhone(record, evidence)) ?? { customerId };
-    if (!('reason' in chosen)) this.#decided.set(customerId, chosen.customerId);
+    if (!('reason' in chosen)) this.#decide(record, chosen.customerId);
     return chosen;
   }
 
@@ -295,6 +323,19 @@ export class PersonResolver {
       '`ringfold link`; otherwise name the column with the customer id with --customer-id';
     return { reason, rivalIds: ids.sort() };
   }
+}
+
+function buyerOf(
+  { person }: PersonRecord,
+  customerId: string,
+  known: KnownCustomer | undefined,
+): Resolution['buyer'] {
+  if (customerId === person.contact) return 'contact';
+  // The record has been given to its account before, or the user has chosen the id.
+  if (person.email !== person.contact || person.isIdChosen) return 'account';
+  return known?.numbers.includes(person.number) || known?.email === asAccount(person).email
+    ? 'account'
+    : 'contact';
 }
 
 function weaknessOf(person: Person): number {

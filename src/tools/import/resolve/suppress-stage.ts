@@ -18,7 +18,7 @@ const NUMBER_NOT_CHECKED: Remark = {
   code: 'number-not-checked',
   text: (count) =>
     `${counted(count, 'record')} of new customers had only a Shopify customer number. That identifies a removed person ` +
-    'only if the number came from a customer list or with --identify. If you have removed persons, check these records.',
+    'only if the removal could tell whose number it is. If you have removed persons, check these records.',
 };
 
 /** The cluster's first removal of a person may come during the import. */
@@ -72,7 +72,7 @@ export class SuppressStage extends RecordWindows {
   }
 }
 
-/** A removal erases a number that was only in the metadata of orders, and leaves nothing to recognise it by. */
+/** A removal does not suppress a number that may have come with a contact, and earlier releases none from orders. */
 function isUnknownNumber({ person, customerId }: NumberedAppend, answer: Answer | undefined): boolean {
   if (person === undefined || person.isIdChosen || accountOf(person) === undefined) return false;
   return customerId === person.number && person.phone === '' && holderIdOf(answer) === '';

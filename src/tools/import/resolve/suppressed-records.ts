@@ -8,7 +8,7 @@ const SUPPRESSED: Remark = {
   code: 'removed-person',
   text: (count) =>
     `${counted(count, 'record')} of removed persons dropped. Their older and undated data stays out, even with ` +
-    '--on-removed restore. A later order or registration begins a new customer.',
+    '--on-removed restore. A later order, payment or registration begins a new customer.',
 };
 
 /** Counts the dropped records of removed persons. No option imports them. */

@@ -1,5 +1,7 @@
+import type { Identifiers } from '../../../client/people-types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { HIDDEN_ID_PREFIX } from '../../../core/reserved.js';
+import { REMOVED_RECORD } from '../../../core/shop/sales/sale-names.js';
 import { accountOf, payerOf } from '../../../sources/person.js';
 import type { Remark } from '../../../sources/remark.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
@@ -76,6 +78,22 @@ export class Suppressions {
     );
   }
 
+  /** Whether a removal has suppressed a record under any buyer. @param namesOf is called only if there can be removals */
+  async hasRemovedName(namesOf: () => readonly string[], append: NumberedAppend): Promise<boolean> {
+    if (!(await this.#identities.existed())) return false;
+    return await this.isAnyRemoved(
+      namesOf().map((name) => ({ [REMOVED_RECORD]: name })),
+      append,
+    );
+  }
+
+  /** Whether some of these ids name a removed person who has not come back. */
+  async isAnyRemoved(names: readonly Identifiers[], append: NumberedAppend): Promise<boolean> {
+    if (!(await this.#identities.existed())) return false;
+    const answers = await Promise.all(names.map((ids) => this.#search(ids, append)));
+    return answers.some((answer) => !(answer instanceof RingfoldError) && answer?.status === 'suppressed');
+  }
+
   /** Undefined for a line of an export that has no personal data. */
   #idsOf(appends: readonly NumberedAppend[]) {
     const { customerId, stored, aggregate, events } = appends[0]!;
@@ -97,6 +115,11 @@ export class Suppressions {
   }
 
   async #ask(ids: { customerId: string; email?: string }, append: NumberedAppend): Promise<Answer> {
+    return (await this.#search(ids, append)) ?? (await this.#identities.ask({ customerId: ids.customerId }));
+  }
+
+  /** Undefined if the account may ask only by customer ids. */
+  async #search(ids: Identifiers, append: NumberedAppend): Promise<Answer | undefined> {
     try {
       if (this.#maySearch) return await this.#identities.ask(ids);
     } catch (thrown) {
@@ -104,7 +127,7 @@ export class Suppressions {
       this.#maySearch = false;
       this.#remarks.add(IDS_ONLY, append);
     }
-    return await this.#identities.ask({ customerId: ids.customerId });
+    return undefined;
   }
 
   /** Call it in file order, because a record may let its person begin anew. */

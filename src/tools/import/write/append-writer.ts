@@ -75,7 +75,7 @@ export class AppendWriter {
       compared.remarks,
     );
     this.streams = new StoredStreams(client, callOptions);
-    this.#sales = new SalesComparison(client, callOptions, policy, compared.remarks);
+    this.#sales = new SalesComparison(client, callOptions, policy, compared.remarks, people?.identities);
     this.#lists = new ListComparison(client, callOptions, policy, compared);
     this.#statements = new StatementWriter(this.#writes, this.streams, compared);
     this.#comparisons = [new UndatedConsents(compared), this.#lists, this.#sales];

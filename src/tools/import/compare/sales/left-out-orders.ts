@@ -10,12 +10,12 @@ import type { Remarks } from '../../report/remarks.js';
 import { IndexLookup } from '../../resolve/index-lookup.js';
 import type { StoredStreams } from '../stored-streams.js';
 import { PlannedStream } from './planned-stream.js';
-import { ORDER_STAYS } from './sales-remarks.js';
+import { BUYER_ERASED, ORDER_STAYS } from './sales-remarks.js';
 
 const BATCH_ORDERS_MAX = 500;
 
 /**
- * Reports stored orders that the file lists as failed, deleted or lost. It cancels none, because they may still be
+ * Reports stored orders that the file lists as failed, deleted, lost or anonymised. It cancels none, because they may still be
  * paid.
  */
 export class LeftOutOrders {
@@ -51,12 +51,15 @@ export class LeftOutOrders {
       const ledger = ledgers.get(order.customerId) ?? new PlannedStream(stream).ledger;
       ledgers.set(order.customerId, ledger);
       const placed = openOrderIn(ledger, order);
-      if (placed !== undefined) this.#remarks.add(ORDER_STAYS, order, [placed]);
+      if (placed !== undefined)
+        this.#remarks.add(order.isErased ? BUYER_ERASED : ORDER_STAYS, order, [placed]);
     }
   }
 }
 
-function openOrderIn(ledger: Ledger, { appendId, source }: UnplacedOrder): Line | undefined {
+function openOrderIn(ledger: Ledger, { appendId, source, isErased }: UnplacedOrder): Line | undefined {
   const claim = ledger.index.withId(appendId).find((one) => one.source === source && isAffirming(one));
-  return claim !== undefined && standingOf(claim, ledger).cancelled.count === 0 ? claim.line : undefined;
+  return claim !== undefined && (isErased || standingOf(claim, ledger).cancelled.count === 0)
+    ? claim.line
+    : undefined;
 }

@@ -84,6 +84,16 @@ export class SaleRecord {
       : append;
   }
 
+  /** Returns the undated report of a ready mapping's record. */
+  static reportOf(sales: readonly NumberedAppend[], shop: string): Report {
+    return {
+      entrance: 'file',
+      source: sourceOf(sales[0]!.events[0]!),
+      shop: shop || undefined,
+      lines: sales.map(lineOf),
+    };
+  }
+
   add(append: NumberedAppend): void {
     if (!this.#lines.some(({ id }) => id === append.appendId)) this.#lines.push(lineOf(append));
   }

@@ -7,6 +7,7 @@ import { groupBy } from '../../../../lib/group-by.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import type { Remarks } from '../../report/remarks.js';
+import type { Identities } from '../../resolve/identities.js';
 import type { Comparison, Decision, WritePolicy } from '../comparison.js';
 import type { StoredStream, StoredStreams } from '../stored-streams.js';
 import { ChangedSales } from './changed-sales.js';
@@ -37,6 +38,7 @@ export class SalesComparison implements Comparison {
   readonly #policy: WritePolicy;
   readonly #remarks: Remarks;
   readonly #probe: ModelProbe;
+  readonly #identities: Identities | undefined;
   readonly #holders: OtherHolders;
   readonly #removed: RemovedOrders;
   readonly #records = new WeakMap<object, SaleRecord>();
@@ -46,7 +48,14 @@ export class SalesComparison implements Comparison {
   #mayRead = true;
   #hasCheckedGuests = false;
 
-  constructor(store: ImportStore, callOptions: CallOptions, policy: WritePolicy, remarks: Remarks) {
+  constructor(
+    store: ImportStore,
+    callOptions: CallOptions,
+    policy: WritePolicy,
+    remarks: Remarks,
+    identities?: Identities,
+  ) {
+    this.#identities = identities;
     this.#store = store;
     this.#callOptions = callOptions;
     this.#policy = policy;
@@ -110,6 +119,9 @@ export class SalesComparison implements Comparison {
       if (context.hasRetention && streamOf(line)?.lacksStart) part?.record.remark(TRUNCATED, line);
     }
     plan.end();
+    await Promise.all(
+      plan.namedSales.map(({ customerId, sale }) => this.#identities?.recordNamedSale(customerId, sale)),
+    );
     this.#guard(lines, plan.decisions, streamOf);
     return plan.decisions;
   }

@@ -15,6 +15,7 @@ import {
   type NewSaleEvent,
   NOTE_EVENT,
 } from '../../../../core/shop/sales/report.js';
+import { reportedSaleOf } from '../../../../core/shop/sales/sale-names.js';
 import { standingOf } from '../../../../core/shop/sales/standing.js';
 import { mendOf, storedReportOf } from '../../../../core/shop/sales/stored-report.js';
 import { isKnownSource } from '../../../../core/shop/sales/vendors.js';
@@ -65,6 +66,8 @@ interface Offer {
 /** Asks the ledger about the records of one batch, and turns its decisions into appends. */
 export class SalesPlan {
   readonly decisions = new Map<NumberedAppend, Decision>();
+  /** The sales that go to another customer than their records name. */
+  readonly namedSales: { readonly customerId: string; readonly sale: string }[] = [];
   readonly #context: SalesContext;
   readonly #streams: ReadonlyMap<string, PlannedStream>;
   readonly #nowMs = Date.now();
@@ -106,6 +109,8 @@ export class SalesPlan {
     this.#offer(record, elsewhere, placement.customerId);
     const isRefused = appends.some((append) => this.decisions.get(append) instanceof RingfoldError);
     if (!isRefused) for (const move of moves) this.#move(record, appends.at(-1)!, move);
+    const sale = elsewhere.length === 0 ? undefined : reportedSaleOf(record.report);
+    if (sale !== undefined) this.namedSales.push({ customerId: own.customerId, sale });
     if (placement.warnings.includes('maybe-other-customer'))
       record.remark(WARNING_REMARKS['maybe-other-customer'], first);
     if (placement.warnings.includes('other-customer'))

@@ -58,6 +58,12 @@ export const ORDER_STAYS: Remark = {
     'because the file may be an older export. If it has not come about, append an order-cancelled event.',
 };
 
+export const BUYER_ERASED: Remark = {
+  code: 'buyer-erased',
+  text: (count) =>
+    `The shop has erased the buyer of ${counted(count, 'order')} that the store still has. To erase these customers too, use \`ringfold remove --person\`.`,
+};
+
 export const PAYMENT_STAYS: Remark = {
   code: 'payment-stays',
   text: (count) =>

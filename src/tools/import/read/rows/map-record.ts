@@ -3,7 +3,7 @@ import type { TraitChanges } from '../../../../core/shop/profile/traits.js';
 import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import { readPerson } from '../../../../sources/person.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
-import { NO_CUSTOMER, recordEventsOf } from '../../../../sources/record-events.js';
+import { ERASED_BUYER, NO_CUSTOMER, recordEventsOf } from '../../../../sources/record-events.js';
 import { evaluate, type Scope } from '../../../../sources/values.js';
 import type { AppendIds } from '../../append-ids.js';
 import type { ImportedAppend } from '../../imported-append.js';
@@ -31,7 +31,9 @@ export function mapRecord(
   const { record } = scope;
   const read = recordEventsOf(scope, chosen);
   if ('leftOut' in read)
-    return read.leftOut === NO_CUSTOMER ? read : { ...read, order: unplacedOrder(record, chosen, appendIds) };
+    return read.leftOut === NO_CUSTOMER
+      ? read
+      : { ...read, order: unplacedOrder(record, chosen, appendIds, read.leftOut === ERASED_BUYER) };
   const { customerId, events: keyed, isRowOfList } = read;
   const { aggregate } = chosen.mapping;
   const person =
@@ -63,9 +65,10 @@ function unplacedOrder(
   record: MappedRecord,
   { name, mapping }: NamedMapping,
   ids: AppendIds,
+  isErased: boolean,
 ): UnplacedOrder | undefined {
   const orderId = ORDER_MAPPINGS.includes(name) ? record.text('number') : '';
   if (orderId === '' || orderId.length > ORDER_ID_LENGTH_MAX) return undefined;
   const source = String(evaluate(mapping.metadata.source!, { record }));
-  return { orderId, source, appendId: ids.ofKey('customer', `order-${orderId}`) };
+  return { orderId, source, isErased, appendId: ids.ofKey('customer', `order-${orderId}`) };
 }

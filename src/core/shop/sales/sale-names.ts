@@ -1,0 +1,77 @@
+/** Names that find a sale under any buyer. Suppressions are stored under their digests, so the forms cannot change. */
+import { type Claim, isCharge, isLoose, referenceName } from './claim.js';
+import { claimsOf } from './draft.js';
+import { isUnique } from './evidence.js';
+import type { Report } from './report.js';
+import { isHead } from './same-order.js';
+
+/** The kind of identifier under which a removal suppresses the name of a sale, or of an account without an identifier. */
+export const REMOVED_RECORD = 'removed-record';
+
+/** Tables round times to the minute. */
+const MINUTE_MS = 60_000;
+const DAY_MS = 86_400_000;
+
+/** Returns the name of a source's order or of a provider's payment. Other claims have none. */
+export function saleNameOf(claim: Claim): string | undefined {
+  const { source, shop = '', key, atMs, entrance } = claim;
+  if (isCharge(claim)) return paymentNamesOf(claim)[0];
+  // A source may number each customer's orders from one, so the time is part of the name.
+  return isHead(claim) && !isLoose(claim) && entrance !== 'tracking' && atMs !== undefined
+    ? JSON.stringify(['order', key, source, shop, Math.floor(atMs / MINUTE_MS)])
+    : undefined;
+}
+
+/** Returns the name of the order or payment that a report is about. */
+export function reportedSaleOf(report: Report): string | undefined {
+  return saleNameOf(headOf(report));
+}
+
+/** Returns the names to suppress when the claim's holder is removed. */
+export function namesToSuppress(claim: Claim): string[] {
+  const names = [saleNameOf(claim), ...paymentNamesOf(claim)].filter((name) => name !== undefined);
+  return isHead(claim) ? [...names, ...mentionNamesOf(claim, 0)] : names;
+}
+
+/** Returns the names whose suppression keeps the report out. A charge also stays out with the order that it pays. */
+export function namesToCheck(report: Report): string[] {
+  const head = headOf(report);
+  if (isCharge(head))
+    return [...paymentNamesOf(head), ...mentionNamesOf(head, 0), ...mentionNamesOf(head, 1)];
+  const name = saleNameOf(head);
+  return name === undefined ? [] : [name];
+}
+
+/** Returns the keys under which the indexes `order` and `payment` have the holders of a named sale. */
+export function searchKeysOfSale(name: string): { orders: string[]; payments: string[] } {
+  const [kind, id] = JSON.parse(name) as [string, string];
+  return kind === 'order'
+    ? { orders: [id, `#${id}`], payments: [] }
+    : { orders: [], payments: id.split(' ').slice(0, 1) };
+}
+
+export function isSaleName(text: string): boolean {
+  try {
+    const [kind, id] = JSON.parse(text);
+    return (kind === 'order' || kind === 'payment') && typeof id === 'string' && id !== '';
+  } catch {
+    return false;
+  }
+}
+
+function headOf(report: Report): Claim {
+  return claimsOf(report, { customerId: '', nowMs: 0 })[0]!;
+}
+
+function paymentNamesOf(claim: Claim): string[] {
+  return claim.references
+    .filter(isUnique)
+    .map((reference) => JSON.stringify(['payment', referenceName(claim, reference)]));
+}
+
+/** An order's number, amount and day are what a charge repeats of it. */
+function mentionNamesOf({ numbers, amount, atMs }: Claim, daysEarlier: number): string[] {
+  if (amount === undefined || atMs === undefined) return [];
+  const day = Math.floor(atMs / DAY_MS) - daysEarlier;
+  return numbers.map((number) => JSON.stringify(['paid', number, amount.currency, amount.amountMinor, day]));
+}

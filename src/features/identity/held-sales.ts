@@ -1,0 +1,97 @@
+/** The sales that customers hold. A removal suppresses them, and names the others who have a part in them. */
+import { CUSTOMER } from '../../core/access/caller.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import type { Identifier } from '../../core/people.js';
+import type { Claim } from '../../core/shop/sales/claim.js';
+import { ledgerOf } from '../../core/shop/sales/ledger.js';
+import type { SaleEvent } from '../../core/shop/sales/report.js';
+import {
+  namesToSuppress,
+  REMOVED_RECORD,
+  saleNameOf,
+  searchKeysOfSale,
+} from '../../core/shop/sales/sale-names.js';
+import { shortSha256 } from '../../lib/sha256.js';
+import { LINEARIZABLE } from '../current-state.js';
+import { searchSale } from '../reports/holder-search.js';
+import { saleEventOf } from '../sale-event.js';
+import { normalized } from './identifiers.js';
+import { IDENTITY_LIMITS } from './limits.js';
+import type { IdentityParts } from './parts.js';
+
+/** Returns the claims of a customer's latest sales, including those that have moved to another customer. */
+export async function claimsHeldBy(
+  { streams, model }: IdentityParts,
+  customerId: string,
+  context: CallContext,
+): Promise<Claim[]> {
+  if (!model.aggregates.some(({ type }) => type === CUSTOMER)) return [];
+  const stream = { customerId, aggregateType: CUSTOMER, ...LINEARIZABLE };
+  const latest = { ...stream, direction: 'backwards', limit: Number.POSITIVE_INFINITY } as const;
+  const sales: SaleEvent[] = [];
+  for await (const { events } of streams.calls.read(latest, context)) {
+    for (const event of events) {
+      const sale = saleEventOf(event);
+      if (sale !== undefined) sales.push(withoutItems(sale));
+    }
+    if (sales.length >= IDENTITY_LIMITS.removedSaleEventsMax) break;
+  }
+  return [...ledgerOf(sales.reverse(), shortSha256).index.all];
+}
+
+export async function salesToSuppress(
+  parts: IdentityParts,
+  customerId: string,
+  context: CallContext,
+): Promise<Identifier[]> {
+  const held = (await claimsHeldBy(parts, customerId, context)).filter(({ move }) => move !== 'out');
+  return [...new Set(held.flatMap(namesToSuppress))].map(recordIdentifier);
+}
+
+/** Returns the customers who hold a named sale now. @throws UNAVAILABLE while an index is */
+export async function holdersOfSale(
+  parts: IdentityParts,
+  sale: string,
+  context: CallContext,
+): Promise<string[]> {
+  const holderIds: string[] = [];
+  for (const customerId of await candidatesForSale(parts, sale, context)) {
+    const claims = await claimsHeldBy(parts, customerId, context);
+    if (claims.some((claim) => claim.move !== 'out' && saleNameOf(claim) === sale))
+      holderIds.push(customerId);
+  }
+  return holderIds;
+}
+
+/** Returns the customers who have had an order with the sale's number, or a payment with its id. */
+export async function candidatesForSale(
+  { streams: { calls }, model, catalog }: IdentityParts,
+  sale: string,
+  context: CallContext,
+): Promise<Set<string>> {
+  return new Set((await searchSale({ calls, model, catalog }, searchKeysOfSale(sale), context)).customerIds);
+}
+
+/** Keeps a sale out that no customer holds. A repeat adds nothing. */
+export async function suppressSale(
+  { hiddenIds, claims, catalog, clock }: IdentityParts,
+  sale: string,
+  context: CallContext,
+): Promise<void> {
+  if (catalog.featureLevel < FEATURE_LEVELS.removedSales) return;
+  await hiddenIds.loadOrCreate(context);
+  const name = recordIdentifier(sale);
+  if ((await claims.ruleOf(name, context)).removedAtMs === 0)
+    await claims.suppress(name, { atMs: clock.nowMs() }, context);
+}
+
+export function recordIdentifier(name: string): Identifier {
+  return normalized({ kind: REMOVED_RECORD, value: name });
+}
+
+/** Items take most of the memory, and no name depends on them. */
+function withoutItems(sale: SaleEvent): SaleEvent {
+  const { items: _, ...data } = Object(sale.data);
+  return { ...sale, data };
+}

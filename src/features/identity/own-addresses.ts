@@ -1,0 +1,156 @@
+import { CUSTOMER } from '../../core/access/caller.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { isJunkEmail } from '../../core/email-address.js';
+import { RingfoldError } from '../../core/errors.js';
+import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
+import { normalEmail } from '../../core/model/normal-forms.js';
+import { isRuleError } from '../../core/model/rule-errors.js';
+import { metadataOf } from '../../core/model/stored-json.js';
+import { customer } from '../../core/shop/customer.js';
+import { customerEvents } from '../../core/shop/customer-events.js';
+import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
+import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
+import { UNDATED_AT_MS } from '../../lib/undated.js';
+import { type CustomerParts, currentCustomer } from '../current-customer.js';
+import { untilUnchanged } from '../current-state.js';
+import type { OwnStreams } from '../own-streams.js';
+import { EMAIL, isAddressId } from './identifiers.js';
+import type { Member } from './members.js';
+
+interface Parts extends CustomerParts {
+  readonly streams: OwnStreams;
+}
+
+/** Replaces a contact that was taken out of a profile. The event must stay valid, so it has the form of an address. */
+export const RETRACTED_ADDRESS = 'unknown@redacted.invalid';
+
+/** An address in an event of a profile. */
+interface ProfileAddress {
+  readonly address: string;
+  readonly revision: number;
+  /** It only completes a profile without an address, and may be a sale's contact. */
+  readonly isStandIn: boolean;
+}
+
+/** Returns the addresses that the customer has as its id or as identifiers. */
+export function claimedAddresses({ customerId, identifiers }: Member): string[] {
+  const claimed = identifiers.filter(({ kind }) => kind === EMAIL).map(({ value }) => value);
+  return isAddressId(customerId) && !claimed.includes(customerId) ? [...claimed, customerId] : claimed;
+}
+
+/** The email addresses that customers have themselves, as opposed to the contacts on their sales. All are in normal form. */
+export class OwnAddresses {
+  readonly #parts: Parts;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Whether one of the customers has an own address. It reads no history. */
+  async existFor(members: readonly Member[], context: CallContext): Promise<boolean> {
+    if (members.some((member) => presentedAddresses(member).length > 0)) return true;
+    const profiles = await Promise.all(members.map(({ customerId }) => this.inProfile(customerId, context)));
+    return profiles.some(
+      (profile) => profile !== undefined && !profile.isStandIn && !isJunkEmail(profile.address),
+    );
+  }
+
+  /** Returns every own address that one of the customers has or had. */
+  async everOf(members: readonly Member[], context: CallContext): Promise<Set<string>> {
+    const stated = await Promise.all(members.map(({ customerId }) => this.statedBy(customerId, context)));
+    return new Set([...members.flatMap(presentedAddresses), ...stated.flat()]);
+  }
+
+  /** Returns the own addresses that the customer's profile has had. */
+  async statedBy(customerId: string, context: CallContext): Promise<string[]> {
+    const history = await this.#historyOf(customerId, context);
+    return [...new Set(history.filter(({ isStandIn }) => !isStandIn).map(({ address }) => address))];
+  }
+
+  /** The address is empty if the profile has none. Undefined if the customer has no readable state. */
+  async inProfile(
+    customerId: string,
+    context: CallContext,
+  ): Promise<Omit<ProfileAddress, 'revision'> | undefined> {
+    try {
+      const { state } = await currentCustomer(this.#parts, customerId, context);
+      if (state === undefined) return undefined;
+      // A model file may have replaced the aggregate, so the state can be anything.
+      const { profile, email, changedAtMs } = Object(state);
+      const address = normalEmail(String((profile?.email ?? email) || ''));
+      return { address, isStandIn: changedAtMs?.email === UNDATED_AT_MS };
+    } catch (thrown) {
+      if (['FOLD_FAILED', 'UNKNOWN_AGGREGATE'].includes(RingfoldError.from(thrown).code)) return undefined;
+      throw thrown;
+    }
+  }
+
+  /**
+   * Adds an address to a profile that has none, or one of `replaced`. It has no date, so any statement takes precedence.
+   * An import without `--identify` finds the customer by it, and a mailing list needs it. Returns whether it was added.
+   */
+  async complete(
+    customerId: string,
+    email: string,
+    context: CallContext,
+    replaced: ReadonlySet<string> = new Set(),
+  ): Promise<boolean> {
+    const { model, streams } = this.#parts;
+    const isUsable = isAddressId(email) && customerEvents.emailChanged.safeParse({ email }).success;
+    if (!isUsable || !hasBuiltInFields(model.aggregate(CUSTOMER))) return false;
+    const data = utf8Bytes(JSON.stringify({ email }));
+    const events = [{ type: 'email-changed', data, metadata: NO_BYTES, occurredAtMs: UNDATED_AT_MS }];
+    return await untilUnchanged(async () => {
+      // The expected revision also keeps the address out of a stream that is removed meanwhile.
+      const { state, expected } = await currentCustomer(this.#parts, customerId, context);
+      const stored = state?.profile?.email === RETRACTED_ADDRESS ? undefined : state?.profile?.email;
+      const lacksAddress = stored === undefined ? email !== customerId : replaced.has(normalEmail(stored));
+      if (state === undefined || !lacksAddress) return false;
+      await streams.calls.append(
+        { customerId, aggregateType: CUSTOMER, appendId: NO_BYTES, expected, events },
+        context,
+      );
+      return true;
+    }).catch((thrown) => {
+      // A stage may remove addresses, and a rule may refuse them. That must not fail a sale which is already stored.
+      if (RingfoldError.from(thrown).code !== 'INVALID_EVENT' && !isRuleError(thrown)) throw thrown;
+      return false;
+    });
+  }
+
+  /** Erases contacts that have stood in for the address of the side's first customer, and puts the side's own in their place. */
+  async retract(side: readonly Member[], contacts: ReadonlySet<string>, context: CallContext): Promise<void> {
+    const { customerId } = side[0]!;
+    const standIns = (await this.#historyOf(customerId, context)).filter(
+      ({ address, isStandIn }) => isStandIn && contacts.has(address),
+    );
+    if (standIns.length === 0) return;
+    const [own] = await this.everOf(side, context);
+    if (own !== undefined) await this.complete(customerId, own, context, contacts);
+    for (const { revision } of standIns)
+      await this.#parts.streams.redact(customerId, customer, revision, EMAIL, context, RETRACTED_ADDRESS);
+  }
+
+  async #historyOf(customerId: string, context: CallContext): Promise<ProfileAddress[]> {
+    const { model, streams } = this.#parts;
+    const history: ProfileAddress[] = [];
+    if (!model.aggregates.some(({ type }) => type === CUSTOMER)) return history;
+    for await (const event of streams.events(customerId, customer, context)) {
+      const { type, data, revision, occurredAtMs } = event;
+      const email = type === 'registered' || type === 'email-changed' ? Object(data).email : undefined;
+      if (typeof email !== 'string' || isJunkEmail(normalEmail(email))) continue;
+      const isStandIn =
+        type === 'email-changed' && occurredAtMs === UNDATED_AT_MS && !(LIST_FIELD in metadataOf(event));
+      history.push({ address: normalEmail(email), revision, isStandIn });
+    }
+    return history;
+  }
+}
+
+/** An address that another account holds is still the customer's own. */
+function presentedAddresses(member: Member): string[] {
+  const refused = member.refusals.filter(
+    ({ kind, reason }) => kind === EMAIL && reason === 'shared-identifier',
+  );
+  return [...claimedAddresses(member), ...refused.map(({ value }) => value)];
+}

@@ -1,0 +1,99 @@
+/** Customers outside a person who may have its data: they have paid or once held one of its sales, or have its vendor's number. */
+import type { CallContext } from '../../core/customer-store.js';
+import { customerHash } from '../../core/hash.js';
+import { isInUse } from '../../core/model/built-in-versions.js';
+import { derivedId } from '../../core/shop/sales/derived-ids.js';
+import { saleNameOf } from '../../core/shop/sales/sale-names.js';
+import { Semaphore } from '../../lib/semaphore.js';
+import { shortSha256 } from '../../lib/sha256.js';
+import { uuidBytes } from '../../lib/uuid.js';
+import { findAll, STREAM_EXISTS } from '../own-streams.js';
+import { identity, namedSalesIndex } from './aggregates.js';
+import { candidatesForSale, claimsHeldBy } from './held-sales.js';
+import { IDENTITY_LIMITS } from './limits.js';
+import type { Member } from './members.js';
+import { identifierOf, numberedCustomers, numbersOf, vendorNumbersOf } from './numbered-customers.js';
+import type { IdentityParts } from './parts.js';
+import { isKnown } from './person-graph.js';
+
+const SEARCHES_AT_ONCE_MAX = 16;
+
+/** Records that a sale has named the customer, although another one holds it. A repeat adds nothing. */
+export async function recordNamedSale(
+  { streams, catalog }: IdentityParts,
+  { customerId, sinceMs }: Member,
+  sale: string,
+  context: CallContext,
+): Promise<void> {
+  if (!isInUse(namedSalesIndex, catalog.featureLevel)) return;
+  const events = [{ type: 'sale-named', data: { sale } }] as const;
+  const appendId = uuidBytes(derivedId(shortSha256, `ringfold named sale\0${sinceMs}\0${sale}`))!;
+  await streams.append(customerId, identity, { events, expected: STREAM_EXISTS, appendId }, context);
+}
+
+/** Returns the ids in order. @throws UNAVAILABLE while an index is */
+export async function relatedCustomers(
+  parts: IdentityParts,
+  person: readonly Member[],
+  context: CallContext,
+): Promise<string[]> {
+  const search = new RelatedSearch(parts, person, context);
+  for (const member of person) await search.from(member);
+  return [...search.foundIds].sort();
+}
+
+class RelatedSearch {
+  readonly foundIds = new Set<string>();
+  readonly #parts: IdentityParts;
+  readonly #ownIds: ReadonlySet<string>;
+  readonly #context: CallContext;
+  readonly #searches = new Semaphore(SEARCHES_AT_ONCE_MAX);
+  /** By customer. */
+  readonly #sales = new Map<string, Promise<Set<string>>>();
+
+  constructor(parts: IdentityParts, person: readonly Member[], context: CallContext) {
+    this.#parts = parts;
+    this.#ownIds = new Set(person.map(({ customerId }) => customerId));
+    this.#context = context;
+  }
+
+  async from(member: Member): Promise<void> {
+    const sales = [...(await this.#salesOf(member.customerId))].slice(-IDENTITY_LIMITS.searchedSalesMax);
+    await Promise.all(sales.map((sale) => this.#searches.run(() => this.#bySale(sale))));
+    if (!isKnown(member)) return;
+    const numbers = [
+      ...vendorNumbersOf(member),
+      ...(await numbersOf(this.#parts, member.customerId, this.#context)),
+    ];
+    for (const number of numbers.filter(
+      (one) => identifierOf(one) !== undefined && Object(one).origin !== 'contact',
+    ))
+      for await (const { customerId } of numberedCustomers(this.#parts, number, this.#context))
+        if (!this.#ownIds.has(customerId)) this.foundIds.add(customerId);
+  }
+
+  async #bySale(sale: string): Promise<void> {
+    const { streams, catalog } = this.#parts;
+    const candidateIds = await candidatesForSale(this.#parts, sale, this.#context);
+    if (isInUse(namedSalesIndex, catalog.featureLevel)) {
+      const keys = { equals: customerHash('', sale) };
+      for await (const { customerId } of findAll(streams.calls, namedSalesIndex.name, keys, this.#context))
+        candidateIds.add(customerId);
+    }
+    for (const id of candidateIds)
+      if (!this.#ownIds.has(id) && (await this.#salesOf(id)).has(sale)) this.foundIds.add(id);
+  }
+
+  /** Returns the sales that a customer holds, has held, or was named on. */
+  #salesOf(customerId: string): Promise<Set<string>> {
+    const read = async () => {
+      const claims = await claimsHeldBy(this.#parts, customerId, this.#context);
+      const sales = new Set(claims.flatMap((claim) => saleNameOf(claim) ?? []));
+      for await (const { type, data } of this.#parts.streams.events(customerId, identity, this.#context))
+        if (type === 'sale-named') sales.add(data.sale);
+      return sales;
+    };
+    if (!this.#sales.has(customerId)) this.#sales.set(customerId, read());
+    return this.#sales.get(customerId)!;
+  }
+}

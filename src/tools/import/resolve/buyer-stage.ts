@@ -1,0 +1,60 @@
+import { accountNameOf, vendorNumber } from '../../../core/shop/imported-numbers.js';
+import { namesToCheck } from '../../../core/shop/sales/sale-names.js';
+import { WOOCOMMERCE } from '../../../core/shop/sales/vendors.js';
+import { accountOf } from '../../../sources/person.js';
+import { isSale, SaleRecord } from '../compare/sales/sale-record.js';
+import type { ImportTarget } from '../import-target.js';
+import type { NumberedAppend } from '../imported-append.js';
+import { forAccount } from './contact-appends.js';
+import { occurrenceOf } from './record-facts.js';
+import { RecordWindows } from './record-windows.js';
+import type { ResolveOutput } from './resolve-result.js';
+import type { Suppressions } from './suppressions.js';
+
+/** Drops a vendor's records that were removed under any buyer, and lets an account name its buyer in place of a contact. */
+export class BuyerStage extends RecordWindows {
+  readonly #suppressions: Suppressions;
+  readonly #identifies: boolean;
+
+  /** @param identifies whether the import runs with `--identify` */
+  constructor(target: ImportTarget, output: ResolveOutput, suppressions: Suppressions, identifies: boolean) {
+    super(target, output);
+    this.#suppressions = suppressions;
+    this.#identifies = identifies;
+  }
+
+  override add(append: NumberedAppend): Promise<void> | undefined {
+    return append.person?.vendor === undefined ? this.target.add(append) : super.add(append);
+  }
+
+  protected async pass(records: readonly NumberedAppend[][]): Promise<void> {
+    const passed = await Promise.all(records.map((appends) => this.#passedOf(appends)));
+    for (const [at, appends] of records.entries()) {
+      if (this.isAfterStop(appends)) return;
+      if (passed[at] === undefined) this.result.suppressed.add(appends);
+      for (const append of passed[at] ?? []) await this.target.add(append);
+    }
+  }
+
+  /** Undefined for a removed record. */
+  async #passedOf(appends: NumberedAppend[]): Promise<NumberedAppend[] | undefined> {
+    const first = appends[0]!;
+    const person = first.person!;
+    const { contact, ownEmail } = person;
+    if (await this.#suppressions.hasRemovedName(() => namesOf(appends), first)) return undefined;
+    if (contact === undefined || (person.isIdChosen && first.customerId === contact)) return appends;
+    // Under its contact, an order would bring a removed friend back, or escape the suppression of its buyer.
+    const names = [{ email: contact }, { email: ownEmail, ...accountOf(person) }];
+    const isForAccount =
+      this.#identifies || (ownEmail && (await this.#suppressions.isAnyRemoved(names, first)));
+    return isForAccount ? forAccount(appends) : appends;
+  }
+}
+
+function namesOf(appends: readonly NumberedAppend[]): string[] {
+  const { vendor, source, number } = appends[0]!.person!;
+  const sales = appends.filter(isSale);
+  if (sales.length > 0) return namesToCheck(SaleRecord.reportOf(sales, source));
+  const isAccount = vendor === WOOCOMMERCE && number !== '';
+  return isAccount ? [accountNameOf(vendorNumber(vendor, source, number), occurrenceOf(appends).atMs)] : [];
+}

@@ -1,0 +1,228 @@
+/** A removal follows the money: docs/reference/people.md. All tests share one node. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import {
+  ConnectedShop,
+  type Hook,
+  permutationsOf,
+  shopifyCustomer,
+  shopifyOptOut,
+  shopifyOrder,
+  soon,
+  stripeCharge,
+  stripeCustomer,
+  wooOrder,
+} from '../webhooks/connected-shop.js';
+import { CHANGED, STRIPE_DISPUTE, WOO_CUSTOMER } from '../webhooks/payloads.js';
+
+const ERASED = 'deleted@site.invalid';
+
+let store: ConnectedShop;
+let count = 0;
+
+beforeAll(async () => {
+  store = await ConnectedShop.start();
+});
+afterAll(() => store.shop.close());
+
+function newNames() {
+  const mark = `t${++count}.`;
+  return { mark, id: count * 100, address: (name: string) => `${mark}${name}@example.com` };
+}
+
+describe('an order that was paid under a work address', () => {
+  function paidAtWork() {
+    const { mark, id, address } = newNames();
+    const [ana, work, description] = [address('ana'), address('work'), `Order #${id} for ${mark}Lima`];
+    const charge = stripeCharge(`ch_Work${id}`, null, work, { description });
+    return { ana, work, description, order: shopifyOrder(id, ana, { id, email: ana }), charge };
+  }
+
+  it.for(['order first', 'charge first', 'imported charge'])(
+    'names the payer, and stays out: %s',
+    async (way) => {
+      const { ana, work, description, order, charge } = paidAtWork();
+      await store.send(...(way === 'charge first' ? [charge, order] : [order]));
+      if (way === 'imported charge') await store.import([charge], '--identify');
+      else await store.send(charge);
+      const payerId = (await store.idOf({ email: work }))!;
+      const exported = await store.run('export', '--person', `email=${ana}`);
+      expect(exported.stderr).toContain(payerId);
+      expect(exported.stdout).not.toContain(payerId);
+      expect(
+        (await store.shop.client.persons.accessReport((await store.idOf({ email: ana }))!))?.html,
+      ).not.toContain(payerId);
+      expect((await store.run('remove', '--person', `email=${ana}`, '--receipt', '--yes')).stdout).toContain(
+        payerId,
+      );
+      expect(await store.send(charge)).toEqual(['suppressed']);
+      for (const options of [[], ['--identify']])
+        expect((await store.import([charge], ...options)).output).toContain('removed-person');
+      await store.erase(work);
+      expect(await store.tracesOf(description)).toEqual([]);
+    },
+  );
+
+  it("keeps out a charge that comes only after the removal, but not another shop's", async () => {
+    const { ana, order, charge } = paidAtWork();
+    await store.send(order);
+    await store.erase(ana);
+    const other: Hook = ['stripe', charge[1], { ...charge[2], id: 'ch_OtherShop', amount: 4100 }];
+    expect(await store.send(charge, other)).toEqual(['suppressed', 'stored']);
+  });
+
+  it("stays with its buyer when the payer is erased, and still takes the shop's changes", async () => {
+    const { ana, work, order, charge } = paidAtWork();
+    await store.send(charge, order);
+    expect((await store.erase(work)).leftOut).toEqual([await store.idOf({ email: ana })]);
+    const cancelled: Hook = [
+      'shopify',
+      order[1],
+      { ...order[2], cancelled_at: CHANGED, updated_at: CHANGED },
+    ];
+    expect(await store.send(cancelled)).toEqual(['stored']);
+  });
+});
+
+describe('an order whose address was corrected', () => {
+  function corrected() {
+    const { id, address } = newNames();
+    const [typo, cora] = [address('croa'), address('cora')];
+    return { typo, cora, hooks: [wooOrder(id, typo), wooOrder(id, cora, CHANGED)] };
+  }
+
+  it.for(permutationsOf([0, 1]).map((order) => ({ order })))(
+    'goes with its latest buyer: $order',
+    async ({ order }) => {
+      const { typo, cora, hooks } = corrected();
+      await store.send(...order.map((at) => hooks[at]!));
+      expect((await store.person({ email: cora }))?.state?.orders.placed).toBe(1);
+      expect((await store.erase(cora)).leftOut).toEqual([await store.idOf({ email: typo })]);
+      expect(await store.send(...hooks)).toEqual(['suppressed', 'suppressed']);
+      expect((await store.person({ email: typo }))?.state?.orders.placed).toBe(0);
+    },
+  );
+
+  it.for([[], ['--identify']].map((options) => ({ options })))(
+    'is gone after imports too: $options',
+    async ({ options }) => {
+      const { typo, cora, hooks } = corrected();
+      for (const hook of hooks) await store.import([hook], ...options);
+      await store.erase(cora);
+      await store.import(hooks.slice(0, 1), ...options);
+      expect(await store.tracesOf(`"email":"${typo}"`)).toEqual([]);
+    },
+  );
+});
+
+describe('a removal after an import without options', () => {
+  it.for([[], ['--source', 'other']].map((options) => ({ options })))(
+    'suppresses the number and the order only in their shop: $options',
+    async ({ options }) => {
+      const { id, address } = newNames();
+      await store.import([shopifyOrder(id, address('noa'), { id, email: address('noa') })], ...options);
+      await store.erase(address('noa'));
+      const hooks = [shopifyOrder(id, null, { id, email: null }), shopifyCustomer(id, address('new'))];
+      const result = options.length === 0 ? 'suppressed' : 'stored';
+      expect(await store.send(...hooks)).toEqual([result, result]);
+      const again = await store.import([shopifyOrder(id, address('friend'), null)], ...options);
+      expect(again.output).toContain('removed-person');
+    },
+  );
+
+  it('suppresses an account of WooCommerce under a new address', async () => {
+    const { id, address } = newNames();
+    const hook = (name: string): Hook => [
+      'woocommerce',
+      'customer.updated',
+      { ...WOO_CUSTOMER, id, email: address(name) },
+    ];
+    await store.import([hook('old')]);
+    await store.erase(address('old'));
+    expect(await store.send(hook('new'))).toEqual(['suppressed']);
+    expect((await store.import([hook('new')])).output).toContain('removed-person');
+  });
+});
+
+describe('an order that WooCommerce has anonymised', () => {
+  it('asks to delete its holder, and brings no erased buyer back', async () => {
+    const { id, address } = newNames();
+    await store.send(wooOrder(id, address('ida')), wooOrder(id + 1, address('jon')));
+    await store.erase(address('jon'));
+    const anonymised = [id, id + 1, id + 2].map((number) => wooOrder(number, ERASED, CHANGED, '[gelöscht]'));
+    expect(await store.send(...anonymised, wooOrder(id + 2, address('late')))).toEqual([
+      'deletion-request',
+      'suppressed',
+      'suppressed',
+      'suppressed',
+    ]);
+    expect(await store.shop.admin.writeKeys.deletions()).toMatchObject([
+      { personId: await store.idOf({ email: address('ida') }) },
+    ]);
+    expect([...(await store.tracesOf(ERASED)), ...(await store.tracesOf('gelöscht'))]).toEqual([]);
+  });
+
+  it.for([[], ['--identify']].map((options) => ({ options })))(
+    'is left out of an import: $options',
+    async ({ options }) => {
+      const { id, address } = newNames();
+      await store.import([wooOrder(id, address('ida'))], ...options);
+      const hooks = [
+        wooOrder(id, ERASED),
+        wooOrder(id + 1, 'Deleted@Site.Invalid'),
+        wooOrder(id + 2, address('gil')),
+      ];
+      const { output, reconciliation } = await store.import(hooks, ...options);
+      expect(reconciliation.leftOut).toMatchObject([{ reason: expect.stringContaining('erased'), rows: 2 }]);
+      expect(output).toContain('buyer-erased');
+      expect(await store.tracesOf(ERASED)).toEqual([]);
+    },
+  );
+});
+
+describe('what dates from after a removal', () => {
+  it.for(permutationsOf([0, 1]).map((order) => ({ order })))(
+    'counts in either order, as a charge: $order',
+    async ({ order }) => {
+      const { id, address } = newNames();
+      const jon = address('jon');
+      await store.send(stripeCharge(`ch_Old${id}`, null, jon));
+      await store.erase(jon);
+      const created = Date.parse(soon()) / 1000;
+      const hooks = [
+        stripeCharge(`ch_New${id}`, `cus_Jon${id}`, jon, { created, amount: 700 }),
+        stripeCustomer(`cus_Jon${id}`, jon, { created }),
+      ];
+      expect(await store.send(...order.map((at) => hooks[at]!))).toEqual(['stored', 'stored']);
+      expect(await store.send(stripeCharge(`ch_Older${id}`, null, jon))).toEqual(['suppressed']);
+      expect((await store.person({ email: jon }))?.state?.spend.EUR?.paidMinor).toBe(700);
+    },
+  );
+
+  it.for(permutationsOf([0, 1]).map((order) => ({ order })))(
+    'counts in either order, as an opt-out: $order',
+    async ({ order }) => {
+      const { mark, id, address } = newNames();
+      const kay = address('kay');
+      await store.send(shopifyCustomer(id, kay));
+      await store.erase(kay);
+      const consent = { email_marketing_consent: { state: 'subscribed', consent_updated_at: soon() } };
+      const hooks = [
+        shopifyOptOut(id + 1, kay, soon(5)),
+        shopifyCustomer(id + 1, kay, '', { created_at: soon(), updated_at: soon(), ...consent }),
+      ];
+      await store.send(hooks[order[0]!]!);
+      expect((await store.tracesOf(kay)).length > 0).toBe(order[0] === 1);
+      await store.send(hooks[order[1]!]!);
+      expect(await store.idOf({ email: kay })).toBeDefined();
+      expect(await store.mailed(mark)).toEqual([]);
+    },
+  );
+
+  it('stays out as the lost dispute of a removed charge', async () => {
+    const { id, address } = newNames();
+    await store.send(stripeCharge(`ch_Wes${id}`, null, address('wes')));
+    await store.erase(address('wes'));
+    const dispute = { ...STRIPE_DISPUTE, charge: `ch_Wes${id}`, created: Date.parse(soon()) / 1000 };
+    expect(await store.send(['stripe', 'charge.dispute.closed', dispute])).toEqual(['suppressed']);
+  });
+});
