@@ -1,9 +1,11 @@
 /**
  * The laws of docs/reference/sales.md and profiles.md: a person's sums, profile and consents depend on the set of dated
  * reports and links, and not on the entrance, the order of arrival, repeats or concurrency.
+ * The law about persons, of docs/reference/people.md: the right person is mailed, and the right person is erased.
  * RINGFOLD_TEST_HISTORIES sets the number of histories.
  */
 import { it } from 'vitest';
+import { PEOPLE } from './law/people/law.js';
 import { PROFILES } from './law/profiles/law.js';
 import { batches, runTrials } from './law/run-trials.js';
 import { SALES } from './law/sales/law.js';
@@ -15,3 +17,11 @@ it.for(batches())('every reader gives the sums of histories $first to $last', as
 it.for(batches())('every reader gives the profiles of histories $first to $last', async ({ first, last }) => {
   await runTrials(PROFILES, first, last);
 });
+
+// These histories have more rounds, so fewer of them fit into the gate.
+it.for(batches(28))(
+  'the right people are mailed and erased in histories $first to $last',
+  async ({ first, last }) => {
+    await runTrials(PEOPLE, first, last);
+  },
+);

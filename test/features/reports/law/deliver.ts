@@ -1,12 +1,19 @@
 /** Delivers the inputs of many trials to one node. Their records share the files of each round. */
-import { expect } from 'vitest';
 import { groupBy } from '../../../../src/lib/group-by.js';
 import { seededPrng } from '../../../support/seeds.js';
 import { table } from '../../../support/shop-exports.js';
 import type { TrackedShop } from '../../../support/tracked-shop.js';
 import { signed } from '../../../support/vendor-deliveries.js';
 import { WAIT_MS_MAX } from '../../../support/wait-until.js';
-import { type FilePart, type Input, MENDING_ROUND, ROUNDS, type Trial, type Webhook } from './trial.js';
+import {
+  type FilePart,
+  type Input,
+  LATER_ROUNDS,
+  MENDING_ROUND,
+  ROUNDS,
+  type Trial,
+  type Webhook,
+} from './trial.js';
 
 /** Imports, and trials with their calls, that run side by side. */
 const LANES = 6;
@@ -16,12 +23,15 @@ const TOO_EARLY = 'too early';
 
 type Task = () => Promise<unknown>;
 
+/** Creates the keys that the planned webhooks need, and that do not exist yet. */
 export async function connectVendors(shop: TrackedShop, trials: readonly Trial[]): Promise<void> {
   const webhooks = trials.flatMap(({ deliveries }) =>
     deliveries.flatMap(({ input }) => (input.kind === 'webhook' ? input : [])),
   );
+  const existing = (await shop.admin.writeKeys.list()).map(({ name }) => name);
   for (const [name, [first]] of groupBy(webhooks, keyOf))
-    await shop.connect(name, { vendor: first!.vendor, shop: first!.shop }, SECRET);
+    if (!existing.includes(name))
+      await shop.connect(name, { vendor: first!.vendor, shop: first!.shop }, SECRET);
 }
 
 function keyOf({ vendor, shop = 'main' }: Webhook): string {
@@ -29,7 +39,7 @@ function keyOf({ vendor, shop = 'main' }: Webhook): string {
 }
 
 export async function deliver(shop: TrackedShop, trials: readonly Trial[], round: number): Promise<void> {
-  const manner = ROUNDS[round];
+  const manner = [...ROUNDS, ...LATER_ROUNDS][round];
   const run = manner === 'at once' ? atOnce : inTurn;
   const inputsOf = ({ deliveries }: Trial) =>
     deliveries.filter((one) => one.round === round).map(({ input }) => input);
@@ -77,11 +87,12 @@ async function importFile(
   const { format, options } = file[0]!.part;
   const records = file.flatMap(({ part }) => part.records);
   const text = format === 'json' ? JSON.stringify(records) : table(records.map(Object));
-  const { exitCode, output } = await shop.import(text, ...options, '--keep-going');
+  const { exitCode, output, failed, removedEvents } = await shop.import(text, ...options, '--keep-going');
   for (const { trial, part } of file) trial.log.push(JSON.stringify(part));
-  if (exitCode === 0) return;
+  // Exit code 1 also reports records of removed persons, which are meant to be dropped.
+  if (exitCode === 0 || (exitCode === 1 && failed === 0 && removedEvents > 0)) return;
   const badLines: string[] = output.split('\n').filter((line: string) => line.includes('badLine'));
-  expect(badLines, output).not.toEqual([]);
+  if (badLines.length === 0) for (const { trial } of file) trial.faults.push(`import failed: ${output}`);
   for (const line of badLines) {
     const named = file.filter(({ trial }) => trial.marks.some((mark) => line.includes(mark)));
     // A provider's refund may equal a tracked one before the shop has supplied the proof. The import then refuses to guess.

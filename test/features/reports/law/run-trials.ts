@@ -5,14 +5,15 @@ import { times } from '../../../support/thorough.js';
 import { TrackedShop } from '../../../support/tracked-shop.js';
 import { connectVendors, deliver } from './deliver.js';
 import { personsNamed } from './readers.js';
-import { type Law, ROUNDS, type Trial } from './trial.js';
+import { LATER_ROUNDS, type Law, ROUNDS, type Trial } from './trial.js';
 
 const TRIALS_PER_NODE = 100;
 const DESCRIBED_TRIALS_MAX = 5;
 
 /** The histories of this run. Each batch is one test, with a node of its own. */
-export function batches(): { first: number; last: number }[] {
-  const { RINGFOLD_TEST_HISTORY: only, RINGFOLD_TEST_HISTORIES: count = times(60, 2000) } = process.env;
+export function batches(usualCount = 60): { first: number; last: number }[] {
+  const { RINGFOLD_TEST_HISTORY: only, RINGFOLD_TEST_HISTORIES: count = times(usualCount, 2000) } =
+    process.env;
   if (only !== undefined)
     return only.split(',').map((index) => ({ first: Number(index), last: Number(index) }));
   return Array.from({ length: Math.ceil(Number(count) / TRIALS_PER_NODE) }, (_, at) => ({
@@ -37,13 +38,23 @@ export async function runTrials<OwnTrial extends Trial>(
       await deliver(shop, trials, round);
     }
     await law.check(shop, trials);
+    if (law.intervene !== undefined) {
+      await law.intervene(shop, trials);
+      await connectVendors(shop, trials);
+      for (const later of LATER_ROUNDS.keys()) await deliver(shop, trials, ROUNDS.length + later);
+      await law.check(shop, trials);
+    }
     const wrong = trials.filter(({ faults }) => faults.length > 0);
     if (wrong.length === 0) return;
     const described = await Promise.all(
       wrong.slice(0, DESCRIBED_TRIALS_MAX).map((trial) => describeTrial(shop, trial)),
     );
     const summary = `${wrong.length} of ${trials.length} histories are wrong: ${wrong.map(({ index }) => index)}`;
-    expect.fail([summary, ...described].join('\n\n'));
+    const kinds = (law.faultKinds ?? []).flatMap((kind) => {
+      const having = wrong.filter(({ faults }) => faults.some((fault) => fault.startsWith(kind)));
+      return having.length === 0 ? [] : `${kind} in ${having.length}: ${having.map(({ index }) => index)}`;
+    });
+    expect.fail([[summary, ...kinds].join('\n'), ...described].join('\n\n'));
   } finally {
     await shop.close();
   }

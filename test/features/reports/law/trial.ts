@@ -1,4 +1,4 @@
-/** What the laws for sales and for profiles share: trials, their inputs, and the rounds in which these arrive. */
+/** What the laws share: trials, their inputs, and the rounds in which these arrive. */
 import type { Client } from '../../../../src/client/index.js';
 import type { Prng } from '../../../../src/lib/prng.js';
 import type { VendorName } from '../../../../src/sources/webhook-topics.js';
@@ -7,6 +7,9 @@ import type { TrackedShop } from '../../../support/tracked-shop.js';
 /** How the inputs of each round arrive. The last round only mends races, and repeats refused overlaps. */
 export const ROUNDS = ['in turn', 'at once', 'in turn', 'in turn'] as const;
 export const MENDING_ROUND = ROUNDS.length - 1;
+
+/** The rounds that follow a law's `intervene`. Their numbers continue those of `ROUNDS`. */
+export const LATER_ROUNDS = ['in turn', 'at once'] as const;
 
 /** Parts with the same vendor and options share a file. */
 export interface FilePart {
@@ -68,10 +71,14 @@ export interface Trial {
 }
 
 export interface Law<OwnTrial extends Trial> {
+  /** How its faults begin. A failure counts the histories that have each kind. */
+  readonly faultKinds?: readonly string[];
   trialOf(index: number): OwnTrial;
   defineSegments(shop: TrackedShop): Promise<void>;
   /** Compares what each reader says with the oracle, and adds the differences to the trials' faults. */
   check(shop: TrackedShop, trials: readonly OwnTrial[]): Promise<void>;
+  /** Changes the store after the first check, and plans the deliveries of `LATER_ROUNDS`. A second check follows them. */
+  intervene?(shop: TrackedShop, trials: readonly OwnTrial[]): Promise<void>;
 }
 
 /** Chooses the rounds that a trial uses. */

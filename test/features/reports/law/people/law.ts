@@ -1,0 +1,117 @@
+/** Each trial is checked three times: before one of its humans is erased, right after that, and after more deliveries. */
+import { runAt } from '../../../../support/real-node.js';
+import { seededPrng } from '../../../../support/seeds.js';
+import type { TrackedShop } from '../../../../support/tracked-shop.js';
+import { waitUntil } from '../../../../support/wait-until.js';
+import type { Law, Trial } from '../trial.js';
+import { defineSegments, observe } from './observe.js';
+import {
+  FAULTS,
+  faultsAfterRemoval,
+  faultsBeforeRemoval,
+  faultsOfRemoval,
+  mayRemovalFail,
+  type Removal,
+  type Sight,
+  type Truth,
+} from './oracle.js';
+import { Plan } from './plan.js';
+import { markIn, marksOf, type Population } from './population.js';
+import { Story } from './stories.js';
+
+interface PeopleTrial extends Trial {
+  readonly marks: string[];
+  readonly facts: object[];
+  readonly story: Story;
+  readonly plan: Plan;
+  readonly truth: Truth;
+  /** What the first check saw. */
+  before?: Sight;
+  /** Present once the human is erased. */
+  aftermath?: { removal: Removal; sequel: Population };
+}
+
+export const PEOPLE: Law<PeopleTrial> = {
+  faultKinds: [...Object.values(FAULTS), 'import failed', 'webhook failed', 'message failed'],
+  trialOf,
+  defineSegments,
+  check,
+  intervene,
+};
+
+function trialOf(index: number): PeopleTrial {
+  const random = seededPrng(3, index);
+  const story = new Story(index, random);
+  const plan = new Plan(story, random);
+  const { episodes, humans, statements, erased } = story;
+  const { imported, importedPlainly, firstRounds } = plan;
+  const addresses = humans.flatMap((human) => human.addresses);
+  const otherNames = statements.flatMap(({ owner, account, address, contact }) =>
+    [account, address, contact].filter((name) => name?.startsWith(owner)),
+  );
+  return {
+    index,
+    marks: [...new Set([...statements.flatMap(marksOf), ...addresses.map(markIn)])],
+    facts: [{ episodes, erased: erased.tag }, ...humans, ...statements],
+    names: [...new Set([...addresses, ...otherNames.filter((name) => name !== undefined)])],
+    story,
+    plan,
+    truth: { humans, statements, imported, importedPlainly, firstRounds },
+    deliveries: plan.beforeRemoval(),
+    log: [],
+    faults: [],
+  };
+}
+
+async function check(shop: TrackedShop, trials: readonly PeopleTrial[]): Promise<void> {
+  const sights = await observe(shop, trials);
+  for (const [at, trial] of trials.entries()) {
+    const { truth, before, aftermath } = trial;
+    const sight = sights[at]!;
+    trial.before ??= sight;
+    if (before === undefined) addFaults(trial, 'before the removal', faultsBeforeRemoval(truth, sight));
+    else if (aftermath !== undefined)
+      addFaults(trial, 'at the end', faultsAfterRemoval(truth, aftermath.removal, aftermath.sequel, sight));
+  }
+}
+
+/** Erases one human of each trial, and plans what arrives afterwards. */
+async function intervene(shop: TrackedShop, trials: readonly PeopleTrial[]): Promise<void> {
+  const leftOuts: (string[] | undefined)[] = [];
+  for (const trial of trials) leftOuts.push(await erase(shop, trial));
+  // Vendors date in whole seconds, so only the next second is after every removal.
+  const nowMs = (Math.floor(Date.now() / 1000) + 1) * 1000;
+  const sights = await observe(shop, trials);
+  for (const [at, trial] of trials.entries()) {
+    const { story, plan, truth, before } = trial;
+    const leftOut = leftOuts[at];
+    if (leftOut === undefined) continue;
+    const removal = { human: story.erased, leftOut, before: before!, after: sights[at]! };
+    addFaults(trial, 'right after the removal', faultsOfRemoval(truth, removal));
+    const sequel = story.sequel(nowMs);
+    const news = [...story.restatements(nowMs), ...sequel.statements];
+    trial.aftermath = { removal, sequel };
+    trial.marks.push(...news.flatMap(marksOf));
+    trial.facts.push({ afterTheRemoval: sequel.humans }, ...news);
+    trial.deliveries.push(...plan.afterRemoval(news));
+  }
+  await waitUntil(() => Date.now() > nowMs, 'the time of the new statements has come');
+}
+
+/** Returns the customers that the command has left out, or undefined if it has removed nobody. */
+async function erase({ node }: TrackedShop, trial: PeopleTrial): Promise<string[] | undefined> {
+  const { truth, story, before, log } = trial;
+  const words = ['remove', '--person', `email=${story.erased.addresses.at(-1)}`, '--yes', '--json'];
+  const { exitCode, stdout, stderr } = await runAt(node, words);
+  log.push(`${words.join(' ')} -> ${exitCode} ${stdout.trim()}`);
+  if (exitCode === 0) return JSON.parse(stdout).leftOut ?? [];
+  if (!mayRemovalFail(truth, before!, story.erased))
+    trial.faults.push(`${FAULTS.notErased}: exit code ${exitCode} ${stderr.trim()}`);
+  return undefined;
+}
+
+/** A fault that persists is reported once. */
+function addFaults({ faults }: PeopleTrial, moment: string, found: readonly string[]): void {
+  for (const fault of found)
+    if (!faults.some((known) => known.startsWith(`${fault} (`))) faults.push(`${fault} (${moment})`);
+}

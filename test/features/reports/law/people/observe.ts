@@ -1,0 +1,63 @@
+/** Reads the whole store through public calls, and sorts what it finds by the trials' marks. */
+import { expect } from 'vitest';
+import type { CustomerState } from '../../../../../src/core/model/index.js';
+import { collect } from '../../../../support/collect.js';
+import { runAt } from '../../../../support/real-node.js';
+import type { TrackedShop } from '../../../../support/tracked-shop.js';
+import { membersOf } from '../readers.js';
+import type { Trial } from '../trial.js';
+import { HIDDEN, type SeenEvent, type SeenPerson, type Sight } from './oracle.js';
+import { markIn, wordsIn } from './population.js';
+
+const MAILING_LIST = 'mailing-list';
+
+export async function defineSegments({ client }: TrackedShop): Promise<void> {
+  await client.segments.define(MAILING_LIST, { consent: 'email-marketing' });
+}
+
+/** Returns one sight for each trial. */
+export async function observe(shop: TrackedShop, trials: readonly Trial[]): Promise<Sight[]> {
+  // The list goes first, so that it cannot profit from anything that `person` mends.
+  const listed = (await membersOf(shop, MAILING_LIST)).flatMap(({ email }) => email?.toLowerCase() ?? []);
+  const review = await collect(shop.client.identifiers.review());
+  const exported = await exportedEvents(shop);
+  const sights: Sight[] = [];
+  for (const { marks } of trials) {
+    const events = exported.filter(({ words }) => marks.some((mark) => words.has(mark)));
+    const persons = await personsOf(shop, new Set(events.map(({ customerId }) => customerId)));
+    sights.push({
+      events,
+      persons,
+      review,
+      mailingList: listed.filter((one) => marks.includes(markIn(one))),
+    });
+  }
+  return sights;
+}
+
+async function exportedEvents({ node }: TrackedShop): Promise<SeenEvent[]> {
+  const { exitCode, stdout, stderr } = await runAt(node, ['export']);
+  expect(exitCode, stderr).toBe(0);
+  return stdout
+    .split('\n')
+    .filter(Boolean)
+    .map((line) => {
+      const { customerId = '', aggregate, revision, metadata } = JSON.parse(line);
+      const key = `${customerId} ${aggregate} ${revision}`;
+      return { customerId, key, isTracked: metadata?.source === 'tracking', words: new Set(wordsIn(line)) };
+    });
+}
+
+async function personsOf({ client }: TrackedShop, customerIds: ReadonlySet<string>): Promise<SeenPerson[]> {
+  const visible = [...customerIds].filter((id) => id !== '' && !id.startsWith(HIDDEN));
+  const found = await Promise.all(visible.map((id) => client.person<CustomerState>(id)));
+  const persons = new Map(found.flatMap((person) => (person === undefined ? [] : [[person.id, person]])));
+  return [...persons.values()].map(({ id, customers, state }) => {
+    const { placedMinor = 0, cancelledMinor = 0, paidMinor = 0 } = state?.spend.EUR ?? {};
+    const ids = customers.map(({ customerId }) => customerId);
+    const identifiers = customers.flatMap((customer) => customer.identifiers.map(({ value }) => value));
+    const email = state?.profile.email;
+    const names = [...ids, ...identifiers, ...(email === undefined ? [] : [email])];
+    return { id, customerIds: ids, names, placedMinor: placedMinor - cancelledMinor, paidMinor };
+  });
+}
