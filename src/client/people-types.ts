@@ -53,8 +53,6 @@ export interface Identified {
   removedAt?: Date;
   /** False after a dry run on a cluster that has never had an identifier, nor removed a person. */
   hasIdentities: boolean;
-  /** The option `contact` stands in for the customer's address. */
-  usesContact?: boolean | undefined;
 }
 
 export interface LinkOptions extends CallOptions {

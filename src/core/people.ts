@@ -52,7 +52,7 @@ export interface IdentifyResult {
   readonly removedAtMs: number;
   /** False after a dry run on a cluster that has never had an identifier, nor removed a person. */
   readonly hasIdentities: boolean;
-  /** The request's contact stands in for the customer's address. */
+  /** The request's contact stands in for the customer's address. It stays on the node. */
   readonly usesContact?: boolean | undefined;
 }
 

@@ -55,9 +55,9 @@ export function asAccount(person: Person): Person {
   return person.contact === undefined ? person : { ...person, email: normalEmail(person.ownEmail ?? '') };
 }
 
-/** Returns the contact if it may stand in for the account's address. */
-export function standInOf({ contact, ownEmail }: Person): string | undefined {
-  return ownEmail ? undefined : contact;
+/** After `asAccount`: returns the contact if it may stand in for the account's address. */
+export function standInOf({ contact, email }: Person): string | undefined {
+  return email === '' ? contact : undefined;
 }
 
 /** Whether the phone number is the record's only identifier. */

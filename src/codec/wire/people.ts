@@ -71,14 +71,13 @@ export const identifyCodec = {
       linked: [...result.linked],
       refusals: [...result.refusals],
     }),
-    ({ status, customerId, linked, refusals, removedAtMs, hasIdentities, usesContact }) => ({
+    ({ status, customerId, linked, refusals, removedAtMs, hasIdentities }) => ({
       status: STATUSES.fromWire(status),
       refusals: refusals.map(refusalFromWire),
       customerId,
       linked,
       removedAtMs,
       hasIdentities,
-      ...(usesContact && { usesContact }),
     }),
   ),
 };

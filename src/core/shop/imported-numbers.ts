@@ -49,6 +49,25 @@ export function importedNumberOf(event: Pick<FoldedEvent, 'type' | 'metadata'>):
   return { ...vendorNumber(vendor, shop, number), origin };
 }
 
+/**
+ * Whether a Stripe customer's id is stored only by charges, under somebody who has more than these charges. They may be there
+ * only because of a receipt's address, so the id must not lead the account's own address there.
+ */
+export function isFiledWithOthers(
+  number: string,
+  events: Iterable<Pick<FoldedEvent, 'type' | 'metadata'>>,
+): boolean {
+  let hasOthers = false;
+  for (const { type, metadata } of events) {
+    const isOfNumber = storedNumber(metadata) === number;
+    if (type === 'registered' && isOfNumber) return false;
+    hasOthers ||=
+      !isOfNumber &&
+      (type === 'registered' || type === 'order-placed' || metadata.customerNumber !== undefined);
+  }
+  return hasOthers;
+}
+
 /** Returns the vendor's number of the customer that has the event, if the metadata names it. */
 export function holderNumberIn(metadata: FoldedEvent['metadata']): unknown {
   return metadata[UNDER_CONTACT] ? undefined : storedNumber(metadata);

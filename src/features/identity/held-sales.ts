@@ -18,6 +18,7 @@ import { searchSale } from '../reports/holder-search.js';
 import { saleEventOf } from '../sale-event.js';
 import { normalized } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
+import type { Member } from './members.js';
 import type { IdentityParts } from './parts.js';
 
 /** Returns the claims of a customer's latest sales, including those that have moved to another customer. */
@@ -38,6 +39,19 @@ export async function claimsHeldBy(
     if (sales.length >= IDENTITY_LIMITS.removedSaleEventsMax) break;
   }
   return [...ledgerOf(sales.reverse(), shortSha256).index.all];
+}
+
+/** Returns the customers that can hold sales. */
+export async function withCustomerEvents(
+  { members, model }: IdentityParts,
+  person: readonly Member[],
+  context: CallContext,
+): Promise<Member[]> {
+  if (!model.aggregates.some(({ type }) => type === CUSTOMER)) return [];
+  const statuses = await Promise.all(
+    person.map(({ customerId }) => members.statusOf(customerId, CUSTOMER, context)),
+  );
+  return person.filter((_, at) => statuses[at] === 'found');
 }
 
 export async function salesToSuppress(

@@ -41,6 +41,7 @@ import { unconfirmedDeviceIds } from './link-marks.js';
 import { isJoined, type JoinOutcome } from './links.js';
 import { type Member, wasRemoved } from './members.js';
 import { findMentions, redactMentions } from './mentions.js';
+import type { FirstWrite } from './own-addresses.js';
 import { type IdentityEnvironment, type IdentityParts, identityParts } from './parts.js';
 import { inOrder, isKnown, linksOf, outlineOf, type PersonOutline, pathBetween } from './person-graph.js';
 import { PersonHistories, type PersonState } from './person-histories.js';
@@ -99,6 +100,12 @@ export class NodePeople implements People {
       if (result === undefined || result.status === 'suppressed' || request.isDryRun) return result;
       const { customerId } = result;
       try {
+        // An import writes its records later, when the link to the contact may have ended.
+        if (request.isImported && result.usesContact)
+          await this.completeProfile(request, result, context, {
+            notRemovedAfter: guards.of(customerId),
+            isImported: true,
+          });
         for (const name of identification.removedNames)
           await this.#applyWithdrawals(name, customerId, guards, context);
       } catch (thrown) {
@@ -114,12 +121,14 @@ export class NodePeople implements People {
     { identifiers, contact = '' }: IdentifyRequest,
     { customerId, usesContact }: Pick<IdentifyResult, 'customerId' | 'usesContact'>,
     context: CallContext,
+    firstWrite?: FirstWrite,
   ): Promise<void> {
     const { ownAddresses, addresses, members } = this.parts;
     const value = usesContact ? contact : identifiers.find(({ kind }) => kind === EMAIL)?.value;
     if (value === undefined) return;
     const address = normalized({ kind: EMAIL, value });
-    if (!(await ownAddresses.complete(customerId, address.value, context)) || !usesContact) return;
+    if (!(await ownAddresses.complete(customerId, address.value, context, { firstWrite })) || !usesContact)
+      return;
     // The link to the contact may have ended since `identify`.
     const person = await members.walkKnown(await members.read(customerId, context), context);
     const holder = await addresses.holder(address, context);

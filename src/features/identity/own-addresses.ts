@@ -1,5 +1,5 @@
 import { CUSTOMER } from '../../core/access/caller.js';
-import type { CallContext } from '../../core/customer-store.js';
+import type { AppendRequest, CallContext } from '../../core/customer-store.js';
 import { isJunkEmail } from '../../core/email-address.js';
 import { RingfoldError } from '../../core/errors.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
@@ -23,6 +23,9 @@ interface Parts extends CustomerParts {
 
 /** Replaces a contact that was taken out of a profile. The event must stay valid, so it has the form of an address. */
 export const RETRACTED_ADDRESS = 'unknown@redacted.invalid';
+
+/** Lets an address be a customer's first event. */
+export type FirstWrite = Pick<AppendRequest, 'notRemovedAfter' | 'isImported'>;
 
 /** An address in an event of a profile. */
 interface ProfileAddress {
@@ -93,7 +96,7 @@ export class OwnAddresses {
     customerId: string,
     email: string,
     context: CallContext,
-    replaced: ReadonlySet<string> = new Set(),
+    { replaced, firstWrite }: { replaced?: ReadonlySet<string>; firstWrite?: FirstWrite | undefined } = {},
   ): Promise<boolean> {
     const { model, streams } = this.#parts;
     const isUsable = isAddressId(email) && customerEvents.emailChanged.safeParse({ email }).success;
@@ -104,10 +107,10 @@ export class OwnAddresses {
       // The expected revision also keeps the address out of a stream that is removed meanwhile.
       const { state, expected } = await currentCustomer(this.#parts, customerId, context);
       const stored = state?.profile?.email === RETRACTED_ADDRESS ? undefined : state?.profile?.email;
-      const lacksAddress = stored === undefined ? email !== customerId : replaced.has(normalEmail(stored));
-      if (state === undefined || !lacksAddress) return false;
+      const lacksAddress = stored === undefined ? email !== customerId : replaced?.has(normalEmail(stored));
+      if ((state === undefined && firstWrite === undefined) || !lacksAddress) return false;
       await streams.calls.append(
-        { customerId, aggregateType: CUSTOMER, appendId: NO_BYTES, expected, events },
+        { customerId, aggregateType: CUSTOMER, appendId: NO_BYTES, expected, events, ...firstWrite },
         context,
       );
       return true;
@@ -126,7 +129,7 @@ export class OwnAddresses {
     );
     if (standIns.length === 0) return;
     const [own] = await this.everOf(side, context);
-    if (own !== undefined) await this.complete(customerId, own, context, contacts);
+    if (own !== undefined) await this.complete(customerId, own, context, { replaced: contacts });
     for (const { revision } of standIns)
       await this.#parts.streams.redact(customerId, customer, revision, EMAIL, context, RETRACTED_ADDRESS);
   }

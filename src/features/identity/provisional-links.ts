@@ -120,10 +120,14 @@ async function endLink(
   person: readonly Member[],
   context: CallContext,
 ): Promise<void> {
-  // The link leads a retry to the contact in a profile, so it goes last.
-  await retractContact(parts, sideOf(one, person), other, context);
-  await retractContact(parts, sideOf(other, person), one, context);
+  const retractContacts = async () => {
+    await retractContact(parts, sideOf(one, person), other, context);
+    await retractContact(parts, sideOf(other, person), one, context);
+  };
+  // The link leads a retry to a contact in a profile, and a concurrent sale may add one while it still sees the link.
+  await retractContacts();
   await parts.links.end(one, other, context);
+  await retractContacts();
   for (const { customerId } of [one, other]) await forgetIfErased(parts, customerId, context);
 }
 

@@ -9,7 +9,7 @@ import { shortSha256 } from '../../lib/sha256.js';
 import { uuidBytes } from '../../lib/uuid.js';
 import { findAll, STREAM_EXISTS } from '../own-streams.js';
 import { identity, namedSalesIndex } from './aggregates.js';
-import { candidatesForSale, claimsHeldBy } from './held-sales.js';
+import { candidatesForSale, claimsHeldBy, withCustomerEvents } from './held-sales.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import type { Member } from './members.js';
 import { identifierOf, numberedCustomers, numbersOf, vendorNumbersOf } from './numbered-customers.js';
@@ -38,7 +38,8 @@ export async function relatedCustomers(
   context: CallContext,
 ): Promise<string[]> {
   const search = new RelatedSearch(parts, person, context);
-  for (const member of person) await search.from(member);
+  const buyers = await withCustomerEvents(parts, person, context);
+  for (const member of new Set([...person.filter(isKnown), ...buyers])) await search.from(member);
   return [...search.foundIds].sort();
 }
 

@@ -7,7 +7,7 @@ import { customer } from '../../core/shop/customer.js';
 import { accountNameOf } from '../../core/shop/imported-numbers.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { identity } from './aggregates.js';
-import { recordIdentifier, salesToSuppress } from './held-sales.js';
+import { recordIdentifier, salesToSuppress, withCustomerEvents } from './held-sales.js';
 import { CUSTOMER_ID, isJunk, nameOf, normalized } from './identifiers.js';
 import type { Member } from './members.js';
 import { findMentions, redactMentions } from './mentions.js';
@@ -52,10 +52,7 @@ export async function removePerson(
   const person = await list(lastId);
   checkExpected(person, request, isRepeat);
   if (parts.catalog.featureLevel >= FEATURE_LEVELS.removedSales)
-    for (const { customerId } of person) {
-      const sales = await salesToSuppress(parts, customerId, context);
-      await forEach(sales, (sale) => claims.suppress(sale, { atMs: suppression.atMs }, context));
-    }
+    await suppressSales(parts, person, suppression.atMs, context);
   const claimIds = person.flatMap(({ identifiers }) => identifiers.flatMap((one) => hiddenIds.of(one)));
   // The index of links keeps only a customer's latest keys, so it may miss a former partner.
   const partnerIds = (
@@ -76,6 +73,19 @@ export async function removePerson(
     otherIds: [...record.customerIds, ...record.otherIds].filter((id) => !customerIds.has(id)),
     ...removed,
   };
+}
+
+/** A customer's sales take memory, so only one customer's are read at a time. Most devices have none. */
+async function suppressSales(
+  parts: IdentityParts,
+  person: readonly Member[],
+  atMs: number,
+  context: CallContext,
+): Promise<void> {
+  for (const { customerId } of await withCustomerEvents(parts, person, context))
+    await forEach(await salesToSuppress(parts, customerId, context), (sale) =>
+      parts.claims.suppress(sale, { atMs }, context),
+    );
 }
 
 /** Removes each customer before the one that leads to it, so that the first still leads to all that are left. */

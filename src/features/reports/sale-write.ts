@@ -2,10 +2,17 @@ import type { AppendResult, CallContext, ProposedEvent } from '../../core/custom
 import { RingfoldError } from '../../core/errors.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { isRuleError } from '../../core/model/rule-errors.js';
+import { haveDifferentAddresses } from '../../core/shop/buyer-names.js';
 import { canStore } from '../../core/shop/event-levels.js';
 import { decide } from '../../core/shop/sales/decide.js';
 import { asOneAppend, type Decision, type Refusal } from '../../core/shop/sales/decision.js';
-import { hasOrderOf, type Placement, placementOf, type Step } from '../../core/shop/sales/placement.js';
+import {
+  hasOrderOf,
+  hasTwinOf,
+  type Placement,
+  placementOf,
+  type Step,
+} from '../../core/shop/sales/placement.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import type { RemovalGuarded } from '../../core/stream/removal-guard.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
@@ -125,10 +132,14 @@ export class SaleWrite {
       linkedIds.add(buyer.customerId);
     }
     if (await isRemoved?.()) return 'removed';
+    const otherPersonIds = await this.#otherPersonIds(
+      streams.filter(({ customerId }) => !linkedIds.has(customerId)),
+    );
     const [own, ...others] = streams.map(({ customerId, ledger }) => ({
       customerId,
       ledger,
       isLinked: linkedIds.has(customerId),
+      isOtherPerson: otherPersonIds.has(customerId),
     }));
     const placement = placementOf(report, own!, others, this.#parts.clock.nowMs());
     const holder = streams.find(({ customerId }) => customerId === placement.customerId)!;
@@ -148,6 +159,22 @@ export class SaleWrite {
     for (const { customerId } of known) ids.delete(customerId);
     const streams = await Promise.all([...ids].map((id) => this.#read(id)));
     return streams.filter((stream) => hasOrderOf(report, stream));
+  }
+
+  /** Returns the unlinked holders of the report's order whose persons have other addresses than its customer's. */
+  async #otherPersonIds(unlinked: readonly StreamLedger[]): Promise<Set<string>> {
+    const { report, customerId } = this.#request;
+    const { members, ownAddresses } = this.#parts.people.parts;
+    const addressesOf = async (id: string) =>
+      ownAddresses.everOf(
+        await members.walkKnown(await members.read(id, this.#context), this.#context),
+        this.#context,
+      );
+    const ids = new Set<string>();
+    for (const holder of unlinked.filter((stream) => hasTwinOf(report, stream)))
+      if (haveDifferentAddresses(await addressesOf(customerId), await addressesOf(holder.customerId)))
+        ids.add(holder.customerId);
+    return ids;
   }
 
   /** The request's customer comes first. */

@@ -1,9 +1,12 @@
 /** An import without `--identify` stores a vendor's number without claiming it. The account's first webhook makes up for that. */
 import type { CallContext } from '../../core/customer-store.js';
-import { accountNameOf } from '../../core/shop/imported-numbers.js';
-import { WOOCOMMERCE } from '../../core/shop/sales/vendors.js';
+import { metadataOf } from '../../core/model/stored-json.js';
+import { customer } from '../../core/shop/customer.js';
+import { accountNameOf, isFiledWithOthers } from '../../core/shop/imported-numbers.js';
+import { STRIPE, WOOCOMMERCE } from '../../core/shop/sales/vendors.js';
 import type { NodePeople } from '../identity/node-people.js';
 import { customersOfNumber, numbersOf } from '../identity/numbered-customers.js';
+import type { IdentityParts } from '../identity/parts.js';
 import type { DeliveredAccount } from './vendors/delivery.js';
 
 /** Whether a removal has suppressed an account that only its number and day of registration name. */
@@ -26,17 +29,12 @@ export async function claimImportedAccount(
   isThorough: boolean,
   context: CallContext,
 ): Promise<void> {
-  const { number, identifier, registeredAtMs } = account;
+  const { number, identifier } = account;
   const { parts } = people;
   await parts.hiddenIds.load(context);
   if (!isThorough && (await parts.claims.holder(identifier, context)) !== undefined) return;
   for (const customerId of await customersOfNumber(parts, number, context)) {
-    const isSameAccount =
-      number.vendor !== WOOCOMMERCE ||
-      (await numbersOf(parts, customerId, context)).some(
-        (stored) => accountNameOf(stored, stored.atMs) === accountNameOf(number, registeredAtMs),
-      );
-    if (!isSameAccount) continue;
+    if (!(await isSameAccount(parts, customerId, account, context))) continue;
     // The customer keeps the address that is its id only if it claims it before the profile changes.
     const address = { kind: 'email', value: customerId };
     const identifiers = (await parts.addresses.holderById(address, context))
@@ -47,4 +45,21 @@ export async function claimImportedAccount(
       context,
     );
   }
+}
+
+async function isSameAccount(
+  parts: IdentityParts,
+  customerId: string,
+  { number, registeredAtMs }: DeliveredAccount,
+  context: CallContext,
+): Promise<boolean> {
+  if (number.vendor === WOOCOMMERCE) {
+    const stored = await numbersOf(parts, customerId, context);
+    return stored.some((one) => accountNameOf(one, one.atMs) === accountNameOf(number, registeredAtMs));
+  }
+  if (number.vendor !== STRIPE) return true;
+  const events = [];
+  for await (const event of parts.streams.events(customerId, customer, context))
+    events.push({ type: event.type, metadata: { customerNumber: metadataOf(event).customerNumber } });
+  return !isFiledWithOthers(number.number, events);
 }

@@ -92,7 +92,10 @@ it.each([7, FEATURE_LEVEL])(
     const { node, report, beforeAppend, removePerson } = await open(level);
     await report(orderReport());
     beforeAppend('ana', () => removePerson('ana'));
-    expect((await report(paymentReport({}, { customerId: 'payer' }))).customerId).toBe('payer');
+    // An earlier level cannot suppress the order, so its payment stays with the payer.
+    expect(await report(paymentReport({}, { customerId: 'payer' }))).toMatchObject(
+      level === FEATURE_LEVEL ? { status: 'suppressed' } : { customerId: 'payer' },
+    );
     expect(await eventsOf(node.store, 'ana')).toEqual([]);
   },
 );

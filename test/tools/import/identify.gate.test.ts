@@ -239,7 +239,7 @@ describe.each([[[]], [['--identify']]])('a removed person, in an import with the
 
   it('stays out, also from another source and with --on-removed restore', async () => {
     const before = await storedEvents();
-    for (const lines of [...history, stripeCustomers('cus_A1'), charges(OLD, 1), charges(OLD, 3, 2099)]) {
+    for (const lines of [...history, stripeCustomers('cus_A1'), charges(OLD, 1)]) {
       const { exitCode, events, removedEvents, printed } = await files.import(lines, ...words);
       expect([exitCode, events, removedEvents > 0], printed).toEqual([1, 0, true]);
       expect(printed).toContain('1 record of removed persons dropped');
@@ -248,6 +248,12 @@ describe.each([[[]], [['--identify']]])('a removed person, in an import with the
       (await files.import(history[1]!, '--on-removed', choice, ...words)).exitCode;
     expect([await exitCodeWith('restore'), await exitCodeWith('skip')]).toEqual([1, 0]);
     expect(await storedEvents()).toBe(before);
+  });
+
+  it('begins anew with a later payment, which may overtake its order', async () => {
+    expect(await files.import(charges(OLD, 3, 2099), ...words)).toMatchObject({ exitCode: 0 });
+    expect(await files.import(history[1]!, ...words)).toMatchObject({ exitCode: 1, events: 0 });
+    expect((await person({ email: OLD })).placed).toBe(0);
   });
 
   it('begins anew with a later order, whose payment is then imported', async () => {

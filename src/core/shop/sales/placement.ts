@@ -32,6 +32,8 @@ export interface Holder {
   readonly ledger: Ledger;
   /** Whether it is the report's customer, or the same person. */
   readonly isLinked: boolean;
+  /** Its own addresses prove that it is not the report's customer. */
+  readonly isOtherPerson?: boolean;
 }
 
 /** A report, and the customer on whose stream to decide it. */
@@ -66,10 +68,26 @@ export function searchKeysOf(report: Report): { orders: string[]; payments: stri
 }
 
 /** Whether the customer has placed the order that the report is about. */
-export function hasOrderOf(report: Report, { customerId, ledger }: Omit<Holder, 'isLinked'>): boolean {
+export function hasOrderOf(report: Report, holder: Omit<Holder, 'isLinked'>): boolean {
+  return hasClaim(
+    report,
+    holder,
+    (claim, head) => isHead(claim) && isAffirming(claim) && claim.key === head.key,
+  );
+}
+
+/** Whether the report's own source has reported its order for the customer. */
+export function hasTwinOf(report: Report, holder: Omit<Holder, 'isLinked'>): boolean {
+  return hasClaim(report, holder, isTwin);
+}
+
+function hasClaim(
+  report: Report,
+  { customerId, ledger }: Omit<Holder, 'isLinked'>,
+  matches: (stored: Claim, head: Claim) => boolean,
+): boolean {
   const fresh = claimsOf(report, { customerId, nowMs: 0 });
-  const stored = ledger.index.around(fresh, CLAIMS_PER_SALE_MAX) ?? [];
-  return stored.some((claim) => isHead(claim) && isAffirming(claim) && claim.key === fresh[0]!.key);
+  return (ledger.index.around(fresh, CLAIMS_PER_SALE_MAX) ?? []).some((claim) => matches(claim, fresh[0]!));
 }
 
 /** The claims of one customer that the report touches. */
@@ -164,18 +182,16 @@ function twinsOf(head: Claim, holdings: readonly Holding[]): Holding[] {
   return isDated ? holdings.filter(({ claims }) => twins.some((twin) => claims.includes(twin))) : [];
 }
 
-/** A source can give an order to another buyer, as when it corrects a guest's address. Only dates can show that. */
+/** A source can give an order to another buyer, as when it corrects a guest's address. */
 function latestBuyerOf(head: Claim, home: Holding, twins: readonly Holding[]): Holding {
-  const timesMs = twins
-    .flatMap(({ claims }) => claims.filter((claim) => isTwin(claim, head)))
-    .map(({ asOfMs }) => asOfMs);
-  if (timesMs.every((asOfMs) => asOfMs !== undefined && asOfMs < head.asOfMs!))
-    return twins.find((one) => one === home || one.isLinked) ?? home;
   const asOfMsAt = ({ claims }: Holding) => claims.find((claim) => isTwin(claim, head))!.asOfMs ?? 0;
   // Writers who mend a race must agree on the customer, or each could take the order from the other.
-  return twins.toSorted(
-    (one, other) => asOfMsAt(other) - asOfMsAt(one) || (one.customerId < other.customerId ? -1 : 1),
-  )[0]!;
+  const latest = best(twins, (one) => [
+    asOfMsAt(one),
+    -twins.filter(({ customerId }) => customerId < one.customerId).length,
+  ])!;
+  const isReplaced = latest.isOtherPerson === true && head.asOfMs! > asOfMsAt(latest);
+  return isReplaced ? (twins.find((one) => one === home || one.isLinked) ?? home) : latest;
 }
 
 /**

@@ -1,25 +1,25 @@
 import { accountNameOf, vendorNumber } from '../../../core/shop/imported-numbers.js';
 import { namesToCheck } from '../../../core/shop/sales/sale-names.js';
 import { WOOCOMMERCE } from '../../../core/shop/sales/vendors.js';
-import { accountOf } from '../../../sources/person.js';
+import { accountOf, payerOf } from '../../../sources/person.js';
 import { isSale, SaleRecord } from '../compare/sales/sale-record.js';
 import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
+import type { PeopleChecks } from '../write/guarded-writes.js';
 import { forAccount } from './contact-appends.js';
 import { occurrenceOf } from './record-facts.js';
 import { RecordWindows } from './record-windows.js';
 import type { ResolveOutput } from './resolve-result.js';
-import type { Suppressions } from './suppressions.js';
 
 /** Drops a vendor's records that were removed under any buyer, and lets an account name its buyer in place of a contact. */
 export class BuyerStage extends RecordWindows {
-  readonly #suppressions: Suppressions;
+  readonly #people: PeopleChecks;
   readonly #identifies: boolean;
 
   /** @param identifies whether the import runs with `--identify` */
-  constructor(target: ImportTarget, output: ResolveOutput, suppressions: Suppressions, identifies: boolean) {
+  constructor(target: ImportTarget, output: ResolveOutput, people: PeopleChecks, identifies: boolean) {
     super(target, output);
-    this.#suppressions = suppressions;
+    this.#people = people;
     this.#identifies = identifies;
   }
 
@@ -38,16 +38,23 @@ export class BuyerStage extends RecordWindows {
 
   /** Undefined for a removed record. */
   async #passedOf(appends: NumberedAppend[]): Promise<NumberedAppend[] | undefined> {
+    const { identities, suppressions } = this.#people;
     const first = appends[0]!;
     const person = first.person!;
     const { contact, ownEmail } = person;
-    if (await this.#suppressions.hasRemovedName(() => namesOf(appends), first)) return undefined;
+    if (await suppressions.hasRemovedName(() => namesOf(appends), first)) return undefined;
     if (contact === undefined || (person.isIdChosen && first.customerId === contact)) return appends;
-    // Under its contact, an order would bring a removed friend back, or escape the suppression of its buyer.
-    const names = [{ email: contact }, { email: ownEmail, ...accountOf(person) }];
-    const isForAccount =
-      this.#identifies || (ownEmail && (await this.#suppressions.isAnyRemoved(names, first)));
-    return isForAccount ? forAccount(appends) : appends;
+    const account = { email: ownEmail, ...accountOf(person), ...payerOf(person) };
+    const accountRemovedAtMs = await suppressions.removalOf(account, first);
+    // Under its contact, the sale would escape the suppression of its buyer.
+    if (occurrenceOf(appends).atMs <= accountRemovedAtMs) return undefined;
+    // Below feature level 9, a node cannot let a contact stand in.
+    if (this.#identifies)
+      return ownEmail || (await identities.knowsContacts()) ? forAccount(appends) : appends;
+    // Under its contact, an order would bring a removed friend back.
+    return ownEmail && (await suppressions.removalOf({ email: contact }, first)) > 0
+      ? forAccount(appends)
+      : appends;
   }
 }
 

@@ -3,7 +3,7 @@ import type { NewEvent } from '../../../client/types.js';
 import { customerEvents } from '../../../core/shop/customer-events.js';
 import { UNDER_CONTACT } from '../../../core/shop/imported-numbers.js';
 import { UNDATED_AT_MS } from '../../../lib/undated.js';
-import { asAccount, standInOf } from '../../../sources/person.js';
+import { asAccount } from '../../../sources/person.js';
 import { AppendIds } from '../append-ids.js';
 import type { NumberedAppend } from '../imported-append.js';
 import type { PersonRecord } from './person-record.js';
@@ -62,7 +62,7 @@ export function omitsEmail(record: PersonRecord): boolean {
   const { person, appends } = record;
   return (
     person.vendor !== undefined &&
-    (person.email !== '' || standInOf(person) !== undefined) &&
+    person.email !== '' &&
     !isListRow(record) &&
     !appends.some(({ events }) => events[0]?.type === 'email-changed')
   );
@@ -70,8 +70,7 @@ export function omitsEmail(record: PersonRecord): boolean {
 
 /** Stores the address of a customer without one. A receipt can go anywhere, so any other statement takes precedence. */
 export function emailAppends(record: PersonRecord): NumberedAppend[] {
-  const { vendor } = record.person;
-  const email = record.person.email || standInOf(record.person);
+  const { email, vendor } = record.person;
   const data = { email };
   if (!omitsEmail(record) || !customerEvents.emailChanged.safeParse(data).success) return [];
   const event = {

@@ -134,7 +134,8 @@ export class EvidenceFinder {
             isNamedByNumber(customer, records[at]!.person),
         ),
       doubles: doubles.flatMap(found),
-      byEmail: email.flatMap(found),
+      // Whoever holds such an address is found by the identifier.
+      byEmail: email.flatMap(found).filter(({ hasStandIn }) => !hasStandIn),
       byPhone: phone.flatMap(found),
     }));
   }

@@ -48,7 +48,7 @@ interface Choice {
 
 /** The real id of the record's customer, or why the record is not stored there. */
 type Outcome =
-  | { readonly customerId: string; readonly clearance: Clearance; readonly usesContact: boolean }
+  | { readonly customerId: string; readonly clearance: Clearance }
   | 'suppressed'
   | 'unidentified'
   | RingfoldError;
@@ -111,24 +111,18 @@ export class IdentifyStage extends RecordWindows {
         for (const append of unidentified(record, resolutions[at] as Resolution))
           await this.target.add(append);
       else {
-        const { customerId, clearance, usesContact } = outcome;
+        const { customerId, clearance } = outcome;
         suppressions.admit(rows, clearance);
-        const contacts = this.#contactsOf(record, resolutions[at] as Resolution, usesContact);
+        const contacts = this.#contactsOf(record, resolutions[at] as Resolution);
         for (const append of [...contacts, ...record.appends]) await sender.add({ ...append, customerId });
       }
     }
   }
 
   /** An opaque id does not show how to reach the customer, so the profile must. */
-  #contactsOf(
-    record: NamedRecord,
-    { customerId, isNew }: Resolution,
-    usesContact: boolean,
-  ): NumberedAppend[] {
+  #contactsOf(record: NamedRecord, { customerId, isNew }: Resolution): NumberedAppend[] {
     const { finder } = this.#parts;
-    const hasAddress = record.person.email !== '' || usesContact;
-    const lacksEmail =
-      hasAddress && omitsEmail(record) && finder.hasEmailIndex && !this.#addressedIds.has(customerId);
+    const lacksEmail = omitsEmail(record) && finder.hasEmailIndex && !this.#addressedIds.has(customerId);
     if (lacksEmail && this.#storesPayers) {
       this.#addressedIds.set(customerId, true);
       return emailAppends(record);
@@ -254,10 +248,7 @@ export class IdentifyStage extends RecordWindows {
       if (again instanceof RingfoldError) throw again;
       return isUsable(again) ? 'identified' : 'suppressed';
     };
-    // A dry run links nothing, so the node cannot say whether the contact would stand in.
-    const usesContact =
-      answer.usesContact ?? (this.#parts.identities.isDryRun && standInOf(record.person) !== undefined);
-    return { customerId, clearance: { followsRemovalAtMs: removedAtMs(answer), identifyAgain }, usesContact };
+    return { customerId, clearance: { followsRemovalAtMs: removedAtMs(answer), identifyAgain } };
   }
 
   #isGuest(chosenId: string, person: NamedRecord['person']): boolean {

@@ -53,11 +53,6 @@ export class Identities {
     name: string,
     contact?: string,
   ): Promise<Answer> {
-    if (contact !== undefined && !(await this.#knowsContacts())) {
-      // An earlier release would ignore the option.
-      const answer = await this.identify({ ...ids, email: contact }, guest, when, name);
-      return isUsable(answer) ? { ...answer, usesContact: true } : answer;
-    }
     const passive = when.isPassive && !this.#begunAnew.has(name);
     const options = {
       guest,
@@ -84,7 +79,7 @@ export class Identities {
 
   /** Records that a sale has named the customer, although another one holds it. A customer without data needs no record. */
   async recordNamedSale(customerId: string, namedSale: string): Promise<void> {
-    if (this.isDryRun || !(await this.#knowsContacts()) || this.isDenied) return;
+    if (this.isDryRun || !(await this.knowsContacts()) || this.isDenied) return;
     if (holderIdOf(await this.ask({ customerId })) !== '')
       await this.#identify({ customerId }, { namedSale, passive: true, imported: true });
   }
@@ -133,7 +128,8 @@ export class Identities {
     return this.#hasProfiles;
   }
 
-  #knowsContacts(): Promise<boolean> {
+  /** Whether every node lets a contact stand in for an address, and records a sale's payer. */
+  knowsContacts(): Promise<boolean> {
     this.#hasContacts ??= this.#hasLevel(FEATURE_LEVELS.provisionalLinks);
     return this.#hasContacts;
   }

@@ -3,6 +3,7 @@ import { normalEmail, normalPhone } from '../../../core/model/normal-forms.js';
 import { REDACTED } from '../../../core/redaction.js';
 import { holderNumberIn } from '../../../core/shop/imported-numbers.js';
 import { fieldOf, isAboutProfile } from '../../../core/shop/profile/lists/list-history.js';
+import { UNDATED_AT_MS } from '../../../lib/undated.js';
 import type { Person } from '../../../sources/person.js';
 import { plainWord } from '../../../sources/words.js';
 import type { StoredStream } from '../compare/stored-streams.js';
@@ -24,6 +25,8 @@ export interface KnownCustomer {
   readonly storedEmails: readonly string[];
   /** The current address in normal form, or empty. */
   readonly email: string;
+  /** The current address only stands in for one, and may be a contact. */
+  readonly hasStandIn?: boolean;
   /** Whether a list or a program has registered the customer. */
   readonly isRegistered: boolean;
   /** All phone numbers that the customer has had, in normal form. */
@@ -56,6 +59,7 @@ export function storedCustomer(
     hasEmail: customerId.includes('@') || profile.some((event) => fieldOf(event, 'email') !== undefined),
     email: normalEmail(String(Object(state).profile?.email ?? (customerId.includes('@') ? customerId : ''))),
     storedEmails: texts(texts(profile.map((event) => fieldOf(event, 'email'))).map(normalEmail)),
+    hasStandIn: Object(state).changedAtMs?.email === UNDATED_AT_MS,
     isRegistered: profile.some(({ type }) => type === 'registered'),
     // Older versions stored the phone number of an order only as the customer id.
     phones: texts([

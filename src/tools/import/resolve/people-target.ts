@@ -47,7 +47,7 @@ export function peopleTarget(sender: ImportTarget, parts: Parts, options: Option
   const target = resolvingTarget(new ChargeStage(sender, output.result.remarks), parts, options);
   if (people === undefined) return target;
   const withStoredIds = new GlobalIdStage(target, output, people.identities, streams);
-  return new BuyerStage(withStoredIds, output, people.suppressions, options.identify === true);
+  return new BuyerStage(withStoredIds, output, people, options.identify === true);
 }
 
 function resolvingTarget(

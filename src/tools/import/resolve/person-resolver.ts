@@ -1,6 +1,8 @@
 import { RingfoldError } from '../../../core/errors.js';
+import { isFiledWithOthers } from '../../../core/shop/imported-numbers.js';
 import { fieldOf } from '../../../core/shop/profile/lists/list-history.js';
 import { isPlacedByLedger } from '../../../core/shop/sales/same-line.js';
+import { STRIPE } from '../../../core/shop/sales/vendors.js';
 import type { Person } from '../../../sources/person.js';
 import { asAccount, derivedCustomerId, hasOnlyPhone } from '../../../sources/person.js';
 import type { OnRemoved } from '../choices.js';
@@ -344,6 +346,10 @@ function weaknessOf(person: Person): number {
 }
 
 function provesNumber(customer: KnownCustomer, person: Person): boolean {
+  const hasOtherAddress =
+    person.contact === undefined && person.email !== '' && person.email !== customer.email;
+  if (person.vendor === STRIPE && hasOtherAddress && isFiledWithOthers(person.number, customer.events))
+    return false;
   if (VENDORS_WITH_UNIQUE_NUMBERS.includes(person.vendor ?? '') || hasName(customer, person)) return true;
   // One of the two has nothing but the number.
   return (person.email === '' || !customer.hasEmail) && mayHaveName(customer, person);

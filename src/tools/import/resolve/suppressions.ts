@@ -81,17 +81,16 @@ export class Suppressions {
   /** Whether a removal has suppressed a record under any buyer. @param namesOf is called only if there can be removals */
   async hasRemovedName(namesOf: () => readonly string[], append: NumberedAppend): Promise<boolean> {
     if (!(await this.#identities.existed())) return false;
-    return await this.isAnyRemoved(
-      namesOf().map((name) => ({ [REMOVED_RECORD]: name })),
-      append,
+    const timesMs = await Promise.all(
+      namesOf().map((name) => this.removalOf({ [REMOVED_RECORD]: name }, append)),
     );
+    return timesMs.some((atMs) => atMs > 0);
   }
 
-  /** Whether some of these ids name a removed person who has not come back. */
-  async isAnyRemoved(names: readonly Identifiers[], append: NumberedAppend): Promise<boolean> {
-    if (!(await this.#identities.existed())) return false;
-    const answers = await Promise.all(names.map((ids) => this.#search(ids, append)));
-    return answers.some((answer) => !(answer instanceof RingfoldError) && answer?.status === 'suppressed');
+  /** Returns when the person with these ids was removed, or 0. */
+  async removalOf(ids: Identifiers, append: NumberedAppend): Promise<number> {
+    const answer = (await this.#identities.existed()) ? await this.#search(ids, append) : undefined;
+    return answer === undefined ? 0 : removedAtMs(answer);
   }
 
   /** Undefined for a line of an export that has no personal data. */

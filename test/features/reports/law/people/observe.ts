@@ -57,7 +57,9 @@ async function personsOf({ client }: TrackedShop, customerIds: ReadonlySet<strin
     const ids = customers.map(({ customerId }) => customerId);
     const identifiers = customers.flatMap((customer) => customer.identifiers.map(({ value }) => value));
     const email = state?.profile.email;
-    const names = [...ids, ...identifiers, ...(email === undefined ? [] : [email])];
+    // An id that is an address names its owner only while the profile has no other: see docs/reference/people.md.
+    const namingIds = ids.filter((one) => !one.includes('@') || one === (email ?? one));
+    const names = [...namingIds, ...identifiers, ...(email === undefined ? [] : [email])];
     return { id, customerIds: ids, names, placedMinor: placedMinor - cancelledMinor, paidMinor };
   });
 }
