@@ -25,82 +25,87 @@ const WAYS_BACK = times(1, 3);
 const UNREPEATABLE = /^remove .* whether the removal was done is unknown/;
 const TIMEOUT_MS = times(600_000, 1_800_000);
 
-it('upgrades a cluster of the first release under load, and back until the level is raised, without a failed request', {
-  timeout: TIMEOUT_MS,
-}, async (test) => {
-  const release = await Release.build('first');
-  if (release === undefined) return test.skip();
-  const hosts = new ReleasedHosts(release);
-  const cluster = await LocalCluster.start(3, { hosts });
-  const addresses = cluster.nodes.map(({ process }) => process.address);
-  const clients = [(await release.client()).connect({ addresses }), connect({ addresses })];
-  const client = turnTakingClient(clients);
-  const customerIds = Array.from({ length: CUSTOMERS }, (_, at) => `customer ${at}`);
-  const load = new MixedLoad({
-    client,
-    customerIds,
-    callers: CALLERS,
-    deadlineMs: DEADLINE_MS,
-    seed: 1,
-    removeProbability: 0.01,
-    pauseMs: PAUSE_MS,
-  });
-  const { history } = load;
-  const told = { client, history, customerIds: new Set(customerIds) };
-  const subscriber = await ToldEvents.begin({ ...told, from: 'beginning' });
-  const reader = new Reader(client, customerIds);
+it.for(['first', 'fourth'] as const)(
+  'upgrades a cluster of the %s release under load, and back until the level is raised, without a failed request',
+  {
+    timeout: TIMEOUT_MS,
+  },
+  async (name, test) => {
+    const release = await Release.build(name);
+    if (release === undefined) return test.skip();
+    const { featureLevel } = release;
+    const hosts = new ReleasedHosts(release);
+    const cluster = await LocalCluster.start(3, { hosts });
+    const addresses = cluster.nodes.map(({ process }) => process.address);
+    const clients = [(await release.client()).connect({ addresses }), connect({ addresses })];
+    const client = turnTakingClient(clients);
+    const customerIds = Array.from({ length: CUSTOMERS }, (_, at) => `customer ${at}`);
+    const load = new MixedLoad({
+      client,
+      customerIds,
+      callers: CALLERS,
+      deadlineMs: DEADLINE_MS,
+      seed: 1,
+      removeProbability: 0.01,
+      pauseMs: PAUSE_MS,
+    });
+    const { history } = load;
+    const told = { client, history, customerIds: new Set(customerIds) };
+    const subscriber = await ToldEvents.begin({ ...told, from: 'beginning' });
+    const reader = new Reader(client, customerIds);
 
-  const roll = async (build: 'released' | 'new', nodes = cluster.nodes) => {
-    for (const node of nodes) {
-      await hosts.replace(cluster, node, build);
-      const enough = load.callCount + CALLS_BETWEEN;
-      await waitUntil(() => load.callCount >= enough, `${CALLS_BETWEEN} calls`);
-      subscriber.moveOn();
+    const roll = async (build: 'released' | 'new', nodes = cluster.nodes) => {
+      for (const node of nodes) {
+        await hosts.replace(cluster, node, build);
+        const enough = load.callCount + CALLS_BETWEEN;
+        await waitUntil(() => load.callCount >= enough, `${CALLS_BETWEEN} calls`);
+        subscriber.moveOn();
+      }
+    };
+    const upgrade = (...words: string[]) =>
+      runRingfold('upgrade', '--json', '--control', cluster.nodes[0]!.process.controlAddress, ...words);
+
+    for (let way = 0; way < WAYS_BACK; way++) {
+      await roll('new');
+      await roll('released');
     }
-  };
-  const upgrade = (...words: string[]) =>
-    runRingfold('upgrade', '--json', '--control', cluster.nodes[0]!.process.controlAddress, ...words);
-
-  for (let way = 0; way < WAYS_BACK; way++) {
+    // The record has heard of new software everywhere; the nodes say what they run.
+    const [first, ...others] = cluster.nodes;
+    await roll('new', [first!]);
+    const refused = await upgrade();
+    expect(refused).toMatchObject({ exitCode: 7, stderr: '' });
+    expect(JSON.parse(refused.stdout)).toMatchObject({
+      featureLevel,
+      inTheWay: expect.arrayContaining(others.map(({ nodeId }) => expect.objectContaining({ nodeId }))),
+    });
+    await roll('new', others);
+    expect(JSON.parse((await upgrade('--check')).stdout)).toMatchObject({ featureLevel, inTheWay: [] });
+    expect(await upgrade()).toMatchObject({ exitCode: 0, stderr: '' });
     await roll('new');
-    await roll('released');
-  }
-  // The record has heard of new software everywhere; the nodes say what they run.
-  const [first, ...others] = cluster.nodes;
-  await roll('new', [first!]);
-  const refused = await upgrade();
-  expect(refused).toMatchObject({ exitCode: 7, stderr: '' });
-  expect(JSON.parse(refused.stdout)).toMatchObject({
-    featureLevel: 1,
-    inTheWay: expect.arrayContaining(others.map(({ nodeId }) => expect.objectContaining({ nodeId }))),
-  });
-  await roll('new', others);
-  expect(JSON.parse((await upgrade('--check')).stdout)).toMatchObject({ featureLevel: 1, inTheWay: [] });
-  expect(await upgrade()).toMatchObject({ exitCode: 0, stderr: '' });
-  await roll('new');
 
-  await load.stop();
-  await reader.stop();
-  const failures = load.failures.filter((failure) => !UNREPEATABLE.test(failure));
-  expect(failures).toEqual([]);
-  expect(reader.failures).toEqual([]);
-  expect(load.nonsense).toEqual([]);
-  const final = await finalStreams(history, clients[1]!);
-  await subscriber.end(final);
-  expect(judge(history, final)).toEqual([]);
-  expect(await judgeThrough(history, clients)).toEqual([]);
-  console.log(
-    `rolling upgrade, back, and upgrade: ${load.callCount} calls, 0 failed, ` +
-      `${load.failures.length} removals not answered`,
-  );
+    await load.stop();
+    await reader.stop();
+    const failures = load.failures.filter((failure) => !UNREPEATABLE.test(failure));
+    expect(failures).toEqual([]);
+    expect(reader.failures).toEqual([]);
+    expect(load.nonsense).toEqual([]);
+    const final = await finalStreams(history, clients[1]!);
+    await subscriber.end(final);
+    expect(judge(history, final)).toEqual([]);
+    expect(await judgeThrough(history, clients)).toEqual([]);
+    console.log(
+      `rolling upgrade, back, and upgrade: ${load.callCount} calls, 0 failed, ` +
+        `${load.failures.length} removals not answered`,
+    );
 
-  // The first release cannot come back, and says why.
-  hosts.choose(first!.number, 'released');
-  await first!.disconnect();
-  await first!.kill('SIGTERM');
-  await expect(first!.restart()).rejects.toThrow(`says format ${FEATURE_LEVEL}`);
-  await Promise.all(clients.map((one) => one.close()));
-});
+    // The release cannot come back, and says why.
+    hosts.choose(first!.number, 'released');
+    await first!.disconnect();
+    await first!.kill('SIGTERM');
+    await expect(first!.restart()).rejects.toThrow(`says format ${FEATURE_LEVEL}`);
+    await Promise.all(clients.map((one) => one.close()));
+  },
+);
 
 it('upgrades a cluster of the third release under load, and only then spreads its replicas over the zones', {
   timeout: TIMEOUT_MS,

@@ -7,7 +7,7 @@ import { expect } from 'vitest';
 import type * as library from '../../src/client/index.js';
 import { RingfoldError } from '../../src/client/index.js';
 import type { LocalCluster, LocalNode } from './local-cluster.js';
-import type { NodeHosts } from './node-hosts.js';
+import { type NodeHosts, ON_LOOPBACK } from './node-hosts.js';
 import { reportNotTested } from './not-tested.js';
 
 /** The versions that were released: their stores, programs and nodes go on working. */
@@ -15,7 +15,10 @@ const COMMITS = {
   first: '8daa1f8b520245ec0ef65300676002472e5279c3',
   second: '4faa682dc4cec4bd56be6f6b18f17e64e62d73a3',
   third: '55a4617bfc11ab32fa1e5ce05779ee7f06b0f29e',
+  fourth: '03cb2bc3a6afae4e2bc32a2f41fc69123739b575',
 };
+/** The feature level of a cluster that a release has founded. */
+const LEVELS = { first: 1, second: 6, third: 7, fourth: 8 };
 const REPOSITORY = fileURLToPath(new URL('../..', import.meta.url));
 /** Each release is built once, and kept for later tests and runs. */
 const BUILDS = join(REPOSITORY, 'dist-releases');
@@ -23,12 +26,15 @@ const BUILDS = join(REPOSITORY, 'dist-releases');
 const ROOT_NAME = 'earlier-release';
 const STARTER = fileURLToPath(new URL('./start-build.mjs', import.meta.url));
 
+export type ReleaseName = keyof typeof COMMITS;
+
 /** A release, built from the history of this repository. */
 export class Release {
+  readonly featureLevel: number;
   private readonly root: string;
 
   /** @returns undefined where the history does not go back so far, as in a shallow clone */
-  static async build(name: keyof typeof COMMITS): Promise<Release | undefined> {
+  static async build(name: ReleaseName): Promise<Release | undefined> {
     try {
       git('cat-file', '-e', COMMITS[name]);
     } catch {
@@ -37,10 +43,11 @@ export class Release {
     }
     const directory = join(BUILDS, COMMITS[name]);
     if (!existsSync(directory)) await buildInto(directory, COMMITS[name]);
-    return new Release(join(directory, ROOT_NAME));
+    return new Release(join(directory, ROOT_NAME), LEVELS[name]);
   }
 
-  private constructor(root: string) {
+  private constructor(root: string, featureLevel: number) {
+    this.featureLevel = featureLevel;
     this.root = root;
   }
 
@@ -85,9 +92,10 @@ export class ReleasedHosts implements NodeHosts {
     await cluster.settled();
   }
 
-  async place(number: number) {
+  async place(number: number, directory: string) {
     const zone = this.zones[number];
-    const args = zone === undefined ? [] : ['--zone', zone];
+    const args = [...(await ON_LOOPBACK.place(number, directory)).args];
+    if (zone !== undefined) args.push('--zone', zone);
     return { args, wrapper: this.newOnes.has(number) ? [] : this.release.wrapper };
   }
 

@@ -3,12 +3,19 @@ import { connect } from '../../src/client/index.js';
 import { OrderLoad } from '../engines/postgres/order-load.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { installedPostgres, PostgresServer } from '../support/postgres-server.js';
-import { Release, ReleasedHosts } from '../support/releases.js';
+import { Release, ReleasedHosts, type ReleaseName } from '../support/releases.js';
 
 const programs = installedPostgres();
 
-it.runIf(programs)('released and new nodes share a schema, and take over from each other', async () => {
-  const release = await Release.build('third');
+export function testPostgresRollingUpgrade(name: ReleaseName): void {
+  it.runIf(programs)(
+    `nodes of the ${name} release and new ones share a schema, and take over from each other`,
+    () => rollNodes(name),
+  );
+}
+
+async function rollNodes(name: ReleaseName): Promise<void> {
+  const release = await Release.build(name);
   if (release === undefined) return;
   const server = await PostgresServer.start(programs!);
   onTestFinished(() => server.stop());
@@ -21,4 +28,4 @@ it.runIf(programs)('released and new nodes share a schema, and take over from ea
   await hosts.replace(cluster, second!, 'released');
   await hosts.replace(cluster, second!, 'new');
   await orders.check();
-});
+}

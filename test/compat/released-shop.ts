@@ -1,25 +1,25 @@
-/** The third release writes a shop's data. This version must then give the same answers, also to that release's programs. */
+/** A release writes a shop's data. This version must then give the same answers, also to that release's programs. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Client } from '../../src/client/index.js';
 import * as currentLibrary from '../../src/client/index.js';
-import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
+import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../src/core/feature-levels.js';
 import { collect } from '../support/collect.js';
 import { installedPostgres, PostgresServer } from '../support/postgres-server.js';
-import { Release } from '../support/releases.js';
+import { Release, type ReleaseName } from '../support/releases.js';
 import { finished, type NodeProcess, spawnRingfold, startRingfold } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { patiently } from '../support/wait-until.js';
 
 type Library = typeof currentLibrary;
 
-const CUSTOMERS = ['ana', 'ana-at-the-till', 'ben', 'gus'];
+const CUSTOMERS = ['ana', 'ana-at-the-till', 'ben', 'eva', 'gus'];
+const AGGREGATES = ['customer', 'activity', '$identity'];
 const FIRST_APPEND_ID = '0b7f5c1e-3a52-4c0d-9d55-6f1c2b9e8a01';
 const GUS = { customerId: 'gus', email: 'gus@example.com' };
 const IDA = { customerId: 'ida', email: 'ida@example.com' };
 
-const release = await Release.build('third');
 const postgres = installedPostgres();
 
 const order = (orderId: string, amountMinor: number) => ({
@@ -27,8 +27,13 @@ const order = (orderId: string, amountMinor: number) => ({
   data: { orderId, itemCount: 1, total: { amountMinor, currency: 'EUR' } },
 });
 
-/** Uses each kind of stored data. Returns a subscription's checkpoint from before the last event. */
-async function fill(client: Client, { comparesByMeaning = false } = {}): Promise<string> {
+/**
+ * Uses each kind of stored data that the release's client knows. Returns a subscription's checkpoint from before the last
+ * event.
+ */
+async function fill(client: Client, release: Release): Promise<string> {
+  const comparesByMeaning = (await client.featureLevel()) >= FEATURE_LEVELS.meanings;
+  if (release.featureLevel >= FEATURE_LEVELS.ledger) await reportEva(client);
   await client.append('ana', order('A-1', 1000), { appendId: FIRST_APPEND_ID });
   await client.append('ana', { type: 'registered', data: { name: 'Ana', email: 'ana@example.com' } });
   await client.identify({ customerId: 'ana', email: 'ana@example.com', anonymous: 'laptop' });
@@ -41,10 +46,10 @@ async function fill(client: Client, { comparesByMeaning = false } = {}): Promise
   await client.identify(GUS);
   await client.append('gus', order('G-1', 99));
   await client.persons.remove((await client.person('gus'))!);
-  // That release keeps an imported guest apart from the account with its address.
+  // The third release keeps an imported guest apart from the account with its address.
   await client.append(IDA.email, { type: 'email-changed', data: { email: IDA.email } });
   await client.identify(IDA);
-  // That release compares addresses by their letters.
+  // The third release compares addresses by their letters.
   await client.segments.define('ana', { state: 'profile.email', eq: 'Ana@Example.com' });
   await client.segments.define('buyers', { did: 'order-placed' });
   await expect.poll(() => client.segments.get('buyers')).toMatchObject({ status: 'live', count: 1 });
@@ -56,6 +61,30 @@ async function fill(client: Client, { comparesByMeaning = false } = {}): Promise
   for await (const item of subscription) if (item.kind === 'caughtUp') break;
   await client.append('ben', { type: 'tagged', data: { tag: 'after the checkpoint' } });
   return subscription.checkpoint;
+}
+
+/** Stores a dated profile with a trait, and a payment that waits for its order. */
+async function reportEva(client: Client): Promise<void> {
+  const origin = { customerId: 'eva', email: 'eva@example.com', asOf: '2026-03-02T10:00:00Z' };
+  const profile = { name: 'Eva', traits: { plan: 'gold' }, consents: { newsletter: true } };
+  await client.report({ ...origin, source: 'shop', profile });
+  const payment = { id: 'pay-1', orderId: 'E-1', currency: 'EUR', amountMinor: 700 };
+  await client.report({ ...origin, source: 'bank', payment });
+}
+
+/** A statement from before the stored one changes nothing, and the order gets the payment that has waited. */
+async function expectReportsContinue({ address }: NodeProcess): Promise<void> {
+  await using client = currentLibrary.connect({ address });
+  const origin = { source: 'shop', email: 'eva@example.com', asOf: '2026-03-01T10:00:00Z' };
+  await client.report({ ...origin, profile: { name: 'Eve', traits: { plan: 'trial' } } });
+  const order = { id: 'E-1', currency: 'EUR', totalMinor: 700, itemCount: 1, paidMinor: 700 };
+  await client.report({ ...origin, order });
+  expect(await client.person('eva')).toMatchObject({
+    state: {
+      profile: { name: 'Eva', traits: { plan: 'gold' } },
+      spend: { EUR: { placedMinor: 700, paidMinor: 700 } },
+    },
+  });
 }
 
 /** Returns plain data, because each release's client has its own classes. */
@@ -80,7 +109,7 @@ async function answersOf(client: Client): Promise<unknown> {
   };
   return structuredClone({
     streams: await Promise.all(
-      CUSTOMERS.flatMap((id) => [streamOf(id, 'customer'), streamOf(id, 'activity')]),
+      CUSTOMERS.flatMap((id) => AGGREGATES.map((aggregate) => streamOf(id, aggregate))),
     ),
     person: await client.person({ email: 'ana@example.com' }),
     cart: (await client.values.get('ana', 'cart'))?.value,
@@ -109,15 +138,15 @@ async function succeed(words: string[], wrapper?: readonly string[]): Promise<st
 }
 
 /** Starts a node of the release, and fills it through the release's client. */
-async function releasedNode(args: readonly string[] = []) {
+async function releasedNode(release: Release, args: readonly string[] = []) {
   const directory = await temporaryDirectory();
   const node = await startRingfold(directory, {
     args: ['--partitions', '4', ...args],
-    wrapper: release!.wrapper,
+    wrapper: release.wrapper,
   });
-  const library = await release!.client();
+  const library = await release.client();
   await using client = library.connect({ address: node.address });
-  const checkpoint = await fill(client);
+  const checkpoint = await fill(client, release);
   const answers = await answersOf(client);
   expect(answers).toMatchObject({
     person: { id: 'ana', state: { orders: { placed: 2 } } },
@@ -151,7 +180,11 @@ async function expectLedgerTakesOver({ address }: NodeProcess): Promise<void> {
   for (const id of CUSTOMERS)
     for await (const { type, data } of client.read(id, { aggregate: '$segments' }))
       if (/entered|left/.test(type)) changes.push(`${id} ${type} ${Object(data).segment}`);
-  expect(changes).toEqual(['ana backfill-entered buyers', 'ana backfill-entered ana', 'ben entered buyers']);
+  expect(changes.toSorted()).toEqual([
+    'ana backfill-entered ana',
+    'ana backfill-entered buyers',
+    'ben entered buyers',
+  ]);
 }
 
 async function expectRemovalCoversGuest({ address }: NodeProcess): Promise<void> {
@@ -161,8 +194,8 @@ async function expectRemovalCoversGuest({ address }: NodeProcess): Promise<void>
   expect(customerIds.toSorted()).toEqual(['ida', IDA.email]);
 }
 
-async function expectTakenOver(args: readonly string[]): Promise<void> {
-  const released = await releasedNode(args);
+async function expectTakenOver(release: Release, args: readonly string[]): Promise<void> {
+  const released = await releasedNode(release, args);
   await released.node.kill('SIGKILL');
   const node = await startRingfold(released.directory, { args });
   for (const library of [currentLibrary, released.library])
@@ -181,19 +214,25 @@ async function expectTakenOver(args: readonly string[]): Promise<void> {
   expect(missed).toEqual([{ tag: 'after the checkpoint' }]);
   await expectLedgerTakesOver(node);
   await expectRemovalCoversGuest(node);
+  if (release.featureLevel >= FEATURE_LEVELS.ledger) await expectReportsContinue(node);
 }
 
-describe.runIf(release)('of the third release', () => {
-  it('a store is served as it was, before and after the upgrade', () => expectTakenOver([]));
+export async function testReleasedShop(name: Exclude<ReleaseName, 'first' | 'second'>): Promise<void> {
+  const release = await Release.build(name);
+  describe.runIf(release)(`of the ${name} release`, () => registerTests(release!));
+}
+
+function registerTests(release: Release): void {
+  it('a store is served as it was, before and after the upgrade', () => expectTakenOver(release, []));
 
   it.runIf(postgres)('a PostgreSQL schema is served as it was, before and after the upgrade', async () => {
     const server = await PostgresServer.start(postgres!);
     onTestFinished(() => server.stop());
-    await expectTakenOver(['--postgres', server.url]);
+    await expectTakenOver(release, ['--postgres', server.url]);
   });
 
   it('a backup is continued and restored', async () => {
-    const released = await releasedNode();
+    const released = await releasedNode(release);
     const repository = join(await temporaryDirectory(), 'backups');
     const backUp = ({ controlAddress }: NodeProcess) => [
       'backup',
@@ -202,7 +241,7 @@ describe.runIf(release)('of the third release', () => {
       '--control',
       controlAddress,
     ];
-    await succeed(backUp(released.node), release!.wrapper);
+    await succeed(backUp(released.node), release.wrapper);
     await released.node.kill('SIGTERM');
     const expectRestored = async () => {
       const target = await startRingfold(await temporaryDirectory(), { args: ['--partitions', '2'] });
@@ -215,8 +254,10 @@ describe.runIf(release)('of the third release', () => {
       await using client = currentLibrary.connect({ address: target.address });
       await expect.poll(() => client.segments.get('ana')).toMatchObject({ status: 'live', count: 1 });
       const events = await collect(client.read('ana', { aggregate: '$segments' }));
+      // The restored cluster compares by meaning. If the release did too, the backup already has the entry.
+      const cause = release.featureLevel < FEATURE_LEVELS.meanings ? 'restore' : 'definition';
       expect(events.filter(({ data }) => Object(data).segment === 'ana')).toMatchObject([
-        { type: 'backfill-entered', data: { cause: 'restore' } },
+        { type: 'backfill-entered', data: { cause } },
       ]);
     };
     await expectRestored();
@@ -228,8 +269,8 @@ describe.runIf(release)('of the third release', () => {
 
   it('the client and the command work with a new store', async () => {
     const node = await startRingfold(await temporaryDirectory(), { args: ['--partitions', '4'] });
-    await using client = (await release!.client()).connect({ address: node.address });
-    await fill(client, { comparesByMeaning: true });
+    await using client = (await release.client()).connect({ address: node.address });
+    await fill(client, release);
     await expectAnswers(currentLibrary, node, await answersOf(client));
     for (const words of [
       ['get', 'ana'],
@@ -241,7 +282,7 @@ describe.runIf(release)('of the third release', () => {
       const printedBy = async (wrapper?: readonly string[]) =>
         // A token names the partition's position, which background work moves.
         (await succeed(command, wrapper)).replaceAll(/"sessionToken":"[^"]*"/g, '');
-      expect(await printedBy(release!.wrapper)).toBe(await printedBy());
+      expect(await printedBy(release.wrapper)).toBe(await printedBy());
     }
   });
-});
+}
