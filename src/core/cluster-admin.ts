@@ -240,6 +240,8 @@ export interface SnapshotRequest {
   readonly since?: MarkedPosition;
   /** Only removals. */
   readonly removalsOnly?: boolean;
+  /** With `removalsOnly`: also the events of the hidden customers that keep removed persons out. */
+  readonly withSuppressions?: boolean;
 }
 
 /** The moment of a snapshot, which holds everything that the partition had applied by then. */
@@ -255,6 +257,8 @@ export interface SnapshotMoment extends MarkedPosition {
 export interface SnapshotPiece {
   /** Set in the first chunk, which holds nothing else. */
   readonly moment?: SnapshotMoment;
+  /** Set beside `moment` if `withSuppressions` is obeyed. A node of an earlier release ignores that option. */
+  readonly hasSuppressions?: boolean;
   /** An encoded `ExportResponse`, so that a caller can store it without decoding. */
   readonly histories: Uint8Array;
   /** The range of its customers' hashes, with both ends included. */

@@ -1,5 +1,5 @@
 /** A release writes a shop's data. This version must then give the same answers, also to that release's programs. */
-import { readdirSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Client } from '../../src/client/index.js';
@@ -231,7 +231,7 @@ function registerTests(release: Release): void {
     await expectTakenOver(release, ['--postgres', server.url]);
   });
 
-  it('a backup is continued and restored', async () => {
+  it('a backup is continued, and restored with a list of removals', async () => {
     const released = await releasedNode(release);
     const repository = join(await temporaryDirectory(), 'backups');
     const backUp = ({ controlAddress }: NodeProcess) => [
@@ -242,14 +242,18 @@ function registerTests(release: Release): void {
       controlAddress,
     ];
     await succeed(backUp(released.node), release.wrapper);
+    const list = join(await temporaryDirectory(), 'removals.jsonl');
+    const listing = ['removals', '--control', released.node.controlAddress];
+    writeFileSync(list, await succeed(listing, release.wrapper));
+    expect((await finished(spawnRingfold(listing))).stderr).toContain('this list lacks suppressions');
     await released.node.kill('SIGTERM');
-    const expectRestored = async () => {
+    const expectRestored = async (...words: string[]) => {
       const target = await startRingfold(await temporaryDirectory(), { args: ['--partitions', '2'] });
       const newest = readdirSync(repository)
         .filter((name) => /^\d{4}-/.test(name))
         .sort()
         .at(-1)!;
-      await succeed(['restore', join(repository, newest), '--address', target.address]);
+      await succeed(['restore', join(repository, newest), '--address', target.address, ...words]);
       await expectAnswers(currentLibrary, target, released.answers);
       await using client = currentLibrary.connect({ address: target.address });
       await expect.poll(() => client.segments.get('ana')).toMatchObject({ status: 'live', count: 1 });
@@ -260,7 +264,7 @@ function registerTests(release: Release): void {
         { type: 'backfill-entered', data: { cause } },
       ]);
     };
-    await expectRestored();
+    await expectRestored('--removals', list);
 
     await succeed(backUp(await startRingfold(released.directory)));
     expect(await succeed(['backup', 'list', repository, '--json'])).toContain('"incremental":true');

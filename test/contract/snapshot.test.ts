@@ -1,11 +1,14 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
+import { decodeHistories } from '../../src/client/calls/encoded-histories.js';
 import type { SnapshotMoment, SnapshotRequest } from '../../src/core/cluster-admin.js';
 import type { CustomerHistory } from '../../src/core/customer-store.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
+import { collect } from '../support/collect.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall } from '../support/open-node.js';
+import { peopleOf } from '../support/people.js';
 import { anAppend, anOrder, aWrite } from '../support/store-requests.js';
 import { openNode } from './engine.js';
 
@@ -104,6 +107,26 @@ describe('a snapshot of a partition', () => {
       code: 'UNAVAILABLE',
       message: expect.stringContaining('was given up'),
     });
+  });
+
+  it('of removals has suppressions only if it is asked for them, in the order of hashes', async () => {
+    const { identify, removePerson } = peopleOf(() => node.store);
+    for (const customerId of ids) await identify({ customerId, email: `${customerId}@example.com` });
+    for (const customerId of ids.slice(0, 3)) await removePerson(customerId);
+    const removals = async (withSuppressions: boolean) => {
+      const request = { partition: 0, removalsOnly: true, withSuppressions };
+      const pieces = await collect(node.admin.snapshot(request, anyCall));
+      expect(pieces[0]!.hasSuppressions ?? false).toBe(withSuppressions);
+      return pieces.flatMap(({ histories }) => decodeHistories(histories));
+    };
+    const all = await removals(true);
+    // Each person has an id and an address.
+    expect(all.flatMap(({ events }) => events.map(({ type }) => type)).toSorted()).toEqual([
+      'key-added',
+      ...Array(6).fill('suppressed'),
+    ]);
+    expect(all).toEqual(all.toSorted((one, other) => one.customerHash - other.customerHash));
+    expect(await removals(false)).toEqual(all.filter(({ events }) => events.length === 0));
   });
 
   it('is one of four at a time', async () => {

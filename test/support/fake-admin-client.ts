@@ -92,8 +92,14 @@ export class FakeAdminClient implements AdminClient {
     await this.#admin.recordBackup({ clusterId, backup }, this.#context(options));
   }
 
-  snapshot({ partition, since, removalsOnly, ...options }: SnapshotOptions): AsyncIterable<SnapshotPiece> {
-    return this.#admin.snapshot({ partition, since, removalsOnly }, this.#context(options));
+  snapshot({
+    partition,
+    since,
+    removalsOnly,
+    withSuppressions,
+    ...options
+  }: SnapshotOptions): AsyncIterable<SnapshotPiece> {
+    return this.#admin.snapshot({ partition, since, removalsOnly, withSuppressions }, this.#context(options));
   }
 
   async close(): Promise<void> {

@@ -24,10 +24,14 @@ Examples:
 The list names removed customers by a digest of their ids. Its last line marks
 the end, so a restore can refuse an empty or truncated list. A directory of
 backups already keeps a ledger of removals; this list adds the removals since
-the last backup.`;
+the last backup.
+
+The list also keeps removed persons suppressed. Anybody who can read it can test
+a guessed email address, so protect it like a backup.`;
 
 async function listRemovals(session: Session, admin: AdminClient): Promise<ExitCode> {
   const { removalLines } = await import('../../tools/backup/removals/removals-file.js');
-  for await (const line of removalLines(admin, session.callOptions)) await session.out.line(line);
+  const lines = removalLines(admin, session.callOptions, (message) => session.notes.prose(message));
+  for await (const line of lines) await session.out.line(line);
   return EXIT.ok;
 }

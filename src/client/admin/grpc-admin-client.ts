@@ -41,7 +41,13 @@ const NOTHING = {};
 const DESCRIBE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'nodeId'];
 const UPGRADE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'checkOnly'];
 const SPLIT_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'atHash'];
-const SNAPSHOT_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'since', 'removalsOnly'];
+const SNAPSHOT_OPTIONS: readonly string[] = [
+  ...CALL_OPTIONS,
+  'partition',
+  'since',
+  'removalsOnly',
+  'withSuppressions',
+];
 const RECORD_BACKUP_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'clusterId', 'backup'];
 const MOVE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'fromNodeId', 'toNodeId'];
 
@@ -158,9 +164,9 @@ export class GrpcAdminClient implements AdminClient {
 
   snapshot(options: SnapshotOptions): AsyncGenerator<SnapshotPiece, void, undefined> {
     const request = () => {
-      const { partition, since, removalsOnly } = options;
+      const { partition, since, removalsOnly, withSuppressions } = options;
       checkPartition(partition);
-      return { partition, since, removalsOnly };
+      return { partition, since, removalsOnly, withSuppressions };
     };
     return this.stream(CONTROL_CALLS.snapshot, options, request, SNAPSHOT_OPTIONS, isTransient);
   }

@@ -5,12 +5,13 @@ import { checkPartition } from './admin-requests.js';
 
 /** @throws INVALID_ARGUMENT */
 function snapshotRequestFromWire(message: ringfold.v1.SnapshotRequest): SnapshotRequest {
-  const { partition, since, removalsOnly } = message;
+  const { partition, since, removalsOnly, withSuppressions } = message;
   checkPartition(partition);
   return {
     partition,
     ...(since != null && { since: { index: since.index ?? 0, mark: since.mark ?? 0 } }),
     ...(removalsOnly && { removalsOnly }),
+    ...(withSuppressions && { withSuppressions }),
   };
 }
 
@@ -19,9 +20,11 @@ function snapshotRequestToWire(request: SnapshotRequest): ringfold.v1.ISnapshotR
 }
 
 function snapshotPieceFromWire(message: ringfold.v1.SnapshotResponse): SnapshotPiece {
-  const { histories, firstHash, lastHash, events, values, removals, moment } = message;
+  const { histories, firstHash, lastHash, events, values, removals, moment, hasSuppressions } = message;
   const chunk = { histories, firstHash, lastHash, events, values, removals };
-  return moment == null ? chunk : { ...chunk, moment: momentFromWire(moment) };
+  return moment == null
+    ? chunk
+    : { ...chunk, moment: momentFromWire(moment), ...(hasSuppressions && { hasSuppressions }) };
 }
 
 function momentFromWire(message: ringfold.v1.SnapshotResponse.IMoment): SnapshotMoment {

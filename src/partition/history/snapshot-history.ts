@@ -12,6 +12,7 @@ import { exportCodec } from '../../codec/wire/history.js';
 import type { SnapshotMoment, SnapshotPiece, SnapshotRequest } from '../../core/cluster-admin.js';
 import type { CustomerHistory, EarlierState, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { HIDDEN_ID_PREFIX, SUPPRESSION_AGGREGATES } from '../../core/reserved.js';
 import type { MarkedPosition } from '../../core/stream/history-marks.js';
 import {
   type CustomerRecord,
@@ -19,7 +20,7 @@ import {
   removedValueVersion,
   writtenAtIndex,
 } from '../../core/stream/records.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
 import type { Cancel } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
 import { isNewSince } from '../backup/part-rows.js';
@@ -35,6 +36,7 @@ import {
   type RowKind,
   type SlotKeys,
 } from '../rows/keys.js';
+import { withRows } from '../rows/with-rows.js';
 import type { PartitionScope, Row, RowScan } from '../scope.js';
 import { movedOn } from '../split/moved-on.js';
 import {
@@ -48,6 +50,7 @@ import {
 /** Small, so that other requests wait for no more than this to be encoded. */
 const CHUNK_BYTES_MAX = 64 * 1024;
 const ROWS_PER_PAGE = 256;
+const HIDDEN_ID_BYTES = Buffer.from(HIDDEN_ID_PREFIX);
 /**
  * While a snapshot is open, the store keeps everything deleted since, including the rows of removed customers.
  * @limit control Time for which the caller reads nothing from a snapshot. The snapshot ends with `UNAVAILABLE`.
@@ -61,7 +64,7 @@ const SNAPSHOT_PAUSE_MS_MAX = 60_000;
 export async function* snapshotHistories(
   scope: PartitionScope,
   digest: Digest,
-  { since, removalsOnly }: SnapshotRequest,
+  { since, removalsOnly, withSuppressions = false }: SnapshotRequest,
 ): AsyncGenerator<SnapshotPiece> {
   const { clock, partition } = scope;
   const source = { partition, rows: scope, digest };
@@ -74,7 +77,7 @@ export async function* snapshotHistories(
   let cancel: Cancel = () => undefined;
   try {
     for await (const chunk of removalsOnly
-      ? removalChunks(source, rows, moment)
+      ? removalChunks(source, rows, moment, withSuppressions)
       : chunksOf(source, rows, moment, since)) {
       cancel = clock.schedule(SNAPSHOT_PAUSE_MS_MAX, abandon);
       yield chunk;
@@ -214,12 +217,14 @@ async function* chunksOf(
 /** The removals as they are now, which is safe because none is ever taken back. */
 async function* removalChunks(
   source: HistorySource,
-  { tombstones }: MomentRows,
+  { tombstones, customers }: MomentRows,
   moment: SnapshotMoment,
+  withSuppressions: boolean,
 ): AsyncGenerator<SnapshotPiece> {
   const chunks = new CountedChunks(source, moment.start);
-  yield { moment, ...chunks.take() };
+  yield { moment, ...(withSuppressions && { hasSuppressions: true }), ...chunks.take() };
   for (let row = await tombstones.next(); row !== undefined; row = await tombstones.next()) {
+    if (withSuppressions) yield* suppressionChunks(source, customers, hashOf(row.key), chunks);
     chunks.lastHash = hashOf(row.key);
     const tombstone = decodeTombstone(row.value);
     const removedVersion = removedValueVersion(tombstone) || undefined;
@@ -230,7 +235,37 @@ async function* removalChunks(
       if (chunks.isFull) yield chunks.take();
     }
   }
+  if (withSuppressions) yield* suppressionChunks(source, customers, moment.end, chunks);
   if (!chunks.isEmpty) yield chunks.take();
+}
+
+/** Adds the suppressions of the customers below a hash, and yields the chunks that fill up. It reads no other events. */
+async function* suppressionChunks(
+  source: HistorySource,
+  customers: ScanCursor,
+  endHash: number,
+  chunks: CountedChunks,
+): AsyncGenerator<SnapshotPiece> {
+  const { rows } = source;
+  for (let row = await customers.peek(); row && hashOf(row.key) < endHash; row = await customers.peek()) {
+    await customers.next();
+    if (!asBuffer(row.key).includes(HIDDEN_ID_BYTES)) continue;
+    const customer = placedRecord(source, row);
+    for (const { aggregateType, firstRevision, lastRevision } of customer.record.streams) {
+      if (!SUPPRESSION_AGGREGATES.includes(aggregateType)) continue;
+      for (let revision = firstRevision; revision <= lastRevision; ) {
+        const key = rows.keys.commit(customer.address, aggregateType, revision);
+        const value = await withRows(rows, () => rows.get(key));
+        // The stream was removed after the moment.
+        if (value === undefined) break;
+        const events = eventsOf(customer, { key, value });
+        revision += events.length;
+        chunks.lastHash = customer.address.hash;
+        chunks.addEvents(events);
+        if (chunks.isFull) yield chunks.take();
+      }
+    }
+  }
 }
 
 interface PlacedRecord {

@@ -240,7 +240,7 @@ const VALUE = z.strictObject({
 const EXPORT_FIELD = /"(?:recordedAt|removed|value|appends)"|\\u/;
 
 /** The events of the following lines can be added to it. */
-type ParsedHistory = CustomerHistory & { events: RecordedEvent[] };
+export type ParsedHistory = CustomerHistory & { events: RecordedEvent[] };
 
 /**
  * Parses the event, value, removal or append ids in an export line.

@@ -7,7 +7,7 @@ import { customerHash } from '../../../src/core/hash.js';
 import { HIDDEN_ID_PREFIX } from '../../../src/core/reserved.js';
 import { backupRow, customerRowKeys } from '../../../src/partition/backup/backup-rows.js';
 import { ledgerFile, readLedger, writeLedger } from '../../../src/tools/backup/removals/ledger-file.js';
-import { type RemovedCustomer, union } from '../../../src/tools/backup/removals/removal.js';
+import { type RemovedCustomer, type Suppression, union } from '../../../src/tools/backup/removals/removal.js';
 import { indexRemovals } from '../../../src/tools/backup/removals/removal-index.js';
 import { openRemovalsFile, removalLines } from '../../../src/tools/backup/removals/removals-file.js';
 import { Scratch } from '../../../src/tools/backup/removals/scratch.js';
@@ -90,6 +90,31 @@ it.each<[string, (lines: string[]) => string[], string]>([
   const file = join(location, 'removals');
   await writeFile(file, change(lines).join('\n'));
   await expect(openRemovalsFile(file, aScratch())).rejects.toThrow(message);
+});
+
+/** Writes a list without marks, in which each line claims to be about `namedId`. */
+async function listOfSuppressions(namedId: string, suppressions: readonly Suppression[]): Promise<string> {
+  const file = join(await temporaryDirectory(), 'removals');
+  const line = { hash: customerHash('', namedId), digest: customerDigest(namedId), streams: [], appends: [] };
+  const lines = suppressions.map((suppression) => JSON.stringify({ removed: { ...line, suppression } }));
+  await writeFile(file, lines.join('\n'));
+  return file;
+}
+
+it('the lines of one suppression are joined, and remove nothing', async () => {
+  const customerId = `${HIDDEN_ID_PREFIX}id/1`;
+  const suppressions = [5, 9, 5].map((atMs) => ({ customerId, atMs }));
+  const list = await openRemovalsFile(await listOfSuppressions(customerId, suppressions), aScratch());
+  expect(await collect(list.suppressions())).toMatchObject([{ suppression: { customerId, atMs: 9 } }]);
+  expect(await collect(list.read())).toEqual([]);
+});
+
+it.each([
+  ['an ordinary customer', 'ana', 'ana'],
+  ['another customer than its line', `${HIDDEN_ID_PREFIX}id/1`, `${HIDDEN_ID_PREFIX}id/2`],
+])('a suppression is refused if it names %s', async (_, namedId, customerId) => {
+  const file = await listOfSuppressions(namedId, [{ customerId, atMs: 5 }]);
+  await expect(openRemovalsFile(file, aScratch())).rejects.toThrow('line 1: it is no removal');
 });
 
 it('a list of removals fails at once if another cluster answers meanwhile', async () => {

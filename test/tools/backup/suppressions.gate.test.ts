@@ -1,6 +1,7 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { AdminClient } from '../../../src/client/admin-types.js';
 import { connectAdmin } from '../../../src/client/index.js';
 import { ledgerFile, readLedger, writeLedger } from '../../../src/tools/backup/removals/ledger-file.js';
 import { select } from '../../../src/tools/backup/removals/removal.js';
@@ -129,5 +130,74 @@ describe('a person who was removed after a backup stays out of imports and track
   it('unless the restore ignores the ledger', async () => {
     await using target = await restored(await backUpAndRemove('--identify'), '--ignore-ledger');
     expect(await target.client.identify({ email }, { passive: true })).toMatchObject({ customerId: 'gus-1' });
+  });
+});
+
+describe('a list of removals keeps a person out who was removed after the last backup', () => {
+  async function removeAndList(adminAt = () => connectAdmin(source.node.controlAddress)) {
+    await source.must('remove', '--person', 'gus-1', '--yes');
+    const { stdout: text, stderr } = await runOn(source.node, ['removals'], { adminAt });
+    const file = join(await temporaryDirectory(), 'removals.jsonl');
+    await writeFile(file, text);
+    return { file, text, stderr };
+  }
+
+  it.each([
+    ['has the key of the digests', ['--identify'], []],
+    ['has no key yet, and the ledger is ignored', [], ['--ignore-ledger']],
+  ])('if the backup %s', async (_, importWords, restoreWords) => {
+    await importGus(source, 'gus-1', ...importWords);
+    const { directory } = await source.backUp(repository);
+    const { file, stderr } = await removeAndList();
+    expect(stderr).toBe('');
+    await using target = await restored(directory, '--removals', file, ...restoreWords);
+    await expectKeptOut(target);
+    await checkedRowsOf((await target.backUp(await temporaryDirectory())).directory);
+  });
+
+  it('if the backup is of format 1', async () => {
+    await importGus(source, 'gus-1');
+    const directory = join(repository, 'format-1');
+    await runOn(source.node, ['backup', directory], {
+      adminAt: () => beforeUpgrade(connectAdmin(source.node.controlAddress)),
+    });
+    await using target = await restored(directory, '--removals', (await removeAndList()).file);
+    await expectKeptOut(target);
+  });
+
+  it('if it is imported twice into a cluster with a key of its own, and it names no identifier', async () => {
+    await importGus(source, 'gus-1', '--identify');
+    await source.client.identifiers.block({ email: 'info@example.com' });
+    await source.client.identify({ customerId: 'ida', email: 'ida@example.com' });
+    const { file, text } = await removeAndList();
+    expect(text).not.toMatch(/gus-1|"ida"|example/);
+    await using target = await BackedUpNode.start({ trackingListen: '127.0.0.1:0' });
+    await target.client.identify({ customerId: 'jon', email: 'jon@example.com' });
+    await target.must('import', file);
+    const stored = (await target.must('export')).stdout;
+    await target.must('import', file);
+    expect((await target.must('export')).stdout).toBe(stored);
+    // A node looks for new keys once a second.
+    await expect
+      .poll(() => target.client.identify({ email }, { passive: true, dryRun: true }))
+      .toMatchObject({ status: 'suppressed' });
+    await expectKeptOut(target);
+  });
+
+  it('or both commands warn, if a node of an earlier release has answered for one partition', async () => {
+    await importGus(source, 'gus-1');
+    const { directory } = await source.backUp(repository);
+    const { file, stderr } = await removeAndList(() => {
+      const admin = connectAdmin(source.node.controlAddress);
+      const snapshot: AdminClient['snapshot'] = (options) =>
+        admin.snapshot({ ...options, withSuppressions: options.partition > 0 });
+      return Object.assign(Object.create(admin), { snapshot });
+    });
+    expect(stderr).toContain('lacks suppressions');
+    await using target = await BackedUpNode.start();
+    expect((await target.must('restore', directory, '--removals', file)).stderr).toContain(
+      'lacks suppressions',
+    );
+    expect(await target.client.get('gus-1')).toMatchObject({ status: 'removed' });
   });
 });

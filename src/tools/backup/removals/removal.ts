@@ -45,7 +45,7 @@ const REDACTED_EVENT = REDACTION.extend(TIMES);
 type RedactedEvent = z.infer<typeof REDACTED_EVENT>;
 
 /** What a hidden customer holds to keep removed persons out. Its id is a keyed digest, or the name of the keys. */
-const SUPPRESSION = z.object({
+export const SUPPRESSION = z.object({
   customerId: z.string(),
   /** When the identifier's person was last removed. 0 for the customer that has the keys. */
   atMs: z.number(),

@@ -1,7 +1,7 @@
 /**
- * The list that `ringfold removals` writes: lines of an export, in the order of their hashes. The first line also has a
- * field `begin` and the last one a field `end`, so that a program that reads removals line by line meets no other line
- * unless the list is empty. Lists of earlier releases have neither field.
+ * The list that `ringfold removals` writes: lines of an export and suppressions, in the order of their hashes. The first
+ * line also has a field `begin` and the last one a field `end`, so that a program that reads removals line by line meets no
+ * other line unless the list is empty. Lists from before format 7 have neither field.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -16,7 +16,8 @@ import { linesOf, parseHistoryLine } from '../../histories/history-lines.js';
 import { LineReader, type Line as TextLine } from '../../input/line-reader.js';
 import { fileError } from '../../input/text-file.js';
 import { beforeNextAttempt } from '../pause.js';
-import { LINE_BYTES_MAX } from './removal.js';
+import { parseSuppressionLine, suppressionLines, suppressionsInLines } from './listed-suppressions.js';
+import { LINE_BYTES_MAX, type RemovedCustomers } from './removal.js';
 import type { Scratch } from './scratch.js';
 
 /** A partition may be split or lose its node meanwhile. */
@@ -25,18 +26,28 @@ const ATTEMPTS_MAX = 5;
 const LINE = z.strictObject({
   removed: z.unknown().optional(),
   begin: z.object({ clusterId: z.string() }).optional(),
-  end: z.object({ count: z.int().min(0), checksum: z.string() }).optional(),
+  end: z
+    .object({ count: z.int().min(0), checksum: z.string(), hasSuppressions: z.boolean().optional() })
+    .optional(),
 });
 
 type Line = z.infer<typeof LINE>;
 
 /** The list of a cluster's removals. It gets its end mark only if all of it was read from the same cluster. */
-export async function* removalLines(admin: AdminClient, callOptions: CallOptions): AsyncGenerator<string> {
+export async function* removalLines(
+  admin: AdminClient,
+  callOptions: CallOptions,
+  onWarning?: (message: string) => Promise<void>,
+): AsyncGenerator<string> {
   const { clusterId } = await admin.listPartitions(callOptions);
   const checksum = createHash('sha256');
   let count = 0;
   let line: Line = { begin: { clusterId } };
-  for await (const text of unmarkedLines(admin, clusterId, callOptions)) {
+  let hasSuppressions = true;
+  const onEarlierNode = () => {
+    hasSuppressions = false;
+  };
+  for await (const text of unmarkedLines(admin, clusterId, callOptions, onEarlierNode)) {
     if (count++ > 0) {
       yield JSON.stringify(line);
       line = {};
@@ -44,7 +55,12 @@ export async function* removalLines(admin: AdminClient, callOptions: CallOptions
     line = { ...JSON.parse(text), ...line };
     checksum.update(JSON.stringify(line.removed));
   }
-  yield JSON.stringify({ ...line, end: { count, checksum: checksum.digest('hex') } });
+  yield JSON.stringify({ ...line, end: { count, checksum: checksum.digest('hex'), hasSuppressions } });
+  if (!hasSuppressions)
+    await onWarning?.(
+      'Warning: this list lacks suppressions, because a node runs an earlier release. After a restore with it, imports, ' +
+        'webhooks and tracking can bring removed persons back. Write it again when all nodes run this version.',
+    );
 }
 
 /** After an interrupted answer, some lines may be repeated. */
@@ -52,6 +68,7 @@ async function* unmarkedLines(
   admin: AdminClient,
   clusterId: string,
   callOptions: CallOptions,
+  onEarlierNode: () => void,
 ): AsyncGenerator<string> {
   let reached = 0;
   for (let [start, attempt] = [0, 1]; ; ) {
@@ -65,17 +82,20 @@ async function* unmarkedLines(
       if (start === HASH_SPACE_SIZE) return;
       const { partition } = partitions.find((row) => row.start <= start && start < row.end)!;
       let end = start;
-      for await (const { moment, histories } of admin.snapshot({
+      for await (const { moment, hasSuppressions, histories } of admin.snapshot({
         ...callOptions,
         partition,
         removalsOnly: true,
+        withSuppressions: true,
       })) {
         // A partition that was split since ends earlier.
         if (moment !== undefined) end = moment.end;
+        if (moment !== undefined && !hasSuppressions) onEarlierNode();
         for (const history of decodeHistories(histories)) {
           if (history.customerHash < reached) continue;
           reached = history.customerHash;
-          yield* linesOf(history);
+          // The events themselves stay out of the list, because some name an identifier.
+          yield* history.events.length === 0 ? linesOf(history) : suppressionLines(history);
         }
       }
       [start, attempt] = [end, 1];
@@ -90,8 +110,11 @@ export interface RemovalsFile {
   /** Undefined for a list of an earlier release, which has no marks. */
   readonly clusterId: string | undefined;
   readonly checksum: string;
+  /** False if a command or a node of an earlier release has taken part in writing it. */
+  readonly hasSuppressions: boolean;
   /** Reads a copy, so the file may change meanwhile. */
   read(): AsyncGenerator<CustomerHistory>;
+  suppressions(): RemovedCustomers;
 }
 
 /** @throws INVALID_ARGUMENT if the file is empty, truncated, changed, or not a list of removals */
@@ -107,8 +130,12 @@ export async function openRemovalsFile(path: string, scratch: Scratch): Promise<
   return {
     ...check.finish(),
     async *read() {
-      for await (const line of lines) yield parseHistoryLine(line)!;
+      for await (const line of lines) {
+        const removal = parseHistoryLine(line);
+        if (removal !== undefined) yield removal;
+      }
     },
+    suppressions: () => suppressionsInLines(lines),
   };
 }
 
@@ -140,23 +167,23 @@ class ListCheck {
     this.#end = line.end;
     if (line.removed === undefined) return undefined;
     const unmarked = JSON.stringify({ removed: line.removed });
-    const history = parseHistoryLine(unmarked);
-    if (history === undefined) throw invalid();
-    if (history.customerHash < this.#lastHash) throw disorder();
-    this.#lastHash = history.customerHash;
+    const hash = parseSuppressionLine(unmarked)?.hash ?? parseHistoryLine(unmarked)?.customerHash;
+    if (hash === undefined) throw invalid();
+    if (hash < this.#lastHash) throw disorder();
+    this.#lastHash = hash;
     this.#checksum.update(JSON.stringify(line.removed));
     this.#count++;
     return unmarked;
   }
 
-  finish(): Omit<RemovalsFile, 'read'> {
+  finish(): Omit<RemovalsFile, 'read' | 'suppressions'> {
     const [begin, end, checksum] = [this.#begin, this.#end, this.#checksum.digest('hex')];
     if (begin === undefined && this.#count === 0)
       throw this.#incomplete('is empty, as it is after `ringfold removals` has failed');
     if (begin !== undefined && end === undefined) throw this.#incomplete('was cut short: it has no end mark');
     if (end !== undefined && (begin === undefined || end.count !== this.#count || end.checksum !== checksum))
       throw this.#incomplete('was changed: its lines do not match its end mark');
-    return { clusterId: begin?.clusterId, checksum };
+    return { clusterId: begin?.clusterId, checksum, hasSuppressions: end?.hasSuppressions ?? false };
   }
 
   #incomplete(what: string): RingfoldError {

@@ -94,7 +94,8 @@ async function gather(
   const recorded = isStreamed ? none : await recordedFor(context, ignoreLedger);
   const later = await scratch.keep(newerThan(chain.at(-1)!, recorded));
   const ofChain = hasUntil ? await removalsInChain(chain, scratch, signal) : undefined;
-  const wanted = await scratch.keep(onlySuppressions(union(ofChain ?? none, ignoreLedger ? none : recorded)));
+  const ofRepository = onlySuppressions(union(ofChain ?? none, ignoreLedger ? none : recorded));
+  const wanted = await scratch.keep(union(ofRepository, file?.suppressions() ?? none));
   const suppressions = (await suppressesAnybody(wanted)) ? wanted : undefined;
   if (ignoreLedger)
     lines.push(await broughtBackText(chain, await scratch.keep(without(later, listed)), signal));
@@ -105,6 +106,11 @@ async function gather(
   const known = ofChain ?? (await removalsInChain(chain, scratch, signal));
   if (file !== undefined && file.clusterId === undefined)
     lines.push(await checkUnmarked(path!, listed, known));
+  else if (file?.hasSuppressions === false)
+    lines.push(
+      `Warning: ${path} lacks suppressions, because it comes from an earlier release. Imports, webhooks and tracking can ` +
+        'bring back the persons that were removed after the last backup.',
+    );
   if (!applied.isEmpty)
     lines.push(
       `The repository knows later removals of ${counted(await countOf(applied), 'customer')}. That data stays ` +

@@ -1,7 +1,13 @@
 /** The streams that keep removed persons out, as `features/identity/aggregates.ts` defines them. */
 
 import { decodeCommit } from '../../../codec/rows.js';
-import { HIDDEN_ID_PREFIX } from '../../../core/reserved.js';
+import type { StoredEvent } from '../../../core/customer-store.js';
+import {
+  DIGEST_KEYS_AGGREGATE,
+  HIDDEN_ID_PREFIX,
+  RULE_AGGREGATE,
+  SUPPRESSION_AGGREGATES,
+} from '../../../core/reserved.js';
 import { asBuffer, parseJsonBytes } from '../../../lib/bytes.js';
 import { type BackupRow, streamOf } from '../../../partition/backup/backup-rows.js';
 import {
@@ -11,17 +17,25 @@ import {
   type Suppression,
 } from './removal.js';
 
-const RULE = '$rule';
-const DIGEST_KEYS = '$digest-keys';
 const HIDDEN_ID_BYTES = Buffer.from(HIDDEN_ID_PREFIX);
 
-/** The events of the block list are left out, because they have the identifier itself. */
 export function suppressionOfRow(row: BackupRow): Suppression | undefined {
   if (row.kind !== 'commit' || !asBuffer(row.key).includes(HIDDEN_ID_BYTES)) return undefined;
   const { customerId, aggregateType } = streamOf(row);
-  if (aggregateType !== RULE && aggregateType !== DIGEST_KEYS) return undefined;
+  if (!SUPPRESSION_AGGREGATES.includes(aggregateType)) return undefined;
+  return suppressionOfEvents(customerId, decodeCommit(row.value).events);
+}
+
+/**
+ * Returns what the ledger and the list of removals keep of these events. Those of the block list are left out, because they
+ * have the identifier itself.
+ */
+export function suppressionOfEvents(
+  customerId: string,
+  events: readonly StoredEvent[],
+): Suppression | undefined {
   let found: Suppression | undefined;
-  for (const { type, data } of decodeCommit(row.value).events) {
+  for (const { type, data } of events) {
     const { atMs, key } = Object(parseJsonBytes(data));
     if (type === 'suppressed' && Number.isFinite(atMs)) found = joinSuppressions(found, { customerId, atMs });
     if (type === 'key-added' && typeof key === 'string')
@@ -37,11 +51,14 @@ export function missingEvents(
 ): { aggregateType: string; events: { type: string; data: object }[] } {
   if (keys === undefined)
     return {
-      aggregateType: RULE,
+      aggregateType: RULE_AGGREGATE,
       events: atMs > (stored?.atMs ?? 0) ? [{ type: 'suppressed', data: { atMs } }] : [],
     };
   const missing = keys.filter((key) => !stored?.keys?.includes(key));
-  return { aggregateType: DIGEST_KEYS, events: missing.map((key) => ({ type: 'key-added', data: { key } })) };
+  return {
+    aggregateType: DIGEST_KEYS_AGGREGATE,
+    events: missing.map((key) => ({ type: 'key-added', data: { key } })),
+  };
 }
 
 /** Keeps the suppressions and their keys, without any removal. */
