@@ -4,12 +4,13 @@ import { LIMITS } from '../../../core/limits.js';
 import { parseJsonBytes } from '../../../lib/bytes.js';
 import { uuidText } from '../../../lib/uuid.js';
 import { BadLine } from '../../../sources/bad-line.js';
+import { suppressionHistory } from '../../backup/removals/listed-suppressions.js';
 import { parseHistoryLine } from '../../histories/history-lines.js';
 import type { ImportedAppend } from '../imported-append.js';
 
 /** Parses an export line. Returns undefined for any other line. @throws BadLine */
 export function storedAppend(text: string): ImportedAppend | undefined {
-  const stored = parseHistoryLine(text);
+  const stored = parseHistoryLine(text) ?? suppressionHistory(text);
   if (stored === undefined) return undefined;
   checkVersions(stored);
   const [event] = stored.events;
