@@ -10,6 +10,7 @@ import {
 import { RingfoldError } from '../core/errors.js';
 import type { Identifier } from '../core/people.js';
 import { IDENTITY_AGGREGATE } from '../core/reserved.js';
+import { isProvisional } from '../features/identity/link-marks.js';
 import { printable } from '../lib/printable.js';
 import type { Session } from '../tools/terminal/session.js';
 import { looksLikeIdentifier, parseIdentifiers } from './find-person.js';
@@ -31,6 +32,13 @@ export async function nameDoubtful(
     identifierIn(who),
   );
   const { leftOut, searchFailure } = doubtful;
+  const guesses = person?.links.filter(({ by = '', evidence = '' }) => isProvisional({ by, evidence })) ?? [];
+  if (guesses.length > 0) {
+    const pairs = guesses.map(({ customerIds }) => customerIds.join(' + ')).join(', ');
+    await notes.prose(
+      printable(`Only a contact or a device joins these customers, so they may be two people: ${pairs}.`),
+    );
+  }
   if (searchFailure !== undefined)
     await notes.prose(
       printable(

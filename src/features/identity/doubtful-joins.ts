@@ -2,10 +2,11 @@
 import type { CallContext } from '../../core/customer-store.js';
 import type { ListedRefusal } from '../../core/people.js';
 import { haveDifferentAddresses } from '../../core/shop/buyer-names.js';
-import { STRIPE } from '../../core/shop/sales/vendors.js';
+import { SHOPIFY, STRIPE } from '../../core/shop/sales/vendors.js';
 import { CUSTOMER_ID, EMAIL, isAccountKind } from './identifiers.js';
 import { isByAlias, isStated } from './link-marks.js';
 import { areLinked, halfOf, type Member } from './members.js';
+import { numbersOf } from './numbered-customers.js';
 import { claimedAddresses } from './own-addresses.js';
 import type { IdentityParts } from './parts.js';
 import { inOrder, isKnown, linksOf, pathBetween, reachableFrom } from './person-graph.js';
@@ -89,7 +90,7 @@ function isVouchedFor(one: readonly Member[], other: readonly Member[]): boolean
 
 /** One account and one guest need no review: that is how a contact stands in for an address. */
 async function sharedContacts(
-  { members }: IdentityParts,
+  parts: IdentityParts,
   known: readonly Member[],
   context: CallContext,
 ): Promise<ListedRefusal[]> {
@@ -97,11 +98,16 @@ async function sharedContacts(
   if (pairs.length === 0) return [];
   const sides: Member[][] = [];
   for (const member of known) if (!sides.flat().includes(member)) sides.push(sideOf(member, known));
-  const accounts = sides.flatMap((side) => side.find(isAccount) ?? []);
+  const accounts: Member[] = [];
   const guests: Member[] = [];
-  for (const [guest] of accounts.length < 2 ? sides.filter((side) => !side.some(isAccount)) : [])
-    if ((await members.presence({ ...guest!, isIdentified: false }, context)) === 'found')
-      guests.push(guest!);
+  for (const side of sides) {
+    const account = side.find(isAccount);
+    if (account !== undefined) accounts.push(account);
+    // An import without `--identify` leaves a shop's account without an identifier.
+    else if (await hasImportedNumber(parts, side[0]!, context)) accounts.push(side[0]!);
+    else if ((await parts.members.presence({ ...side[0]!, isIdentified: false }, context)) === 'found')
+      guests.push(side[0]!);
+  }
   const rivals = accounts.length < 2 ? guests : accounts;
   if (rivals.length < 2) return [];
   return pairs.flatMap((pair) => {
@@ -113,6 +119,16 @@ async function sharedContacts(
       ? []
       : entryOf('shared-contact', near, far.customerId, rival);
   });
+}
+
+async function hasImportedNumber(
+  parts: IdentityParts,
+  { customerId }: Member,
+  context: CallContext,
+): Promise<boolean> {
+  return (await numbersOf(parts, customerId, context)).some(
+    ({ vendor, origin }) => origin === 'list' || (vendor === SHOPIFY && origin === 'sale'),
+  );
 }
 
 function entryOf(

@@ -163,6 +163,7 @@ describe('two customers of Stripe with one bookkeeper', () => {
     await store.send(hooks[2]);
     expect((await store.person(ids[0]))?.state?.profile.email).toBe(books);
     expect(await store.review(ids[0])).toEqual([]);
+    expect((await store.run('export', '--person', `email=${books}`)).stderr).toMatch(/two\s+people/);
     await store.send(hooks[3]);
     expect(await store.idOf(ids[0])).toBe(await store.idOf(ids[1]));
     const [entry, ...others] = await store.review(ids[0]);

@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { CustomerHistory } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
+import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import type { Aggregate } from '../../../src/core/model/aggregate.js';
 import { foldedEvent } from '../../../src/core/model/folded-event.js';
 import { createModel, customer, defineAggregate, z } from '../../../src/core/model/index.js';
@@ -84,12 +85,15 @@ class Trial {
   backup: CustomerHistory[] = [];
   readonly clock = { ...systemClock, nowMs: () => this.nowMs };
   readonly people = peopleOf(() => this.node.store);
-  readonly parts = identityParts({
-    calls: featureCalls(() => this.node.ownCalls),
-    model,
-    clock: this.clock,
-    random: seededRandom,
-  });
+  readonly parts = identityParts(
+    {
+      calls: featureCalls(() => this.node.ownCalls),
+      model,
+      clock: this.clock,
+      random: seededRandom,
+    },
+    { featureLevel: FEATURE_LEVEL },
+  );
   readonly histories = new PersonHistories(this.parts);
   readonly random: Prng;
   readonly aggregate: Aggregate;

@@ -725,7 +725,9 @@ class IdentifyRequest(_Message):
     is_passive: bool
     is_dry_run: bool
     is_imported: bool
-    def __init__(self, *, customer_id: str | None = ..., identifiers: Sequence[Identifier] | None = ..., is_guest: bool | None = ..., occurred_at_ms: int | None = ..., is_passive: bool | None = ..., is_dry_run: bool | None = ..., is_imported: bool | None = ...) -> None: ...
+    contact: str
+    named_sale: str
+    def __init__(self, *, customer_id: str | None = ..., identifiers: Sequence[Identifier] | None = ..., is_guest: bool | None = ..., occurred_at_ms: int | None = ..., is_passive: bool | None = ..., is_dry_run: bool | None = ..., is_imported: bool | None = ..., contact: str | None = ..., named_sale: str | None = ...) -> None: ...
 
 class IdentifyResponse(_Message):
     STATUS_UNSPECIFIED: int
@@ -760,13 +762,15 @@ class LinkResponse(_Message):
     person_id: str
     shared_orders: Sequence[str]
     remaining_path: Sequence[str]
-    def __init__(self, *, is_changed: bool | None = ..., person_id: str | None = ..., shared_orders: Sequence[str] | None = ..., remaining_path: Sequence[str] | None = ...) -> None: ...
+    warnings: Sequence[str]
+    def __init__(self, *, is_changed: bool | None = ..., person_id: str | None = ..., shared_orders: Sequence[str] | None = ..., remaining_path: Sequence[str] | None = ..., warnings: Sequence[str] | None = ...) -> None: ...
 
 class GetPersonRequest(_Message):
     customer_id: str
     identifier: Identifier
     aggregate_type: str
-    def __init__(self, *, customer_id: str | None = ..., identifier: Identifier | None = ..., aggregate_type: str | None = ...) -> None: ...
+    with_related: bool
+    def __init__(self, *, customer_id: str | None = ..., identifier: Identifier | None = ..., aggregate_type: str | None = ..., with_related: bool | None = ...) -> None: ...
 
 class GetPersonResponse(_Message):
     person_id: str
@@ -775,7 +779,8 @@ class GetPersonResponse(_Message):
     conflicts: Sequence[str]
     state: bytes
     state_version: int
-    def __init__(self, *, person_id: str | None = ..., customers: Sequence[PersonCustomer] | None = ..., links: Sequence[PersonLink] | None = ..., conflicts: Sequence[str] | None = ..., state: bytes | None = ..., state_version: int | None = ...) -> None: ...
+    related_ids: Sequence[str]
+    def __init__(self, *, person_id: str | None = ..., customers: Sequence[PersonCustomer] | None = ..., links: Sequence[PersonLink] | None = ..., conflicts: Sequence[str] | None = ..., state: bytes | None = ..., state_version: int | None = ..., related_ids: Sequence[str] | None = ...) -> None: ...
 
 class GetPersonOverviewRequest(_Message):
     person: GetPersonRequest

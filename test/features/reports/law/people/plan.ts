@@ -41,11 +41,9 @@ export class Plan {
     for (const { statement, round } of planned)
       this.firstRounds.set(statement, Math.min(round, this.firstRounds.get(statement) ?? round));
     // Writers who race for unlinked customers may miss each other. The next statements about the sale mend that.
-    const racing = new Set(
-      planned.filter(({ round }) => ROUNDS[round] === 'at once').map((one) => one.statement),
-    );
-    const raced = [...racing].filter((one) =>
-      [...racing].some((other) => other !== one && isSameSale(one, other)),
+    const racing = planned.filter(({ round }) => ROUNDS[round] === 'at once').map((one) => one.statement);
+    const raced = [...new Set(racing)].filter(
+      (one) => racing.filter((other) => isSameSale(one, other)).length > 1,
     );
     const deliveries = [
       ...planned.map(({ statement, round }) => this.#delivery(statement, round)),
