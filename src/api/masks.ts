@@ -16,7 +16,7 @@ import type {
 } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Aggregate } from '../core/model/aggregate.js';
-import { hidesAll, type MaskPath, masked, pathsWithin } from '../core/model/mask.js';
+import { eventMask, hidesAll, type MaskPath, masked, pathsWithin } from '../core/model/mask.js';
 import type { Model } from '../core/model/model.js';
 import { newestShape } from '../core/model/newest-shape.js';
 import type { Person, PersonRequest } from '../core/people.js';
@@ -128,9 +128,9 @@ export function hideFoldFailures<Request, Page>(
 export function maskedEvent(event: RecordedEvent, model: Model): RecordedEvent {
   const aggregate = model.aggregates.find(({ type }) => type === event.aggregateType);
   if (aggregate !== undefined && aggregate.masks === undefined) return event;
-  const { events, otherEvents, metadata } = aggregate?.masks ?? {};
+  const { otherEvents, metadata } = aggregate?.masks ?? {};
   const isCurrent = otherEvents !== undefined || aggregate?.eventVersions.get(event.type) === event.version;
-  const paths = isCurrent ? (events?.get(event.type) ?? otherEvents) : undefined;
+  const paths = isCurrent ? aggregate?.masks && eventMask(aggregate.masks, event.type) : undefined;
   return {
     ...event,
     data: paths === undefined ? NO_DATA : maskedJson(event.data, paths, NO_DATA),

@@ -1,5 +1,5 @@
 import { UNLISTED } from './known-events.js';
-import { hidesAll, type MaskPath, pathsWithin } from './mask.js';
+import { eventMask, hidesAll, type MaskPath, pathsWithin } from './mask.js';
 import type { AggregateOutline } from './model-outline.js';
 
 /** Paths that one model hides from masked accounts and the next does not. The path `*` stands for everything. */
@@ -35,5 +35,5 @@ function storedTypes(before: AggregateOutline, after: AggregateOutline): string[
 
 function hiddenInEvent({ masks }: AggregateOutline, event: string): readonly MaskPath[] {
   if (masks === undefined) return [];
-  return masks.events.find(([type]) => type === event)?.[1] ?? masks.otherEvents ?? EVERYTHING;
+  return eventMask({ ...masks, events: new Map(masks.events) }, event) ?? EVERYTHING;
 }

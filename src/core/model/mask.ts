@@ -1,4 +1,5 @@
 import { invalidModel, show } from './check-fields.js';
+import { isInClass, ORDER_EVENTS } from './mask-classes.js';
 
 /** Field names, the outermost first. `*` matches any field, and a path applies to every item of a list. */
 export type MaskPath = readonly string[];
@@ -58,11 +59,22 @@ function checkFields(where: string, paths: readonly MaskPath[], schema: unknown)
   );
 }
 
+/** Returns the paths in an event's data. Undefined if all of it is hidden. */
+export function eventMask(
+  { events, otherEvents }: Pick<Masks, 'events' | 'otherEvents'>,
+  type: string,
+): readonly MaskPath[] | undefined {
+  return (
+    events.get(type) ?? (isInClass(ORDER_EVENTS, type) ? events.get(ORDER_EVENTS) : undefined) ?? otherEvents
+  );
+}
+
 /** Returns the rest of the paths inside a field or a list item. An empty path hides all of it. */
 export function pathsWithin(paths: readonly MaskPath[], field: string): MaskPath[] {
   const mayBeIndex = !Number.isNaN(Number(field));
   const within = paths.flatMap((path) => {
-    const rest = path[0] === field || path[0] === ANY_FIELD ? [path.slice(1)] : [];
+    const rest =
+      path[0] === field || path[0] === ANY_FIELD || isInClass(path[0], field) ? [path.slice(1)] : [];
     return mayBeIndex || path.length === 0 ? [path, ...rest] : rest;
   });
   if (within.length <= paths.length) return within;

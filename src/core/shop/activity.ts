@@ -3,7 +3,8 @@ import { ownField } from '../model/by-label.js';
 import { ACTIVITY } from '../model/check-event.js';
 import { defineBuiltIn } from '../model/define-aggregate.js';
 import { isOutdated } from '../model/is-outdated.js';
-import type { Masks } from '../model/mask.js';
+import type { MaskPath, Masks } from '../model/mask.js';
+import { ORDER_EVENTS, OTHER_PRODUCT_FIELDS, OTHER_PROPERTIES } from '../model/mask-classes.js';
 
 /** Counts of a customer's events. Times say when events occurred, in milliseconds since 1970. */
 export interface ActivityState {
@@ -39,11 +40,20 @@ const counts = defineBuiltIn({
   events: { '*': { fold: counted } },
 });
 
-/** Tracked messages have traits in these events, and in their context. All other activity stays visible. */
+/** Tracked messages have traits in these events, and in their context. */
 const TRAIT_EVENTS = ['identify', 'group'];
+/** An order's properties have its buyer's addresses. In `customer` they are metadata, which is hidden. */
+const ORDER_PATHS = [[OTHER_PROPERTIES], ['products', OTHER_PRODUCT_FIELDS]];
+/** All other activity stays visible. */
 const masks: Masks = {
-  state: TRAIT_EVENTS.map((type) => ['types', type, 'lastData']),
-  events: new Map(TRAIT_EVENTS.map((type) => [type, [['*']]])),
+  state: [
+    ...TRAIT_EVENTS.map((type) => ['types', type, 'lastData']),
+    ...ORDER_PATHS.map((path) => ['types', ORDER_EVENTS, 'lastData', ...path]),
+  ],
+  events: new Map<string, readonly MaskPath[]>([
+    ...TRAIT_EVENTS.map((type) => [type, [['*']]] as const),
+    [ORDER_EVENTS, ORDER_PATHS],
+  ]),
   otherEvents: [],
   metadata: [['context']],
 };

@@ -3,7 +3,7 @@ import { ALL } from '../../core/access/account.js';
 import { type Caller, CUSTOMER } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { ValuePath } from '../../core/model/json-value.js';
-import { type MaskPath, pathsWithin } from '../../core/model/mask.js';
+import { eventMask, type MaskPath, pathsWithin } from '../../core/model/mask.js';
 import { pathText } from '../../core/model/path-text.js';
 import type { Condition } from '../../core/segments.js';
 import { SALE_EVENTS } from '../../core/shop/sales/report.js';
@@ -44,7 +44,7 @@ function maskedPathOf(leaf: LeafRule): ValuePath | undefined {
   const { masks } = leaf.aggregate;
   if (masks === undefined) return undefined;
   // The data of an event without a mask is hidden entirely.
-  const hiddenIn = (type: string) => masks.events.get(type) ?? masks.otherEvents ?? [[]];
+  const hiddenIn = (type: string) => eventMask(masks, type) ?? [[]];
   if (leaf.kind === 'netSales') {
     const hidden = SALE_EVENTS.filter((type) => leaf.aggregate.eventVersions.has(type)).flatMap(hiddenIn);
     return AMOUNT_PATHS.find((path) => touches(path, hidden));

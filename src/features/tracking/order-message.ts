@@ -1,4 +1,5 @@
 /** Reads the order events of Segment's e-commerce specification. */
+import { orderVerbOf } from '../../core/order-event-names.js';
 import { customerEvents } from '../../core/shop/customer-events.js';
 import { moneyOfMajor } from '../../core/shop/sales/order-value.js';
 import { decimalsOf } from '../../lib/money.js';
@@ -25,19 +26,15 @@ export interface OrderMessage extends OrderName, Products {
   readonly isCurrencyGiven: boolean;
 }
 
-const ORDER_EVENT = /^order[ _-]?(completed|updated|refunded|cancell?ed)$/i;
-/** The first version of the specification has the verb first. */
-const VERB_FIRST = /^(completed|updated|refunded|cancell?ed)[ _-]?order$/i;
 /** The specification's default. */
 const CURRENCY_DEFAULT = 'USD';
 
 /** Returns undefined for any other event. */
 export function orderNameOf(event: string): OrderName | undefined {
-  const verbFirst = VERB_FIRST.exec(event);
-  const verb = (verbFirst ?? ORDER_EVENT.exec(event))?.[1]?.toLowerCase();
+  const { verb, isFirst } = orderVerbOf(event) ?? {};
   if (verb === undefined) return undefined;
   const action = verb === 'canceled' ? 'cancelled' : (verb as OrderAction);
-  return { action, isAlsoActivity: verbFirst !== null || action === 'updated' };
+  return { action, isAlsoActivity: isFirst || action === 'updated' };
 }
 
 /** It runs before `identify`, so that a bad order creates no customer. @throws Rejection */
