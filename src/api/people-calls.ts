@@ -12,6 +12,7 @@ import { readCodec } from '../codec/wire/read.js';
 import { ALL } from '../core/access/account.js';
 import { type Caller, CUSTOMER } from '../core/access/caller.js';
 import type { LinkRequest, LinkResult, Person, PersonRequest } from '../core/people.js';
+import { DELETION_REQUEST } from '../features/identity/identifiers.js';
 import { call, type Filter } from './call.js';
 import { maskBatches, maskExplanation, maskPerson } from './masks.js';
 
@@ -19,6 +20,11 @@ import { maskBatches, maskExplanation, maskPerson } from './masks.js';
 const PART_BYTES = 200;
 
 const needToLink = (caller: Caller) => caller.needToChange('links');
+
+/** Releasing or blocking the mark of a deletion request ends that request, and nothing records that it was not met. */
+function needToDismiss(caller: Caller): void {
+  if (!caller.rights.operate) caller.need('remove', ALL);
+}
 
 /** A search by an identifier tells whether somebody has it, as a search in an index does. */
 export function needToSearch(caller: Caller, kind: string): void {
@@ -115,6 +121,7 @@ export const PEOPLE_CALLS = {
     codec: changeIdentifierCodec,
     route: 'any_node',
     right(caller, { identifier }) {
+      if (identifier.kind === DELETION_REQUEST) return needToDismiss(caller);
       needToLink(caller);
       needToSearch(caller, identifier.kind);
     },

@@ -140,7 +140,7 @@ function changeIdentifier(
     method,
     path,
     summary,
-    rights: '`--link` and `--read customer`',
+    rights: "`--link` and `--read customer`. For the kind `deletion-request`, `--remove '*'` or `--operate`",
     parameters: {
       kind: z.string().describe('`email`, `phone`, `anonymous`, or a kind of your own.'),
       value: z.string().min(1).describe('The identifier.'),
