@@ -20,11 +20,19 @@ interface Field {
 /**
  * Turns JSON objects into a table. Fields of nested objects get columns like `customer.id`. Each object in a list, such
  * as an order's items, starts a new row below the rows of the previous object.
+ * @param checkCell may throw, to stop before the table takes its memory
  */
-export function jsonTableOf(objects: readonly object[]): JsonTable {
+export function jsonTableOf(
+  objects: readonly object[],
+  checkCell?: (column: string, row: number) => void,
+): JsonTable {
   const fields: Field[] = [];
+  const add = (field: Field) => {
+    checkCell?.(field.name, field.row);
+    fields.push(field);
+  };
   let rowCount = 0;
-  for (const object of objects) rowCount += collect(fields, '', object, rowCount, 0);
+  for (const object of objects) rowCount += collect(add, '', object, rowCount, 0);
   const places = new Map<string, number>();
   const rows = Array.from({ length: rowCount }, (): string[] => []);
   const values = Array.from({ length: rowCount }, (): unknown[] => []);
@@ -40,21 +48,27 @@ export function jsonTableOf(objects: readonly object[]): JsonTable {
 }
 
 /** @returns the number of rows that the value needs */
-function collect(fields: Field[], name: string, value: unknown, row: number, depth: number): number {
+function collect(
+  add: (field: Field) => void,
+  name: string,
+  value: unknown,
+  row: number,
+  depth: number,
+): number {
   const isList = Array.isArray(value);
   const hasText = value !== null && (typeof value !== 'object' || (isList && value.every(isPlain)));
-  if (name !== '') fields.push({ name, row, value, text: hasText ? [value].flat().join(', ') : '' });
+  if (name !== '') add({ name, row, value, text: hasText ? [value].flat().join(', ') : '' });
   if (value === null || hasText || depth === DEPTH_MAX) return 1;
   let rowCount = 0;
   if (isList) {
-    for (const item of value) rowCount += collect(fields, name, item, row + rowCount, depth + 1);
+    for (const item of value) rowCount += collect(add, name, item, row + rowCount, depth + 1);
     return rowCount;
   }
   for (const [field, inner] of Object.entries(value as object)) {
     if (name.length + field.length > NAME_LENGTH_MAX) continue;
     rowCount = Math.max(
       rowCount,
-      collect(fields, name === '' ? field : `${name}.${field}`, inner, row, depth + 1),
+      collect(add, name === '' ? field : `${name}.${field}`, inner, row, depth + 1),
     );
   }
   return Math.max(rowCount, 1);

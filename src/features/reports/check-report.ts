@@ -5,7 +5,9 @@ import type { IdentifyRequest } from '../../core/people.js';
 import { checkOrdinary } from '../../core/reserved.js';
 import { buyerNames } from '../../core/shop/buyer-names.js';
 import { ORDER_ITEMS_MAX } from '../../core/shop/customer-events.js';
+import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import type { ProfileStatement } from '../../core/shop/profile/decide.js';
+import { TRAITS_MAX } from '../../core/shop/profile/traits.js';
 import { itemCountOf, type SaleReport } from '../../core/shop/sales/sale-report.js';
 import { checkWholeCharacters, InexactJsonError } from '../../lib/exact-json.js';
 import { jsonPath } from '../../lib/json-path.js';
@@ -22,6 +24,8 @@ import { withUsableSideFields } from './side-fields.js';
  * @limit write Time by which a report's times may be ahead of the node's clock. `INVALID_ARGUMENT`.
  */
 export const CLOCK_SKEW_MS_MAX = 300_000;
+/** @limit write Traits in one report. `INVALID_ARGUMENT`. */
+const REPORTED_TRAITS_MAX = 5000;
 const SHOWN_LENGTH_MAX = 100;
 const SCHEMAS: Record<string, z.ZodObject> = {
   '': reportSchema,
@@ -46,9 +50,18 @@ export type CheckedReport = ({ readonly sale: SaleReport } | CheckedProfile) & {
 
 /** @throws INVALID_ARGUMENT that names the field (details: `path`) */
 export function checkReport(json: unknown, nowMs: number): CheckedReport {
-  // The schema would make an error object for each wrong item.
+  // The schema would make an error object for each wrong item or consent.
   if (Object(json).order?.items?.length > ORDER_ITEMS_MAX)
     throw invalid('order.items', `must have at most ${ORDER_ITEMS_MAX} items`);
+  const { consents, traits } = Object(Object(json).profile);
+  const { consentsMax } = CUSTOMER_STATE_LIMITS;
+  if (fieldCountOf(consents) > consentsMax)
+    throw invalid('profile.consents', `must have at most ${consentsMax} purposes`);
+  if (fieldCountOf(traits) > REPORTED_TRAITS_MAX)
+    throw invalid(
+      'profile.traits',
+      `must have at most ${REPORTED_TRAITS_MAX} traits, of which a profile keeps ${TRAITS_MAX}`,
+    );
   const { report, leftOut } = withUsableSideFields(json);
   const { data, error } = (compiledSchema(reportSchema) as typeof reportSchema).safeParse(report);
   if (data === undefined) throw schemaError(error.issues);
@@ -91,6 +104,10 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
     isPassive: Boolean(refund) || atMs === undefined,
   };
   return { sale, customer, leftOut };
+}
+
+function fieldCountOf(value: unknown): number {
+  return typeof value === 'object' && value !== null ? Object.keys(value).length : 0;
 }
 
 function statementOf(

@@ -1,5 +1,10 @@
 /** Reads the `products` of an order message. A bad product must not cost a shop the whole order. */
-import { customerEvents, ITEM_NAME_LENGTH_MAX, type OrderItem } from '../../core/shop/customer-events.js';
+import {
+  customerEvents,
+  ITEM_NAME_LENGTH_MAX,
+  ORDER_ITEMS_MAX,
+  type OrderItem,
+} from '../../core/shop/customer-events.js';
 import { decimalsOf } from '../../lib/money.js';
 import { shorten } from '../../lib/shorten.js';
 import { decimalOf } from './decimals.js';
@@ -26,7 +31,10 @@ const SKU_LENGTH_MAX = 256;
 const PRICE_FRACTIONS = 10_000;
 
 export function readProducts(value: unknown, currency: string): Products {
-  const read = listOf(value).map((sent) => readProduct(sent, currency));
+  const list = listOf(value);
+  if (list.length > ORDER_ITEMS_MAX)
+    return { products: [], productsFault: `properties.products has more than ${ORDER_ITEMS_MAX} products` };
+  const read = list.map((sent) => readProduct(sent, currency));
   return {
     products: read.filter((one) => typeof one !== 'string'),
     productsFault: read.find((one) => typeof one === 'string'),

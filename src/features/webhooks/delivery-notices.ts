@@ -12,6 +12,8 @@ const EMAIL_FIELD = /email(?:_address)?"\s*:\s*"([^"]{3,254})"/g;
 const QUOTED = /(column )?"(?:[^"\\]|\\.)*"/g;
 /** Each name costs a lookup whenever the notices are listed. */
 const NAMES_MAX = 10;
+/** Some of the texts in a body are no addresses. */
+const CANDIDATES_MAX = 10 * NAMES_MAX;
 
 /** Lists a delivery's rejections and warnings for the key's operator. */
 export function listNotices(
@@ -34,8 +36,8 @@ export function listNotices(
 
 /** The body may be malformed in any way. */
 function addressesIn({ body }: Delivery): Identifier[] {
-  return [...asBuffer(body).toString().matchAll(EMAIL_FIELD)].map(([, value]) => ({
-    kind: EMAIL,
-    value: value!,
-  }));
+  const values = new Set<string>();
+  for (const [, value] of asBuffer(body).toString().matchAll(EMAIL_FIELD))
+    if (values.add(value!).size === CANDIDATES_MAX) break;
+  return [...values].map((value) => ({ kind: EMAIL, value }));
 }

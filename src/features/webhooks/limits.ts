@@ -1,6 +1,12 @@
 export const WEBHOOK_LIMITS = {
   /** @limit tracking Size of a webhook's body. Status 413, and the delivery is listed as refused. */
   bodyBytesMax: 2 * 1024 * 1024,
+  /** @limit tracking Objects in a list of a webhook, with those of the lists inside them. It is rejected as `invalid-message`. */
+  payloadRowsMax: 20_000,
+  /** @limit tracking Different field names in a webhook, counted by their paths. It is rejected as `invalid-message`. */
+  payloadColumnsMax: 10_000,
+  /** @limit tracking Objects in a webhook's longest list, times its field names. It is rejected as `invalid-message`. */
+  payloadCellsMax: 2_000_000,
   /**
    * Shopify waits five seconds for the answer.
    * @limit tracking Time to store a webhook. Status 503.

@@ -20,10 +20,13 @@ import {
   storedFact,
 } from './facts.js';
 import type { StatedProfile } from './fields.js';
-import { DELETED_TRAITS_MAX, type TraitValue, withTraits } from './traits.js';
+import { DELETED_TRAITS_MAX, type TraitChanges, type TraitValue, withTraits } from './traits.js';
 
 /** Systems record one registration at slightly different times, and some only by its day. */
 const SAME_REGISTRATION_MS_MAX = 86_400_000;
+
+/** @limit write New traits in one report or message that are tried for a place in the profile. Further ones are left out, with the warning `too-many-traits`. */
+const NEW_TRAITS_MAX = 300;
 
 /** What one source says about one customer. */
 export interface ProfileStatement {
@@ -79,7 +82,8 @@ export function decideProfile(
   statement: ProfileStatement,
   policy: ProfilePolicy,
 ): ProfileDecision {
-  const all = comparisonsOf(stored, statement, policy);
+  const { traits, skipped } = comparedTraits(stored, statement.profile.traits ?? {});
+  const all = comparisonsOf(stored, { ...statement, profile: { ...statement.profile, traits } }, policy);
   const outdated = all.filter(({ verdict }) => verdict === 'outdated');
   const repeats = all.filter(({ verdict }) => verdict === 'repeat');
   const differing = all.filter(({ verdict }) => verdict === 'change');
@@ -109,9 +113,29 @@ export function decideProfile(
     events,
     times: timesOf([...repeatedFacts(repeats), ...restated, ...changes]),
     outdated: outdated.map(({ fact }) => pathOf(fact)),
-    surplus: surplus.map(pathOf),
+    surplus: surplus.map(pathOf).concat(skipped),
     unsupported: wanted.filter((fact) => !isSupported(fact)).map(pathOf),
   };
+}
+
+/** Leaves out the new traits that cannot matter. `skipped` has the paths of those with a value. */
+function comparedTraits(
+  { state }: StoredProfile,
+  given: TraitChanges,
+): { traits: TraitChanges; skipped: string[] } {
+  const names = Object.keys(given);
+  if (names.length <= NEW_TRAITS_MAX) return { traits: given, skipped: [] };
+  const known = { ...state?.changedAtMs?.traits, ...state?.profile?.traits };
+  const traits: Record<string, TraitValue | null> = {};
+  const skipped: string[] = [];
+  const counts = { values: 0, deletions: 0 };
+  for (const name of names) {
+    const value = given[name] ?? null;
+    if (Object.hasOwn(known, name) || counts[value === null ? 'deletions' : 'values']++ < NEW_TRAITS_MAX)
+      traits[name] = value;
+    else if (value !== null) skipped.push(pathOf({ kind: 'traits', name }));
+  }
+  return { traits, skipped };
 }
 
 interface Comparison {

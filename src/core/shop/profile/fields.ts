@@ -1,8 +1,9 @@
 /** Reads profile fields as sources write them. Each function returns the mended value, or undefined if it is unusable. */
 import { countryCode } from '../../../lib/countries.js';
+import { compiledSchema } from '../../model/compiled-schema.js';
 import { trimmed } from '../../model/normal-forms.js';
 import { type Address, customerEvents } from '../customer-events.js';
-import { type TraitChanges, type TraitValue, traitName, traitValue } from './traits.js';
+import { TRAIT_ITEMS_MAX, TRAIT_NAME, type TraitChanges, type TraitValue, traitValue } from './traits.js';
 
 const { shape } = customerEvents.registered;
 const addressShape = shape.address.unwrap().shape;
@@ -45,12 +46,21 @@ export function readAddress(value: unknown): Address | undefined {
 export function readTraits(given: object): { traits: TraitChanges; leftOut: string[] } {
   const traits: Record<string, TraitValue | null> = {};
   const leftOut: string[] = [];
-  for (const [name, value] of Object.entries(given)) {
-    const usable = value === null ? null : traitValue.safeParse(value).data;
-    if (usable === undefined || !traitName.safeParse(name).success) leftOut.push(name);
+  for (const name of Object.keys(given)) {
+    const usable = readTraitValue(Object(given)[name]);
+    if (usable === undefined || !TRAIT_NAME.test(name)) leftOut.push(name);
     else traits[name] = Array.isArray(usable) ? usable.map(wellFormed) : wellFormed(usable);
   }
   return { traits, leftOut };
+}
+
+/** Objects are sorted out first, because the schema would make several errors for each. */
+function readTraitValue(value: unknown): TraitValue | null | undefined {
+  if (value === null) return null;
+  const isFlat = Array.isArray(value)
+    ? value.length <= TRAIT_ITEMS_MAX && value.every((item) => typeof item !== 'object')
+    : typeof value !== 'object';
+  return isFlat ? (compiledSchema(traitValue) as typeof traitValue).safeParse(value).data : undefined;
 }
 
 /** Null deletes a value. */

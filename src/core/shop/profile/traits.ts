@@ -14,11 +14,11 @@ export const TRAIT_ITEMS_MAX = 50;
 export const DELETED_TRAITS_MAX = 100;
 
 /** A name is a key of the state and a step of a path, such as `profile.traits.plan`. */
-export const traitName = z
-  .string()
-  .regex(
-    new RegExp(`^(?!__proto__$)(?=\\S)[^\\p{Cc}\\p{Cs}.*[\\]]{1,${TRAIT_NAME_LENGTH_MAX}}(?<=\\S)$`, 'u'),
-  );
+export const TRAIT_NAME = new RegExp(
+  `^(?!__proto__$)(?=\\S)[^\\p{Cc}\\p{Cs}.*[\\]]{1,${TRAIT_NAME_LENGTH_MAX}}(?<=\\S)$`,
+  'u',
+);
+export const traitName = z.string().regex(TRAIT_NAME);
 const NAME_RULE = `must have a name of 1 to ${TRAIT_NAME_LENGTH_MAX} characters on one line, without . * [ ], and not __proto__`;
 
 const scalars = [z.string().max(TRAIT_TEXT_LENGTH_MAX), z.number(), z.boolean()] as const;
