@@ -3,6 +3,7 @@ import { normalEmail } from '../core/model/normal-forms.js';
 import { shorten } from '../lib/shorten.js';
 import { BadLine } from './bad-line.js';
 import { codeOf, EMAIL } from './cells.js';
+import { partsOf } from './item-limits.js';
 import type { KeyedEvent } from './keyed-event.js';
 import { isList } from './list-cells.js';
 import { mappedEvent, withWholeCharacters } from './mapped-event.js';
@@ -97,6 +98,6 @@ function reasonForNoEvent(scope: Scope, events: readonly MappedEvent[]): string 
 function itemsOf(record: MappedRecord, { forEach }: MappedEvent): (Item | undefined)[] {
   if (forEach === undefined) return [undefined];
   const { column = '', texts = [] } = record.cells(forEach.column) ?? {};
-  const items = texts.flatMap((text) => text.split(forEach.separator));
+  const items = partsOf(column, texts, forEach.separator);
   return [...new Set(items.map((item) => item.trim()).filter(Boolean))].map((text) => ({ column, text }));
 }

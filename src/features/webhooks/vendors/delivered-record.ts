@@ -24,6 +24,7 @@ import { DISPUTE_UNDECIDED } from '../../../sources/ready/stripe-payments.js';
 import { ERASED_BUYER, NO_CUSTOMER, recordEventsOf } from '../../../sources/record-events.js';
 import { presumedKind } from '../../identity/members.js';
 import type { DeliveredCustomer, DeliverySource, DeliveryWrite, Meaning } from './delivery.js';
+import { newTableCheck } from './table-size.js';
 
 /** A payload as one record of an import. Its methods throw BadLine. */
 export class DeliveredRecord {
@@ -36,7 +37,7 @@ export class DeliveredRecord {
     this.accountKind = site === undefined ? undefined : accountKindOf(source, site);
     this.source = source;
     this.chosen = chosen;
-    const { names, rows, values } = jsonTableOf([object]);
+    const { names, rows, values } = jsonTableOf([object], newTableCheck());
     const { dates: order, decimal = 'point', currency, timeZone: zoneName } = chosen.mapping;
     const table = { rows, values, columns: new Columns(names, chosen.mapping) };
     const zone = zoneName === undefined ? undefined : timeZone(zoneName);
