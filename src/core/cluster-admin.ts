@@ -127,6 +127,20 @@ export interface ModelStatus {
   readonly unreadable: readonly UnreadableData[];
   /** Segments whose conditions do not fit the model. */
   readonly failedSegments: readonly { readonly name: string; readonly reason: string }[];
+  readonly faults: readonly ModelFault[];
+}
+
+/** Code of the model that fails on the webhooks or tracked messages which this node receives for one write key. */
+export interface ModelFault {
+  readonly keyName: string;
+  readonly isBrowser: boolean;
+  /** What has failed. It quotes no customer's data. */
+  readonly cause: string;
+  /** Each repeat of a message counts. */
+  readonly failures: number;
+  readonly lastAtMs: number;
+  /** If the sender never repeats: the earliest of its changes that was not stored. Otherwise 0. */
+  readonly lostSinceMs: number;
 }
 
 /** Stored data that a recent lookup through this node has met, and that its model or the owner's could not read. */

@@ -10,6 +10,7 @@ import { builtInModel } from '../core/shop/built-in-model.js';
 import type { ModelFailures } from './routing/model-failures.js';
 
 type Segments = Pick<ModelStatus, 'failedSegments'>;
+type Faults = { readonly open: ModelStatus['faults'] };
 
 /** What a node reports about its model, for `ringfold status` and the metrics. */
 export class ModelReport {
@@ -18,8 +19,9 @@ export class ModelReport {
   readonly #constants: Pick<ModelStatus, 'fingerprint' | 'hasPrevious' | 'losses'>;
   readonly #failures: ModelFailures;
   readonly #segments: Segments;
+  readonly #faults: Faults;
 
-  constructor(model: Model, failures: ModelFailures, segments: Segments) {
+  constructor(model: Model, failures: ModelFailures, segments: Segments, faults: Faults) {
     const indexes = model.indexes.filter((index) => !isOutgoing(model, index));
     const changes = modelChanges(outlineOf(builtInModel), outlineOf({ ...model, indexes }));
     this.#constants = {
@@ -34,6 +36,7 @@ export class ModelReport {
     ];
     this.#failures = failures;
     this.#segments = segments;
+    this.#faults = faults;
   }
 
   get status(): ModelStatus {
@@ -41,6 +44,7 @@ export class ModelReport {
       ...this.#constants,
       unreadable: this.#failures.unreadable,
       failedSegments: this.#segments.failedSegments,
+      faults: this.#faults.open,
     };
   }
 

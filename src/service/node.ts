@@ -283,7 +283,7 @@ export class RingfoldNode {
     const deletions = new DeletionRequests(salesParts);
     this.deliveryParts = { ...salesParts, reporter, deletions };
     const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
-    this.modelReport = new ModelReport(given.model, failures, segments);
+    this.modelReport = new ModelReport(given.model, failures, segments, this.writeKeys.faults);
     this.admin = new NodeAdmin({
       engine,
       model,

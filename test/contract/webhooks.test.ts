@@ -7,7 +7,7 @@ import { WebhookReceiver } from '../../src/features/webhooks/webhook-receiver.js
 import type { RingfoldNode } from '../../src/service/node.js';
 import type { VendorName } from '../../src/sources/webhook-topics.js';
 import { SHOPIFY_ORDER, WOO_ORDER } from '../features/webhooks/payloads.js';
-import { anyCall } from '../support/open-node.js';
+import { anyCall, silentLogger } from '../support/open-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { signed } from '../support/vendor-deliveries.js';
 import { type Database, newDatabase, openNode } from './engine.js';
@@ -40,7 +40,13 @@ async function store(vendor: VendorName, topic: string, object: object, Kind = R
   const { deliveryParts, writeKeys: keys, sales } = node;
   await createKey(vendor);
   const reporter = new Kind(deliveryParts, sales);
-  const receiver = new WebhookReceiver({ ...deliveryParts, reporter, keys, secrets: { of: async () => [] } });
+  const receiver = new WebhookReceiver({
+    ...deliveryParts,
+    reporter,
+    keys,
+    logger: silentLogger,
+    secrets: { of: async () => [] },
+  });
   const { headers, body } = signed(vendor, topic, object, 'secret');
   return await receiver.store(
     (await keys.findWebhook(vendor))!,

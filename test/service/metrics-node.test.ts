@@ -60,7 +60,14 @@ const NUMBERS: Numbers = {
   gossipDatagrams: { received: 61, dropped: 62 },
   proxiedRequests: 71,
   model: {
-    status: { fingerprint: 'f1', hasPrevious: true, losses: [], unreadable: [], failedSegments: [] },
+    status: {
+      fingerprint: 'f1',
+      hasPrevious: true,
+      losses: [],
+      unreadable: [],
+      failedSegments: [],
+      faults: [],
+    },
     outdatedLookups: { answered: 72, failed: 73 },
   },
   watches: { count: 81, ended: 82 },

@@ -25,6 +25,7 @@ export type FindingKind =
   | 'models_differ'
   | 'model_rollout'
   | 'model_unreadable'
+  | 'model_failing'
   | 'customer_replaced'
   | 'segment_failed'
   | 'derived_being_built'

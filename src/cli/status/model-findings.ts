@@ -2,7 +2,8 @@ import type { UnreadableData } from '../../core/cluster-admin.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { gapsText, lossesText, type ModelSummary } from '../../core/model/model-summary.js';
 import { groupBy } from '../../lib/group-by.js';
-import { counted } from '../../lib/printable.js';
+import { momentText } from '../../lib/moment.js';
+import { counted, printable } from '../../lib/printable.js';
 import type { ClusterStatus, MemberStatusView } from './cluster-status.js';
 import type { Finding } from './finding.js';
 
@@ -20,6 +21,7 @@ export function modelFindings({ members }: ClusterStatus, idOf: (nodeId: string)
     ...(gaps.length > 0 ? gaps : differing(reporting, name)),
     ...rollout(reporting, name),
     ...unreadable(members, name),
+    ...failing(reporting, name),
     ...failedSegments(reporting, name),
     ...replaced(reporting, name),
   ];
@@ -94,6 +96,28 @@ function unreadableText({ aggregate, event, version }: UnreadableData): string {
     ? 'a built-in state version'
     : `state version ${version}`;
   return `truncated streams of aggregate '${aggregate}' with ${stateVersion}`;
+}
+
+/** A browser's key is public, so a stranger's message must not make the cluster degraded. */
+function failing(members: Members, name: NameNodes): Finding[] {
+  const reports = members.flatMap((view) => statusOf(view).faults.map((fault) => ({ view, ...fault })));
+  return [...groupBy(reports, ({ keyName }) => keyName)].map(([key, parts]): Finding => {
+    const causes = [...new Set(parts.map(({ cause }) => printable(cause)))].join('; ');
+    const failures = parts.reduce((sum, part) => sum + part.failures, 0);
+    const last = momentText(Math.max(...parts.map(({ lastAtMs }) => lastAtMs)));
+    const nodes = name([...new Set(parts.map(({ view }) => view))]);
+    const lostSinceMs = Math.min(...parts.map((part) => part.lostSinceMs));
+    const remedy =
+      lostSinceMs === 0
+        ? `The sender gets status 503, and repeats only for a while. See \`ringfold write-key warnings ${key}\`, mend the model, and restart the nodes`
+        : `WooCommerce does not repeat them. See \`ringfold write-key rejected ${key}\`, mend the model, and restart the nodes. ` +
+          `Then import the orders and customers that have changed from ${momentText(lostSinceMs)} until that restart`;
+    return {
+      severity: parts[0]!.isBrowser ? 'warning' : 'problem',
+      kind: 'model_failing',
+      message: `messages of the write key '${key}' are not stored: ${causes}. ${counted(failures, 'failure')} through ${nodes}, the last at ${last}. ${remedy}`,
+    };
+  });
 }
 
 function failedSegments(members: Members, name: NameNodes): Finding[] {

@@ -61,13 +61,21 @@ function modelStatusToWire({
   losses,
   unreadable,
   failedSegments,
+  faults,
   ...others
 }: ModelStatus): ringfold.v1.IModelStatus {
-  return { ...others, losses: [...losses], unreadable: [...unreadable], failedSegments: [...failedSegments] };
+  return {
+    ...others,
+    losses: [...losses],
+    unreadable: [...unreadable],
+    failedSegments: [...failedSegments],
+    faults: [...faults],
+  };
 }
 
 function modelStatusFromWire(message: ringfold.v1.IModelStatus): ModelStatus {
-  const { fingerprint, hasPrevious, losses, unreadable, failedSegments } = message as ringfold.v1.ModelStatus;
+  const { fingerprint, hasPrevious, losses, unreadable, failedSegments, faults } =
+    message as ringfold.v1.ModelStatus;
   return {
     fingerprint,
     hasPrevious,
@@ -79,6 +87,14 @@ function modelStatusFromWire(message: ringfold.v1.IModelStatus): ModelStatus {
       failedLookups,
     })),
     failedSegments: failedSegments.map(({ name, reason }) => ({ name, reason })),
+    faults: faults.map(({ keyName, isBrowser, cause, failures, lastAtMs, lostSinceMs }) => ({
+      keyName,
+      isBrowser,
+      cause,
+      failures,
+      lastAtMs,
+      lostSinceMs,
+    })),
   };
 }
 

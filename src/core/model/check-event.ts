@@ -12,6 +12,7 @@ import {
   knownEvent,
   upcast,
 } from './known-events.js';
+import type { FailedIn } from './model-fault.js';
 
 /** Errors travel in gRPC trailers, which hold a few kilobytes: neither data nor schemas may fill them. */
 const ISSUES_SHOWN_MAX = 5;
@@ -103,7 +104,7 @@ function upcastChecked(events: KnownEvents, known: KnownEvent, version: number, 
     return upcast(known, version, data);
   } catch (thrown) {
     const message = `cannot be brought up from version ${version}: ${reasonOf(thrown)}`;
-    throw invalidEvent(events, known, [{ path: [], message }], thrown);
+    throw invalidEvent(events, known, [{ path: [], message }], { failedIn: 'upcaster', cause: thrown });
   }
 }
 
@@ -114,9 +115,12 @@ function parse(events: KnownEvents, known: KnownEvent, data: unknown): JsonValue
     if (parsed.success) return toJson(parsed.data);
     issues = parsed.error.issues;
   } catch (thrown) {
-    // Not JSON, or the schema itself failed: a refinement that throws, is asynchronous or recurses too deep.
-    if (thrown instanceof NotJsonError) issues = [{ path: thrown.path, message: thrown.message }];
-    else issues = [{ path: [], message: `the schema failed: ${reasonOf(thrown)}` }];
+    if (!(thrown instanceof NotJsonError)) {
+      // A refinement has thrown, is asynchronous or recurses too deep.
+      const message = `the schema failed: ${reasonOf(thrown)}`;
+      throw invalidEvent(events, known, [{ path: [], message }], { failedIn: 'schema' });
+    }
+    issues = [{ path: thrown.path, message: thrown.message }];
   }
   throw invalidEvent(events, known, issues);
 }
@@ -125,7 +129,7 @@ function invalidEvent(
   events: KnownEvents,
   known: KnownEvent,
   issues: readonly Issue[],
-  cause?: unknown,
+  { failedIn, cause }: { failedIn?: FailedIn; cause?: unknown } = {},
 ): RingfoldError {
   const described = issues.slice(0, ISSUES_SHOWN_MAX).map((issue) => describeIssue(issue, known));
   const more = issues.length - described.length;
@@ -139,6 +143,7 @@ function invalidEvent(
         eventType: known.type,
         path: described[0]?.path ?? '',
         reason: described[0]?.reason ?? '',
+        ...(failedIn && { failedIn }),
       },
       cause,
     },

@@ -4,6 +4,7 @@ import { LIMITS } from '../limits.js';
 import type { Aggregate } from './aggregate.js';
 import { type JsonValue, toJson } from './json.js';
 import { isJsonObject } from './json-value.js';
+import type { FailedIn } from './model-fault.js';
 
 /** An event before it is stored: frozen, upcast to its newest version, and not yet checked against its schema. */
 export interface IncomingEvent {
@@ -83,7 +84,9 @@ export function shapeForStages(
   if (version > current) aggregate.check(type, version, undefined);
   const shape = aggregate.newest(type, version, data);
   if (shape.version === current) return shape;
-  throw new RingfoldError('INVALID_EVENT', `${what} cannot be brought up from version ${version}`);
+  throw new RingfoldError('INVALID_EVENT', `${what} cannot be brought up from version ${version}`, {
+    details: { aggregate: aggregate.type, eventType: type, failedIn: 'upcaster' satisfies FailedIn },
+  });
 }
 
 /** Returns undefined if the stage drops the event, and the same object if it changes nothing. @throws STAGE_FAILED */

@@ -44,6 +44,10 @@ export const TRACKING_LIMITS = {
    * retried message is stored a second time.
    */
   deviceEventsMax: 100,
+  /** @limit tracking Time for which `status` shows a fault of the model after it last postponed a message. The finding ends. */
+  faultMsMax: 60 * 60_000,
+  /** @limit tracking Postponed messages whose arrival ends the finding of a model's fault. The oldest is no longer awaited. */
+  faultMessagesMax: 100,
   /** @limit tracking Write keys. `INVALID_ARGUMENT`. Revoke one first. */
   keysMax: 100,
   /** @limit tracking Time for which a node still accepts a revoked write key. Status 401. */

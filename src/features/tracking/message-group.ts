@@ -1,5 +1,7 @@
 import type { CallContext } from '../../core/customer-store.js';
+import type { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { isModelFault } from '../../core/model/model-fault.js';
 import type { IdentifyRequest } from '../../core/people.js';
 import { hexText } from '../../lib/bytes.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -29,8 +31,12 @@ import type { Warning } from './warnings.js';
 export type Outcome = 'stored' | 'repeated' | 'suppressed' | Rejection;
 
 export interface GroupResult {
-  /** One for each message. */
+  /** One for each message. After a failure, some are missing. */
   readonly outcomes: readonly Outcome[];
+  /** The first failure, after which the request must be sent again. Undefined if there was none. */
+  readonly failure: unknown;
+  /** The faults of the model, by the index of their message. */
+  readonly faults: ReadonlyMap<number, RingfoldError>;
   /** Each with the index of its message. */
   readonly warnings: readonly (readonly [number, Warning])[];
 }
@@ -65,6 +71,7 @@ export class MessageGroup {
   readonly #guards: RemovalGuards;
   readonly #outcomes: Outcome[] = [];
   readonly #warnings: [number, Warning][] = [];
+  readonly #faults = new Map<number, RingfoldError>();
   /** They wait for the sender's retry. */
   readonly #failed = new PostponedMessages();
   /** Their customer was removed, so they wait for the next round. */
@@ -81,10 +88,8 @@ export class MessageGroup {
     this.#guards = parts.people.newGuards();
   }
 
-  /** @throws the first failure, after which the request must be sent again */
   result(): GroupResult {
-    if (this.#failure !== undefined) throw this.#failure;
-    return { outcomes: this.#outcomes, warnings: this.#warnings };
+    return { outcomes: this.#outcomes, failure: this.#failure, faults: this.#faults, warnings: this.#warnings };
   }
 
   /** @param firstIndex the place of the first message in the request */
@@ -112,7 +117,7 @@ export class MessageGroup {
   }
 
   #isOpen({ tracked, index }: Item): boolean {
-    if (this.#outcomes[index] !== undefined) return false;
+    if (this.#outcomes[index] !== undefined || this.#faults.has(index)) return false;
     // Each retry of the request would store a message without an id again.
     if (this.#failure !== undefined && tracked.message.messageId === undefined) this.#failed.add(tracked);
     return !this.#failed.holdsBack(tracked);
@@ -300,11 +305,14 @@ export class MessageGroup {
   }
 
   #fail({ tracked, index }: Item, thrown: unknown): void {
-    if (thrown instanceof Rejection) this.#outcomes[index] = thrown;
-    else {
-      this.#failure ??= thrown;
-      this.#failed.add(tracked);
+    if (thrown instanceof Rejection) {
+      this.#outcomes[index] = thrown;
+      return;
     }
+    this.#failure ??= thrown;
+    if (isModelFault(thrown)) this.#faults.set(index, thrown);
+    // The sender may give up before the model is mended, and no other message depends on plain activity.
+    if (!this.#faults.has(index) || !isActivity(tracked)) this.#failed.add(tracked);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { AppendResult, CallContext, CustomerStore, ProposedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
-import { RULE_CODES } from '../../core/model/rule-errors.js';
+import { isModelFault } from '../../core/model/model-fault.js';
 import { type RemovalGuarded, removalPositionOf } from '../../core/stream/removal-guard.js';
 import { type RejectionReason, TRACKING_SOURCE } from '../../core/write-keys.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
@@ -25,9 +25,7 @@ const LASTING_FAILURES: ReadonlySet<ErrorCode> = new Set([
   'UNKNOWN_AGGREGATE',
   'UNKNOWN_EVENT',
   'INVALID_EVENT',
-  'STAGE_FAILED',
-  ...RULE_CODES,
-  'FOLD_FAILED',
+  'RULE_REFUSED',
   'CUSTOMER_REMOVED',
 ] as const);
 
@@ -195,8 +193,9 @@ function asRepeat(thrown: unknown): 'repeated' {
   throw asRejection(thrown, 'refused-by-model');
 }
 
-/** Returns any other failure unchanged. */
+/** Returns any other failure unchanged. That includes a fault of the model, which its author can mend. */
 export function asRejection(thrown: unknown, reason: RejectionReason): unknown {
+  if (isModelFault(thrown)) return thrown;
   const isLasting = thrown instanceof RingfoldError && LASTING_FAILURES.has(thrown.code);
   return isLasting && removalPositionOf(thrown) === undefined
     ? new Rejection(reason, thrown.message)

@@ -1,4 +1,5 @@
 import { RingfoldError } from '../../core/errors.js';
+import { isModelFault } from '../../core/model/model-fault.js';
 import { batchesOf } from '../../lib/batches.js';
 import type { RequestTrace } from '../../lib/request-trace.js';
 import { type Clock, within } from '../../ports/clock.js';
@@ -6,10 +7,12 @@ import type { Metrics } from '../../ports/metrics.js';
 import { KeyRates } from './key-rates.js';
 import { TRACKING_LIMITS } from './limits.js';
 import { type Mended, mendFields } from './mend-message.js';
+import { mentionedNames } from './mentioned-names.js';
 import type { Envelope, Fields, MessageType } from './message.js';
 import { type GroupParts, type GroupResult, MessageGroup } from './message-group.js';
 import { skewOf } from './message-time.js';
 import type { WriterParts } from './message-writer.js';
+import { postponedBy } from './model-faults.js';
 import { RecentSenders } from './recent-senders.js';
 import { Rejection } from './rejections.js';
 import { TrackingMeters } from './tracking-meters.js';
@@ -66,6 +69,9 @@ export class Tracker {
     // The store checks a deadline only between its steps, and a step can wait for an election.
     const result = await within(clock, TRACKING_LIMITS.storingMsMax, storing);
     if (result === undefined) throw tooSlow();
+    this.#recordFaults(key, messages, result);
+    const { failure } = result;
+    if (failure !== undefined) throw isModelFault(failure) ? postponedBy(key, failure) : failure;
     const rejections = new Map<number, Rejection>();
     for (const [index, outcome] of result.outcomes.entries()) {
       this.meters.countMessage(outcome);
@@ -77,6 +83,24 @@ export class Tracker {
     for (const [index, warning] of result.warnings.slice(-TRACKING_LIMITS.noticesMax))
       keys.warnings.add(key.digest, warning, messages[index], withoutTraits(messages[index]));
     return rejections;
+  }
+
+  #recordFaults(key: StoredKey, messages: readonly unknown[], { outcomes, faults }: GroupResult): void {
+    const { keys } = this.#parts;
+    if (keys.faults.has(key))
+      for (const [index, message] of messages.entries())
+        if (outcomes[index] !== undefined) keys.faults.recordAnswered(key, messageNameOf(message));
+    for (const [index, error] of faults)
+      keys.faults.recordPostponed(key, error, messageNameOf(messages[index]));
+    for (const [index, { message }] of [...faults].slice(-TRACKING_LIMITS.noticesMax)) {
+      const cause = { reason: 'postponed', detail: `it was answered with 503: ${message}` };
+      keys.warnings.addOnce(
+        key.digest,
+        cause,
+        withoutTraits(messages[index]),
+        mentionedNames(messages[index]),
+      );
+    }
   }
 
   async #storeAll(
@@ -96,6 +120,14 @@ export class Tracker {
     }
     return group.result();
   }
+}
+
+/** Returns a text that stays the same when the message is sent again. */
+function messageNameOf(message: unknown): string {
+  const { messageId, userId, anonymousId, event, timestamp } = Object(message);
+  return [messageId, userId, anonymousId, event, timestamp]
+    .filter((part) => typeof part !== 'object')
+    .join(' ');
 }
 
 function tooSlow(): RingfoldError {

@@ -22,6 +22,7 @@ import { InnerContext, type ReadCopies, type Revised } from '../own-streams.js';
 import { DeliveryCounts } from '../webhooks/delivery-counts.js';
 import { checkOwnVariable, checkWebhookKey } from '../webhooks/webhook-key.js';
 import { TRACKING_LIMITS } from './limits.js';
+import { ModelFaults } from './model-faults.js';
 import { RecentNotices } from './recent-notices.js';
 import { type StoredKey, type WriteKeysState, writeKeysAggregate } from './write-keys-aggregate.js';
 
@@ -42,6 +43,7 @@ export interface WriteKeysOptions {
 export class WriteKeys implements WriteKeyAdmin {
   readonly rejected: RecentNotices<RejectionReason>;
   readonly warnings: RecentNotices<string>;
+  readonly faults: ModelFaults;
   readonly deliveries = new DeliveryCounts();
   readonly #options: WriteKeysOptions;
   #byDigest = new Map<string, StoredKey>();
@@ -58,6 +60,7 @@ export class WriteKeys implements WriteKeyAdmin {
     this.#options = options;
     this.rejected = new RecentNotices(options.clock);
     this.warnings = new RecentNotices(options.clock);
+    this.faults = new ModelFaults(options.clock);
   }
 
   /** Returns undefined for a key that is wrong or revoked. @throws if the keys cannot be read */
@@ -171,6 +174,7 @@ export class WriteKeys implements WriteKeyAdmin {
       this.rejected.prune(this.#byDigest);
       this.warnings.prune(this.#byDigest);
       this.deliveries.retain(this.#byDigest);
+      this.faults.retain(this.#byDigest);
     });
     this.#nextRead = next;
     this.#lastRead = next.catch(() => undefined);

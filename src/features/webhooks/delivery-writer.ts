@@ -1,5 +1,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { isModelFault } from '../../core/model/model-fault.js';
 import type { Identifier, IdentifyRequest } from '../../core/people.js';
 import type { NodeReportResult } from '../../core/reports.js';
 import { checkOrdinary } from '../../core/reserved.js';
@@ -40,6 +41,8 @@ export interface DeliveryParts extends SalesParts {
 /** Does what one webhook asks for, and collects what its operator should see. Every step can be repeated. */
 export class DeliveryWriter {
   readonly rejections: Rejection[] = [];
+  /** The writes that the model's code has failed on. They count as rejected, and the receiver decides on the answer. */
+  readonly faults: RingfoldError[] = [];
   readonly warnings: DeliveryWarning[] = [];
   /** The ids and identifiers of the customers that the webhook is about. */
   readonly names: Identifier[] = [];
@@ -235,8 +238,9 @@ export class DeliveryWriter {
   /** @throws a failure that will pass */
   #reject(thrown: unknown): 'rejected' {
     const rejection = asRejection(thrown, 'refused-by-model');
-    if (!(rejection instanceof Rejection)) throw thrown;
-    this.rejections.push(rejection);
+    if (rejection instanceof Rejection) this.rejections.push(rejection);
+    else if (isModelFault(thrown)) this.faults.push(thrown);
+    else throw thrown;
     return 'rejected';
   }
 }

@@ -1,17 +1,22 @@
 import { LRUCache } from 'lru-cache';
 import { RingfoldError } from '../../core/errors.js';
+import { isModelFault } from '../../core/model/model-fault.js';
 import { WOOCOMMERCE } from '../../core/shop/sales/vendors.js';
+import { momentText } from '../../lib/moment.js';
 import type { RequestTrace } from '../../lib/request-trace.js';
 import { sleep, within } from '../../ports/clock.js';
+import type { Logger } from '../../ports/logger.js';
 import { KeyRates } from '../tracking/key-rates.js';
 import { TRACKING_LIMITS } from '../tracking/limits.js';
+import { postponedBy } from '../tracking/model-faults.js';
+import { Rejection } from '../tracking/rejections.js';
 import type { WriteKeys } from '../tracking/write-keys.js';
 import type { StoredKey } from '../tracking/write-keys-aggregate.js';
 import type { DeliveryResult } from './delivery-counts.js';
 import { listNotices } from './delivery-notices.js';
 import { type DeliveryParts, DeliveryWriter } from './delivery-writer.js';
 import { WEBHOOK_LIMITS } from './limits.js';
-import type { Delivery, DeliverySource } from './vendors/delivery.js';
+import type { Delivery, DeliverySource, Reading } from './vendors/delivery.js';
 import { readDelivery } from './vendors/read-delivery.js';
 import { isPing, signatureFault } from './vendors/signatures.js';
 import { sourceOf } from './webhook-key.js';
@@ -20,6 +25,7 @@ const RETRY_MS = 250;
 
 export interface ReceiverParts extends DeliveryParts {
   readonly keys: WriteKeys;
+  readonly logger: Logger;
   readonly secrets: { of(keyName: string): Promise<string[]> };
 }
 
@@ -69,8 +75,9 @@ export class WebhookReceiver {
     const { keys, clock } = this.#parts;
     const source = this.#sourceOf(key);
     const reading = readDelivery(source, delivery, clock.nowMs());
-    const retryUntilMs =
-      clock.monotonicMs() + (source.vendor === WOOCOMMERCE ? WEBHOOK_LIMITS.retryingMsMax : 0);
+    const isRepeated = source.vendor !== WOOCOMMERCE;
+    const retryUntilMs = clock.monotonicMs() + (isRepeated ? 0 : WEBHOOK_LIMITS.retryingMsMax);
+    const name = `${reading.topic} ${reading.reference}`;
     for (;;) {
       const deadlineMs = clock.monotonicMs() + WEBHOOK_LIMITS.storingMsMax;
       const writer = new DeliveryWriter(this.#parts, key.name, {
@@ -80,18 +87,40 @@ export class WebhookReceiver {
       });
       try {
         const result = await this.#inTime(writer.write(reading));
+        if (writer.faults.length > 0) throw writer.faults[0];
+        keys.faults.recordAnswered(key, name);
         if (result !== 'suppressed') listNotices(keys, key, { delivery, reading }, writer);
         return result;
       } catch (thrown) {
         const { retryable, message } = RingfoldError.from(thrown);
         if (!retryable || connection.destroyed || clock.monotonicMs() >= retryUntilMs) {
-          writer.warnings.push({ code: 'postponed', message: `it was answered with 503: ${message}` });
+          // A 503 would not bring the webhook back, and WooCommerce disables a webhook that keeps failing.
+          const isLost = !isRepeated && isModelFault(thrown);
+          if (isLost) this.#recordLoss(key, reading, writer);
+          else writer.warnings.push({ code: 'postponed', message: `it was answered with 503: ${message}` });
           listNotices(keys, key, { delivery, reading }, writer);
-          throw thrown;
+          if (isLost) return 'rejected';
+          if (!isModelFault(thrown)) throw thrown;
+          keys.faults.recordPostponed(key, thrown, name);
+          throw postponedBy(key, thrown);
         }
       }
       await sleep(clock, RETRY_MS);
     }
+  }
+
+  #recordLoss(key: StoredKey, reading: Reading, { faults, rejections }: DeliveryWriter): void {
+    const { keys, clock, logger } = this.#parts;
+    const error = faults[0]!;
+    rejections.push(new Rejection('refused-by-model', error.message));
+    const changedAtMs = Math.min(clock.nowMs(), changeTimeOf(reading) ?? clock.nowMs());
+    const { cause, lostSinceMs } = keys.faults.recordLost(key, error, changedAtMs);
+    // The restart that mends the model also ends the finding, so the log must have the period's beginning.
+    if (lostSinceMs === changedAtMs)
+      logger.warn(
+        { code: error.code },
+        `webhooks of '${key.name}' are lost: ${cause}. Mend the model, then import what has changed in the shop since ${momentText(lostSinceMs)}`,
+      );
   }
 
   /** The store checks a deadline only between its steps, and a step can wait for an election. */
@@ -107,4 +136,11 @@ export class WebhookReceiver {
     this.#sources.set(digest, source);
     return source;
   }
+}
+
+/** Returns when the record has changed at the vendor. That can be long before its delivery. */
+function changeTimeOf(reading: Reading): number | undefined {
+  const [write] = reading.kind === 'writes' ? reading.writes : [];
+  if (write?.kind === 'sale') return write.report.asOfMs;
+  return write?.kind === 'profile' ? write.statement.asOfMs : undefined;
 }

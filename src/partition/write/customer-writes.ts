@@ -10,6 +10,7 @@ import type {
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import type { FailedIn } from '../../core/model/model-fault.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { checkOrdinaryWrite, IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import { expectationFailure, IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
@@ -206,7 +207,9 @@ export class CustomerWrites {
         this.prepareOptions(context),
       );
     } catch (thrown) {
-      throw afterStages(RingfoldError.from(thrown), incoming);
+      const error = RingfoldError.from(thrown);
+      const isSpoilt = error.code === 'INVALID_EVENT' && this.isValid(incoming.withRemovalsOnly(), context);
+      throw afterStages(error, incoming, isSpoilt);
     }
     if (passed.isImported) this.markAsImported(entry);
     const result = await promised<WriteResult>((reply) =>
@@ -215,6 +218,15 @@ export class CustomerWrites {
     let keptAt = 0;
     const kept = areKept.map((isKept) => (isKept ? result.streams[keptAt++] : undefined));
     return { ...result, streams: answeredStreams(incoming.request, kept) };
+  }
+
+  private isValid(request: WriteRequest, context: CallContext): boolean {
+    try {
+      prepareWrite(request, this.prepareOptions(context));
+      return true;
+    } catch {
+      return false;
+    }
   }
 
   /** Older members do not know the entry, so until the upgrade imported events are stored without a mark. */
@@ -388,14 +400,17 @@ function appended(outcome: Outcome): Extract<Outcome, { kind: 'appended' }> {
   return outcome;
 }
 
-/** The caller may have sent something else than what the model refuses. */
-function afterStages(error: RingfoldError, { arrivals }: IncomingWrite): RingfoldError {
+/**
+ * The caller may have sent something else than what the model refuses.
+ * @param isSpoilt the request was valid until a stage added or masked a field
+ */
+function afterStages(error: RingfoldError, { arrivals }: IncomingWrite, isSpoilt: boolean): RingfoldError {
   const stages = [...new Set(arrivals.flatMap((arrival) => arrival.stages.map(({ name }) => name)))].join(
     ', ',
   );
   if (stages === '') return error;
   const { code, message, details } = error;
   return new RingfoldError(code, `${message} (after the stages ${stages})`, {
-    details: { ...details, stages },
+    details: { ...details, stages, ...(isSpoilt && { failedIn: 'stage' satisfies FailedIn }) },
   });
 }

@@ -93,6 +93,15 @@ export class IncomingWrite {
     }
   }
 
+  /** Removing a field that the schema needs is a way to refuse an event. A wrong value from a function is a slip. */
+  withRemovalsOnly(): WriteRequest {
+    const removing = (stage: Stage): Stage =>
+      stage.kind === 'sanitize'
+        ? { ...stage, fields: stage.fields.filter(({ mask }) => mask === undefined) }
+        : stage;
+    return this.map(({ stages, event }) => withoutSecrets(stages.map(removing), event));
+  }
+
   /** The request with other events; undefined drops one. A stream may be left without events. */
   map(resultOf: (arrival: Arrival) => IncomingEvent | undefined): WriteRequest {
     return this.mapEvents((proposed, arrival) => {

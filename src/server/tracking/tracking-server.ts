@@ -18,6 +18,7 @@ export function startTrackingServer(options: TrackingServerOptions): Promise<Htt
   const webhooks = new WebhookReceiver({
     ...deliveryParts,
     keys,
+    logger: options.logger,
     secrets: new WebhookSecrets(secretSources, clock),
   });
   metrics.onScrape((report) => keys.deliveries.scrape(report));
