@@ -4,7 +4,6 @@ import { isJunkEmail } from '../../core/email-address.js';
 import { RingfoldError } from '../../core/errors.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { normalEmail } from '../../core/model/normal-forms.js';
-import { isRuleError } from '../../core/model/rule-errors.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { customer } from '../../core/shop/customer.js';
 import { customerEvents } from '../../core/shop/customer-events.js';
@@ -116,7 +115,7 @@ export class OwnAddresses {
       return true;
     }).catch((thrown) => {
       // A stage may remove addresses, and a rule may refuse them. That must not fail a sale which is already stored.
-      if (RingfoldError.from(thrown).code !== 'INVALID_EVENT' && !isRuleError(thrown)) throw thrown;
+      if (!['INVALID_EVENT', 'RULE_REFUSED'].includes(RingfoldError.from(thrown).code)) throw thrown;
       return false;
     });
   }

@@ -43,7 +43,8 @@ export async function reportProfile(
   const tryWrite = (addressed: Addressed) =>
     write(addressed).catch((thrown) => {
       if (!isRuleError(thrown)) throw thrown;
-      refusal ??= thrown;
+      // A failed rule takes precedence, because the sender must repeat the report.
+      if (refusal === undefined || thrown.code === 'RULE_FAILED') refusal = thrown;
       return undefined;
     });
   let result = (await tryWrite(whole)) ?? (await tryWrite(withdrawal));

@@ -205,7 +205,7 @@ export class SaleWrite {
       return stream.revision === undefined ? 'blocked' : await this.#store(stream, report, undefined);
     }).catch((thrown) => {
       // The report itself is stored already.
-      if (isRuleError(thrown)) return 'blocked';
+      if (isRuleError(thrown) && thrown.code === 'RULE_REFUSED') return 'blocked';
       throw thrown;
     });
   }
