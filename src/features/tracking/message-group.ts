@@ -10,6 +10,7 @@ import { identity } from '../identity/aggregates.js';
 import { ANONYMOUS, EMAIL, normalized } from '../identity/identifiers.js';
 import type { RemovalGuards } from '../identity/removal-guards.js';
 import { untilDecided } from '../own-streams.js';
+import { BatchTimes } from './batch-times.js';
 import { anonymousAppendIds } from './device-history.js';
 import { type Envelope, readMessage } from './message.js';
 import { asRejection, MessageWriter, type Recipient, type WriterParts } from './message-writer.js';
@@ -69,6 +70,7 @@ export class MessageGroup {
   readonly #context: CallContext;
   readonly #writer: MessageWriter;
   readonly #guards: RemovalGuards;
+  readonly #times = new BatchTimes();
   readonly #outcomes: Outcome[] = [];
   readonly #warnings: [number, Warning][] = [];
   readonly #faults = new Map<number, RingfoldError>();
@@ -89,7 +91,12 @@ export class MessageGroup {
   }
 
   result(): GroupResult {
-    return { outcomes: this.#outcomes, failure: this.#failure, faults: this.#faults, warnings: this.#warnings };
+    return {
+      outcomes: this.#outcomes,
+      failure: this.#failure,
+      faults: this.#faults,
+      warnings: this.#warnings,
+    };
   }
 
   /** @param firstIndex the place of the first message in the request */
@@ -130,7 +137,9 @@ export class MessageGroup {
       const index = firstIndex + at;
       try {
         const message = readMessage(sent, this.#envelope);
-        const tracked = this.#isBrowser ? fromBrowser(message) : fromServer(message, canKeep);
+        const tracked = this.#isBrowser
+          ? fromBrowser(message)
+          : this.#times.ordered(fromServer(message, canKeep));
         const sender = senderOf(tracked, this.#isBrowser);
         const recipient = isActivity(tracked)
           ? this.#parts.senders.recipientOf(sender, tracked.earliestAtMs, this.#envelope.receivedAtMs)

@@ -65,8 +65,8 @@ export class MessageWriter {
    * @throws Rejection, or a RingfoldError after which the message should be sent again
    */
   async write(recipient: Recipient, tracked: TrackedMessage, needsStream: boolean): Promise<Receipt> {
-    const { message, traits, order, previousId, warning } = tracked;
-    if (order?.isAlsoActivity) return await this.#writeActivityAndOrder(recipient, message, order);
+    const { message, traits, order, previousId, warning, asOfMs = message.occurredAtMs } = tracked;
+    if (order?.isAlsoActivity) return await this.#writeActivityAndOrder(recipient, message, order, asOfMs);
     if (order !== undefined) return await this.#writeOrder(recipient, message, order);
     if (previousId !== undefined) {
       const alias = { customerId: recipient.customerId, message, previousId };
@@ -74,7 +74,7 @@ export class MessageWriter {
         throw asRejection(thrown, 'link-refused');
       });
     }
-    if (traits !== undefined) return await this.#writeTraits(recipient, message, traits);
+    if (traits !== undefined) return await this.#writeTraits(recipient, message, traits, asOfMs);
     const written = await this.#writeActivity(recipient, message, needsStream);
     return { written, warnings: warning === undefined ? [] : [warning] };
   }
@@ -99,12 +99,17 @@ export class MessageWriter {
     }
   }
 
-  async #writeTraits(recipient: Recipient, message: Message, traits: Traits): Promise<Receipt> {
+  async #writeTraits(
+    recipient: Recipient,
+    message: Message,
+    traits: Traits,
+    asOfMs: number,
+  ): Promise<Receipt> {
     // This event records the append id, even if the profile stays as it is.
     const events = [this.#eventOf({ ...message, data: traits.others })];
     const request = {
       ...recipient,
-      statement: statementOf(traits, message),
+      statement: statementOf(traits, { ...message, occurredAtMs: asOfMs }),
       isAccount: message.userId !== undefined,
       metadata: { source: TRACKING_SOURCE, messageId: message.messageId },
       message: {
@@ -144,10 +149,11 @@ export class MessageWriter {
     recipient: Recipient,
     message: Message,
     order: OrderMessage,
+    asOfMs: number,
   ): Promise<Receipt> {
     const written = await this.#writeActivity(recipient, message, false);
     try {
-      const receipt = await this.#writeOrder(recipient, message, order);
+      const receipt = await this.#writeOrder(recipient, { ...message, occurredAtMs: asOfMs }, order);
       return written === 'repeated' ? receipt : { ...receipt, written };
     } catch (thrown) {
       if (!(thrown instanceof Rejection)) throw thrown;

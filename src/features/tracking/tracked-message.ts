@@ -16,6 +16,8 @@ export interface TrackedMessage {
   readonly isPassive: boolean;
   /** Compared with the time of a removal. */
   readonly earliestAtMs: number;
+  /** When its traits or its update count, if an earlier message of the request has its time. */
+  readonly asOfMs?: number;
   /** The address in its context says whose it is. */
   readonly isFromContext?: boolean;
   readonly traits?: Traits;
@@ -45,7 +47,12 @@ export function fromServer(message: Message, canKeepMessages: boolean): TrackedM
     const { email, phone } = traits.profile;
     if (email !== undefined) identifiers.push({ kind: 'email', value: email });
     if (phone) identifiers.push({ kind: 'phone', value: phone });
-    return { message, identifiers, isPassive: isUndated, earliestAtMs, traits };
+    // As in a report, the registration says whether this is a removed person's old record. A nightly job stamps it anew.
+    const { createdAtMs = earliestAtMs } = traits;
+    const isPassive = traits.namesRegistration
+      ? traits.createdAtMs === undefined || (isUndated && createdAtMs > earliestAtMs)
+      : isUndated;
+    return { message, identifiers, isPassive, earliestAtMs: Math.min(earliestAtMs, createdAtMs), traits };
   }
   const guestEmail = guestEmailOf(message);
   if (guestEmail !== undefined) identifiers.push({ kind: EMAIL, value: guestEmail });

@@ -11,6 +11,8 @@ const UNIX_SECONDS_MAX = 1e11;
 export interface Traits {
   readonly profile: StatedProfile;
   readonly createdAtMs: number | undefined;
+  /** The message has a time of registration, which may be unreadable. */
+  readonly namesRegistration: boolean;
   /** What the event in `activity` keeps: all but the contact data that the profile has taken. */
   readonly others: Fields;
   /** The paths of unusable fields. */
@@ -42,13 +44,14 @@ export function readTraits(given: Fields): Traits {
     address: addressOf(address),
     traits,
   });
-  const created = createdAt ?? created_at;
+  const created = [createdAt, created_at].find((value) => isFields(value) || textOf(value) !== undefined);
   const createdAtMs = timeOf(created);
-  if (createdAtMs === undefined && textOf(created) !== undefined) leftOut.push('createdAt');
+  const namesRegistration = created !== undefined;
+  if (createdAtMs === undefined && namesRegistration) leftOut.push('createdAt');
   const others = Object.entries(given).filter(
     ([field]) => field === 'traits' || !Object.hasOwn(profile, field),
   );
-  return { profile, createdAtMs, others: Object.fromEntries(others), leftOut };
+  return { profile, createdAtMs, namesRegistration, others: Object.fromEntries(others), leftOut };
 }
 
 export function statementOf({ profile, createdAtMs }: Traits, message: Message): ProfileStatement {
