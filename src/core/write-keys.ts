@@ -37,6 +37,9 @@ export interface Deliveries {
   readonly counts: Readonly<Record<string, number>>;
 }
 
+/** The kind of identifier that marks a customer whom a vendor has asked to delete. */
+export const DELETION_REQUEST = 'deletion-request';
+
 /** A vendor has asked to delete a customer who still exists. */
 export interface DeletionRequest {
   readonly atMs: number;

@@ -5,6 +5,7 @@ import { LIMITS } from '../../core/limits.js';
 import { normalEmail, normalPhone, trimmed } from '../../core/model/normal-forms.js';
 import type { Identifier } from '../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
+import { DELETION_REQUEST } from '../../core/write-keys.js';
 import { utf8SizeBytes } from '../../lib/bytes.js';
 import { shorten } from '../../lib/shorten.js';
 import { similarName } from '../../lib/similar-name.js';
@@ -15,8 +16,7 @@ export const PHONE = 'phone';
 export const ANONYMOUS = 'anonymous';
 /** Customer ids have no claims, but they can be blocked and suppressed under this kind. */
 export const CUSTOMER_ID = 'customer';
-/** Marks a customer that a vendor has asked to delete. */
-export const DELETION_REQUEST = 'deletion-request';
+export { DELETION_REQUEST };
 
 /** Lower case only, so that `userId` or `customerID` is refused instead of becoming a kind. */
 const KIND = /^[a-z][a-z0-9_-]{0,31}$/;
