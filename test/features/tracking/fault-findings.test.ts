@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest';
+import { RingfoldError } from '../../../src/core/errors.js';
+import { TRACKING_LIMITS } from '../../../src/features/tracking/limits.js';
+import { ModelFaults } from '../../../src/features/tracking/model-faults.js';
+import { ManualClock } from '../../support/manual-clock.js';
+
+const keyOf = (name: string) => ({ name, digest: name, isBrowser: false, key: '', rate: 1, createdAtMs: 0 });
+const ERROR = new RingfoldError('RULE_FAILED', 'it threw', { details: { aggregate: 'customer' } });
+
+it('a fault whose messages went to another node ends in time, and a loss only with its key', async () => {
+  const clock = new ManualClock();
+  const faults = new ModelFaults(clock);
+  faults.recordPostponed(keyOf('stripe'), ERROR, 'evt_1');
+  faults.recordLost(keyOf('woo'), ERROR, 5);
+  await clock.advance(TRACKING_LIMITS.faultMsMax - 1);
+  expect(faults.open).toHaveLength(2);
+  await clock.advance(1);
+  expect(faults.open).toMatchObject([{ keyName: 'woo', lostSinceMs: 5 }]);
+  faults.retain(new Map());
+  expect(faults.open).toEqual([]);
+});
