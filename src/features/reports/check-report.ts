@@ -25,7 +25,7 @@ import { withUsableSideFields } from './side-fields.js';
  */
 export const CLOCK_SKEW_MS_MAX = 300_000;
 /** @limit write Traits in one report. `INVALID_ARGUMENT`. */
-const REPORTED_TRAITS_MAX = 5000;
+const REPORTED_TRAITS_MAX = 10_000;
 const SHOWN_LENGTH_MAX = 100;
 const SCHEMAS: Record<string, z.ZodObject> = {
   '': reportSchema,

@@ -50,9 +50,9 @@ it('a report with very many traits changes the known ones, and tries only the fi
 
 it.for([
   ['consents', /consents must have at most \d+ purposes/],
-  ['traits', /traits must have at most 5000 traits/],
+  ['traits', /traits must have at most 10000 traits/],
 ] as const)('a report with too many %s is refused before each is checked', async ([part, text]) => {
-  const profile = { [part]: fields(5001) };
+  const profile = { [part]: fields(10_001) };
   await expect(shop.client.report({ source: 'crm', customerId: 'bo', profile })).rejects.toThrow(text);
 });
 
