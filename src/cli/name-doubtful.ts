@@ -9,8 +9,8 @@ import {
 } from '../core/doubtful-customers.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Identifier } from '../core/people.js';
+import { isProvisional } from '../core/provisional-marks.js';
 import { IDENTITY_AGGREGATE } from '../core/reserved.js';
-import { isProvisional } from '../features/identity/link-marks.js';
 import { printable } from '../lib/printable.js';
 import type { Session } from '../tools/terminal/session.js';
 import { looksLikeIdentifier, parseIdentifiers } from './find-person.js';
@@ -32,7 +32,7 @@ export async function nameDoubtful(
     identifierIn(who),
   );
   const { leftOut, searchFailure } = doubtful;
-  const guesses = person?.links.filter(({ by = '', evidence = '' }) => isProvisional({ by, evidence })) ?? [];
+  const guesses = person?.links.filter(isProvisional) ?? [];
   if (guesses.length > 0) {
     const pairs = guesses.map(({ customerIds }) => customerIds.join(' + ')).join(', ');
     await notes.prose(

@@ -166,7 +166,7 @@ describe('a report', () => {
 });
 
 describe('after a removal', () => {
-  it('only a later order brings a person back', async () => {
+  it('a later order brings a person back, and a late payment of an old one does not', async () => {
     const { report, orders, removePerson } = await open();
     await report(orderReport());
     await removePerson('ana');

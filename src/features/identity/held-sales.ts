@@ -14,7 +14,7 @@ import {
 } from '../../core/shop/sales/sale-names.js';
 import { shortSha256 } from '../../lib/sha256.js';
 import { LINEARIZABLE } from '../current-state.js';
-import { searchSale } from '../reports/holder-search.js';
+import { searchSale } from '../holder-search.js';
 import { saleEventOf } from '../sale-event.js';
 import { normalized } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';

@@ -9,6 +9,7 @@ import type {
   Refusal,
   RefusalReason,
 } from '../../core/people.js';
+import { CONTACT_EVIDENCE, DEVICE_EVIDENCE } from '../../core/provisional-marks.js';
 import { checkOrdinary } from '../../core/reserved.js';
 import { isSaleName } from '../../core/shop/sales/sale-names.js';
 import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
@@ -30,15 +31,7 @@ import {
   PHONE,
 } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import {
-  BROWSER_EVIDENCE,
-  CONTACT_EVIDENCE,
-  CONTEXT_EVIDENCE,
-  confirms,
-  DEVICE_EVIDENCE,
-  isByBrowser,
-  isByContext,
-} from './link-marks.js';
+import { BROWSER_EVIDENCE, CONTEXT_EVIDENCE, confirms, isByBrowser, isByContext } from './link-marks.js';
 import { isJoined, type JoinOutcome } from './links.js';
 import { areLinked, halfOf, type Member } from './members.js';
 import { redactMentions } from './mentions.js';

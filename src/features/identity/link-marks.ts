@@ -1,14 +1,12 @@
 /** The grounds of a link. Its evidence marks the weak ones, so these texts must never change. */
-import type { Identifier } from '../../core/people.js';
+import { isProvisional } from '../../core/provisional-marks.js';
 import type { LinkHalf } from './aggregates.js';
-import { ANONYMOUS, EMAIL, isAddressId, PHONE } from './identifiers.js';
+import { ANONYMOUS, PHONE } from './identifiers.js';
 import type { Member } from './members.js';
 
 export const BROWSER_EVIDENCE = 'only a browser says so';
 export const ALIAS_EVIDENCE = 'a tracked alias';
 export const CONTEXT_EVIDENCE = 'a guest has used the device';
-export const CONTACT_EVIDENCE = 'a sale has named the contact';
-export const DEVICE_EVIDENCE = 'both have used the device';
 /** The evidence of an identifier's link that a caller has confirmed without a reason. */
 export const CONFIRMED_EVIDENCE = 'confirmed by hand';
 
@@ -27,22 +25,6 @@ export function isByAlias({ by, evidence }: Grounds): boolean {
 /** A guest often opens an account after the checkout, so such a link may lead an account to the guest. */
 export function isByContext({ by, evidence }: Grounds): boolean {
   return by === ANONYMOUS && evidence === CONTEXT_EVIDENCE;
-}
-
-/** Ringfold has inferred such a link between two known customers, and ends it if their own addresses differ. */
-export function isProvisional({ by, evidence }: Grounds): boolean {
-  return (
-    (by === EMAIL && evidence === CONTACT_EVIDENCE) || (by === ANONYMOUS && evidence === DEVICE_EVIDENCE)
-  );
-}
-
-/** Whether an undated address in the customer's profile is somebody's contact. @param links the customer's own */
-export function hasOnlyContact(
-  { customerId, identifiers }: { readonly customerId: string; readonly identifiers: readonly Identifier[] },
-  links: readonly Partial<Grounds>[],
-): boolean {
-  const hasAddress = isAddressId(customerId) || identifiers.some(({ kind }) => kind === EMAIL);
-  return !hasAddress && links.some(({ by, evidence }) => by === EMAIL && evidence === CONTACT_EVIDENCE);
 }
 
 /** Whether a caller has made or confirmed a link between two known customers. */

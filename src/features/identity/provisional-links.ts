@@ -1,9 +1,9 @@
 /** Links that Ringfold has inferred from a contact or a device. They end when the own addresses disprove them. */
 import type { CallContext } from '../../core/customer-store.js';
+import { isProvisional } from '../../core/provisional-marks.js';
 import { haveDifferentAddresses } from '../../core/shop/buyer-names.js';
 import { untilUnchanged } from '../current-state.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import { isProvisional } from './link-marks.js';
 import { verdictOf } from './links.js';
 import { areLinked, halfOf, type Member } from './members.js';
 import { claimedAddresses } from './own-addresses.js';

@@ -7,7 +7,7 @@ import type { IdentifyRequest, IdentifyResult } from '../../core/people.js';
 import type { NodeReportResult, ReportRequest } from '../../core/reports.js';
 import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
 import { factOf, isMoney, type Report } from '../../core/shop/sales/report.js';
-import { namesToCheck, reportedSaleOf } from '../../core/shop/sales/sale-names.js';
+import { namesOfPaidOrders, namesToCheck, reportedSaleOf } from '../../core/shop/sales/sale-names.js';
 import { reportOf } from '../../core/shop/sales/sale-report.js';
 import { recordNamedSale } from '../identity/related-customers.js';
 import { InnerContext } from '../own-streams.js';
@@ -50,7 +50,7 @@ export class Reporter {
   /** Stores a report whose fields and times are already checked. With `keepsAddress`, it completes the profile. */
   async reportSale(
     report: Report,
-    customer: IdentifyRequest,
+    named: IdentifyRequest,
     { keepsAddress }: { keepsAddress: boolean },
     context: CallContext,
   ): Promise<NodeReportResult> {
@@ -59,6 +59,8 @@ export class Reporter {
     const isRemoved = () => people.isRecordRemoved(namesToCheck(report), context);
     // A removed sale must not create its new buyer either.
     if (await isRemoved()) return SUPPRESSED;
+    const paysRemovedOrder = await people.isRecordRemoved(namesOfPaidOrders(report), context);
+    const customer = paysRemovedOrder ? { ...named, isPassive: true } : named;
     return await withCustomer(this.#parts, customer, context, async (identified, notRemovedAfter) => {
       const { customerId } = identified;
       const outcome = await this.#writer.write({ customerId, report, notRemovedAfter, isRemoved }, context);

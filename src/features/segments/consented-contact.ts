@@ -3,9 +3,10 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { isJsonObject, valueAt } from '../../core/model/json-value.js';
 import type { CustomerKind, Identifier, Link } from '../../core/people.js';
+import { hasOnlyContact, isProvisional } from '../../core/provisional-marks.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import { isAddressId } from '../identity/identifiers.js';
-import { hasOnlyContact, isByBrowser, isProvisional } from '../identity/link-marks.js';
+import { isByBrowser } from '../identity/link-marks.js';
 import { RETRACTED_ADDRESS } from '../identity/own-addresses.js';
 import { type LeafRule, leavesOf, type Rule } from './rule.js';
 

@@ -102,6 +102,14 @@ describe('an order whose address was corrected', () => {
     },
   );
 
+  it('stays with an unlinked account that has the same address', async () => {
+    const { id, address } = newNames();
+    const [, , order] = wooOrder(id, address('uma'));
+    await store.shop.import(JSON.stringify([{ ...order, customer_id: id }]), '--customer-id', 'customer_id');
+    await store.send(wooOrder(id, address('uma'), CHANGED));
+    expect(await store.shop.sums(String(id))).toMatchObject({ orders: 1 });
+  });
+
   it.for([[], ['--identify']].map((options) => ({ options })))(
     'is gone after imports too: $options',
     async ({ options }) => {
@@ -217,6 +225,16 @@ describe('what dates from after a removal', () => {
       expect(await store.mailed(mark)).toEqual([]);
     },
   );
+
+  it('stays out as a late payment of a removed order', async () => {
+    const { id, address } = newNames();
+    await store.send(wooOrder(id, address('eve')));
+    await store.erase(address('eve'));
+    const more = { created: Date.parse(soon()) / 1000, amount: 100, description: `Order #${id}` };
+    const charge = stripeCharge(`ch_Late${id}`, null, address('eve'), more);
+    expect(await store.send(charge)).toEqual(['suppressed']);
+    expect((await store.import([charge])).output).toContain('removed-person');
+  });
 
   it('stays out as the lost dispute of a removed charge', async () => {
     const { id, address } = newNames();

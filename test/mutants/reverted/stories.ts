@@ -92,9 +92,9 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/identify-overtaken-by-removal.test.ts',
     patches: [
       {
-        file: 'src/features/identity/identify.ts',
-        find: "this.context)) === 'found') return;",
-        replace: "this.context)) === 'never') return;",
+        file: 'src/features/identity/claims.ts',
+        find: "isIdentified: false }, context)) === 'found'",
+        replace: "isIdentified: false }, context)) === 'never'",
       },
     ],
   },
@@ -126,8 +126,8 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     patches: [
       {
         file: 'src/features/identity/identify.ts',
-        find: 'isOnlyDevice && isKnown(member)',
-        replace: 'false',
+        find: '!isOnlyDevice || !isKnown(member)',
+        replace: 'true',
       },
     ],
   },

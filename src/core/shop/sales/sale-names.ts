@@ -30,7 +30,7 @@ export function reportedSaleOf(report: Report): string | undefined {
 /** Returns the names to suppress when the claim's holder is removed. */
 export function namesToSuppress(claim: Claim): string[] {
   const names = [saleNameOf(claim), ...paymentNamesOf(claim)].filter((name) => name !== undefined);
-  return isHead(claim) ? [...names, ...mentionNamesOf(claim, 0)] : names;
+  return isHead(claim) ? [...names, ...mentionNamesOf(claim, 0), ...numberNamesOf(claim)] : names;
 }
 
 /** Returns the names whose suppression keeps the report out. A charge also stays out with the order that it pays. */
@@ -40,6 +40,15 @@ export function namesToCheck(report: Report): string[] {
     return [...paymentNamesOf(head), ...mentionNamesOf(head, 0), ...mentionNamesOf(head, 1)];
   const name = saleNameOf(head);
   return name === undefined ? [] : [name];
+}
+
+/**
+ * Returns the names of the orders that a payment mentions. A number alone may be another shop's, so their suppression only
+ * keeps a late payment from bringing its payer back.
+ */
+export function namesOfPaidOrders(report: Report): string[] {
+  const head = headOf(report);
+  return isCharge(head) ? numberNamesOf(head) : [];
 }
 
 /** Returns the keys under which the indexes `order` and `payment` have the holders of a named sale. */
@@ -67,6 +76,10 @@ function paymentNamesOf(claim: Claim): string[] {
   return claim.references
     .filter(isUnique)
     .map((reference) => JSON.stringify(['payment', referenceName(claim, reference)]));
+}
+
+function numberNamesOf({ numbers }: Claim): string[] {
+  return numbers.map((number) => JSON.stringify(['number', number]));
 }
 
 /** An order's number, amount and day are what a charge repeats of it. */

@@ -1,5 +1,5 @@
 import { accountNameOf, vendorNumber } from '../../../core/shop/imported-numbers.js';
-import { namesToCheck } from '../../../core/shop/sales/sale-names.js';
+import { namesOfPaidOrders, namesToCheck } from '../../../core/shop/sales/sale-names.js';
 import { WOOCOMMERCE } from '../../../core/shop/sales/vendors.js';
 import { accountOf, payerOf } from '../../../sources/person.js';
 import { isSale, SaleRecord } from '../compare/sales/sale-record.js';
@@ -43,6 +43,7 @@ export class BuyerStage extends RecordWindows {
     const person = first.person!;
     const { contact, ownEmail } = person;
     if (await suppressions.hasRemovedName(() => namesOf(appends), first)) return undefined;
+    if (await this.#isLatePayment(appends)) return undefined;
     if (contact === undefined || (person.isIdChosen && first.customerId === contact)) return appends;
     const account = { email: ownEmail, ...accountOf(person), ...payerOf(person) };
     const accountRemovedAtMs = await suppressions.removalOf(account, first);
@@ -55,6 +56,17 @@ export class BuyerStage extends RecordWindows {
     return ownEmail && (await suppressions.removalOf({ email: contact }, first)) > 0
       ? forAccount(appends)
       : appends;
+  }
+
+  /** A payment for a removed order does not bring its payer back. */
+  async #isLatePayment(appends: readonly NumberedAppend[]): Promise<boolean> {
+    const { suppressions } = this.#people;
+    const sales = appends.filter(isSale);
+    if (sales.length === 0) return false;
+    const namesOfOrders = () => namesOfPaidOrders(SaleRecord.reportOf(sales, sales[0]!.person!.source));
+    if (!(await suppressions.hasRemovedName(namesOfOrders, sales[0]!))) return false;
+    const [answer] = await suppressions.ask([appends]);
+    return Object(answer).status === 'suppressed';
   }
 }
 

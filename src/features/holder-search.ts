@@ -1,15 +1,21 @@
-import type { CallContext } from '../../core/customer-store.js';
-import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
-import type { Identifier } from '../../core/people.js';
-import { paymentKeys } from '../../core/shop/sales/evidence.js';
-import { searchKeysOf } from '../../core/shop/sales/placement.js';
-import type { Report } from '../../core/shop/sales/report.js';
-import type { SalesParts } from './parts.js';
+import type { CallContext } from '../core/customer-store.js';
+import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../core/model/built-in-versions.js';
+import type { Model } from '../core/model/model.js';
+import type { Identifier } from '../core/people.js';
+import { paymentKeys } from '../core/shop/sales/evidence.js';
+import { searchKeysOf } from '../core/shop/sales/placement.js';
+import type { Report } from '../core/shop/sales/report.js';
+import type { Catalog } from '../ports/engine.js';
+import type { FeatureCalls } from './own-streams.js';
 
 /** @limit write Other customers with a report's order number or payment id that are compared with it. The answer has the warning `common-id`. */
 const HOLDERS_PER_KEY_MAX = 32;
 
-type SearchParts = Pick<SalesParts, 'calls' | 'model' | 'catalog'>;
+interface SearchParts {
+  readonly calls: Pick<FeatureCalls, 'find'>;
+  readonly model: Model;
+  readonly catalog: Pick<Catalog, 'featureLevel'>;
+}
 
 export interface HolderSearch {
   readonly customerIds: readonly string[];
@@ -78,7 +84,7 @@ async function search(
 
 /** Finds the customers whose profiles have an email address or a phone number. @throws as `searchHolders` */
 export async function searchProfiles(
-  parts: SalesParts,
+  parts: SearchParts,
   { kind, value }: Identifier,
   context: CallContext,
 ): Promise<HolderSearch> {
