@@ -71,12 +71,14 @@ describe("an order with a friend's address", () => {
     expect((await store.import([hooks[2]])).output).toContain('stored-under-contact');
     await store.import([hooks[0]]);
     await store.import([hooks[2]], '--identify');
-    await store.send(hooks[0], hooks[2]);
+    await store.send(hooks[0]);
     expect(await store.mailed(mark)).toEqual([fay]);
     const friend = await store.person(gil);
     expect(friend?.state).toMatchObject({ orders: { placed: 1 } });
     expect(friend?.state?.profile).toEqual({ email: gil });
     expect(await store.review(gil)).toMatchObject([{ reason: 'shared-number' }]);
+    await store.send(hooks[2]);
+    expect((await store.person({ email: fay }))?.state?.orders.placed).toBe(1);
     expect((await store.erase(fay)).leftOut).toEqual([gil]);
   });
 
