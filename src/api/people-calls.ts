@@ -12,6 +12,7 @@ import { readCodec } from '../codec/wire/read.js';
 import { ALL } from '../core/access/account.js';
 import { type Caller, CUSTOMER } from '../core/access/caller.js';
 import type { LinkRequest, LinkResult, Person, PersonRequest } from '../core/people.js';
+import { REMOVED_RECORD } from '../core/shop/sales/sale-names.js';
 import { DELETION_REQUEST } from '../core/write-keys.js';
 import { call, type Filter } from './call.js';
 import { maskBatches, maskExplanation, maskPerson } from './masks.js';
@@ -61,10 +62,12 @@ export const PEOPLE_CALLS = {
     kind: 'command',
     codec: identifyCodec,
     route: 'any_node',
-    right(caller, { identifiers, contact }) {
+    right(caller, { identifiers, contact, isDryRun }) {
       needToLink(caller);
-      // The answer says who has an identifier, which a mask is meant to hide.
-      if (caller.rights.masked) for (const { kind } of identifiers) needToSearch(caller, kind);
+      // The answer says who has an identifier, which a mask is meant to hide. Nobody has the name of a removed record.
+      if (caller.rights.masked)
+        for (const { kind } of identifiers)
+          if (!isDryRun || kind !== REMOVED_RECORD) needToSearch(caller, kind);
       if (caller.rights.masked && contact) needToSearch(caller, 'email');
     },
     exchangeField: 13,

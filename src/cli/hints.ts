@@ -68,7 +68,8 @@ export function hintOf(
   if (code === 'INVALID_CHECKPOINT' && details.reason !== undefined) return checkpointHint(details);
   // The usual hints are about appends. These messages already say what to do.
   if (code === 'REQUEST_TOO_LARGE' && (command === 'why' || command === 'sql')) return '';
-  if (code === 'REVISION_CONFLICT' && command === 'values') return '';
+  if (code === 'REVISION_CONFLICT' && (command === 'values' || message.includes('`ringfold person`')))
+    return '';
   // The usual hints ask for another --model, which would not help here.
   if (code === 'MODEL_OUTDATED' && details.segment !== undefined) return '';
   if (message.includes('--previous-model'))

@@ -1,11 +1,11 @@
 import type { Person } from '../client/people-types.js';
 import type { Client } from '../client/types.js';
 import {
+  addressRivalry,
   type CustomerSearch,
   type DoubtfulCustomers,
   doubtfulCustomers,
   knownIdsOf,
-  rightfulOwners,
 } from '../core/doubtful-customers.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Identifier } from '../core/people.js';
@@ -18,7 +18,10 @@ import { looksLikeIdentifier, parseIdentifiers } from './find-person.js';
 /** A person may have thousands of sales. */
 const RELATED_DEADLINE_MS = 60_000;
 
-/** Names the customers that an export or a removal leaves out, although they may have the person's data. */
+/**
+ * Names the customers that an export or a removal leaves out, although they may have the person's data.
+ * @throws REVISION_CONFLICT if `who` names two people
+ */
 export async function nameDoubtful(
   session: Session,
   client: Client,
@@ -26,6 +29,7 @@ export async function nameDoubtful(
   action: 'export' | 'remove',
 ): Promise<DoubtfulCustomers> {
   const { notes } = session;
+  if (person !== undefined) await checkAddressOwner(session, client, who, person);
   const doubtful = await doubtfulCustomers(
     searchOf(session, client),
     person?.customers ?? [],
@@ -47,14 +51,18 @@ export async function nameDoubtful(
     );
   if (leftOut !== undefined) {
     const done = action === 'export' ? 'exported' : 'removed';
-    const others = `These customers share an email address, a number or a sale with the person, and are NOT ${done}: ${leftOut.join(', ')}.`;
-    await notes.prose(printable(`${others} If they are the same person, ${action} them too.`));
+    const names: string[] = [];
+    for (const id of leftOut) names.push(await withAddress(client, session, id));
+    const others = `These customers share an email address, a number or a sale with ${who}, and are NOT ${done}: ${names.join(', ')}.`;
+    await notes.prose(
+      printable(`${others} Check each with \`ringfold person\`. If it is the same person, ${action} it too.`),
+    );
   }
   return doubtful;
 }
 
-/** @throws REVISION_CONFLICT if the address that has found the person may be somebody else's */
-export async function checkAddressOwner(
+/** @throws REVISION_CONFLICT if the address that has found the person is somebody else's own */
+async function checkAddressOwner(
   session: Session,
   client: Client,
   who: string,
@@ -62,19 +70,28 @@ export async function checkAddressOwner(
 ): Promise<void> {
   const { kind, value } = identifierIn(who);
   if (kind !== 'email' || !looksLikeIdentifier(who)) return;
-  const ownerIds = await rightfulOwners(searchOf(session, client), person.customers, value).catch(
-    (thrown) => {
-      // `nameDoubtful` reports a search that the account or the model does not allow.
-      if (RingfoldError.from(thrown).retryable) throw thrown;
-      return [];
-    },
-  );
-  if (ownerIds.length === 0) return;
-  const owners = ownerIds.map((id) => JSON.stringify(id)).join(' and ');
+  const rivalry = await addressRivalry(searchOf(session, client), person.customers, value).catch((thrown) => {
+    // The search for other customers reports what the account or the model does not allow.
+    if (RingfoldError.from(thrown).retryable) throw thrown;
+  });
+  if (rivalry === undefined || rivalry.otherAddresses.length === 0) return;
+  const holder = `${JSON.stringify(person.id)} holds it beside ${rivalry.otherAddresses.join(', ')}`;
+  if (rivalry.ownerIds.length === 0)
+    return await session.notes.prose(printable(`The address may be a former one, or a friend's: ${holder}.`));
+  const owners = rivalry.ownerIds.map((id) => JSON.stringify(id)).join(' and ');
   const message =
-    `nothing was removed, because ${who} names two people: ${JSON.stringify(person.id)} holds the address but has another one too, ` +
-    `and ${owners} has it as its own. Compare them with \`ringfold person\`, and remove the right one by its id`;
+    `nothing was done, because ${who} names two people: ${holder}, and it is the own address of ${owners}. ` +
+    'Compare them with `ringfold person`, and repeat the command with the right id';
   throw new RingfoldError('REVISION_CONFLICT', message);
+}
+
+/** An opaque id says nothing to the operator, so it gets its address. */
+async function withAddress(client: Client, { callOptions }: Session, customerId: string): Promise<string> {
+  const person = await client.person(customerId, callOptions).catch(() => undefined);
+  const identifiers = person?.customers.find((one) => one.customerId === customerId)?.identifiers ?? [];
+  const address =
+    Object(person?.state).profile?.email ?? identifiers.find(({ kind }) => kind === 'email')?.value;
+  return address && address !== customerId ? `${customerId} (${address})` : customerId;
 }
 
 function identifierIn(who: string): Identifier {

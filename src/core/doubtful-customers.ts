@@ -1,9 +1,9 @@
 /** Finds the customers that may have a person's data, but are not part of the person. */
-import { UNDATED_AT_MS } from '../lib/undated.js';
 import { isJunkEmail } from './email-address.js';
 import { RingfoldError } from './errors.js';
 import { normalEmail } from './model/normal-forms.js';
 import type { Identifier, PersonCustomer } from './people.js';
+import { hasStandIn } from './provisional-marks.js';
 
 /** The caller's own calls, so that its rights apply. */
 export interface CustomerSearch {
@@ -65,34 +65,32 @@ export async function doubtfulCustomers(
 }
 
 /**
- * Returns the customers whose own address it is, if the person who holds it has another one. A removal by that address
- * could then erase the wrong person.
+ * A person can hold somebody else's address: a former one, or a contact that an earlier release has stored. Returns the person's
+ * other addresses, and if there are any, the other customers whose own address this one is.
  */
-export async function rightfulOwners(
+export async function addressRivalry(
   search: CustomerSearch,
   customers: readonly Omit<PersonCustomer, 'state'>[],
   email: string,
-): Promise<string[]> {
+): Promise<{ otherAddresses: string[]; ownerIds: string[] }> {
   const address = normalEmail(email);
-  const addressesOf = async (customerId: string) => {
-    const { profile, changedAtMs } = Object(await search.stateOf(customerId));
-    return typeof profile?.email === 'string'
-      ? [{ text: normalEmail(profile.email), isOwn: changedAtMs?.email !== UNDATED_AT_MS }]
-      : [];
+  const ownAddressOf = async (customerId: string) => {
+    const state = await search.stateOf(customerId);
+    return hasStandIn(state) ? '' : normalEmail(String(Object(state).profile?.email ?? ''));
   };
   const ownIds = knownIdsOf(customers);
   const held = customers.flatMap(({ identifiers }) =>
-    identifiers.filter(({ kind }) => kind === 'email').map(({ value }) => value),
+    identifiers.flatMap(({ kind, value }) => (kind === 'email' ? value : [])),
   );
-  const stated = (await Promise.all(ownIds.map(addressesOf)))
-    .flat()
-    .flatMap(({ text, isOwn }) => (isOwn ? text : []));
-  if ([...ownIds, ...held, ...stated].every((one) => one === address || isJunkEmail(one))) return [];
+  const own = await Promise.all(ownIds.map(async (id) => (await ownAddressOf(id)) || id));
+  const all = new Set([...own, ...held]);
+  const otherAddresses = [...all].filter((one) => one !== address && !isJunkEmail(one));
+  if (otherAddresses.length === 0) return { otherAddresses, ownerIds: [] };
   const otherIds = (await search.find({ kind: 'email', value: address })).filter(
     (id) => !ownIds.includes(id),
   );
-  const others = await Promise.all(otherIds.map(addressesOf));
-  return otherIds.filter((_, at) => others[at]!.some(({ isOwn }) => isOwn));
+  const addresses = await Promise.all(otherIds.map(ownAddressOf));
+  return { otherAddresses, ownerIds: otherIds.filter((_, at) => addresses[at] === address) };
 }
 
 export function knownIdsOf(customers: readonly Pick<PersonCustomer, 'customerId' | 'kind'>[]): string[] {

@@ -1,4 +1,5 @@
 /** A provisional link's evidence marks it, so these texts must never change. docs/reference/people.md has the rules. */
+import { UNDATED_AT_MS } from '../lib/undated.js';
 import type { Link, PersonCustomer } from './people.js';
 
 export const CONTACT_EVIDENCE = 'a sale has named the contact';
@@ -20,6 +21,11 @@ export function hasOnlyContact(
   return !hasAddress && links.some(isByContact);
 }
 
-function isByContact({ by, evidence }: Grounds): boolean {
+export function isByContact({ by, evidence }: Grounds): boolean {
   return by === 'email' && evidence === CONTACT_EVIDENCE;
+}
+
+/** Whether the profile's address has only completed a profile without one. It may then be a contact. */
+export function hasStandIn(customerState: unknown): boolean {
+  return Object(customerState).changedAtMs?.email === UNDATED_AT_MS;
 }

@@ -9,7 +9,6 @@ import {
 } from './model/model-outline.js';
 import { isOutgoing } from './model/rollout.js';
 import { schemaOutline } from './model/schema-outline.js';
-import { isReserved } from './reserved.js';
 import { builtInModel } from './shop/built-in-model.js';
 
 /** Describes a node's model for `ringfold rehearse`. */
@@ -23,10 +22,8 @@ export function runningModel(model: Model, sinceMs: number): RunningModel {
   };
 }
 
-/** Leaves out what a node adds to every model for its own use. */
 export function outlineWithSchemas(model: Model): ModelOutline {
-  const indexes = model.indexes.filter(({ aggregateType }) => !isReserved(aggregateType));
-  return outlineOf({ ...model, indexes }, authorSchema);
+  return outlineOf(model, authorSchema);
 }
 
 function authorSchema(aggregate: Aggregate, event: string): SchemaOutline | undefined {

@@ -7,6 +7,7 @@ import { isJsonObject } from '../core/model/json-value.js';
 import type { Model } from '../core/model/model.js';
 import { pathText } from '../core/model/path-text.js';
 import type { ModelField, ModelNames } from '../core/readable-model.js';
+import { isReserved } from '../core/reserved.js';
 import { customer } from '../core/shop/customer.js';
 import { shapeOf } from './segments/schema-shapes.js';
 
@@ -31,7 +32,11 @@ export function modelNames({ aggregates, indexes, projections }: Model): ModelNa
 
 /** Each name once, however many versions it has. */
 function namesOf(definitions: readonly (Index | Projection)[]): ModelNames['indexes'] {
-  const aggregates = new Map(definitions.map(({ name, aggregateType }) => [name, aggregateType]));
+  const aggregates = new Map(
+    definitions
+      .filter(({ name }) => !isReserved(name))
+      .map(({ name, aggregateType }) => [name, aggregateType]),
+  );
   return [...aggregates].map(([name, aggregate]) => ({ name, aggregate }));
 }
 

@@ -94,10 +94,13 @@ async function review(session: Session): Promise<ExitCode> {
 }
 
 function remedyFor({ kind, reason }: ListedRefusal): string {
-  const confirm = 'If they are one person, run `ringfold link CUSTOMER HELD-BY`.';
-  if (reason === 'shared-number') return `A shared number may hide one person in two customers. ${confirm}`;
+  const link = '`ringfold link CUSTOMER HELD-BY`';
+  if (reason === 'shared-number')
+    return `An import has stored a number under two persons. If they are one, run ${link}.`;
+  if (reason === 'shared-identifier')
+    return `Two accounts have given one identifier. If they are one person, run ${link}. If it is not the holder's own, release it.`;
   if (kind !== 'customer' || reason === 'blocked' || reason === 'junk') return '';
-  return `In a row with customer=ID, the two customers are one person now. If they are two people, part them with \`ringfold unlink CUSTOMER ID\`. ${confirm}`;
+  return `In a row with customer=ID, Ringfold treats CUSTOMER and HELD-BY as one person. If that is wrong, run \`ringfold unlink CUSTOMER ID\`. To confirm it, run ${link}.`;
 }
 
 async function change(session: Session, action: keyof typeof CHANGES, word: string): Promise<ExitCode> {

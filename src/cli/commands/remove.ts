@@ -10,7 +10,7 @@ import { parseRevision } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { findPerson, looksLikeIdentifier, personNamed } from '../find-person.js';
-import { checkAddressOwner, nameDoubtful } from '../name-doubtful.js';
+import { nameDoubtful } from '../name-doubtful.js';
 import { customersTable } from '../output/person-text.js';
 import { awaitReceipt, receiptText } from '../output/receipt.js';
 import type { ProgramParts } from '../program-parts.js';
@@ -115,7 +115,6 @@ async function removePerson(
     const lines = options.receipt ? ['nothing to remove; this receipt covers all earlier removals'] : [];
     return (await reportPerson(session, client, options, { result, ids: [], lines })) ?? EXIT.notFound;
   }
-  await checkAddressOwner(session, client, who, person);
   const customers = counted(person.customers.length, 'customer');
   // The list names the person, so it stays out of the receipt on stdout.
   if (!session.settings.json || !options.yes) await session.notes.line(customersTable(session, person));

@@ -1,3 +1,4 @@
+import { isReserved } from '../reserved.js';
 import type { Aggregate, Retain } from './aggregate.js';
 import type { Index, Projection } from './derived.js';
 import { fingerprintOf } from './fingerprint.js';
@@ -59,6 +60,7 @@ export type ViewOutline = Pick<Index | Projection, 'kind' | 'name' | 'version' |
 
 export type StageOutline = Pick<Stage, 'kind' | 'name' | 'fingerprint'>;
 
+/** Leaves out the reserved indexes, which a node adds to every model. */
 export function outlineOf(
   { aggregates, indexes, projections, intake }: Model,
   describeSchema?: DescribeSchema,
@@ -79,7 +81,7 @@ export function outlineOf(
         schema: describeSchema?.(aggregate, event.type),
       })),
       views: [...indexes, ...projections]
-        .filter(isOwn)
+        .filter((view) => isOwn(view) && !isReserved(view.name))
         .map(({ kind, name, version, fingerprint }) => ({ kind, name, version, fingerprint })),
       stages: intake.filter(isOwn).map(({ kind, name, fingerprint }) => ({ kind, name, fingerprint })),
     };

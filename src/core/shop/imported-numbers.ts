@@ -50,20 +50,25 @@ export function importedNumberOf(event: Pick<FoldedEvent, 'type' | 'metadata'>):
 }
 
 /**
- * Whether a Stripe customer's id is stored only by charges, under somebody who has more than these charges. They may be there
- * only because of a receipt's address, so the id must not lead the account's own address there.
+ * Whether a vendor's number is stored only by sales, under a customer who has other people's records too. The sales may be
+ * there only because of a contact, so the number must not lead the account's own address there.
  */
 export function isFiledWithOthers(
-  number: string,
+  { vendor, number }: Omit<VendorNumber, 'shop'>,
   events: Iterable<Pick<FoldedEvent, 'type' | 'metadata'>>,
 ): boolean {
   let hasOthers = false;
-  for (const { type, metadata } of events) {
-    const isOfNumber = storedNumber(metadata) === number;
-    if (type === 'registered' && isOfNumber) return false;
+  for (const event of events) {
+    const isOfNumber = storedNumber(event.metadata) === number;
+    if (event.type === 'registered' && isOfNumber) return false;
+    // A shop's buyer pays through a provider, but a provider's customer says nothing about the shop's buyers.
+    const counts =
+      NUMBERED_EVENTS.some((type) => type === event.type) &&
+      (vendor === STRIPE || sourceOf(event) === vendor);
     hasOthers ||=
+      counts &&
       !isOfNumber &&
-      (type === 'registered' || type === 'order-placed' || metadata.customerNumber !== undefined);
+      (event.type !== 'payment-received' || event.metadata.customerNumber !== undefined);
   }
   return hasOthers;
 }

@@ -7,6 +7,7 @@ import type { Person } from '../../core/people.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { NO_BYTES, parseJsonBytes } from '../../lib/bytes.js';
 import { momentText } from '../../lib/moment.js';
+import { RETRACTED_ADDRESS } from '../identity/own-addresses.js';
 import { consentedContact, purposesBehind } from '../segments/consented-contact.js';
 import type { Rule } from '../segments/rule.js';
 import { netSalesInState } from './net-sales.js';
@@ -81,7 +82,8 @@ function rowOf(person: ReadPerson): ListedPerson {
   const contact = (field: string) => {
     const text =
       Object(state.profile)[field] ?? state[field] ?? identifiers.find(({ kind }) => kind === field)?.value;
-    return typeof text === 'string' && text !== '' ? text.slice(0, CONTACT_LENGTH_MAX) : undefined;
+    const isShown = typeof text === 'string' && text !== '' && text !== RETRACTED_ADDRESS;
+    return isShown ? text.slice(0, CONTACT_LENGTH_MAX) : undefined;
   };
   const row: ListedPerson = {
     id: personId,

@@ -37,19 +37,33 @@ function isAccount(member: Member): boolean {
   );
 }
 
+/** Whether a vendor's number has linked the customer, although only imported sales have stored it there. */
+async function isFoundBySales(
+  parts: IdentityParts,
+  { customerId, links }: Member,
+  context: CallContext,
+): Promise<boolean> {
+  if (!links.some(({ by }) => by === STRIPE || by.startsWith(SHOPIFY))) return false;
+  const numbers = await numbersOf(parts, customerId, context);
+  return numbers.length > 0 && numbers.every(({ origin }) => origin !== 'list');
+}
+
 async function differentAddresses(
   parts: IdentityParts,
   known: readonly Member[],
   context: CallContext,
 ): Promise<ListedRefusal[]> {
-  if (known.filter(isAccount).length < 2) return [];
+  const accounts: Member[] = [];
+  for (const member of known)
+    if (isAccount(member) || (await isFoundBySales(parts, member, context))) accounts.push(member);
+  if (accounts.length < 2) return [];
   const addresses = new Map<Member, Set<string>>();
   for (const member of known) addresses.set(member, await addressesOf(parts, member, known, context));
   const addressed = known.filter((member) => addresses.get(member)!.size > 0);
   const agree = (one: Member, other: Member) =>
     !haveDifferentAddresses(addresses.get(one)!, addresses.get(other)!);
   const groups: Member[][] = [];
-  for (const account of addressed.filter(isAccount))
+  for (const account of addressed.filter((member) => accounts.includes(member)))
     if (!groups.flat().includes(account))
       groups.push(reachableFrom(account, addressed, agree, () => addressed));
   return groups.flatMap((group, at) => {

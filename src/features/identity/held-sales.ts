@@ -7,6 +7,7 @@ import type { Claim } from '../../core/shop/sales/claim.js';
 import { ledgerOf } from '../../core/shop/sales/ledger.js';
 import type { SaleEvent } from '../../core/shop/sales/report.js';
 import {
+  mayBeSameOrder,
   namesToSuppress,
   REMOVED_RECORD,
   saleNameOf,
@@ -14,7 +15,7 @@ import {
 } from '../../core/shop/sales/sale-names.js';
 import { shortSha256 } from '../../lib/sha256.js';
 import { LINEARIZABLE } from '../current-state.js';
-import { searchSale } from '../holder-search.js';
+import { type HolderSearch, searchSale } from '../holder-search.js';
 import { saleEventOf } from '../sale-event.js';
 import { normalized } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
@@ -63,28 +64,28 @@ export async function salesToSuppress(
   return [...new Set(held.flatMap(namesToSuppress))].map(recordIdentifier);
 }
 
-/** Returns the customers who hold a named sale now. @throws UNAVAILABLE while an index is */
-export async function holdersOfSale(
+/** Returns the customers who hold a named order now. @throws UNAVAILABLE while an index is */
+export async function holdersOfOrder(
   parts: IdentityParts,
-  sale: string,
+  order: string,
   context: CallContext,
-): Promise<string[]> {
-  const holderIds: string[] = [];
-  for (const customerId of await candidatesForSale(parts, sale, context)) {
-    const claims = await claimsHeldBy(parts, customerId, context);
-    if (claims.some((claim) => claim.move !== 'out' && saleNameOf(claim) === sale))
-      holderIds.push(customerId);
+): Promise<HolderSearch> {
+  const search = await candidatesForSale(parts, order, context);
+  const customerIds: string[] = [];
+  for (const customerId of new Set(search.customerIds)) {
+    const held = (await claimsHeldBy(parts, customerId, context)).filter(({ move }) => move !== 'out');
+    if (held.some((claim) => mayBeSameOrder(saleNameOf(claim), order))) customerIds.push(customerId);
   }
-  return holderIds;
+  return { ...search, customerIds };
 }
 
 /** Returns the customers who have had an order with the sale's number, or a payment with its id. */
-export async function candidatesForSale(
+export function candidatesForSale(
   { streams: { calls }, model, catalog }: IdentityParts,
   sale: string,
   context: CallContext,
-): Promise<Set<string>> {
-  return new Set((await searchSale({ calls, model, catalog }, searchKeysOfSale(sale), context)).customerIds);
+): Promise<HolderSearch> {
+  return searchSale({ calls, model, catalog }, searchKeysOfSale(sale), context);
 }
 
 /** Keeps a sale out that no customer holds. A repeat adds nothing. */

@@ -52,7 +52,7 @@ import {
   storePresumedLinks,
   withPresumedLinks,
 } from './presumed-links.js';
-import { endDisprovedLinks, provisionalLinksOf } from './provisional-links.js';
+import { endDisprovedLinks, provisionalLinksOf, retractContactOf } from './provisional-links.js';
 import { relatedCustomers } from './related-customers.js';
 import { RemovalGuards } from './removal-guards.js';
 import { unfinishedRemovalOf } from './removal-record.js';
@@ -223,6 +223,10 @@ export class NodePeople implements People {
     // Only a stored link can be cut.
     await storePresumedLinkOf(this.parts, await this.pairOf(request, context), this.newGuards(), context);
     const pair = await this.pairOf(request, context);
+    for (const [at, member] of pair.entries()) {
+      const links = member.links.filter(({ customerId }) => customerId === pair[1 - at]!.customerId);
+      await retractContactOf(this.parts, { ...member, links }, context);
+    }
     const isChanged = await this.parts.links.cut(...pair, request.evidence, context);
     // A misspelt id must not look like two customers that are apart.
     if (!isChanged)
@@ -389,6 +393,7 @@ export class NodePeople implements People {
     await Promise.all([
       claims.erase({ customerId, ...state }, context),
       links.dropHalves({ customerId, ...state }, context),
+      retractContactOf(this.parts, { customerId, ...state }, context),
     ]);
   }
 

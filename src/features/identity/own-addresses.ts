@@ -5,6 +5,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { normalEmail } from '../../core/model/normal-forms.js';
 import { metadataOf } from '../../core/model/stored-json.js';
+import { hasStandIn } from '../../core/provisional-marks.js';
 import { customer } from '../../core/shop/customer.js';
 import { customerEvents } from '../../core/shop/customer-events.js';
 import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
@@ -35,7 +36,10 @@ interface ProfileAddress {
 }
 
 /** Returns the addresses that the customer has as its id or as identifiers. */
-export function claimedAddresses({ customerId, identifiers }: Member): string[] {
+export function claimedAddresses({
+  customerId,
+  identifiers,
+}: Pick<Member, 'customerId' | 'identifiers'>): string[] {
   const claimed = identifiers.filter(({ kind }) => kind === EMAIL).map(({ value }) => value);
   return isAddressId(customerId) && !claimed.includes(customerId) ? [...claimed, customerId] : claimed;
 }
@@ -60,7 +64,11 @@ export class OwnAddresses {
   /** Returns every own address that one of the customers has or had. */
   async everOf(members: readonly Member[], context: CallContext): Promise<Set<string>> {
     const stated = await Promise.all(members.map(({ customerId }) => this.statedBy(customerId, context)));
-    return new Set([...members.flatMap(presentedAddresses), ...stated.flat()]);
+    // An import can name a customer by a sale's contact, while its profile has the account's own address.
+    const presented = members.flatMap((member, at) =>
+      presentedAddresses(stated[at]!.length === 0 ? member : { ...member, customerId: '' }),
+    );
+    return new Set([...stated.flat(), ...presented]);
   }
 
   /** Returns the own addresses that the customer's profile has had. */
@@ -78,9 +86,9 @@ export class OwnAddresses {
       const { state } = await currentCustomer(this.#parts, customerId, context);
       if (state === undefined) return undefined;
       // A model file may have replaced the aggregate, so the state can be anything.
-      const { profile, email, changedAtMs } = Object(state);
+      const { profile, email } = Object(state);
       const address = normalEmail(String((profile?.email ?? email) || ''));
-      return { address, isStandIn: changedAtMs?.email === UNDATED_AT_MS };
+      return { address, isStandIn: hasStandIn(state) };
     } catch (thrown) {
       if (['FOLD_FAILED', 'UNKNOWN_AGGREGATE'].includes(RingfoldError.from(thrown).code)) return undefined;
       throw thrown;

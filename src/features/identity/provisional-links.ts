@@ -1,6 +1,6 @@
 /** Links that Ringfold has inferred from a contact or a device. They end when the own addresses disprove them. */
 import type { CallContext } from '../../core/customer-store.js';
-import { isProvisional } from '../../core/provisional-marks.js';
+import { isByContact, isProvisional } from '../../core/provisional-marks.js';
 import { haveDifferentAddresses } from '../../core/shop/buyer-names.js';
 import { untilUnchanged } from '../current-state.js';
 import { IDENTITY_LIMITS } from './limits.js';
@@ -131,11 +131,23 @@ async function endLink(
   for (const { customerId } of [one, other]) await forgetIfErased(parts, customerId, context);
 }
 
+/** Call it before a link is cut or a customer is forgotten: no reader could tell a contact in a profile afterwards. */
+export async function retractContactOf(
+  parts: IdentityParts,
+  holder: Pick<Member, 'customerId' | 'identifiers' | 'links'>,
+  context: CallContext,
+): Promise<void> {
+  for (const { customerId } of holder.links.filter(isByContact)) {
+    const person = await parts.members.walkKnown(await parts.members.read(customerId, context), context);
+    await retractContact(parts, sideOf(person[0]!, person), holder, context);
+  }
+}
+
 /** Takes a former partner's address out of the profile of the side's first customer. */
 async function retractContact(
   { ownAddresses }: IdentityParts,
   side: readonly Member[],
-  partner: Member,
+  partner: Pick<Member, 'customerId' | 'identifiers'>,
   context: CallContext,
 ): Promise<void> {
   const contacts = new Set(claimedAddresses(partner));

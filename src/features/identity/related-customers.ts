@@ -2,6 +2,7 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { customerHash } from '../../core/hash.js';
 import { isInUse } from '../../core/model/built-in-versions.js';
+import { isByContact } from '../../core/provisional-marks.js';
 import { derivedId } from '../../core/shop/sales/derived-ids.js';
 import { saleNameOf } from '../../core/shop/sales/sale-names.js';
 import { Semaphore } from '../../lib/semaphore.js';
@@ -10,6 +11,7 @@ import { uuidBytes } from '../../lib/uuid.js';
 import { findAll, STREAM_EXISTS } from '../own-streams.js';
 import { identity, namedSalesIndex } from './aggregates.js';
 import { candidatesForSale, claimsHeldBy, withCustomerEvents } from './held-sales.js';
+import { EMAIL } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import type { Member } from './members.js';
 import { identifierOf, numberedCustomers, numbersOf, vendorNumbersOf } from './numbered-customers.js';
@@ -62,6 +64,7 @@ class RelatedSearch {
     const sales = [...(await this.#salesOf(member.customerId))].slice(-IDENTITY_LIMITS.searchedSalesMax);
     await Promise.all(sales.map((sale) => this.#searches.run(() => this.#bySale(sale))));
     if (!isKnown(member)) return;
+    await this.#byFormerContacts(member);
     const numbers = [
       ...vendorNumbersOf(member),
       ...(await numbersOf(this.#parts, member.customerId, this.#context)),
@@ -73,9 +76,22 @@ class RelatedSearch {
         if (!this.#ownIds.has(customerId)) this.foundIds.add(customerId);
   }
 
+  /** A guest who has only a former contact may be the person's second address. */
+  async #byFormerContacts({ customerId }: Member): Promise<void> {
+    const { streams, members } = this.#parts;
+    for await (const { type, data } of streams.events(customerId, identity, this.#context)) {
+      if (type !== 'linked' || !isByContact(data) || this.#ownIds.has(data.customerId)) continue;
+      const guest = await members.read(data.customerId, this.#context);
+      const isBare = guest.links.length === 0 && guest.identifiers.every(({ kind }) => kind === EMAIL);
+      if (guest.revision === undefined || !isBare) continue;
+      if ((await members.presence({ ...guest, isIdentified: false }, this.#context)) !== 'found')
+        this.foundIds.add(guest.customerId);
+    }
+  }
+
   async #bySale(sale: string): Promise<void> {
     const { streams, catalog } = this.#parts;
-    const candidateIds = await candidatesForSale(this.#parts, sale, this.#context);
+    const candidateIds = new Set((await candidatesForSale(this.#parts, sale, this.#context)).customerIds);
     if (isInUse(namedSalesIndex, catalog.featureLevel)) {
       const keys = { equals: customerHash('', sale) };
       for await (const { customerId } of findAll(streams.calls, namedSalesIndex.name, keys, this.#context))

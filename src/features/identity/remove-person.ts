@@ -208,7 +208,6 @@ async function profileIdentifiers(parts: IdentityParts, customerId: string, cont
     const identifier = typeof value === 'string' ? normalized({ kind, value }) : undefined;
     if (identifier !== undefined && !isJunk(identifier)) found.set(nameOf(identifier), identifier);
   };
-  add(customerId.startsWith('+') ? 'phone' : 'email', customerId);
   for await (const event of parts.streams.events(customerId, customer, context)) {
     if (!PROFILE_EVENTS.includes(event.type)) continue;
     // A model file may have replaced the aggregate, so the data can be anything.
@@ -216,6 +215,9 @@ async function profileIdentifiers(parts: IdentityParts, customerId: string, cont
     add('email', email);
     add('phone', phone);
   }
+  // An import can name a customer by a sale's contact, while its profile has the account's own address.
+  if (customerId.startsWith('+')) add('phone', customerId);
+  else if (![...found.values()].some(({ kind }) => kind === 'email')) add('email', customerId);
   return [...found.values()];
 }
 

@@ -1,12 +1,13 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { writingModel } from '../../core/model/rollout.js';
 import type { IdentifyRequest, IdentifyResult } from '../../core/people.js';
 import type { NodeReportResult, ReportRequest } from '../../core/reports.js';
 import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
-import { factOf, isMoney, type Report } from '../../core/shop/sales/report.js';
+import { factOf, isMoney, type Report, STATING_EVENTS } from '../../core/shop/sales/report.js';
 import { namesOfPaidOrders, namesToCheck, reportedSaleOf } from '../../core/shop/sales/sale-names.js';
 import { reportOf } from '../../core/shop/sales/sale-report.js';
 import { recordNamedSale } from '../identity/related-customers.js';
@@ -59,7 +60,11 @@ export class Reporter {
     const isRemoved = () => people.isRecordRemoved(namesToCheck(report), context);
     // A removed sale must not create its new buyer either.
     if (await isRemoved()) return SUPPRESSED;
-    const paysRemovedOrder = await people.isRecordRemoved(namesOfPaidOrders(report), context);
+    // A payment for a removed order does not bring its payer back. Below feature level 9, any payment may be one.
+    const paysRemovedOrder =
+      this.#parts.catalog.featureLevel < FEATURE_LEVELS.removedSales
+        ? report.lines[0]!.type === STATING_EVENTS.payment
+        : await people.isRecordRemoved(namesOfPaidOrders(report), context);
     const customer = paysRemovedOrder ? { ...named, isPassive: true } : named;
     return await withCustomer(this.#parts, customer, context, async (identified, notRemovedAfter) => {
       const { customerId } = identified;

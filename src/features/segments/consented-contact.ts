@@ -3,8 +3,7 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { isJsonObject, valueAt } from '../../core/model/json-value.js';
 import type { CustomerKind, Identifier, Link } from '../../core/people.js';
-import { hasOnlyContact, isProvisional } from '../../core/provisional-marks.js';
-import { UNDATED_AT_MS } from '../../lib/undated.js';
+import { hasOnlyContact, hasStandIn, isProvisional } from '../../core/provisional-marks.js';
 import { isAddressId } from '../identity/identifiers.js';
 import { isByBrowser } from '../identity/link-marks.js';
 import { RETRACTED_ADDRESS } from '../identity/own-addresses.js';
@@ -69,7 +68,12 @@ export function contactIn(state: unknown): Contact {
     const value = valueAt(state, ['profile', field]);
     return typeof value === 'string' ? value : undefined;
   };
-  return { name: textAt('name'), email: textAt('email'), phone: textAt('phone') };
+  const email = textAt('email');
+  return {
+    name: textAt('name'),
+    email: email === RETRACTED_ADDRESS ? undefined : email,
+    phone: textAt('phone'),
+  };
 }
 
 /**
@@ -131,16 +135,9 @@ function presentedBy(giver: LinkedCustomer, { customers, links }: LinkedPerson, 
 }
 
 /** A contact in the giver's profile only stands in for an address, and its owner has not consented. */
-function isContactOf(giver: LinkedCustomer, { links }: LinkedPerson, address: string): boolean {
-  const isUndated = valueAt(giver.state, ['changedAtMs', 'email']) === UNDATED_AT_MS;
-  return (
-    address === RETRACTED_ADDRESS ||
-    (isUndated &&
-      hasOnlyContact(
-        giver,
-        links.filter((link) => joins(link, giver)),
-      ))
-  );
+function isContactOf(giver: LinkedCustomer, { links }: LinkedPerson): boolean {
+  const ownLinks = links.filter((link) => joins(link, giver));
+  return hasStandIn(giver.state) && hasOnlyContact(giver, ownLinks);
 }
 
 function addressOf(
@@ -160,6 +157,6 @@ function addressOf(
   const onlyEmail = hasOnlyEmail ? presented[0] : undefined;
   const address =
     own[channel] ?? ([giver.customerId, ...presented].some(isPersons) ? personsAddress : onlyEmail);
-  if (address === undefined || (channel === 'email' && isContactOf(giver, linked, address))) return undefined;
+  if (address === undefined || (channel === 'email' && isContactOf(giver, linked))) return undefined;
   return { address, key: keyOf(address), name: own.name, isPersons: isPersons(address) };
 }

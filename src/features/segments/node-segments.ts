@@ -309,7 +309,10 @@ export class NodeSegments implements Segments {
 async function contactOf(rule: Rule, state: CustomerState, facts: PersonFacts): Promise<Contact> {
   // An imported payer may have its address only as its id.
   const ids = facts.members.map(({ customerId }) => customerId);
-  const contact = { ...contactIn(state), email: state.profile.email ?? ids.find(isAddressId) };
+  const contact = {
+    ...contactIn(state),
+    ...(state.profile.email === undefined && { email: ids.find(isAddressId) }),
+  };
   const purposes = facts.members.length > 1 ? purposesBehind(rule, state) : [];
   if (purposes.length === 0) return contact;
   const customers = facts.members.map(async ({ customerId, kind, identifiers }) => ({

@@ -10,7 +10,7 @@ import { namesToCheck, reportedSaleOf } from '../../core/shop/sales/sale-names.j
 import type { RejectionReason } from '../../core/write-keys.js';
 import { uuidBytes } from '../../lib/uuid.js';
 import { searchPayers } from '../holder-search.js';
-import { holdersOfSale, suppressSale } from '../identity/held-sales.js';
+import { holdersOfOrder, suppressSale } from '../identity/held-sales.js';
 import { byStrength, CUSTOMER_ID } from '../identity/identifiers.js';
 import { ANY } from '../own-streams.js';
 import type { SalesParts } from '../reports/parts.js';
@@ -99,12 +99,11 @@ export class DeliveryWriter {
   }
 
   async #writeOne(write: DeliveryWrite): Promise<NodeReportResult> {
-    const account = 'customer' in write ? write.customer.account : undefined;
-    if (account !== undefined) {
+    if ('customer' in write && write.customer.account !== undefined) {
       const { people } = this.#parts;
-      if (await isAccountRemoved(people, account, this.#context)) return SUPPRESSED;
+      if (await isAccountRemoved(people, write.customer.account, this.#context)) return SUPPRESSED;
       const withdraws = write.kind === 'profile' && withdrawalsOf(write.statement) !== undefined;
-      await claimImportedAccount(people, account, withdraws, this.#context);
+      await claimImportedAccount(people, write.customer, withdraws, this.#context);
     }
     return await this.#store(write);
   }
@@ -202,7 +201,7 @@ export class DeliveryWriter {
   /** A request links nobody. If nobody is found, it is listed under a customer whose id says so. */
   async #requestDeletion(number: string, customer: DeliveredCustomer): Promise<DeliveryResult> {
     const { people, deletions, clock } = this.#parts;
-    if (customer.account) await claimImportedAccount(people, customer.account, true, this.#context);
+    await claimImportedAccount(people, { ...customer, isPassive: true }, true, this.#context);
     const names = namesOf(customer);
     this.names.push(...names);
     for (const name of names) {
@@ -225,7 +224,12 @@ export class DeliveryWriter {
     const { people, deletions } = this.#parts;
     const sale = reportedSaleOf(report);
     if (sale === undefined) return 'ignored';
-    const holderIds = await holdersOfSale(people.parts, sale, this.#context);
+    const { customerIds: holderIds, lacksIndex } = await holdersOfOrder(people.parts, sale, this.#context);
+    if (lacksIndex)
+      throw new Rejection(
+        'unknown-order',
+        "the shop has erased this order's buyer, but the model lacks the built-in index `order`; remove the buyer yourself",
+      );
     for (const customerId of holderIds) {
       this.names.push({ kind: CUSTOMER_ID, value: customerId });
       await deletions.add(this.#keyName, customerId, this.#context);

@@ -3,11 +3,12 @@ import type { CallContext } from '../../core/customer-store.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { customer } from '../../core/shop/customer.js';
 import { accountNameOf, isFiledWithOthers } from '../../core/shop/imported-numbers.js';
-import { STRIPE, WOOCOMMERCE } from '../../core/shop/sales/vendors.js';
+import { WOOCOMMERCE } from '../../core/shop/sales/vendors.js';
+import { EMAIL } from '../identity/identifiers.js';
 import type { NodePeople } from '../identity/node-people.js';
 import { customersOfNumber, numbersOf } from '../identity/numbered-customers.js';
 import type { IdentityParts } from '../identity/parts.js';
-import type { DeliveredAccount } from './vendors/delivery.js';
+import type { DeliveredAccount, DeliveredCustomer } from './vendors/delivery.js';
 
 /** Whether a removal has suppressed an account that only its number and day of registration name. */
 export async function isAccountRemoved(
@@ -25,18 +26,23 @@ export async function isAccountRemoved(
  */
 export async function claimImportedAccount(
   people: NodePeople,
-  account: DeliveredAccount,
+  { account, ...named }: DeliveredCustomer,
   isThorough: boolean,
   context: CallContext,
 ): Promise<void> {
-  const { number, identifier } = account;
   const { parts } = people;
+  if (account === undefined) return;
+  const { number, identifier } = account;
   await parts.hiddenIds.load(context);
   if (!isThorough && (await parts.claims.holder(identifier, context)) !== undefined) return;
+  const email = named.identifiers.find(({ kind }) => kind === EMAIL)?.value;
   for (const customerId of await customersOfNumber(parts, number, context)) {
-    if (!(await isSameAccount(parts, customerId, account, context))) continue;
+    const proof = await proofFor(parts, customerId, account, email, context);
+    if (proof === 'none') continue;
+    // The account gets a customer of its own first, so that the review lists the link, and `unlink` can part the two.
+    if (proof === 'weak' && (await people.identify(named, context)).status === 'suppressed') return;
     // The customer keeps the address that is its id only if it claims it before the profile changes.
-    const address = { kind: 'email', value: customerId };
+    const address = { kind: EMAIL, value: customerId };
     const identifiers = (await parts.addresses.holderById(address, context))
       ? [identifier, address]
       : [identifier];
@@ -47,19 +53,27 @@ export async function claimImportedAccount(
   }
 }
 
-async function isSameAccount(
+/** Sales under another address than the account's show either a former address or a contact. */
+async function proofFor(
   parts: IdentityParts,
   customerId: string,
   { number, registeredAtMs }: DeliveredAccount,
+  email: string | undefined,
   context: CallContext,
-): Promise<boolean> {
-  if (number.vendor === WOOCOMMERCE) {
-    const stored = await numbersOf(parts, customerId, context);
-    return stored.some((one) => accountNameOf(one, one.atMs) === accountNameOf(number, registeredAtMs));
-  }
-  if (number.vendor !== STRIPE) return true;
+): Promise<'none' | 'weak' | 'strong'> {
+  const stored = (await numbersOf(parts, customerId, context)).filter((one) => one.number === number.number);
+  if (number.vendor === WOOCOMMERCE)
+    return stored.some((one) => accountNameOf(one, one.atMs) === accountNameOf(number, registeredAtMs))
+      ? 'strong'
+      : 'none';
+  if (stored.some(({ origin }) => origin === 'list')) return 'strong';
+  const addresses = await parts.ownAddresses.everOf([await parts.members.read(customerId, context)], context);
+  if (email !== undefined && (addresses.size === 0 || addresses.has(email))) return 'strong';
   const events = [];
-  for await (const event of parts.streams.events(customerId, customer, context))
-    events.push({ type: event.type, metadata: { customerNumber: metadataOf(event).customerNumber } });
-  return !isFiledWithOthers(number.number, events);
+  for await (const event of parts.streams.events(customerId, customer, context)) {
+    const { source, customerNumber } = metadataOf(event);
+    events.push({ type: event.type, metadata: { source, customerNumber } });
+  }
+  if (isFiledWithOthers(number, events)) return 'none';
+  return addresses.size === 0 ? 'strong' : 'weak';
 }

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   ConnectedShop,
+  type Hook,
   permutationsOf,
   shopifyCustomer,
   shopifyOptOut,
@@ -66,20 +67,51 @@ describe("an order with a friend's address", () => {
     expect((await store.person({ email: gil }))?.state?.orders.placed).toBe(0);
   });
 
-  it('stays under the friend without --identify, but brings nothing of the buyer along', async () => {
+  it('goes to the buyer with --identify, even if the column of the contact is chosen as the id', async () => {
     const { mark, fay, gil, hooks } = gift();
+    await store.import([hooks[2]], '--identify', '--customer-id', 'email');
+    await store.send(hooks[0]);
+    expect(await store.mailed(mark)).toEqual([fay]);
+    expect(await store.tracesOf(gil)).toEqual([]);
+  });
+
+  it("names the buyer's new customer without --identify, but does not lead to her", async () => {
+    for (const enter of [(hook: Hook) => store.send(hook), (hook: Hook) => store.import([hook])]) {
+      const { mark, fay, gil, hooks } = gift();
+      await store.import([hooks[2]]);
+      expect(await store.person({ email: fay })).toMatchObject({
+        id: gil,
+        state: { profile: { email: fay } },
+      });
+      for (const hook of hooks.slice(0, 2)) await enter(hook);
+      expect(await store.mailed(mark)).toEqual([fay]);
+      await store.erase(gil);
+      expect((await store.person({ email: fay }))?.state?.orders.placed).toBe(1);
+    }
+  });
+
+  it('stays with a stored friend without --identify, but brings nothing of the buyer along', async () => {
+    const { mark, id, fay, gil, hooks } = gift();
+    await store.import([shopifyOrder(id + 1, gil, null, { billing_address: { name: 'Gil' } })]);
     expect((await store.import([hooks[2]])).output).toContain('stored-under-contact');
     await store.import([hooks[0]]);
     await store.import([hooks[2]], '--identify');
     await store.send(hooks[0]);
     expect(await store.mailed(mark)).toEqual([fay]);
     const friend = await store.person(gil);
-    expect(friend?.state).toMatchObject({ orders: { placed: 1 } });
-    expect(friend?.state?.profile).toEqual({ email: gil });
+    expect(friend?.state).toMatchObject({ orders: { placed: 2 } });
+    expect(friend?.state?.profile).toEqual({ email: gil, name: 'Gil' });
     expect(await store.review(gil)).toMatchObject([{ reason: 'shared-number' }]);
     await store.send(hooks[2]);
     expect((await store.person({ email: fay }))?.state?.orders.placed).toBe(1);
     expect((await store.erase(fay)).leftOut).toEqual([gil]);
+  });
+
+  it("stays with the account's other orders if the address is its former one", async () => {
+    const { id, fay, gil: former } = gift();
+    const orders = [former, fay].map((email, at) => shopifyOrder(id + at, email, { id, email: fay }));
+    await store.import(orders);
+    expect((await store.person({ email: fay }))?.state?.orders.placed).toBe(2);
   });
 
   it("does not replace the address of the buyer that an import finds by the number, nor take the friend's orders", async () => {
@@ -118,6 +150,18 @@ describe("an order with a friend's address", () => {
     expect(await store.mailed(mark)).toEqual([]);
     const query = `select count(*) as n from customers where email = '${gil}' and len(own_consents) > 0`;
     expect((await store.run('sql', query, '--json')).stdout).toMatch(/"n":"?0/);
+  });
+
+  it.for(['unlink', 'remove'])('keeps the contact off the list after `%s`', async (command) => {
+    const { mark, id, gil, hooks } = gift('missing');
+    await store.send(hooks[2], shopifyCustomer(id, null));
+    const [accountId, guestId] = (await store.person({ shopify: `${id}` }))!.customers.map(
+      (one) => one.customerId,
+    );
+    const words = command === 'unlink' ? [accountId!, guestId!] : [guestId!, '--yes'];
+    expect(await store.run(command, ...words)).toMatchObject({ exitCode: 0 });
+    expect([...(await store.mailed(mark)), ...(await store.mailed('.invalid'))]).toEqual([]);
+    expect((await store.person(accountId!))?.state?.profile.email).not.toBe(gil);
   });
 });
 
@@ -192,6 +236,12 @@ describe('two customers of Stripe with one bookkeeper', () => {
     expect(await store.idOf({ email: books })).not.toBe(await store.idOf({ email: bea }));
     await store.send(stripeCustomer(ids[0].stripe, books));
     expect(await store.idOf({ email: books })).toBe(await store.idOf({ email: bea }));
+  });
+
+  it("name the former contact in a removal, since it may be the person's second address", async () => {
+    const { bea, books, hooks } = bookkeeping();
+    await store.send(hooks[2], hooks[0]);
+    expect((await store.erase(bea)).leftOut).toEqual([await store.idOf({ email: books })]);
   });
 
   it('are parted by a plain append too, before a removal', async () => {
@@ -269,6 +319,15 @@ describe('a number that an import without options has stored', () => {
     expect(await store.idOf({ email: address('stranger') })).not.toBe(address('other'));
   });
 
+  it('is listed if only a sale has stored it, and its account has another address', async () => {
+    const { id, address } = newNames();
+    await store.import([stripeCharge(`ch_Sole${id}`, `cus_Sole${id}`, address('books'))]);
+    await store.send(stripeCustomer(`cus_Sole${id}`, address('own')));
+    expect(await store.review(address('books'))).toMatchObject([{ reason: 'different-addresses' }]);
+    const { stderr } = await store.run('export', '--person', `email=${address('books')}`);
+    expect(stderr).toContain(address('own'));
+  });
+
   it('finds nobody in another shop, nor under a contact of several accounts', async () => {
     const { id, address } = newNames();
     await store.import([shopifyCustomer(id, address('other'))], '--source', 'other');
@@ -308,7 +367,7 @@ describe('accounts with different addresses', () => {
     expect(await store.review(u7)).toEqual([]);
   });
 
-  it("stay apart if one changes its address to the other's, and a removal by it stops", async () => {
+  it("stay apart if one changes its address to the other's, and an export or a removal by it stops", async () => {
     const { id, address } = newNames();
     const [ann, bob] = [address('ann'), address('bob')];
     const change = (number: number, email: string) =>
@@ -321,6 +380,7 @@ describe('accounts with different addresses', () => {
     );
     const ids = [await store.idOf({ shopify: `${id}` }), await store.idOf({ shopify: `${id + 1}` })];
     expect(await store.review(ids[1]!)).toMatchObject([{ reason: 'shared-identifier', value: ann }]);
+    expect(await store.run('export', '--person', `email=${ann}`)).toMatchObject({ exitCode: 4, stdout: '' });
     const { exitCode, stderr } = await store.run('remove', '--person', `email=${ann}`, '--yes');
     expect(exitCode).toBe(4);
     for (const personId of ids) {

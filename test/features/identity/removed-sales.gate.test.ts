@@ -1,5 +1,7 @@
-/** A removal follows the money: docs/reference/people.md. All tests share one node. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+/** A removal follows the money: docs/reference/people.md. Most tests share one node. */
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { startGuardedNode } from '../../support/guarded-node.js';
+import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import {
   ConnectedShop,
   type Hook,
@@ -12,7 +14,7 @@ import {
   stripeCustomer,
   wooOrder,
 } from '../webhooks/connected-shop.js';
-import { CHANGED, STRIPE_DISPUTE, WOO_CUSTOMER } from '../webhooks/payloads.js';
+import { CHANGED, PLACED, STRIPE_DISPUTE, WOO_CUSTOMER } from '../webhooks/payloads.js';
 
 const ERASED = 'deleted@site.invalid';
 
@@ -169,6 +171,18 @@ describe('an order that WooCommerce has anonymised', () => {
     expect([...(await store.tracesOf(ERASED)), ...(await store.tracesOf('gelöscht'))]).toEqual([]);
   });
 
+  it("finds its holder although a file had the shop's local time", async () => {
+    const { id, address } = newNames();
+    const anHourLater = new Date(Date.parse(PLACED) + 3_600_000).toISOString().slice(0, 19).replace('T', ' ');
+    const header =
+      'order_number,order_date,status,order_total,order_currency,customer_id,billing_first_name,billing_last_name,billing_email';
+    await store.shop.import(
+      `${header}\n${id},${anHourLater},completed,40.00,EUR,0,Jo,Doe,${address('jo')}\n`,
+      '--identify',
+    );
+    expect(await store.send(wooOrder(id, ERASED, CHANGED))).toEqual(['deletion-request']);
+  });
+
   it.for([[], ['--identify']].map((options) => ({ options })))(
     'is left out of an import: $options',
     async ({ options }) => {
@@ -242,5 +256,32 @@ describe('what dates from after a removal', () => {
     await store.erase(address('wes'));
     const dispute = { ...STRIPE_DISPUTE, charge: `ch_Wes${id}`, created: Date.parse(soon()) / 1000 };
     expect(await store.send(['stripe', 'charge.dispute.closed', dispute])).toEqual(['suppressed']);
+  });
+});
+
+describe('on a node of its own', () => {
+  it('a late payment stays out below feature level 9 too', async () => {
+    stayAtFeatureLevel(8);
+    const earlier = await ConnectedShop.start();
+    onTestFinished(() => earlier.shop.close());
+    await earlier.send(wooOrder(1, 'eve@example.com'));
+    await earlier.erase('eve@example.com');
+    const more = { created: Date.parse(soon()) / 1000, description: 'Order #1' };
+    const charge = stripeCharge('ch_Late', null, 'eve@example.com', more);
+    expect(await earlier.send(charge)).toEqual(['suppressed']);
+    expect((await earlier.import([charge])).output).toContain('removed-person');
+  });
+
+  it('an import with a masked account leaves a removed order out', async () => {
+    const { root, grant, command, stop } = await startGuardedNode();
+    onTestFinished(stop);
+    const indexes = ['email', 'order', 'payment', 'phone'];
+    const token = await grant('import', { read: ['customer'], append: ['customer'], masked: true, indexes });
+    const importOrder = (email: string) =>
+      command(token, ['import', '-', '--json'], JSON.stringify([wooOrder(1, email)[2]]));
+    expect(await importOrder('mia@example.com')).toMatchObject({ exitCode: 0 });
+    await root.persons.remove((await root.person('mia@example.com'))!);
+    expect((await importOrder('other@example.com')).stdout).toContain('removed-person');
+    expect(await root.person('other@example.com')).toBeUndefined();
   });
 });

@@ -59,6 +59,16 @@ export function searchKeysOfSale(name: string): { orders: string[]; payments: st
     : { orders: [], payments: id.split(' ').slice(0, 1) };
 }
 
+/** Whether two names are of one order, even if a file had the shop's local time. */
+export function mayBeSameOrder(one: string | undefined, other: string): boolean {
+  const [parts, otherParts] = [one ?? '[]', other].map((name) => JSON.parse(name) as unknown[]) as [
+    unknown[],
+    unknown[],
+  ];
+  const distanceMs = Math.abs(Number(parts.pop()) - Number(otherParts.pop())) * MINUTE_MS;
+  return distanceMs <= DAY_MS && String(parts) === String(otherParts);
+}
+
 export function isSaleName(text: string): boolean {
   try {
     const [kind, id] = JSON.parse(text);

@@ -1,7 +1,7 @@
 import type { Identifiers } from '../../../client/people-types.js';
 import { isEmail } from '../../../core/email-address.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { accountOf, payerOf } from '../../../sources/person.js';
+import { accountOf, asAccount, payerOf } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import { recentEntries } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
@@ -61,7 +61,7 @@ export class AddressHolders {
       const { record, evidence, resolution } = resolved;
       const email = needsClaim(record, evidence, resolution)
         ? addressOf(record)
-        : this.#datedAddress(resolved);
+        : addressUnderContact(resolved) || this.#datedAddress(resolved);
       return email === ''
         ? []
         : order.run([resolution.customerId, email], () => this.#claimOnce(resolved, email));
@@ -123,13 +123,15 @@ export class AddressHolders {
 
   async #claim(
     record: PersonRecord,
-    { customerId, doubleIds = [] }: Resolution,
+    { customerId, doubleIds = [], hasForeignId }: Resolution,
     email: string,
   ): Promise<boolean> {
     // The customer's id is about to become a former address. Only a dated export keeps it as an identifier.
     const former =
       this.#isDated &&
       customerId !== email &&
+      !hasForeignId &&
+      customerId !== record.person.contact &&
       isEmail(customerId) &&
       (await this.#identities.idsToKeepAddress(customerId));
     if (former) await this.#identify(record, customerId, former);
@@ -158,11 +160,12 @@ export class AddressHolders {
 function needsClaim(
   record: PersonRecord,
   evidence: Evidence,
-  { customerId, doubleIds = [], isAddressOfOther }: Resolution,
+  { customerId, doubleIds = [], isAddressOfOther, claimsAddress }: Resolution,
 ): boolean {
   const email = addressOf(record);
   const { own, addressHolder, byEmail } = evidence;
   if (email === '' || isAddressOfOther || addressHolder?.customerId === customerId) return false;
+  if (claimsAddress) return true;
   if (own !== undefined) return doubleIds.length > 0;
   if (customerId === email) return addressHolder !== undefined;
   // Only an address that this import brings is its to claim. A program or an earlier version may have stored it.
@@ -171,6 +174,13 @@ function needsClaim(
     ...customersIn(evidence).filter(({ storedEmails }) => storedEmails.includes(email)),
   ];
   return !knowing.some((customer) => customer.customerId === customerId);
+}
+
+/** Returns the account's own address if its customer has the sale's contact as its id. Only a claim then leads there. */
+function addressUnderContact({ record: { person }, resolution }: ResolvedRecord): string {
+  return resolution.buyer === 'account' && resolution.customerId === person.contact
+    ? asAccount(person).email
+    : '';
 }
 
 /** Empty unless the file names the customer by an email address. */

@@ -44,7 +44,7 @@ export class BuyerStage extends RecordWindows {
     const { contact, ownEmail } = person;
     if (await suppressions.hasRemovedName(() => namesOf(appends), first)) return undefined;
     if (await this.#isLatePayment(appends)) return undefined;
-    if (contact === undefined || (person.isIdChosen && first.customerId === contact)) return appends;
+    if (contact === undefined) return appends;
     const account = { email: ownEmail, ...accountOf(person), ...payerOf(person) };
     const accountRemovedAtMs = await suppressions.removalOf(account, first);
     // Under its contact, the sale would escape the suppression of its buyer.
@@ -58,13 +58,14 @@ export class BuyerStage extends RecordWindows {
       : appends;
   }
 
-  /** A payment for a removed order does not bring its payer back. */
+  /** A payment for a removed order does not bring its payer back. Below feature level 9, any payment may be one. */
   async #isLatePayment(appends: readonly NumberedAppend[]): Promise<boolean> {
-    const { suppressions } = this.#people;
+    const { identities, suppressions } = this.#people;
     const sales = appends.filter(isSale);
-    if (sales.length === 0) return false;
+    if (sales[0]?.events[0]?.type !== 'payment-received' || !(await identities.existed())) return false;
     const namesOfOrders = () => namesOfPaidOrders(SaleRecord.reportOf(sales, sales[0]!.person!.source));
-    if (!(await suppressions.hasRemovedName(namesOfOrders, sales[0]!))) return false;
+    if ((await identities.knowsContacts()) && !(await suppressions.hasRemovedName(namesOfOrders, sales[0])))
+      return false;
     const [answer] = await suppressions.ask([appends]);
     return Object(answer).status === 'suppressed';
   }

@@ -29,9 +29,12 @@ export function phoneAppends(record: PersonRecord): NumberedAppend[] {
  * @param customerId default: the id that the file would give it without the contact
  */
 export function forAccount(appends: readonly NumberedAppend[], customerId?: string): NumberedAppend[] {
-  const person = asAccount(appends[0]!.person!);
-  const { ownEmail: email, isIdChosen, source } = person;
-  const id = customerId ?? (isIdChosen ? appends[0]!.customerId : person.email || person.number);
+  const { customerId: fileId, person: written } = appends[0]!;
+  // The column that the user has chosen for the id may be that of the contact.
+  const isIdChosen = written!.isIdChosen && (customerId !== undefined || fileId !== written!.contact);
+  const person = { ...asAccount(written!), isIdChosen };
+  const { ownEmail: email, source } = person;
+  const id = customerId ?? (isIdChosen ? fileId : person.email || person.number);
   return appends.flatMap((given) => {
     const append = { ...given, customerId: id, person };
     const [event] = given.events;

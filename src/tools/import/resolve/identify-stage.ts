@@ -44,6 +44,8 @@ interface Choice {
   readonly doubleIds: readonly string[];
   /** The record's identifiers that may link customers. */
   readonly ids: Identifiers;
+  /** An address among the ids of these customers is not theirs. */
+  readonly hasForeignId: boolean;
 }
 
 /** The real id of the record's customer, or why the record is not stored there. */
@@ -203,7 +205,10 @@ export class IdentifyStage extends RecordWindows {
   }
 
   /** A family shares a phone number, so it links nobody whom the resolver keeps apart. */
-  #choiceOf(record: NamedRecord, { customerId, doubleIds = [], isAddressOfOther }: Resolution): Choice {
+  #choiceOf(
+    record: NamedRecord,
+    { customerId, doubleIds = [], isAddressOfOther, hasForeignId = false, claimsAddress }: Resolution,
+  ): Choice {
     const { person } = record;
     const holderId = record.phoneHolderId || (this.#phoneHolderIds.get(person.phone) ?? customerId);
     this.#phoneHolderIds.set(person.phone, holderId);
@@ -213,12 +218,12 @@ export class IdentifyStage extends RecordWindows {
       email: isAddressOfOther ? '' : person.email,
       phone: [customerId, ...doubleIds].includes(holderId) ? person.phone : '',
     };
-    return { record, customerId, doubleIds, ids };
+    return { record, customerId, doubleIds, ids, hasForeignId: hasForeignId || claimsAddress === true };
   }
 
-  async #identify({ record, customerId: chosenId, doubleIds, ids }: Choice): Promise<Outcome> {
+  async #identify({ record, customerId: chosenId, doubleIds, ids, hasForeignId }: Choice): Promise<Outcome> {
     if (record.removedAtMs >= occurrenceOf(record.appends).atMs) return 'suppressed';
-    for (const id of new Set([record.appends[0]!.customerId, chosenId, ...doubleIds]))
+    for (const id of hasForeignId ? [] : new Set([record.appends[0]!.customerId, chosenId, ...doubleIds]))
       if (isEmail(id) && !this.#realIds.has(id) && (id !== chosenId || id !== ids.email))
         await this.#claimId(record, id);
     const answer = await this.#call(record, chosenId, ids);

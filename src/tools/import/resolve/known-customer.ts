@@ -1,9 +1,9 @@
 import type { RecordedEvent } from '../../../client/types.js';
 import { normalEmail, normalPhone } from '../../../core/model/normal-forms.js';
+import { hasStandIn } from '../../../core/provisional-marks.js';
 import { REDACTED } from '../../../core/redaction.js';
 import { holderNumberIn } from '../../../core/shop/imported-numbers.js';
 import { fieldOf, isAboutProfile } from '../../../core/shop/profile/lists/list-history.js';
-import { UNDATED_AT_MS } from '../../../lib/undated.js';
 import type { Person } from '../../../sources/person.js';
 import { plainWord } from '../../../sources/words.js';
 import type { StoredStream } from '../compare/stored-streams.js';
@@ -21,7 +21,7 @@ export interface KnownCustomer {
   readonly names: readonly string[];
   /** Whether the customer has ever had an email address. */
   readonly hasEmail: boolean;
-  /** The addresses in its stored events, in normal form. */
+  /** The addresses in its events, in normal form. */
   readonly storedEmails: readonly string[];
   /** The current address in normal form, or empty. */
   readonly email: string;
@@ -59,7 +59,7 @@ export function storedCustomer(
     hasEmail: customerId.includes('@') || profile.some((event) => fieldOf(event, 'email') !== undefined),
     email: normalEmail(String(Object(state).profile?.email ?? (customerId.includes('@') ? customerId : ''))),
     storedEmails: texts(texts(profile.map((event) => fieldOf(event, 'email'))).map(normalEmail)),
-    hasStandIn: Object(state).changedAtMs?.email === UNDATED_AT_MS,
+    hasStandIn: hasStandIn(state),
     isRegistered: profile.some(({ type }) => type === 'registered'),
     // Older versions stored the phone number of an order only as the customer id.
     phones: texts([
@@ -82,7 +82,7 @@ export function customerOfFile(customerId: string, record: PersonRecord): KnownC
     names: texts([name]),
     hasEmail: email !== '',
     email,
-    storedEmails: [],
+    storedEmails: texts([email]),
     isRegistered: isListRow(record),
     phones: texts([phone]),
     numbers: texts([number]),
@@ -92,17 +92,23 @@ export function customerOfFile(customerId: string, record: PersonRecord): KnownC
 
 /** Adds what a later record says about the same customer. */
 export function united(known: KnownCustomer, later: KnownCustomer): KnownCustomer {
-  const all = (field: 'names' | 'phones' | 'numbers') =>
+  const all = (field: 'names' | 'phones' | 'numbers' | 'storedEmails') =>
     known[field].length >= UNITED_VALUES_MAX ? known[field] : texts([...known[field], ...later[field]]);
   return {
     ...known,
     names: all('names'),
     phones: all('phones'),
     numbers: all('numbers'),
+    storedEmails: all('storedEmails'),
     hasEmail: known.hasEmail || later.hasEmail,
     email: known.email || later.email,
     isRegistered: known.isRegistered || later.isRegistered,
   };
+}
+
+/** Whether the customer's id is an address that it has never had, because a sale's contact has named it. */
+export function hasForeignId({ customerId, storedEmails }: KnownCustomer): boolean {
+  return customerId.includes('@') && storedEmails.length > 0 && !storedEmails.includes(customerId);
 }
 
 /** Whether an earlier import has stored the record for this customer. All rows of a list have one key, so the name counts. */

@@ -16,6 +16,10 @@ export interface Resolution {
   readonly doubleIds?: readonly string[];
   /** Somebody else has or had the record's email address, so it must link nobody. */
   readonly isAddressOfOther?: boolean;
+  /** The customer's id is an address that it has never had, so it must not claim that address. */
+  readonly hasForeignId?: boolean;
+  /** The record's address is another customer's id only, so this customer needs to claim it. */
+  readonly claimsAddress?: boolean;
   /** For a sale with a contact beside an account: which of the two the customer is. */
   readonly buyer?: 'account' | 'contact';
 }

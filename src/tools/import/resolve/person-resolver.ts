@@ -12,7 +12,14 @@ import type { Remarks } from '../report/remarks.js';
 import { customersIn, type Evidence } from './evidence.js';
 import { FileCustomers } from './file-customers.js';
 import type { Identities } from './identities.js';
-import { customerOfFile, hasName, hasRecord, type KnownCustomer, mayHaveName } from './known-customer.js';
+import {
+  customerOfFile,
+  hasForeignId,
+  hasName,
+  hasRecord,
+  type KnownCustomer,
+  mayHaveName,
+} from './known-customer.js';
 import {
   ADDRESS_TAKEN_OVER,
   JOINED,
@@ -80,6 +87,7 @@ export class PersonResolver {
       const decision =
         decisions[at] ??
         this.#holderInFile(record, found) ??
+        this.#besideForeignId(record, found) ??
         successorOf(record, found, addresses) ??
         this.#choose(record, found);
       decisions[at] = 'reason' in decision ? decision : this.#accept(record, found, decision);
@@ -94,14 +102,17 @@ export class PersonResolver {
   }
 
   /** Remembers the choice, and warns if it may join two persons or split one. */
-  #accept(record: PersonRecord, evidence: Evidence, resolution: Resolution): Resolution {
+  #accept(record: PersonRecord, evidence: Evidence, chosen: Resolution): Resolution {
     const { person, appends } = record;
-    if (person.contact === undefined) return this.#remember(record, evidence, resolution);
-    const { customerId } = resolution;
+    const { customerId } = chosen;
     const stored = [...customersIn(evidence), evidence.addressHolder].find(
       (one) => one?.customerId === customerId,
     );
-    const buyer = resolution.buyer ?? buyerOf(record, customerId, this.#file.withId(customerId, stored));
+    const known = this.#file.withId(customerId, stored);
+    const resolution =
+      known !== undefined && hasForeignId(known) ? { ...chosen, hasForeignId: true } : chosen;
+    if (person.contact === undefined) return this.#remember(record, evidence, resolution);
+    const buyer = resolution.buyer ?? buyerOf(person, customerId, known);
     if (buyer === 'account')
       return { ...this.#remember({ person: asAccount(person), appends }, evidence, resolution), buyer };
     if (!person.ownEmail) return this.#remember(record, evidence, resolution);
@@ -109,6 +120,24 @@ export class PersonResolver {
     const ofContact = { ...person, email: person.contact, number: '', name: '', phone: '' };
     this.#file.add(customerOfFile(customerId, { person: ofContact, appends }), orderKeyOf(record));
     return { ...resolution, buyer };
+  }
+
+  /** Returns another customer if the record's address is only the id of somebody who gave it as a contact. */
+  #besideForeignId(record: PersonRecord, { own, byNumber, byEmail }: Evidence): Resolution | undefined {
+    const { person } = record;
+    const { number, email } = person;
+    const known = this.#file.withId(idOf(record), own === 'removed' ? undefined : own);
+    if (known === undefined || !hasForeignId(known) || person.isIdChosen || idOf(record) !== email)
+      return undefined;
+    const hasNumbers = number !== '' && known.numbers.length > 0;
+    if (hasNumbers ? known.numbers.includes(number) : mayHaveName(known, person)) return undefined;
+    const other = byNumber ?? this.#file.withNumber(number) ?? byEmail[0];
+    const facts = number === '' ? [email] : [person.vendor, person.source, number];
+    return {
+      customerId: other?.customerId ?? derivedCustomerId(...facts),
+      isNew: other === undefined,
+      claimsAddress: true,
+    };
   }
 
   /** A contact says nothing about the other records with that address. */
@@ -167,8 +196,9 @@ export class PersonResolver {
     const { person } = record;
     const atHolder = { customerId: holder.customerId };
     // A contact links nobody, whichever of the two an earlier import has given the order.
-    if (person.ownEmail && [holder.customerId, holder.email].includes(person.contact!))
+    if (person.ownEmail && buyerOf(person, holder.customerId, holder) === 'contact')
       return { ...atHolder, buyer: 'contact' };
+    if (own !== undefined && hasForeignId(own)) return atHolder;
     if (person.contact === customerId && holder.numbers.includes(person.number)) return atHolder;
     const decided = this.#decided.get(customerId);
     if (decided === holder.customerId || (own !== undefined && areMerged(own, holder))) return atHolder;
@@ -327,17 +357,21 @@ export class PersonResolver {
   }
 }
 
-function buyerOf(
-  { person }: PersonRecord,
-  customerId: string,
-  known: KnownCustomer | undefined,
-): Resolution['buyer'] {
-  if (customerId === person.contact) return 'contact';
-  // The record has been given to its account before, or the user has chosen the id.
-  if (person.email !== person.contact || person.isIdChosen) return 'account';
-  return known?.numbers.includes(person.number) || known?.email === asAccount(person).email
-    ? 'account'
-    : 'contact';
+/**
+ * Says whose customer gets a sale with a contact. An order's contact is most often the account's former address, so a new
+ * customer is the account's, whatever its id.
+ */
+function buyerOf(person: Person, customerId: string, known: KnownCustomer | undefined): Resolution['buyer'] {
+  const { contact, ownEmail, vendor = '', number } = person;
+  const isEmpty =
+    known !== undefined && !known.hasEmail && known.numbers.length === 0 && person.email === contact;
+  // A guest without events has only claimed the contact.
+  if (customerId !== contact && known?.email !== contact)
+    return isEmpty && !person.isIdChosen ? 'contact' : 'account';
+  if (!ownEmail) return customerId !== contact && known?.numbers.includes(number) ? 'account' : 'contact';
+  if (known === undefined || known.storedEmails.includes(asAccount(person).email)) return 'account';
+  const hasOnlyNumber = known.numbers.length === 1 && known.numbers[0] === number;
+  return hasOnlyNumber && !isFiledWithOthers({ vendor, number }, known.events) ? 'account' : 'contact';
 }
 
 function weaknessOf(person: Person): number {
@@ -348,7 +382,11 @@ function weaknessOf(person: Person): number {
 function provesNumber(customer: KnownCustomer, person: Person): boolean {
   const hasOtherAddress =
     person.contact === undefined && person.email !== '' && person.email !== customer.email;
-  if (person.vendor === STRIPE && hasOtherAddress && isFiledWithOthers(person.number, customer.events))
+  if (
+    person.vendor === STRIPE &&
+    hasOtherAddress &&
+    isFiledWithOthers({ vendor: STRIPE, number: person.number }, customer.events)
+  )
     return false;
   if (VENDORS_WITH_UNIQUE_NUMBERS.includes(person.vendor ?? '') || hasName(customer, person)) return true;
   // One of the two has nothing but the number.

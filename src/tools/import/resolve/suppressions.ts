@@ -80,7 +80,7 @@ export class Suppressions {
 
   /** Whether a removal has suppressed a record under any buyer. @param namesOf is called only if there can be removals */
   async hasRemovedName(namesOf: () => readonly string[], append: NumberedAppend): Promise<boolean> {
-    if (!(await this.#identities.existed())) return false;
+    if (!(await this.#identities.existed()) || !(await this.#identities.knowsContacts())) return false;
     const timesMs = await Promise.all(
       namesOf().map((name) => this.removalOf({ [REMOVED_RECORD]: name }, append)),
     );

@@ -214,11 +214,13 @@ export class PeopleWorkload {
     const target = this.random.pick(oracle.customers);
     const customerId = target.id;
     const removePerson = async () => {
-      const { customers } = await this.person(customerId);
+      const { customers, personId } = await this.person(customerId);
       if (customers.length === 0) return;
       const expectedCustomerIds = customers.map((one) => one.customerId);
       const expectedIdentifiers = customers.flatMap(({ identifiers }) => identifiers).length;
-      await this.port.call('removePerson', { customerId, expectedCustomerIds, expectedIdentifiers });
+      // A failed attempt may have removed the customer, whose id then leads to the rest of its person.
+      const id = expectedCustomerIds.includes(customerId) ? customerId : personId;
+      await this.port.call('removePerson', { customerId: id, expectedCustomerIds, expectedIdentifiers });
     };
     const expect = () => {
       if (isOfPerson) oracle.removePerson(target);

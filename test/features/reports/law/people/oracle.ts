@@ -173,6 +173,12 @@ function isNamed({ leftOut, after }: Removal, { customerId, words }: SeenEvent):
   return (linked ?? [customerId]).some((id) => leftOut.includes(id));
 }
 
+/** An import without `--identify` may have named a buyer's customer by a contact. The removal names that id, which stays. */
+function withoutNamedId({ leftOut }: Removal, event: SeenEvent): SeenEvent {
+  if (!leftOut.includes(event.customerId)) return event;
+  return { ...event, words: new Set([...event.words].filter((word) => word !== markIn(event.customerId))) };
+}
+
 /** A contact stays in the raw fields of other people's tracked messages. */
 function isRawContact(truth: Truth, event: SeenEvent, mark: string): boolean {
   return (
@@ -240,7 +246,9 @@ export function faultsAfterRemoval(
   ];
   const oldMarks = marksOfErased(truth, removal.human).filter((mark) => !allowed.includes(mark));
   const left = new Set(removal.after.events.map(({ key }) => key));
-  const added = sight.events.filter(({ key }) => !left.has(key));
+  const added = sight.events
+    .filter(({ key }) => !left.has(key))
+    .map((event) => withoutNamedId(removal, event));
   return [
     ...tracesIn(truth, added, oldMarks).map((trace) => `${FAULTS.cameBack}: ${trace}`),
     ...joinFaults(present, sight),
