@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { AdminClient, UpgradeOptions, UpgradeView } from '../../client/admin-types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { FEATURE_LEVEL } from '../../core/feature-levels.js';
 import { counted, printable } from '../../lib/printable.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -46,10 +46,6 @@ async function upgrade(
   const view = await ask(admin, { ...session.callOptions, checkOnly: check });
   await session.out.line(session.settings.json ? upgradeJson(view) : upgradeText(session, view, check));
   if (view.inTheWay.length > 0) return EXIT.degraded;
-  if (!check && view.featureLevel >= FEATURE_LEVELS.provisionalLinks && !session.settings.json)
-    await session.notes.prose(
-      'To find persons that an earlier version has joined wrongly, run `ringfold identifiers review`.',
-    );
   // A node compares the others with its own version, so an outdated one finds nothing to do.
   if (view.featureLevelMax < FEATURE_LEVEL && !session.settings.json)
     await session.notes.prose(
