@@ -33,7 +33,7 @@ describe('the command line', () => {
     await guarded.root.append('shop-7', { type: 'email-changed', data: { email: 'Ana@Example.com' } });
     const exported = await ringfold(`export --person email=${email}`);
     expect(exported.stdout.match(/[AG]-\d(?=")/g)).toEqual(['A-1', 'G-1']);
-    expect(exported.stderr).toMatch(/NOT\sexported:\sshop-7\./);
+    expect(exported.stderr).toMatch(/NOT\sexported:\sshop-7\s\(Ana@Example\.com\)\./);
     for (const customerIds of [['ana', email], []]) {
       const { stdout } = await ringfold(`remove --person email=${email} --yes --json`);
       expect(JSON.parse(stdout)).toMatchObject({ customerIds, leftOut: ['shop-7'] });
@@ -92,7 +92,7 @@ describe('the command line', () => {
     });
     await guarded.root.append('twin', { type: 'registered', data: { email } });
     const removed = await ringfold('remove --person shop-7 --yes');
-    expect(removed.stderr).toMatch(/NOT\s+removed:\s+twin\./);
+    expect(removed.stderr).toMatch(/NOT\s+removed:\s+twin\s\(ana@example\.com\)\./);
     expect(removed.stderr).toContain(`email=${email}`);
     expect(removed.stdout).toBe(
       'removed 2 streams of ana, shop-7\nreleased 1 identifier; older data stays out from now on\n',
