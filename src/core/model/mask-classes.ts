@@ -5,7 +5,7 @@ import { orderVerbOf } from '../order-event-names.js';
 
 /** Every spelling of a tracked order message. */
 export const ORDER_EVENTS = '[order events]';
-/** All properties but those that say what the order's events in `customer` show. */
+/** Every property that the order's events in `customer` do not show. */
 export const OTHER_PROPERTIES = '[other properties]';
 /** The same for a product. */
 export const OTHER_PRODUCT_FIELDS = '[other product fields]';

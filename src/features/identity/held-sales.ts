@@ -22,7 +22,7 @@ import { IDENTITY_LIMITS } from './limits.js';
 import type { Member } from './members.js';
 import type { IdentityParts } from './parts.js';
 
-/** Returns the claims of a customer's latest sales, including those that have moved to another customer. */
+/** Returns the claims of a customer's latest sales, even if a sale has since moved to another customer. */
 export async function claimsHeldBy(
   { streams, model }: IdentityParts,
   customerId: string,

@@ -346,7 +346,7 @@ export class Identification {
     return this.parts.catalog.featureLevel >= FEATURE_LEVELS.provisionalLinks;
   }
 
-  /** Of a new address and a concurrent provisional link, at least one sees the other here. */
+  /** If two calls add an address and a provisional link at once, at least one of them sees both here. */
   private async endDisproved(subject: Member): Promise<void> {
     if (this.marksLinks && (this.hasNewNames || subject.links.some(({ isAnonymous }) => !isAnonymous))) {
       // An own address that a guard has refused must count too.

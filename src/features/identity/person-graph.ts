@@ -62,7 +62,7 @@ export function pathBetween(links: readonly Link[], fromId: string, toId: string
 
 /**
  * Returns the customers that a chain of pairs joins to `start`, which comes first.
- * @param candidatesOf the customers that may form a pair with one. Default: those that it is linked to.
+ * @param candidatesOf returns a customer's possible partners. Default: its linked customers.
  */
 export function reachableFrom(
   start: Member,

@@ -134,7 +134,7 @@ export class EvidenceFinder {
             isNamedByNumber(customer, records[at]!.person),
         ),
       doubles: doubles.flatMap(found),
-      // Whoever holds such an address is found by the identifier.
+      // A stand-in may be somebody else's address, so only the identifier may lead to its holder.
       byEmail: email.flatMap(found).filter(({ hasStandIn }) => !hasStandIn),
       byPhone: phone.flatMap(found),
     }));
