@@ -1,11 +1,12 @@
 import { normalEmail, normalPhone } from '../core/model/normal-forms.js';
 import { buyerNames } from '../core/shop/buyer-names.js';
-import { numberKindOf } from '../core/shop/profile/lists/shopify-ids.js';
+import { numberKindOf } from '../core/shop/imported-numbers.js';
+import { vendorOf } from '../core/shop/vendors.js';
 import { hexText, utf8Bytes } from '../lib/bytes.js';
 import { shortSha256 } from '../lib/sha256.js';
 import { EMAIL } from './cells.js';
 import type { MappedRecord } from './mapped-record.js';
-import { type NamedMapping, READY_MAPPING_NAMES } from './ready/index.js';
+import type { NamedMapping } from './ready/index.js';
 
 /** Fewer digits are a placeholder or an extension. */
 export const PHONE_DIGITS_MIN = 7;
@@ -36,18 +37,19 @@ export interface Person {
   readonly isIdChosen: boolean;
 }
 
-/**
- * The person's account as an identifier. Only Shopify's numbers qualify: those of WooCommerce and HubSpot recur in other
- * shops, and one person often has several at Stripe. Each `--source` is a shop, and so a kind, of its own.
- */
-export function accountOf({ vendor, number, globalId, source }: Person): Record<string, string> | undefined {
-  if (vendor !== 'shopify' || number === '') return undefined;
-  return { [numberKindOf(source, shortSha256)]: globalId ?? number };
+/** The person's account as an identifier. Each `--source` is a shop, and so a kind, of its own. */
+export function accountOf(person: Person): Record<string, string> | undefined {
+  return vendorOf(person.vendor).numbers === 'account' ? numberOf(person) : undefined;
 }
 
-/** Stripe's customer id as an identifier. Its guests (`gcus_…`) are left out, because Stripe groups them by card. */
-export function payerOf({ vendor, number }: Person): Record<string, string> | undefined {
-  return vendor === 'stripe' && number.startsWith('cus_') ? { stripe: number } : undefined;
+/** A provider's id of the payer as an identifier. */
+export function payerOf(person: Person): Record<string, string> | undefined {
+  return vendorOf(person.vendor).numbers === 'payer' ? numberOf(person) : undefined;
+}
+
+function numberOf({ vendor = '', source, number, globalId }: Person): Record<string, string> | undefined {
+  const kind = number === '' ? undefined : numberKindOf({ vendor, shop: source, number }, shortSha256);
+  return kind === undefined ? undefined : { [kind]: globalId ?? number };
 }
 
 /** Returns the person as its account names it: with its own address or none, in place of a contact. */
@@ -77,7 +79,7 @@ export function readPerson(
   customerId: string,
   source: string,
 ): Person {
-  const vendor = READY_MAPPING_NAMES.includes(named.name) ? named.name.split('-')[0] : undefined;
+  const { vendor } = named;
   const cell = (column: string) => (vendor === undefined ? '' : record.text(column));
   const writtenPhone = cell('phone');
   const phone = normalPhone(writtenPhone);

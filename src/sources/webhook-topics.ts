@@ -1,6 +1,4 @@
-import { SHOPIFY, STRIPE, WOOCOMMERCE } from '../core/shop/sales/vendors.js';
-
-export const VENDOR_NAMES = [SHOPIFY, STRIPE, WOOCOMMERCE] as const;
+export const VENDOR_NAMES = ['shopify', 'stripe', 'woocommerce'] as const;
 export type VendorName = (typeof VENDOR_NAMES)[number];
 
 /** The topics to subscribe to. A refund arrives as an update of its order or charge. */

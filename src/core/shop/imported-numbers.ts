@@ -1,11 +1,12 @@
 /** The vendors' customer numbers that an import without `--identify` leaves in the metadata of its events. */
+import { hexText, utf8Bytes } from '../../lib/bytes.js';
 import type { FoldedEvent } from '../model/aggregate.js';
 import { LIST_FIELD } from './profile/lists/list-row.js';
 import { storedNumber } from './profile/lists/shopify-ids.js';
 import { SAME_AS } from './sales/claim.js';
 import { mentionsIn } from './sales/evidence.js';
 import { REPORTED_FIELD } from './sales/stored-report.js';
-import { SHOPIFY, STRIPE, sourceOf, WOOCOMMERCE } from './sales/vendors.js';
+import { hasUniqueNumbers, isProvider, sourceOf, vendorOf } from './vendors.js';
 
 /** The metadata field that marks a sale which is stored under its contact, although its account has another address. */
 export const UNDER_CONTACT = 'underContact';
@@ -29,7 +30,21 @@ export interface ImportedNumber extends VendorNumber {
 }
 
 export function vendorNumber(vendor: string, shop: string, number: string): VendorNumber {
-  return { vendor, shop: vendor === STRIPE ? '' : shop, number };
+  return { vendor, shop: vendorOf(vendor).numbers === 'payer' ? '' : shop, number };
+}
+
+/** Leaves room for the vendor's name in a kind of 32 characters. */
+const PLAIN_SHOP = /^[a-z0-9_-]{1,20}$/;
+
+/** Returns the kind of identifier for a number. The number of a site has none, because only webhooks name the site. */
+export function numberKindOf(
+  { vendor, shop, number }: VendorNumber,
+  sha256: (bytes: Uint8Array) => Uint8Array,
+): string | undefined {
+  const facts = vendorOf(vendor);
+  if (!hasUniqueNumbers(facts) || !number.startsWith(facts.numberPrefix ?? '')) return undefined;
+  if (shop === '' || facts.numbers === 'payer') return vendor;
+  return `${vendor}-${PLAIN_SHOP.test(shop) ? shop : hexText(sha256(utf8Bytes(shop))).slice(0, 12)}`;
 }
 
 /** Names an account of a vendor whose sites each count from 1. Its day of registration tells the sites apart. */
@@ -64,7 +79,7 @@ export function isFiledWithOthers(
     // A shop's buyer pays through a provider, but a provider's customer says nothing about the shop's buyers.
     const counts =
       NUMBERED_EVENTS.some((type) => type === event.type) &&
-      (vendor === STRIPE || sourceOf(event) === vendor);
+      (isProvider(vendor) || sourceOf(event) === vendor);
     hasOthers ||=
       counts &&
       !isOfNumber &&
@@ -80,13 +95,13 @@ export function holderNumberIn(metadata: FoldedEvent['metadata']): unknown {
 
 function namesHolder(event: Pick<FoldedEvent, 'type' | 'metadata'>): boolean {
   const { type, metadata } = event;
-  const vendor = sourceOf(event);
-  if (type === 'registered') return [SHOPIFY, STRIPE, WOOCOMMERCE].includes(vendor);
+  const { numbers } = vendorOf(sourceOf(event));
+  if (type === 'registered') return numbers !== undefined;
   // On a WooCommerce order, the billing address names the buyer.
-  if (type === 'order-placed') return vendor === SHOPIFY;
+  if (type === 'order-placed') return numbers === 'account';
   // A charge that pays an order is stored with that order, whoever has paid it.
   const paysOrder = mentionsIn(metadata).length > 0 || SAME_AS in metadata;
-  return type === 'payment-received' && vendor === STRIPE && !paysOrder;
+  return type === 'payment-received' && numbers === 'payer' && !paysOrder;
 }
 
 function isShort(value: unknown): value is string {

@@ -2,7 +2,7 @@
 import type { CallContext } from '../../core/customer-store.js';
 import type { ListedRefusal } from '../../core/people.js';
 import { haveDifferentAddresses } from '../../core/shop/buyer-names.js';
-import { SHOPIFY, STRIPE } from '../../core/shop/sales/vendors.js';
+import { hasUniqueNumbers, vendorOf, vendorOfKind } from '../../core/shop/vendors.js';
 import { CUSTOMER_ID, EMAIL, isAccountKind } from './identifiers.js';
 import { isByAlias, isStated } from './link-marks.js';
 import { areLinked, halfOf, type Member } from './members.js';
@@ -25,14 +25,14 @@ export async function doubtfulJoins(
   ];
 }
 
-function hasStripeId({ identifiers }: Member): boolean {
-  return identifiers.some(({ kind }) => kind === STRIPE);
+function hasPayerId({ identifiers }: Member): boolean {
+  return identifiers.some(({ kind }) => vendorOfKind(kind).numbers === 'payer');
 }
 
 function isAccount(member: Member): boolean {
   return (
     member.kind === 'account' ||
-    hasStripeId(member) ||
+    hasPayerId(member) ||
     member.identifiers.some(({ kind }) => isAccountKind(kind))
   );
 }
@@ -43,7 +43,7 @@ async function isFoundBySales(
   { customerId, links }: Member,
   context: CallContext,
 ): Promise<boolean> {
-  if (!links.some(({ by }) => by === STRIPE || by.startsWith(SHOPIFY))) return false;
+  if (!links.some(({ by }) => hasUniqueNumbers(vendorOfKind(by)))) return false;
   const numbers = await numbersOf(parts, customerId, context);
   return numbers.length > 0 && numbers.every(({ origin }) => origin !== 'list');
 }
@@ -84,7 +84,7 @@ async function addressesOf(
   context: CallContext,
 ): Promise<Set<string>> {
   const stated = await ownAddresses.statedBy(member.customerId, context);
-  if (hasStripeId(member)) return new Set(stated);
+  if (hasPayerId(member)) return new Set(stated);
   const own = [...stated, ...claimedAddresses(member)];
   if (own.length > 0) return new Set(own);
   // An account that presents an address which has a holder gets only a link.
@@ -141,7 +141,8 @@ async function hasImportedNumber(
   context: CallContext,
 ): Promise<boolean> {
   return (await numbersOf(parts, customerId, context)).some(
-    ({ vendor, origin }) => origin === 'list' || (vendor === SHOPIFY && origin === 'sale'),
+    ({ vendor, origin }) =>
+      origin === 'list' || (vendorOf(vendor).numbers === 'account' && origin === 'sale'),
   );
 }
 

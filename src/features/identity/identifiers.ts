@@ -1,10 +1,12 @@
 /** The kinds of identifiers, their normal forms, and the values that identify nobody. */
+
 import { isJunkEmail } from '../../core/email-address.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { normalEmail, normalPhone, trimmed } from '../../core/model/normal-forms.js';
 import type { Identifier } from '../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
+import { vendorOfKind } from '../../core/shop/vendors.js';
 import { DELETION_REQUEST } from '../../core/write-keys.js';
 import { utf8SizeBytes } from '../../lib/bytes.js';
 import { shorten } from '../../lib/shorten.js';
@@ -85,8 +87,7 @@ export function isJunk({ kind, value }: Identifier): boolean {
 
 /** A kind of the user's own names an account in another system. People share addresses, numbers and devices. */
 export function isAccountKind(kind: string): boolean {
-  // Stripe creates a customer for each checkout unless it is given one, so one person has several.
-  return strengthOf(kind) === 0 && kind !== 'stripe' && kind !== DELETION_REQUEST;
+  return strengthOf(kind) === 0 && vendorOfKind(kind).numbers !== 'payer' && kind !== DELETION_REQUEST;
 }
 
 /** Sorts the identifier that proves most to the front. */

@@ -9,11 +9,11 @@ import {
   type ImportedNumber,
   importedNumberOf,
   NUMBERED_EVENTS,
+  numberKindOf,
   type VendorNumber,
   vendorNumber,
 } from '../../core/shop/imported-numbers.js';
-import { numberKindOf, plainNumber } from '../../core/shop/profile/lists/shopify-ids.js';
-import { SHOPIFY, STRIPE } from '../../core/shop/sales/vendors.js';
+import { plainNumber } from '../../core/shop/profile/lists/shopify-ids.js';
 import { shortSha256 } from '../../lib/sha256.js';
 import { findAll } from '../own-streams.js';
 import type { Member } from './members.js';
@@ -42,10 +42,9 @@ export interface NumberedCustomer extends ImportedNumber {
   readonly customerId: string;
 }
 
-/** Each WooCommerce site counts its customers from 1, and only its webhooks name the site. */
-export function identifierOf({ vendor, shop, number }: VendorNumber): Identifier | undefined {
-  if (vendor === SHOPIFY) return { kind: numberKindOf(shop, shortSha256), value: number };
-  return vendor === STRIPE && number.startsWith('cus_') ? { kind: STRIPE, value: number } : undefined;
+export function identifierOf(number: VendorNumber): Identifier | undefined {
+  const kind = numberKindOf(number, shortSha256);
+  return kind === undefined ? undefined : { kind, value: number.number };
 }
 
 /** Returns the numbers that a customer has as identifiers. */

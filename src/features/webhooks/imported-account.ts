@@ -3,7 +3,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { customer } from '../../core/shop/customer.js';
 import { accountNameOf, isFiledWithOthers } from '../../core/shop/imported-numbers.js';
-import { WOOCOMMERCE } from '../../core/shop/sales/vendors.js';
+import { vendorOf } from '../../core/shop/vendors.js';
 import { EMAIL } from '../identity/identifiers.js';
 import type { NodePeople } from '../identity/node-people.js';
 import { customersOfNumber, numbersOf } from '../identity/numbered-customers.js';
@@ -16,7 +16,7 @@ export async function isAccountRemoved(
   { number, registeredAtMs }: DeliveredAccount,
   context: CallContext,
 ): Promise<boolean> {
-  if (number.vendor !== WOOCOMMERCE) return false;
+  if (vendorOf(number.vendor).numbers !== 'site') return false;
   return await people.isRecordRemoved([accountNameOf(number, registeredAtMs)], context);
 }
 
@@ -62,7 +62,7 @@ async function proofFor(
   context: CallContext,
 ): Promise<'none' | 'weak' | 'strong'> {
   const stored = (await numbersOf(parts, customerId, context)).filter((one) => one.number === number.number);
-  if (number.vendor === WOOCOMMERCE)
+  if (vendorOf(number.vendor).numbers === 'site')
     return stored.some((one) => accountNameOf(one, one.atMs) === accountNameOf(number, registeredAtMs))
       ? 'strong'
       : 'none';

@@ -1,7 +1,7 @@
 import { LRUCache } from 'lru-cache';
 import { RingfoldError } from '../../core/errors.js';
 import { isModelFault } from '../../core/model/model-fault.js';
-import { WOOCOMMERCE } from '../../core/shop/sales/vendors.js';
+import { VENDORS } from '../../core/shop/vendors.js';
 import { momentText } from '../../lib/moment.js';
 import type { RequestTrace } from '../../lib/request-trace.js';
 import { sleep, within } from '../../ports/clock.js';
@@ -75,7 +75,7 @@ export class WebhookReceiver {
     const { keys, clock } = this.#parts;
     const source = this.#sourceOf(key);
     const reading = readDelivery(source, delivery, clock.nowMs());
-    const isRepeated = source.vendor !== WOOCOMMERCE;
+    const isRepeated = VENDORS[source.vendor].webhooks.repeats;
     const retryUntilMs = clock.monotonicMs() + (isRepeated ? 0 : WEBHOOK_LIMITS.retryingMsMax);
     const name = `${reading.topic} ${reading.reference}`;
     for (;;) {

@@ -1,17 +1,20 @@
 import { readEmail } from '../../core/shop/profile/fields.js';
 import { plainNumber } from '../../core/shop/profile/lists/shopify-ids.js';
+import { vendorOf } from '../../core/shop/vendors.js';
 import { CellError, EMAIL } from '../cells.js';
 import type { MappedRecord } from '../mapped-record.js';
 import { sideField } from '../side-fields.js';
-import { type NamedMapping, READY_MAPPING_NAMES } from './index.js';
+import type { NamedMapping } from './index.js';
 
 /**
  * Returns the record with the cells that name its customer in their usual form. An unusable email address or customer
  * number is a side field if the other of the two names the customer.
  */
 export function withUsableIds(given: MappedRecord, chosen: NamedMapping): MappedRecord {
-  if (!READY_MAPPING_NAMES.includes(chosen.name)) return given;
-  const record = chosen.name.startsWith('shopify') ? given.withCells('customerNumber', plainNumber) : given;
+  if (chosen.vendor === undefined) return given;
+  const record = vendorOf(chosen.vendor).hasGlobalIds
+    ? given.withCells('customerNumber', plainNumber)
+    : given;
   return withUsableNumber(withUsableEmail(record, chosen), chosen);
 }
 

@@ -12,6 +12,8 @@ import { WOOCOMMERCE_ORDERS } from './woocommerce-orders.js';
 
 export interface NamedMapping extends VendorRules {
   readonly name: string;
+  /** The source in its metadata. A user's own mapping has none. */
+  readonly vendor?: string;
   readonly mapping: Mapping;
   /** The columns that identify its files, or that it cannot work without. */
   readonly needs: readonly Names[];
@@ -58,6 +60,7 @@ export function readyMappings(): readonly NamedMapping[] {
   parsed ??= Object.entries(READY).map(
     ([name, { recognisedBy, unwrap, reasonToLeaveOut, consentWords, sales, ...mapping }]) => ({
       name,
+      vendor: name.split('-')[0]!,
       needs: recognisedBy,
       unwrap,
       reasonToLeaveOut,

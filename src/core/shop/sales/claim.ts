@@ -1,4 +1,5 @@
 import type { Money } from '../customer-events.js';
+import { isKnownSource, isProvider, isShop } from '../vendors.js';
 import { mentionsIn, orderKey, referencesIn, textOf } from './evidence.js';
 import { compareRanks, type Rank } from './rank.js';
 import {
@@ -13,7 +14,6 @@ import {
   type Scope,
 } from './report.js';
 import { effectOf, isSameMoney, itemCountIn, moneyIn, NOTHING, type Sums, total } from './sums.js';
-import { isKnownSource, isShop, STRIPE } from './vendors.js';
 
 /** The metadata field with the ids of other sources' claims to the same money. */
 export const SAME_AS = 'sameAs';
@@ -106,7 +106,7 @@ export function claimOf(
 
 export function defaultScope({ entrance, source }: Pick<Report, 'entrance' | 'source'>, fact: Fact): Scope {
   if (entrance === 'report' || (entrance === 'file' && isShop(source))) return 'order';
-  return entrance === 'file' && source === STRIPE && fact === 'refund' ? 'payment' : 'single';
+  return entrance === 'file' && isProvider(source) && fact === 'refund' ? 'payment' : 'single';
 }
 
 /** Among dated statements the latest wins, and in a tie the greater one. So their order of arrival does not matter. */

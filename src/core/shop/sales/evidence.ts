@@ -1,7 +1,7 @@
 /** The order numbers and payment references in an event, and the keys under which the index `payment` has them. */
 import { normalOrderId } from '../../model/normal-forms.js';
+import { isProvider, sourceOf } from '../vendors.js';
 import type { Metadata, NewSaleEvent } from './report.js';
-import { STRIPE, sourceOf } from './vendors.js';
 
 const ORDER_IN_TEXT =
   /(?:^#|\b(?:order|bestellung|commande|pedido|ordine|bestelling)[\s_]*(?:no\b\.?|nr\b\.?|number|id\b)?[\s:]{0,3}#?)([a-z-]{0,20}\d[\w-]*)/gi;
@@ -56,7 +56,7 @@ export function paymentKeysOf(event: NewSaleEvent): string[] {
   const { metadata = {} } = event;
   const references = referencesIn(metadata);
   // Earlier releases stored Stripe's charges without their ids.
-  const isAnonymous = references.length === 0 && sourceOf(event) === STRIPE;
+  const isAnonymous = references.length === 0 && isProvider(sourceOf(event));
   return paymentKeys(references, mentionsIn(metadata), isAnonymous ? event.occurredAtMs : undefined);
 }
 

@@ -1,4 +1,6 @@
 /** Finds payments and refunds that look like the same money, although nothing proves it. */
+
+import { isProvider } from '../vendors.js';
 import { ofFact } from './balances.js';
 import { type Claim, isAffirming, isLoose, voiceOf } from './claim.js';
 import { STRIPE_ID, shares } from './evidence.js';
@@ -6,7 +8,6 @@ import type { Ledger } from './ledger.js';
 import { type Sale, salesOf } from './same-money.js';
 import { SAME_PAYMENT_WITHIN_MS } from './same-order.js';
 import { isSameMoney } from './sums.js';
-import { STRIPE } from './vendors.js';
 
 /** A shop that calls a payment "manual" may have been paid through a provider's link just before. */
 const SIMULTANEOUS_WITHIN_MS = 10 * 60_000;
@@ -91,6 +92,6 @@ function contradict(
 function bypassesStripe({ scope, line }: Claim, other: Claim): boolean {
   const { method } = Object(line.data);
   const isOtherMethod =
-    typeof method === 'string' && METHOD_WITHOUT_STRIPE.test(method) && !method.includes(STRIPE);
-  return scope === 'order' && other.source === STRIPE && isOtherMethod;
+    typeof method === 'string' && METHOD_WITHOUT_STRIPE.test(method) && !method.includes(other.source);
+  return scope === 'order' && isProvider(other.source) && isOtherMethod;
 }

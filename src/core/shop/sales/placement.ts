@@ -1,6 +1,7 @@
 /** Chooses the stream for a report, and finds what other customers hold of the same sale. */
 import { groupBy } from '../../../lib/group-by.js';
 import { CORRECTED_TO_FIELD } from '../../names.js';
+import { isProvider } from '../vendors.js';
 import {
   type Claim,
   isAffirming,
@@ -22,7 +23,6 @@ import type { Line, Report } from './report.js';
 import { mayPay, salesOf } from './same-money.js';
 import { areOtherShops, isHead, type Order, shareAmount } from './same-order.js';
 import { REPORTED_FIELD } from './stored-report.js';
-import { STRIPE } from './vendors.js';
 import type { WarningCode } from './warnings.js';
 
 /** A customer who may have the order or payment of a report. */
@@ -57,7 +57,7 @@ export function searchKeysOf(report: Report): { orders: string[]; payments: stri
   const [head] = claims as [Claim];
   const ids =
     head.key === undefined ? head.numbers.flatMap((number) => [number, number.toUpperCase()]) : [head.key];
-  const chargedAtMs = head.source === STRIPE && head.entrance === 'file' ? head.atMs : undefined;
+  const chargedAtMs = isProvider(head.source) && head.entrance === 'file' ? head.atMs : undefined;
   const references = claims.flatMap((claim) => claim.references);
   return {
     orders: [...new Set(ids)].flatMap((id) => [id, `#${id}`]),

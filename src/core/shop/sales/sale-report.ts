@@ -1,10 +1,10 @@
 /** The request of the call `report`, and its lines. They have the ids that an import of the same source gives them. */
 
 import type { OrderItem } from '../customer-events.js';
+import { isShop } from '../vendors.js';
 import { derivedId, keyName, type Sha256 } from './derived-ids.js';
 import { type Fact, type Line, type Report, STATING_EVENTS } from './report.js';
 import { companionOf } from './stored-report.js';
-import { isShop } from './vendors.js';
 
 export interface ReportedOrder {
   readonly id: string;

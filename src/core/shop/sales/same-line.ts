@@ -1,8 +1,8 @@
 /** Decides whether another customer has the order of a file's line. An import takes that as proof of one person. */
 import { canonicalJson } from '../../../lib/canonical-json.js';
+import { isKnownSource, sourceOf } from '../vendors.js';
 import type { NewSaleEvent, SaleEvent } from './report.js';
 import { storedReportOf } from './stored-report.js';
-import { isKnownSource, sourceOf } from './vendors.js';
 
 const QUARTER_HOUR_MS = 15 * 60_000;
 const DAY_MS = 24 * 60 * 60_000;

@@ -1,10 +1,10 @@
 /** Decides which claims are about the same order. */
 import { groupBy } from '../../../lib/group-by.js';
+import { isShop } from '../vendors.js';
 import { type Claim, isLoose, isManual } from './claim.js';
 import { best, compareRanks, type Rank } from './rank.js';
 import { isSameMoney } from './sums.js';
 import { Timeline } from './timeline.js';
-import { isShop } from './vendors.js';
 
 const DAY_MS = 24 * 60 * 60_000;
 export const SAME_ORDER_WITHIN_MS = 2 * DAY_MS;

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { CORRECTED_TO_FIELD } from '../../names.js';
 import { TRACKING_SOURCE } from '../../write-keys.js';
+import { isKnownSource, sourceOf } from '../vendors.js';
 import { type Claim, defaultScope } from './claim.js';
 import { isDerivedId } from './derived-ids.js';
 import {
@@ -15,7 +16,6 @@ import {
   STATING_EVENTS,
 } from './report.js';
 import { moneyIn } from './sums.js';
-import { isKnownSource, sourceOf } from './vendors.js';
 
 export const REPORTED_FIELD = 'reported';
 

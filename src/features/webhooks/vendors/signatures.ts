@@ -1,5 +1,7 @@
 /** All three vendors sign the raw body with HMAC-SHA256. Only Stripe signs a time too. */
+
 import { createHmac, timingSafeEqual } from 'node:crypto';
+import { VENDORS } from '../../../core/shop/vendors.js';
 import type { VendorName } from '../../../sources/webhook-topics.js';
 import { type Delivery, headerOf } from './delivery.js';
 
@@ -7,16 +9,10 @@ import { type Delivery, headerOf } from './delivery.js';
 const SIGNATURE_AGE_MS_MAX = 300_000;
 const PING_BYTES_MAX = 32;
 
-const HEADERS: Readonly<Record<VendorName, string>> = {
-  shopify: 'X-Shopify-Hmac-SHA256',
-  stripe: 'Stripe-Signature',
-  woocommerce: 'X-WC-Webhook-Signature',
-};
-
 /** WooCommerce tries a new webhook's URL with an unsigned form, and accepts only the status 200. */
 export function isPing(vendor: VendorName, { body }: Delivery): boolean {
   return (
-    vendor === 'woocommerce' &&
+    VENDORS[vendor].webhooks.pings &&
     body.length <= PING_BYTES_MAX &&
     /^webhook_id=\d+$/.test(Buffer.from(body).toString())
   );
@@ -29,7 +25,7 @@ export function signatureFault(
   secrets: readonly string[],
   nowMs: number,
 ): string | undefined {
-  const name = HEADERS[vendor];
+  const { signatureHeader: name, signsTime } = VENDORS[vendor].webhooks;
   const header = headerOf(delivery, name.toLowerCase());
   if (header === '') return `the header ${name} is missing: this key takes webhooks from ${vendor}`;
   const isSigned = (signatures: readonly string[], prefix: string, encoding: 'hex' | 'base64') =>
@@ -38,7 +34,7 @@ export function signatureFault(
       return signatures.some((signature) => isEqual(Buffer.from(signature), Buffer.from(right)));
     });
   const mismatch = `the header ${name} does not match the body: check the signing secret, and that no proxy changes the body`;
-  if (vendor !== 'stripe') return isSigned([header], '', 'base64') ? undefined : mismatch;
+  if (!signsTime) return isSigned([header], '', 'base64') ? undefined : mismatch;
 
   const [seconds = ''] = valuesIn(header, 't=');
   if (!/^\d+$/.test(seconds) || !isSigned(valuesIn(header, 'v1='), `${seconds}.`, 'hex')) return mismatch;

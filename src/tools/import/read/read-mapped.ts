@@ -1,4 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
+import { vendorOf } from '../../../core/shop/vendors.js';
 import { shorten } from '../../../lib/shorten.js';
 import { type TimeZone, timeZone } from '../../../lib/time-zone.js';
 import type { Columns } from '../../../sources/columns.js';
@@ -114,7 +115,8 @@ export function mappingsFor({ named: given, customerId }: MappedOptions): readon
   if (customerId === undefined) return mappings;
   return mappings.map((named) => {
     // Shopify's order export lacks this column of its customer export. Its orders find their customers in the store.
-    if (named.name === 'shopify-orders' && plainWord(customerId) === 'customerid') {
+    const hasAccounts = named.sales !== undefined && vendorOf(named.vendor).numbers === 'account';
+    if (hasAccounts && plainWord(customerId) === 'customerid') {
       const columns = [customerId, 'customerNumber', 'email', 'phone'];
       return { ...named, mapping: { ...named.mapping, customerId: columns } };
     }

@@ -1,6 +1,6 @@
 import { accountNameOf, vendorNumber } from '../../../core/shop/imported-numbers.js';
 import { namesOfPaidOrders, namesToCheck } from '../../../core/shop/sales/sale-names.js';
-import { WOOCOMMERCE } from '../../../core/shop/sales/vendors.js';
+import { vendorOf } from '../../../core/shop/vendors.js';
 import { accountOf, payerOf } from '../../../sources/person.js';
 import { isSale, SaleRecord } from '../compare/sales/sale-record.js';
 import type { ImportTarget } from '../import-target.js';
@@ -75,6 +75,6 @@ function namesOf(appends: readonly NumberedAppend[]): string[] {
   const { vendor, source, number } = appends[0]!.person!;
   const sales = appends.filter(isSale);
   if (sales.length > 0) return namesToCheck(SaleRecord.reportOf(sales, source));
-  const isAccount = vendor === WOOCOMMERCE && number !== '';
-  return isAccount ? [accountNameOf(vendorNumber(vendor, source, number), occurrenceOf(appends).atMs)] : [];
+  const isAccount = vendorOf(vendor).numbers === 'site' && number !== '';
+  return isAccount ? [accountNameOf(vendorNumber(vendor!, source, number), occurrenceOf(appends).atMs)] : [];
 }

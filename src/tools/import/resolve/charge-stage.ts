@@ -1,5 +1,5 @@
 import { referencesIn, STRIPE_ID } from '../../../core/shop/sales/evidence.js';
-import { STRIPE } from '../../../core/shop/sales/vendors.js';
+import { isProvider } from '../../../core/shop/vendors.js';
 import { counted } from '../../../lib/printable.js';
 import type { Remark } from '../../../sources/remark.js';
 import type { ImportTarget } from '../import-target.js';
@@ -36,7 +36,7 @@ export class ChargeStage implements ImportTarget {
 
   add(append: NumberedAppend): Promise<void> | undefined {
     const [event] = append.events;
-    if (append.person?.vendor !== STRIPE || !event?.type.startsWith('payment-'))
+    if (!isProvider(append.person?.vendor) || !event?.type.startsWith('payment-'))
       return this.#target.add(append);
     const ids = referencesIn(event.metadata ?? {}).filter((id) => STRIPE_ID.test(id));
     const customerId = ids.map((id) => this.#payers.get(id)).find(Boolean) ?? append.customerId;

@@ -2,6 +2,7 @@ import type { CallOptions, Client, RecordedEvent } from '../../../client/types.j
 import { holderNumberIn } from '../../../core/shop/imported-numbers.js';
 import { fieldOf } from '../../../core/shop/profile/lists/list-history.js';
 import { LIST_FIELD } from '../../../core/shop/profile/lists/list-row.js';
+import { isProvider } from '../../../core/shop/vendors.js';
 import type { Person } from '../../../sources/person.js';
 import { AppendIds } from '../append-ids.js';
 import { readStoredFeed } from '../compare/stored-feed.js';
@@ -31,7 +32,7 @@ export async function readCustomerNumbers(
   const doubles = new Map<string, string>();
   const ids = new AppendIds(source);
   // Stripe's payments come without an event about the profile.
-  const eventTypes = ['registered', vendor === 'stripe' ? 'payment-received' : 'email-changed'];
+  const eventTypes = ['registered', isProvider(vendor) ? 'payment-received' : 'email-changed'];
   const isComplete = await readStoredFeed(client, callOptions, eventTypes, (event) => {
     const { metadata, customerId, type } = event;
     const number = holderNumberIn(metadata);

@@ -1,5 +1,6 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { globalIdOf } from '../../../core/shop/profile/lists/shopify-ids.js';
+import { vendorOf } from '../../../core/shop/vendors.js';
 import { accountOf, type Person } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import type { ImportTarget } from '../import-target.js';
@@ -25,7 +26,7 @@ export class GlobalIdStage extends RecordWindows {
   }
 
   override add(append: NumberedAppend): Promise<void> | undefined {
-    return append.person?.vendor === 'shopify' ? super.add(append) : this.target.add(append);
+    return vendorOf(append.person?.vendor).hasGlobalIds ? super.add(append) : this.target.add(append);
   }
 
   protected async pass(records: readonly NumberedAppend[][]): Promise<void> {

@@ -2,7 +2,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import { isFiledWithOthers } from '../../../core/shop/imported-numbers.js';
 import { fieldOf } from '../../../core/shop/profile/lists/list-history.js';
 import { isPlacedByLedger } from '../../../core/shop/sales/same-line.js';
-import { STRIPE } from '../../../core/shop/sales/vendors.js';
+import { hasUniqueNumbers, isProvider, vendorOf } from '../../../core/shop/vendors.js';
 import type { Person } from '../../../sources/person.js';
 import { asAccount, derivedCustomerId, hasOnlyPhone } from '../../../sources/person.js';
 import type { OnRemoved } from '../choices.js';
@@ -36,8 +36,6 @@ import { idOf, isAccountRow, isListRow, orderOf, standsForAddress } from './reco
 import { currentAddresses, isOtherAccount, successorOf } from './reused-addresses.js';
 
 const REMEMBERED_MAX = 200_000;
-/** These vendors' customer numbers are unique across shops. With other vendors, each shop starts at 1. */
-const VENDORS_WITH_UNIQUE_NUMBERS = ['shopify', 'stripe'];
 
 /** Why no customer can be chosen. */
 interface Conflict {
@@ -383,12 +381,12 @@ function provesNumber(customer: KnownCustomer, person: Person): boolean {
   const hasOtherAddress =
     person.contact === undefined && person.email !== '' && person.email !== customer.email;
   if (
-    person.vendor === STRIPE &&
+    isProvider(person.vendor) &&
     hasOtherAddress &&
-    isFiledWithOthers({ vendor: STRIPE, number: person.number }, customer.events)
+    isFiledWithOthers({ vendor: person.vendor!, number: person.number }, customer.events)
   )
     return false;
-  if (VENDORS_WITH_UNIQUE_NUMBERS.includes(person.vendor ?? '') || hasName(customer, person)) return true;
+  if (hasUniqueNumbers(vendorOf(person.vendor)) || hasName(customer, person)) return true;
   // One of the two has nothing but the number.
   return (person.email === '' || !customer.hasEmail) && mayHaveName(customer, person);
 }

@@ -3,7 +3,7 @@ import { areSameGoods } from '../../../../core/shop/sales/differences.js';
 import { TIME_TOLERANCE_MS } from '../../../../core/shop/sales/line-events.js';
 import type { SaleData } from '../../../../core/shop/sales/report.js';
 import { isSameMoney, moneyIn } from '../../../../core/shop/sales/sums.js';
-import { isKnownSource, isShop, STRIPE } from '../../../../core/shop/sales/vendors.js';
+import { isKnownSource, isProvider, isShop } from '../../../../core/shop/vendors.js';
 import { isSame } from '../../../../lib/is-same.js';
 import { moneyText } from '../../../../lib/money.js';
 import type { OnChange } from '../../choices.js';
@@ -48,7 +48,7 @@ export class ChangedSales {
     if (!isAffirming(claim) && claim.asOfMs === undefined) return 'accept';
     const { source, asOfMs } = record.report;
     const isTimed =
-      claim.fact === 'order' ? isKnownSource(source) : source === STRIPE && claim.fact === 'payment';
+      claim.fact === 'order' ? isKnownSource(source) : isProvider(source) && claim.fact === 'payment';
     if (
       isTimed &&
       claim.entrance === 'file' &&

@@ -1,6 +1,6 @@
 import { TIME_TOLERANCE_MS } from '../../../../core/shop/sales/line-events.js';
 import { isSameMoney, moneyIn } from '../../../../core/shop/sales/sums.js';
-import { SHOPIFY, STRIPE } from '../../../../core/shop/sales/vendors.js';
+import { vendorOf } from '../../../../core/shop/vendors.js';
 import { decimalsOf } from '../../../../lib/money.js';
 import type { KnownLine } from './sale-record.js';
 
@@ -15,14 +15,14 @@ export function wasMisread({ append, record, line, claim, standing, versions }: 
   if (isSameMoney(moneyIn(append.formerData?.()), stored)) return true;
   const first = versions.events[0]!;
   if (first.isImported || !isSameMoney(moneyIn(first.data), stored)) return false;
-  const { source } = record.report;
-  if (source === STRIPE)
+  const { misread } = vendorOf(record.report.source);
+  if (misread === 'cents')
     return (
       !first.isTimeGiven &&
       stored.amountMinor === amount.amountMinor * 10 ** (decimalsOf(amount.currency) ?? 0)
     );
   const hasOtherTime =
     Math.abs(first.occurredAtMs - (line.occurredAtMs ?? first.occurredAtMs)) > TIME_TOLERANCE_MS;
-  const isOnlyPayment = source === SHOPIFY && claim.fact === 'payment' && versions.events.length === 1;
+  const isOnlyPayment = misread === 'balance' && claim.fact === 'payment' && versions.events.length === 1;
   return isOnlyPayment && !hasOtherTime && isSameMoney(standing.order?.amounts[0], stored);
 }

@@ -4,7 +4,7 @@ import { normalOrderId } from '../../../../core/model/normal-forms.js';
 import { paymentKeysOf, REFERENCING_EVENTS } from '../../../../core/shop/sales/evidence.js';
 import { searchKeysOf } from '../../../../core/shop/sales/placement.js';
 import type { Report } from '../../../../core/shop/sales/report.js';
-import { isKnownSource } from '../../../../core/shop/sales/vendors.js';
+import { isKnownSource } from '../../../../core/shop/vendors.js';
 import { WRITE_KEYS_STREAM } from '../../../../core/write-keys.js';
 import { mapInBatches } from '../../../../lib/batches.js';
 import type { ImportStore } from '../../import-store.js';

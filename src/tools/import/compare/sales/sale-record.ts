@@ -3,7 +3,7 @@ import { factOf, isMoney, isStating, type Line, type Report } from '../../../../
 import { denialsOf } from '../../../../core/shop/sales/sale-report.js';
 import type { Standing } from '../../../../core/shop/sales/standing.js';
 import { moneyIn } from '../../../../core/shop/sales/sums.js';
-import { isKnownSource, sourceOf } from '../../../../core/shop/sales/vendors.js';
+import { isKnownSource, sourceOf } from '../../../../core/shop/vendors.js';
 import { shortSha256 } from '../../../../lib/sha256.js';
 import type { Remark } from '../../../../sources/remark.js';
 import type { Fate } from '../../fate.js';

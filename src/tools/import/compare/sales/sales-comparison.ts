@@ -2,7 +2,7 @@ import { LRUCache } from 'lru-cache';
 import type { CallOptions } from '../../../../client/types.js';
 import { RingfoldError } from '../../../../core/errors.js';
 import { NOTE_EVENT } from '../../../../core/shop/sales/report.js';
-import { sourceOf, WOOCOMMERCE } from '../../../../core/shop/sales/vendors.js';
+import { sourceOf, vendorOf } from '../../../../core/shop/vendors.js';
 import { groupBy } from '../../../../lib/group-by.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
@@ -222,10 +222,11 @@ export class SalesComparison implements Comparison {
   }
 
   async #checkGuests(sale: NumberedAppend, streams: StoredStreams): Promise<void> {
-    if (this.#hasCheckedGuests || sourceOf(sale.events[0]!) !== WOOCOMMERCE) return;
+    const source = sourceOf(sale.events[0]!);
+    if (this.#hasCheckedGuests || vendorOf(source).misread !== 'guests') return;
     this.#hasCheckedGuests = true;
     const { events } = (await streams.read([GUESTS])).get(GUESTS)!;
-    const orders = events.filter((event) => event.type === 'order-placed' && sourceOf(event) === WOOCOMMERCE);
+    const orders = events.filter((event) => event.type === 'order-placed' && sourceOf(event) === source);
     if (orders.length > 0) this.#remarks.add(GUESTS_AS_CUSTOMER, { ...sale, ...GUESTS }, orders);
   }
 }

@@ -18,7 +18,7 @@ import {
 import { reportedSaleOf } from '../../../../core/shop/sales/sale-names.js';
 import { standingOf } from '../../../../core/shop/sales/standing.js';
 import { mendOf, storedReportOf } from '../../../../core/shop/sales/stored-report.js';
-import { isKnownSource } from '../../../../core/shop/sales/vendors.js';
+import { isKnownSource } from '../../../../core/shop/vendors.js';
 import { isSame } from '../../../../lib/is-same.js';
 import type { OnOverlap } from '../../choices.js';
 import type { NumberedAppend } from '../../imported-append.js';

@@ -4,7 +4,7 @@ import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import { readPerson } from '../../../../sources/person.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
 import { ERASED_BUYER, NO_CUSTOMER, recordEventsOf } from '../../../../sources/record-events.js';
-import { evaluate, type Scope } from '../../../../sources/values.js';
+import type { Scope } from '../../../../sources/values.js';
 import type { AppendIds } from '../../append-ids.js';
 import type { ImportedAppend } from '../../imported-append.js';
 import type { UnplacedOrder } from '../read-lines.js';
@@ -13,8 +13,6 @@ import { listAppend, withTraitsEvent } from './read-list-row.js';
 /** A generous estimate of an event's size on the wire, without its data. */
 const EVENT_BYTES = 300;
 const ORDER_ID_LENGTH_MAX = 256;
-/** A record that these mappings leave out may be stored as an order, from an earlier export or by an earlier version. */
-const ORDER_MAPPINGS = ['shopify-orders', 'woocommerce-orders', 'hubspot-deals'];
 
 export type MappedAppends =
   | { readonly appends: readonly ImportedAppend[] }
@@ -61,14 +59,15 @@ export function mapRecord(
   };
 }
 
+/** A record that is left out may be stored as an order, from an earlier export or by an earlier version. */
 function unplacedOrder(
   record: MappedRecord,
-  { name, mapping }: NamedMapping,
+  { vendor: source, mapping }: NamedMapping,
   ids: AppendIds,
   isErased: boolean,
 ): UnplacedOrder | undefined {
-  const orderId = ORDER_MAPPINGS.includes(name) ? record.text('number') : '';
+  if (source === undefined || !('number' in mapping.columns)) return undefined;
+  const orderId = record.text('number');
   if (orderId === '' || orderId.length > ORDER_ID_LENGTH_MAX) return undefined;
-  const source = String(evaluate(mapping.metadata.source!, { record }));
   return { orderId, source, isErased, appendId: ids.ofKey('customer', `order-${orderId}`) };
 }

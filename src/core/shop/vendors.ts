@@ -1,0 +1,110 @@
+/**
+ * What differs between vendors. The mappings in `sources/ready` read their records, and all other code asks this table.
+ * docs/reference/webhook-vendors.md describes it for users.
+ */
+
+export interface Vendor {
+  /**
+   * What its records of sales are.
+   * - `orders`: a shop's orders, each with the sums that are paid and refunded so far.
+   * - `charges`: a provider's payments, each with an id of its own and the sum of its refunds.
+   * - `deals`: orders without any money.
+   */
+  readonly sales?: 'orders' | 'charges' | 'deals';
+  /**
+   * What its number of a customer names. Without it, the number only finds the records of one import.
+   * - `account`: one person in one shop, on orders too.
+   * - `payer`: a payer in every shop. One person often has several, because each checkout may create one.
+   * - `site`: an account on one site. Each site counts from 1, and an order may be billed to somebody else.
+   */
+  readonly numbers?: 'account' | 'payer' | 'site';
+  /** The prefix of the numbers that are identifiers. Stripe groups its guests (`gcus_…`) by card. */
+  readonly numberPrefix?: string;
+  /** Whether some of its APIs write a number as a URL, such as `gid://shopify/Customer/7`. */
+  readonly hasGlobalIds?: boolean;
+  /**
+   * What early releases have misread in its files. Imports mend or report that.
+   * - `cents`: minor units were read as whole units.
+   * - `balance`: an order's outstanding balance counted as paid.
+   * - `guests`: the number 0 of all guests was a customer.
+   */
+  readonly misread?: 'cents' | 'balance' | 'guests';
+  readonly webhooks?: VendorWebhooks;
+}
+
+export interface VendorWebhooks {
+  readonly signatureHeader: string;
+  /** Whether the signature covers a time, and not only the body. */
+  readonly signsTime: boolean;
+  /** Whether it tries a new URL with an unsigned form. */
+  readonly pings: boolean;
+  /** Whether it sends a webhook again after a failure. */
+  readonly repeats: boolean;
+}
+
+/** By the `source` that the ready mappings write into the metadata of their events. */
+export const VENDORS = {
+  shopify: {
+    sales: 'orders',
+    numbers: 'account',
+    hasGlobalIds: true,
+    misread: 'balance',
+    webhooks: { signatureHeader: 'X-Shopify-Hmac-SHA256', signsTime: false, pings: false, repeats: true },
+  },
+  stripe: {
+    sales: 'charges',
+    numbers: 'payer',
+    numberPrefix: 'cus_',
+    misread: 'cents',
+    webhooks: { signatureHeader: 'Stripe-Signature', signsTime: true, pings: false, repeats: true },
+  },
+  woocommerce: {
+    sales: 'orders',
+    numbers: 'site',
+    misread: 'guests',
+    webhooks: { signatureHeader: 'X-WC-Webhook-Signature', signsTime: false, pings: true, repeats: false },
+  },
+  hubspot: { sales: 'deals' },
+} as const satisfies Record<string, Vendor>;
+
+const BY_SOURCE: ReadonlyMap<string | undefined, Vendor> = new Map(Object.entries(VENDORS));
+const UNKNOWN: Vendor = {};
+
+/** Returns no properties for a source of the user's own. */
+export function vendorOf(source: string | undefined): Vendor {
+  return BY_SOURCE.get(source) ?? UNKNOWN;
+}
+
+/** Returns the vendor whose numbers a kind of identifier holds. The name of a shop may follow the vendor's. */
+export function vendorOfKind(kind: string): Vendor {
+  const [name] = kind.split('-');
+  const vendor = vendorOf(name);
+  return vendor.numbers === 'payer' && kind !== name ? UNKNOWN : vendor;
+}
+
+/** Whether its numbers are unique across shops. */
+export function hasUniqueNumbers({ numbers }: Vendor): boolean {
+  return numbers === 'account' || numbers === 'payer';
+}
+
+/** Returns an empty string for an event without a source. */
+export function sourceOf({
+  metadata,
+}: {
+  readonly metadata?: { readonly source?: unknown } | undefined;
+}): string {
+  return typeof metadata?.source === 'string' ? metadata.source : '';
+}
+
+export function isShop(source: string): boolean {
+  return vendorOf(source).sales === 'orders';
+}
+
+export function isProvider(source: string | undefined): boolean {
+  return vendorOf(source).sales === 'charges';
+}
+
+/** Ringfold knows what the exports of these sources mean, and how they change over time. */
+export function isKnownSource(source: string): boolean {
+  return BY_SOURCE.has(source);
+}
