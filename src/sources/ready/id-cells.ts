@@ -1,21 +1,21 @@
 import { readEmail } from '../../core/shop/profile/fields.js';
 import { plainNumber } from '../../core/shop/profile/lists/shopify-ids.js';
 import { vendorOf } from '../../core/shop/vendors.js';
-import { CellError, EMAIL } from '../cells.js';
+import { CellError, codeOf, EMAIL } from '../cells.js';
 import type { MappedRecord } from '../mapped-record.js';
 import { sideField } from '../side-fields.js';
 import type { NamedMapping } from './index.js';
 
 /**
- * Returns the record with the cells that name its customer in their usual form. An unusable email address or customer
- * number is a side field if the other of the two names the customer.
+ * Returns the record with the cells that name its customer in their usual form. An unusable email address, customer
+ * number or phone number is a side field if another cell names the customer.
  */
 export function withUsableIds(given: MappedRecord, chosen: NamedMapping): MappedRecord {
   if (chosen.vendor === undefined) return given;
   const record = vendorOf(chosen.vendor).hasGlobalIds
     ? given.withCells('customerNumber', plainNumber)
     : given;
-  return withUsableNumber(withUsableEmail(record, chosen), chosen);
+  return withUsableNumber(withIntactId(withUsableEmail(record, chosen), chosen), chosen);
 }
 
 function withUsableEmail(record: MappedRecord, { mapping, sales, isIdChosen }: NamedMapping): MappedRecord {
@@ -30,6 +30,29 @@ function withUsableEmail(record: MappedRecord, { mapping, sales, isIdChosen }: N
     }),
   );
   return checked ? record : record.withCells('email', (text) => (isUsable(text) ? text : ''));
+}
+
+/** If a spreadsheet has damaged the cell that would be the customer id, the mapping's next column stands in. */
+function withIntactId(record: MappedRecord, { mapping, sales, isIdChosen }: NamedMapping): MappedRecord {
+  if (isIdChosen || isIntact(record.text(mapping.customerId))) return record;
+  const names = [mapping.customerId].flat();
+  const intact = names.reduce(
+    (rest, name) => rest.withCells(name, (text) => (isIntact(text) ? text : '')),
+    record,
+  );
+  if (['', sales?.guestId].includes(intact.text(names))) return record;
+  for (const name of names) sideField(record, name, () => record.code(name));
+  return intact;
+}
+
+function isIntact(text: string): boolean {
+  try {
+    codeOf(text);
+    return true;
+  } catch (thrown) {
+    if (thrown instanceof CellError) return false;
+    throw thrown;
+  }
 }
 
 function withUsableNumber(record: MappedRecord, { mapping }: NamedMapping): MappedRecord {
