@@ -23,6 +23,8 @@ export interface VendorRules {
 export interface SalesReader {
   /** Returns the events that come after the ones that the mapping describes. @throws BadLine */
   eventsOf(record: MappedRecord): KeyedEvent[];
+  /** Whether a row is a refund of the order with its number. Its dates are then not those of the order. */
+  isRefundRow?(row: MappedRecord): boolean;
   /** The customer id that the shop gives to all guests. */
   readonly guestId?: string;
   /** The columns that show how the file writes amounts. */

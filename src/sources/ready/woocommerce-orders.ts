@@ -2,6 +2,7 @@ import type { Money } from '../../core/shop/customer-events.js';
 import { counted } from '../../lib/printable.js';
 import { shorten } from '../../lib/shorten.js';
 import { BadLine } from '../bad-line.js';
+import type { KeyedEvent } from '../keyed-event.js';
 import type { MappedRecord } from '../mapped-record.js';
 import type { Remark } from '../remark.js';
 import { plainWord } from '../words.js';
@@ -95,6 +96,7 @@ export const WOOCOMMERCE_ORDERS: ReadyMapping = {
       'Total Amount',
       'N. Revenue (formatted)',
     ],
+    netSales: ['N. Revenue', 'Net Sales'],
     currency: ['order_currency', 'currency', 'Währung', 'Devise', 'Moneda', 'Valuta'],
     refunded: [
       'refunded_total',
@@ -209,7 +211,8 @@ export const WOOCOMMERCE_ORDERS: ReadyMapping = {
   reasonToLeaveOut: (record) =>
     statusOf(record) === 'notPlaced' ? `with status "${shorten(record.text('status'), 30)}"` : undefined,
   sales: {
-    eventsOf: (record) => orderEvents(record, orderOf(record), ['reference']),
+    eventsOf,
+    isRefundRow,
     guestId: '0',
     numberedColumns: /^line_item_\d+$|^Product Item \d+ (?:Name|SKU|Quantity|Total)$/i,
     amounts: ['total', 'refunded', 'itemPrice'],
@@ -224,6 +227,38 @@ const PAID_PART_UNKNOWN: Remark = {
   text: (orders) =>
     `${counted(orders, 'order')} had the status partially paid, but the paid part is unknown. With a time of payment or a refund the whole total counts as paid, and otherwise nothing. If the file has the paid amount, write a mapping.`,
 };
+
+const REFUND_WITHOUT_ORDER: Remark = {
+  code: 'refund-without-order',
+  text: (orders) =>
+    `The file has only the refund of ${counted(orders, 'order')}, so only the refund was read. Import the report of the period in which the order was placed too.`,
+};
+
+function eventsOf(record: MappedRecord): KeyedEvent[] {
+  const refundRows = record.rows.filter(isRefundRow);
+  if (refundRows.length === 0) return orderEvents(record, orderOf(record), ['reference']);
+  const orderRow = record.rows.find((row) => !refundRows.includes(row));
+  const order = orderOf(orderRow ?? refundRows[0]!);
+  const [at] = refundRows.flatMap((row) => row.date('date') ?? []).sort((a, b) => a.getTime() - b.getTime());
+  const events = orderEvents(record, { ...order, refund: order.refund && { ...order.refund, at } }, [
+    'reference',
+  ]);
+  if (orderRow !== undefined) return events;
+  record.remark(REFUND_WITHOUT_ORDER);
+  return events.filter(({ type }) => type === 'payment-refunded');
+}
+
+/**
+ * The Analytics report has a row for each refund. It repeats the order's number and total, and has the refund's date.
+ * A refund of shipping alone has neither net sales nor items.
+ */
+function isRefundRow(row: MappedRecord): boolean {
+  if (!TWO_AMOUNTS.some((form) => form.test(row.text('total')))) return false;
+  // Only the signs are read, because these cells need not have the decimal sign of the total.
+  const figures = [row.text('netSales'), row.text('quantity')].filter(Boolean);
+  const isNegative = (figure: string) => /[-−(]/.test(figure);
+  return figures.some(isNegative) || (figures.length > 0 && !figures.some((figure) => /[1-9]/.test(figure)));
+}
 
 function statusOf(record: MappedRecord): Status | undefined {
   return record.agreed('status', (text) => STATUSES.get(plainWord(text.replace(/^wc-/i, ''))));

@@ -31,10 +31,14 @@ export function runSplitter(
     const first = linesOf(runs[0]!);
     return runs.every((run) => linesOf(run) === first);
   };
+  const factsOf = (record: MappedRecord) => {
+    const hasRefund = sales?.isRefundRow !== undefined && record.rows.some(sales.isRefundRow);
+    return factColumns.map((names) =>
+      hasRefund && sales.dates.includes(String(names)) ? '' : record.text(names).toLowerCase(),
+    );
+  };
   return (runs) => {
-    const facts = runs
-      .map(recordOf)
-      .map((record) => factColumns.map((names) => record.text(names).toLowerCase()));
+    const facts = runs.map(recordOf).map(factsOf);
     return groupsOf(facts).flatMap(({ indexes }) =>
       isRepeated(indexes.map((index) => runs[index]!)) ? indexes.map((index) => [index]) : [indexes],
     );
