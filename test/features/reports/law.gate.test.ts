@@ -1,10 +1,12 @@
 /**
  * The laws of docs/reference/sales.md and profiles.md: a person's sums, profile and consents depend on the set of dated
  * reports and links, and not on the entrance, the order of arrival, repeats or concurrency.
+ * The law of changes: a source's whole history gives the same sums as its final state alone.
  * The law about persons, of docs/reference/people.md: the right person is mailed, and the right person is erased.
  * RINGFOLD_TEST_HISTORIES sets the number of histories.
  */
 import { it } from 'vitest';
+import { CHANGES } from './law/changes/law.js';
 import { PEOPLE } from './law/people/law.js';
 import { PROFILES } from './law/profiles/law.js';
 import { batches, runTrials } from './law/run-trials.js';
@@ -16,6 +18,10 @@ it.for(batches())('every reader gives the sums of histories $first to $last', as
 
 it.for(batches())('every reader gives the profiles of histories $first to $last', async ({ first, last }) => {
   await runTrials(PROFILES, first, last);
+});
+
+it.for(batches())('the last word of a shop counts in histories $first to $last', async ({ first, last }) => {
+  await runTrials(CHANGES, first, last);
 });
 
 // These histories have more rounds, so fewer of them fit into the gate.

@@ -20,6 +20,9 @@ const LANES = 6;
 const PATIENTLY = { deadlineMs: WAIT_MS_MAX };
 const SECRET = 'the secret of all vendors';
 const TOO_EARLY = 'too early';
+/** These name a sale only by its id, so they need it to be stored. */
+const DEPENDENT_TOPICS = /^(?:charge\.dispute\.|charge\.refund\.|refund\.|orders\/delete$|order\.deleted$)/;
+const WEBHOOK_ATTEMPTS_MAX = 50;
 
 type Task = () => Promise<unknown>;
 
@@ -155,13 +158,16 @@ async function create({ client }: TrackedShop, customerIds: readonly string[]): 
     await client.append(id, [{ type: 'tagged', data: { tag: 'member' } }], PATIENTLY);
 }
 
-async function postWebhook(shop: TrackedShop, webhook: Webhook): Promise<string> {
-  const { vendor, topic, payload } = webhook;
-  const { status, body } = await shop.deliver(keyOf(webhook), signed(vendor, topic, payload, SECRET));
+async function postWebhook(shop: TrackedShop, webhook: Webhook, attempt = 1): Promise<string> {
+  const { vendor, topic, payload, triggeredAtMs } = webhook;
+  const { status, body } = await shop.deliver(
+    keyOf(webhook),
+    signed(vendor, topic, payload, SECRET, triggeredAtMs),
+  );
   const answer = JSON.stringify(body);
-  // These disputes are too old to wait for their charges. The rejection asks to send them again.
-  if (topic === 'charge.dispute.closed' && body.result === 'rejected') return TOO_EARLY;
-  if (status === 503) return await postWebhook(shop, webhook);
+  // These webhooks are too old to wait for their sales. The rejection asks to send them again.
+  if (DEPENDENT_TOPICS.test(topic) && body.result === 'rejected') return TOO_EARLY;
+  if (status === 503 && attempt < WEBHOOK_ATTEMPTS_MAX) return await postWebhook(shop, webhook, attempt + 1);
   if (status !== 200 || body.result === 'rejected') throw new Error(answer);
   return answer;
 }

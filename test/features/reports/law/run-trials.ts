@@ -34,7 +34,7 @@ export async function runTrials<OwnTrial extends Trial>(
     await connectVendors(shop, trials);
     for (const round of ROUNDS.keys()) {
       // A segment is built from the earlier rounds, and then has to follow the later ones.
-      if (round === ROUNDS.length - 2) await law.defineSegments(shop);
+      if (round === ROUNDS.length - 2) await law.defineSegments?.(shop);
       await deliver(shop, trials, round);
     }
     await law.check(shop, trials);

@@ -33,6 +33,8 @@ export interface Webhook {
   readonly shop?: string | undefined;
   readonly topic: string;
   readonly payload: object;
+  /** For a topic that Shopify dates only in a header. The default is the time of the delivery. */
+  readonly triggeredAtMs?: number;
 }
 
 export type Input =
@@ -74,7 +76,7 @@ export interface Law<OwnTrial extends Trial> {
   /** How its faults begin. A failure counts the histories that have each kind. */
   readonly faultKinds?: readonly string[];
   trialOf(index: number): OwnTrial;
-  defineSegments(shop: TrackedShop): Promise<void>;
+  defineSegments?(shop: TrackedShop): Promise<void>;
   /** Compares what each reader says with the oracle, and adds the differences to the trials' faults. */
   check(shop: TrackedShop, trials: readonly OwnTrial[]): Promise<void>;
   /** Changes the store after the first check, and plans the deliveries of `LATER_ROUNDS`. A second check follows them. */

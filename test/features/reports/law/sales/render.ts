@@ -92,11 +92,11 @@ export function render(statement: Statement, importOptions: readonly string[] = 
   }
 }
 
-function iso(timeMs: number | undefined): string {
+export function iso(timeMs: number | undefined): string {
   return timeMs === undefined ? '' : new Date(timeMs).toISOString().replace('.000', '');
 }
 
-function major({ currency }: Order, amountMinor: number): string {
+export function major({ currency }: Pick<Order, 'currency'>, amountMinor: number): string {
   return currency === 'JPY' ? String(amountMinor) : (amountMinor / 100).toFixed(2);
 }
 
@@ -155,7 +155,10 @@ function stripeWebhook(topic: string, object: object, asOfMs: number): Input {
   return { kind: 'webhook', vendor: 'stripe', topic, payload: stripeEvent(topic, object, asOfMs) };
 }
 
-function stripeTransfer({ currency }: Order, { id, atMs, amountMinor }: Transfer): object {
+export function stripeTransfer(
+  { currency }: Pick<Order, 'currency'>,
+  { id, atMs, amountMinor }: Transfer,
+): object {
   return { id, created: atMs / 1000, amount: amountMinor, currency: currency.toLowerCase() };
 }
 
