@@ -56,8 +56,8 @@ export interface ReportedProfile {
   email?: Optional<string>;
   /** Null deletes it. */
   phone?: string | null | undefined;
-  /** Null deletes it. */
-  address?: Address | null | undefined;
+  /** The parts that the source has. Null deletes it. */
+  address?: Partial<Address> | null | undefined;
   registeredAt?: Optional<Date | string>;
   /** Null deletes a trait. */
   traits?: Optional<TraitChanges>;

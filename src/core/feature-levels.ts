@@ -91,6 +91,8 @@ export const FEATURE_LEVELS = {
   provisionalLinks: 9,
   /** A removal suppresses the person's sales, and indexes find vendors' customer numbers and the payers of sales. */
   removedSales: 9,
+  /** An address of the built-in customer can have an empty street, city or country. Older software would refuse it. */
+  partialAddresses: 9,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

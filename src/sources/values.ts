@@ -71,8 +71,7 @@ export function evaluate(value: Value, scope: Scope): unknown {
   }
   const fields = evaluateAll(value.members, scope);
   const missing = (value.needs ?? []).filter((name) => fields[name] === undefined);
-  // Many lists have only a city or a country, which is no loss.
-  if (scope.sideField === 'address' && missing.length > 0 && fields.street !== undefined)
+  if (scope.sideField === 'address' && missing.length > 0 && Object.keys(fields).length > 0)
     record.remark(fieldLeftOut('address', `it has no ${missing.join(' and no ')}`));
   return missing.length === 0 && Object.keys(fields).length > 0 ? fields : undefined;
 }

@@ -33,13 +33,15 @@ const phone = z
     /^(?:\+|\(\+)?[0-9 ()./-]{3,32}(?:[,;]? ?(?:x|ext\.?|extension|#)[ :=]{0,2}[0-9]{1,10})?$/i,
     'must be a phone number: digits, spaces and + ( ) . / -, and perhaps an extension like x12',
   );
-const address = z.strictObject({
-  street: text(200),
-  city: text(100),
+/** An unknown street, city or country is empty and not absent, because programs rely on a string there. */
+export const addressParts = z.strictObject({
+  street: z.string().max(200),
+  city: z.string().max(100),
   postalCode: text(20).optional(),
   region: text(100).optional(),
-  country: z.string().regex(/^[A-Z]{2}$/, 'must be an ISO 3166-1 country code of two capital letters'),
+  country: z.string().regex(/^(?:[A-Z]{2})?$/, 'must be an ISO 3166-1 country code of two capital letters'),
 });
+const address = addressParts.refine((parts) => Object.values(parts).some(Boolean), 'must not be empty');
 
 /** A sum of thousands of these still fits 2^53. */
 const AMOUNT_MINOR_MAX = 1_000_000_000_000;

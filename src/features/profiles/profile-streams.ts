@@ -2,6 +2,7 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext, ExpectedRevision, StreamEvents } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { canStore, EVENT_LEVELS } from '../../core/shop/event-levels.js';
@@ -46,6 +47,15 @@ export class ProfileStreams {
     const { model, catalog } = this.#parts;
     const customer = model.aggregates.find(({ type }) => type === CUSTOMER);
     return catalog.featureLevel >= FEATURE_LEVELS.profiles && 'changedAtMs' in Object(customer?.initial);
+  }
+
+  /** A model's own customer may require every part of an address. */
+  get keepsPartialAddresses(): boolean {
+    const { model, catalog } = this.#parts;
+    const customer = writingModel(model).aggregates.find(({ type }) => type === CUSTOMER);
+    return (
+      catalog.featureLevel >= FEATURE_LEVELS.partialAddresses && !!customer && hasBuiltInFields(customer)
+    );
   }
 
   /** A statement can do without the newer events. If a model lacks one of the others, it refuses the write. */

@@ -5,7 +5,14 @@ import {
   type ProfileDecision,
   type ProfileStatement,
 } from '../../core/shop/profile/decide.js';
-import type { StoredProfile } from '../../core/shop/profile/facts.js';
+import { compareFacts, type StoredProfile, storedFact } from '../../core/shop/profile/facts.js';
+import type { StatedProfile } from '../../core/shop/profile/fields.js';
+import {
+  hasEmptyPart,
+  hasMissingPart,
+  isPartOf,
+  withEmptyParts,
+} from '../../core/shop/profile/partial-address.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
@@ -118,17 +125,25 @@ export class ProfileWriter {
     const { model, customerIdsOf } = this.#parts;
     const { keepsTimes } = this.streams;
     const isFirstLogIn = isAccount && statement.registeredAtMs === undefined && !read.state?.registeredAtMs;
+    const mayBeKnown = !!statement.profile.address && hasMissingPart(statement.profile.address);
     const ids =
-      keepsTimes && (isFirstLogIn || !statement.isDated) ? await customerIdsOf(customerId, context) : [];
+      keepsTimes && (isFirstLogIn || mayBeKnown || !statement.isDated)
+        ? await customerIdsOf(customerId, context)
+        : [];
     const linked = await this.streams.readAll(
       ids.filter((id) => id !== customerId),
       context,
     );
     const registeredAtMs = isFirstLogIn ? firstRegistration(statement, linked) : statement.registeredAtMs;
-    const profile = message
+    const staged = message
       ? withStagedTraits(model, customerId, statement.profile, message.activity.events[0]!)
       : statement.profile;
-    return decideProfile(
+    const { profile, unsupported } = withStorableAddress(
+      staged,
+      [read, ...linked],
+      this.streams.keepsPartialAddresses,
+    );
+    const decision = decideProfile(
       read,
       { ...statement, profile, registeredAtMs },
       {
@@ -139,7 +154,25 @@ export class ProfileWriter {
         linked,
       },
     );
+    return { ...decision, unsupported: [...decision.unsupported, ...unsupported] };
   }
+}
+
+/** A source that knows only a person's city or country must not erase the rest of the same address. */
+function withStorableAddress(
+  profile: StatedProfile,
+  person: readonly StoredProfile[],
+  keepsPartialAddresses: boolean,
+): { profile: StatedProfile; unsupported: string[] } {
+  const { address: stated, ...rest } = profile;
+  if (!stated) return { profile, unsupported: [] };
+  const known = person.map((one) => storedFact(one, { kind: 'contact', name: 'address' })).sort(compareFacts);
+  if (hasMissingPart(stated) && isPartOf(stated, known.at(-1)!.value))
+    return { profile: rest, unsupported: [] };
+  const address = withEmptyParts(stated);
+  return hasEmptyPart(address) && !keepsPartialAddresses
+    ? { profile: rest, unsupported: ['address'] }
+    : { profile: { ...profile, address }, unsupported: [] };
 }
 
 /** A person's state shows its latest registration, so the first log-in of a known person must not add a later one. */

@@ -1,6 +1,6 @@
 /** The JSON of a report, on every entrance. Null counts as absent, because shops write `"cancelled_at": null`. */
 import { z } from 'zod';
-import { customerEvents } from '../../core/shop/customer-events.js';
+import { addressParts, customerEvents } from '../../core/shop/customer-events.js';
 import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import { traitValue } from '../../core/shop/profile/traits.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
@@ -64,7 +64,7 @@ export const profileSchema = z.strictObject({
   name: contact.name,
   email: contact.email,
   phone: contact.phone.unwrap().nullish().describe('Null deletes it.'),
-  address: contact.address.unwrap().nullish().describe('Null deletes it.'),
+  address: addressParts.partial().nullish().describe('Null deletes it.'),
   registeredAt: time.nullish(),
   traits: z.record(z.string(), traitValue.nullable()).optional().describe('By name. Null deletes a trait.'),
   consents: z

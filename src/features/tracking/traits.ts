@@ -1,6 +1,7 @@
 /** Reads the traits of an identify message as a statement about a profile. */
 import type { ProfileStatement } from '../../core/shop/profile/decide.js';
 import { readProfile, type StatedProfile } from '../../core/shop/profile/fields.js';
+import { hasEmptyPart, withEmptyParts } from '../../core/shop/profile/partial-address.js';
 import { MomentError } from '../../lib/moment.js';
 import { type Fields, isFields, type Message } from './message.js';
 import { EARLIEST_MS, momentOf } from './message-time.js';
@@ -48,8 +49,10 @@ export function readTraits(given: Fields): Traits {
   const createdAtMs = timeOf(created);
   const namesRegistration = created !== undefined;
   if (createdAtMs === undefined && namesRegistration) leftOut.push('createdAt');
+  // An older cluster, or a model's own customer, keeps no partial address in the profile.
+  const isPartial = !!profile.address && hasEmptyPart(withEmptyParts(profile.address));
   const others = Object.entries(given).filter(
-    ([field]) => field === 'traits' || !Object.hasOwn(profile, field),
+    ([field]) => field === 'traits' || !Object.hasOwn(profile, field) || (field === 'address' && isPartial),
   );
   return { profile, createdAtMs, namesRegistration, others: Object.fromEntries(others), leftOut };
 }

@@ -5,8 +5,11 @@ import type { Model } from '../../core/model/model.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { PROFILE_AGGREGATE, SEGMENT_DEFINITIONS_AGGREGATE } from '../../core/reserved.js';
 import { EVENT_LEVELS } from '../../core/shop/event-levels.js';
+import { hasEmptyPart } from '../../core/shop/profile/partial-address.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
+
+const ADDRESS_EVENTS = ['registered', 'address-changed'];
 
 type EncodedEvent = Pick<RecordedEvent, 'type' | 'data'>;
 
@@ -22,7 +25,7 @@ interface EncodedStream {
  * @throws INVALID_ARGUMENT for an event that needs a higher feature level
  */
 export function checkEventLevels(streams: Iterable<EncodedStream>, model: Model, level: number): void {
-  if (level >= FEATURE_LEVELS.ledger) return;
+  if (level >= FEATURE_LEVELS.partialAddresses) return;
   for (const { aggregateType, events } of streams) {
     if (aggregateType !== 'customer' || !hasBuiltInFields(writingModel(model).aggregate(aggregateType)))
       continue;
@@ -31,6 +34,8 @@ export function checkEventLevels(streams: Iterable<EncodedStream>, model: Model,
         level < FEATURE_LEVELS.orderItems && event.type === 'order-placed' && hasField(event, 'items');
       const needed = EVENT_LEVELS.get(isItemizing ? 'order-itemized' : event.type);
       if (needed !== undefined) checkFeatureLevel(level, needed.level, needed.purpose);
+      if (ADDRESS_EVENTS.includes(event.type) && hasEmptyPart(fieldOf(event, 'address')))
+        checkFeatureLevel(level, FEATURE_LEVELS.partialAddresses, 'keep partial addresses');
     }
   }
 }
@@ -53,11 +58,15 @@ export function checkRestoredEventLevels(
   if (own.length > 0) checkEventLevels([{ aggregateType: 'customer', events: own }], model, level);
 }
 
-function hasField({ data }: EncodedEvent, field: string): boolean {
+function hasField(event: EncodedEvent, field: string): boolean {
+  return fieldOf(event, field) !== undefined;
+}
+
+function fieldOf({ data }: EncodedEvent, field: string): unknown {
   try {
-    return Object(parseJsonBytes(data))[field] !== undefined;
+    return Object(parseJsonBytes(data))[field];
   } catch {
     // The restore refuses data that is not JSON, and names its place.
-    return false;
+    return undefined;
   }
 }

@@ -17,7 +17,6 @@ export const REGISTERED: ReadyMapping['events'][number] = {
         region: 'region',
         country: { column: 'country', as: 'country' },
       },
-      needs: ['street', 'city', 'country'],
     },
   },
 };

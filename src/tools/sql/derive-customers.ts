@@ -49,7 +49,7 @@ export async function deriveCustomers(work: Workspace): Promise<void> {
       from own full join linked using (customer_id)
     )
     select customer_id, coalesce(person_id, customer_id), s.profile.name, s.profile.email, s.profile.phone,
-      s.profile.address.city, s.profile.address.postalCode, s.profile.address.country,
+      nullif(s.profile.address.city, ''), s.profile.address.postalCode, nullif(s.profile.address.country, ''),
       epoch_ms(s.registeredAtMs), epoch_ms(s.closed.atMs), in_force, s.tags, s.points,
       [purpose for purpose in in_force if person_id is null or list_contains(purposes, purpose)],
       if(person_id is null, s.profile.traits, traits)

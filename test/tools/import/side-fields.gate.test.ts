@@ -43,7 +43,6 @@ describe('an unusable side field', () => {
     expect(await leftOutOf([CONTACTS, ...rows])).toEqual({
       phone: 2,
       registeredAt: 1,
-      address: 1,
       'address.country': 1,
       customerNumber: 1,
       email: 1,
@@ -54,6 +53,11 @@ describe('an unusable side field', () => {
         profile: { name: 'Al' },
         consents: { 'email-marketing': { withdrawnAtMs: expect.any(Number) } },
       });
+    expect((await files.state('c@shop.test')).profile.address).toEqual({
+      street: '1 Quay',
+      city: 'Ys',
+      country: '',
+    });
     expect((await files.state('f@shop.test')).profile).toMatchObject({
       phone: '+3120555',
       address: { city: 'Ede' },

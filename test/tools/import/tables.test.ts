@@ -326,10 +326,10 @@ describe('exports of shops and CRMs', () => {
       'Name,Username,Last Active,Sign Up,Email,Orders,Total Spend,Country / Region,City,Postal Code\nIda Moe,ida,2024-05-07 08:00:00,2024-05-06 11:20:00,ida@example.org,3,90.50,NO,Bergen,0500\n';
     const parts =
       'user_email,user_registered,first_name,last_name\nida@example.org,2024-05-06 11:20:00,Ida,Moe\n';
-    for (const text of [report, parts])
-      expect(await typesOf(text)).toEqual([
-        ['ida@example.org', 'registered', { name: 'Ida Moe', email: 'ida@example.org' }],
-      ]);
+    const contact = { name: 'Ida Moe', email: 'ida@example.org' };
+    const address = { city: 'Bergen', postalCode: '0500', country: 'NO' };
+    expect(await typesOf(report)).toEqual([['ida@example.org', 'registered', { ...contact, address }]]);
+    expect(await typesOf(parts)).toEqual([['ida@example.org', 'registered', contact]]);
   });
 
   it('of WooCommerce’s orders, with the names that its most used export extension gives', async () => {
@@ -387,7 +387,11 @@ describe('exports of shops and CRMs', () => {
     const contacts =
       'Record ID,First Name,Last Name,Email,Phone Number,Create Date,Country/Region,Lifecycle Stage\n51,Ida,Moe,ida@example.org,,2024-05-06 11:20,Norway,Customer\n';
     expect(await typesOf(contacts)).toEqual([
-      ['ida@example.org', 'registered', { name: 'Ida Moe', email: 'ida@example.org' }],
+      [
+        'ida@example.org',
+        'registered',
+        { name: 'Ida Moe', email: 'ida@example.org', address: { country: 'NO' } },
+      ],
       ['ida@example.org', 'tagged', { tag: 'Customer' }],
     ]);
     const deals =

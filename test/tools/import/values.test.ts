@@ -237,9 +237,7 @@ describe('a refused value', () => {
 
   it('is shown with what to do about it, and not called missing twice', () => {
     expect(refused('email', { email: 'x' })).toBe('refused; email: it is "x": correct it, or leave it out');
-    expect(refused('address.city', { address: {} })).toBe(
-      'refused; address.city: complete the address, or leave it out',
-    );
+    expect(refused('address.city', { address: {} })).toBe('refused; address.city: write "" if it is unknown');
     expect(refused('tag', {})).toBe('refused');
   });
 });

@@ -2,11 +2,11 @@
 import { countryCode } from '../../../lib/countries.js';
 import { compiledSchema } from '../../model/compiled-schema.js';
 import { trimmed } from '../../model/normal-forms.js';
-import { type Address, customerEvents } from '../customer-events.js';
+import { addressParts, customerEvents } from '../customer-events.js';
+import type { StatedAddress } from './partial-address.js';
 import { TRAIT_ITEMS_MAX, TRAIT_NAME, type TraitChanges, type TraitValue, traitValue } from './traits.js';
 
 const { shape } = customerEvents.registered;
-const addressShape = shape.address.unwrap().shape;
 
 export function readName(value: unknown): string | undefined {
   return shape.name.safeParse(textOf(value)).data;
@@ -27,19 +27,17 @@ export function readPhone(value: unknown): string | undefined {
   return shape.phone.safeParse(text).data;
 }
 
-/** An unusable postal code or region is dropped. Street, city and country are required. */
-export function readAddress(value: unknown): Address | undefined {
-  const given = Object(value);
-  const postalCode = addressShape.postalCode.safeParse(textOf(given.postalCode)).data;
-  const region = addressShape.region.safeParse(textOf(given.region)).data;
-  const country = textOf(given.country) ?? '';
-  return shape.address.safeParse({
-    street: textOf(given.street),
-    city: textOf(given.city),
-    ...(postalCode && { postalCode }),
-    ...(region && { region }),
-    country: countryCode(country) ?? country.toUpperCase(),
-  }).data;
+/** Returns the usable parts of an address, if it has any. A street, city or country that is given as empty stays so. */
+function readAddress(value: unknown): StatedAddress | undefined {
+  const address: Record<string, string> = {};
+  for (const [part, schema] of Object.entries(addressParts.shape)) {
+    const given = Object(value)[part];
+    const text = given !== undefined && isEmpty(given) ? '' : textOf(given);
+    const mended = text && part === 'country' ? (countryCode(text) ?? text.toUpperCase()) : text;
+    const usable = schema.safeParse(mended).data;
+    if (usable !== undefined) address[part] = usable;
+  }
+  return Object.values(address).some(Boolean) ? address : undefined;
 }
 
 /** Returns the traits that have a usable name and value, and the names of the others. */
@@ -68,7 +66,7 @@ export interface StatedProfile {
   readonly name?: string;
   readonly email?: string;
   readonly phone?: string | null;
-  readonly address?: Address | null;
+  readonly address?: StatedAddress | null;
   readonly traits?: TraitChanges;
 }
 
@@ -89,7 +87,7 @@ export function readProfile(given: Partial<Record<keyof StatedProfile, unknown>>
     if (usable === undefined) leftOut.push(field);
     else contact[field] = usable;
     if (typeof usable !== 'object') continue;
-    for (const part of ['postalCode', 'region'] as const)
+    for (const part of addressParts.keyof().options)
       if (usable[part] === undefined && !isEmpty(Object(value)[part])) leftOut.push(`address.${part}`);
   }
   const { traits, leftOut: names } = readTraits(Object(given.traits));

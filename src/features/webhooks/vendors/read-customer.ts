@@ -2,6 +2,7 @@ import type { ProfileStatement } from '../../../core/shop/profile/decide.js';
 import { readProfile } from '../../../core/shop/profile/fields.js';
 import { consentsOf } from '../../../core/shop/profile/lists/dated-row.js';
 import { contactOf } from '../../../core/shop/profile/lists/profile-difference.js';
+import { withEmptyParts } from '../../../core/shop/profile/partial-address.js';
 import { BadLine } from '../../../sources/bad-line.js';
 import { listCellsOf } from '../../../sources/list-cells.js';
 import { fieldWarning } from '../../profiles/warnings.js';
@@ -26,7 +27,11 @@ export function readCustomer(
     };
     const customer = record.customer(customerId, keyed);
     const contact = contactOf(registration, row);
-    if (changed === undefined) return [profileWrite(record, customer, contact, statement)];
+    if (changed === undefined) {
+      // A shop sends the whole address, so a part that it lacks is empty.
+      if (contact.address) contact.address = withEmptyParts(contact.address);
+      return [profileWrite(record, customer, contact, statement)];
+    }
     // A payment provider's stale or missing fields must not replace what the shop knows.
     const fresh = Object.entries(contact).filter(([field]) => changed.includes(field));
     const old = Object.entries(contact).filter(

@@ -1,5 +1,6 @@
 import type { CallOptions, NewEvent } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { withoutPartialAddress } from '../../../core/shop/profile/partial-address.js';
 import { mapInBatches } from '../../../lib/batches.js';
 import { counted } from '../../../lib/printable.js';
 import type { Remark } from '../../../sources/remark.js';
@@ -137,8 +138,14 @@ export function changedError(difference: string): RingfoldError {
 
 /** Whether the line is unchanged, but an earlier version of Ringfold read it differently. */
 function wasMisread(stored: readonly Statement[], { events, formerData }: NumberedAppend): boolean {
-  const former = [withoutItems({ type: events[0]!.type, data: formerData?.() })];
-  return changeOf(stored, former) === undefined && changeOf(events, former) !== undefined;
+  const { type, data } = events[0]!;
+  const readings = [
+    withoutItems({ type, data: formerData?.() }),
+    { type, data: withoutPartialAddress(data) },
+  ];
+  return readings.some(
+    (former) => changeOf(stored, [former]) === undefined && changeOf(events, [former]) !== undefined,
+  );
 }
 
 /** Corrections exist only for the built-in customer, because only there the meaning of a difference is known. */

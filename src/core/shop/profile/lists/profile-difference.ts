@@ -1,7 +1,15 @@
 import { isSame } from '../../../../lib/is-same.js';
 import { normalEmail } from '../../../model/normal-forms.js';
 import { CONTACT_FIELDS } from '../../customer-profile.js';
-import { deciding, fieldOf, isAboutProfile, isFromTable, listDateOf } from './list-history.js';
+import { hasEmptyPart, isPartOf } from '../partial-address.js';
+import {
+  deciding,
+  fieldOf,
+  isAboutProfile,
+  isFromTable,
+  type ListHistory,
+  listDateOf,
+} from './list-history.js';
 import { LIST_FIELD, type ListRow, type RowEvent, type StoredEvent } from './list-row.js';
 import type { ComparedRow, RowDifference } from './row-difference.js';
 
@@ -28,6 +36,18 @@ export function compareProfile(compared: ComparedRow, difference: RowDifference)
     else (verdict === 'kept' ? difference.kept : difference.changes).push(change);
   }
   if (!isChanged) difference.repeated.push(registration);
+}
+
+/** Leaves out a row's partial address if another source has stored more of the same address. */
+export function withoutKnownAddress(event: RowEvent, history: ListHistory): RowEvent {
+  const { address, ...data } = Object(event.data);
+  if (!hasEmptyPart(address)) return event;
+  const stored = deciding(
+    history.events.filter((other) => isAboutProfile(other) && fieldOf(other, 'address') !== undefined),
+  );
+  const isKnown =
+    stored !== undefined && !history.isOwn(stored) && isPartOf(address, fieldOf(stored, 'address'));
+  return isKnown ? { ...event, data } : event;
 }
 
 /** Returns the contact data that a row states, with null for an empty phone number or address. */

@@ -13,6 +13,7 @@ import {
   ListHistory,
 } from '../../../../core/shop/profile/lists/list-history.js';
 import { LIST_FIELD, type ListRow } from '../../../../core/shop/profile/lists/list-row.js';
+import { withoutKnownAddress } from '../../../../core/shop/profile/lists/profile-difference.js';
 import { withStoredValues } from '../../../../core/shop/profile/lists/redacted-values.js';
 import type { ComparedRow, RowDifference } from '../../../../core/shop/profile/lists/row-difference.js';
 import { setsTraits } from '../../../../core/shop/profile/lists/trait-difference.js';
@@ -79,7 +80,9 @@ export class ListComparison implements Comparison {
       const history = new ListHistory(events.map(storedEventOf), row);
       const replaced = redacted.get(append) ?? [];
       const standing = replaced.filter(({ isSuperseded }) => !isSuperseded);
-      const stated = withStoredValues(rowEventsOf(append), standing);
+      const stated = withStoredValues(rowEventsOf(append), standing).map((event) =>
+        withoutKnownAddress(event, history),
+      );
       const withheld = erased.has(append) ? stated.filter((event) => mayBeErased(event, history)) : [];
       const compared = {
         events: stated.filter((event) => !withheld.includes(event)),

@@ -1,11 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import type { CallOptions, NewEvent } from '../../../../client/types.js';
+import {
+  hasEmptyPart,
+  withEmptyParts,
+  withoutPartialAddress,
+} from '../../../../core/shop/profile/partial-address.js';
 import { batchesOf } from '../../../../lib/batches.js';
 import { counted } from '../../../../lib/printable.js';
 import type { Remark } from '../../../../sources/remark.js';
 import type { CompareResult } from '../../compare/compare-result.js';
 import { differenceOf } from '../../compare/event-difference.js';
 import { question } from '../../compare/impossible-revision.js';
+import { ModelProbe } from '../../compare/sales/model-probe.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { issuesOf } from './mend-values.js';
@@ -17,6 +23,12 @@ const CONSENT_OF_BAD_ROW: Remark = {
   code: 'consent-of-bad-row',
   text: (count) =>
     `${counted(count, 'consent')} not stored, because the row is bad. Correct it and import it again.`,
+};
+
+const PARTIAL_ADDRESS: Remark = {
+  code: 'partial-address-not-stored',
+  text: (count) =>
+    `The address of ${counted(count, 'record')} was left out, because it lacks a street, city or country. Run \`ringfold upgrade\`, or let your own model accept empty parts, and import the file again.`,
 };
 
 /**
@@ -40,6 +52,34 @@ export class SideFieldMender {
     const refused = await this.#refusedEvents(mapped);
     for (const append of mapped)
       if (append.events.some((event) => refused.has(event))) this.#mend(append, refused);
+    await this.#dropUnstorableAddresses(mapped);
+  }
+
+  async #dropUnstorableAddresses(appends: readonly NumberedAppend[]): Promise<void> {
+    const partial = appends.flatMap((append) =>
+      append.events
+        .filter(({ data }) => hasEmptyPart(Object(data).address))
+        .map((event) => ({ append, event })),
+    );
+    const probe = new ModelProbe(this.#store, this.#callOptions);
+    for (const some of batchesOf(partial, QUESTIONS_AT_ONCE_MAX)) {
+      const answers = await probe.ask(
+        some.map(({ append, event }) => ({ ...append, appendId: randomUUID(), events: [event] })),
+      );
+      for (const [at, { append, event }] of some.entries()) {
+        if (answers[at] === 'yes') continue;
+        this.#result.remarks.add(PARTIAL_ADDRESS, append);
+        const rest =
+          event.type === 'address-changed'
+            ? undefined
+            : { ...event, data: withoutPartialAddress(event.data) };
+        if (rest === undefined) this.#result.skippedEvents++;
+        replaceEvents(
+          append,
+          append.events.map((other) => (other === event ? rest : other)),
+        );
+      }
+    }
   }
 
   async #refusedEvents(appends: readonly NumberedAppend[]): Promise<Set<NewEvent>> {
@@ -67,11 +107,7 @@ export class SideFieldMender {
       this.#result.skip(CONSENT_OF_BAD_ROW, { ...append, events: [event] });
       events[at] = undefined;
     }
-    append.events = events.filter((event) => event !== undefined);
-    append.row &&= {
-      ...append.row,
-      appendIds: append.row.appendIds.filter((_, at) => events[at] !== undefined),
-    };
+    replaceEvents(append, events);
   }
 
   /** Returns the same event if it cannot be mended, and undefined if nothing remains of it. */
@@ -80,9 +116,26 @@ export class SideFieldMender {
     if (usable === undefined) return event;
     const mended = { ...event, data: usable.data };
     for (const remark of usable.remarks) this.#result.remarks.add(remark, append);
-    if (usable.remarks.length === 0) append.mending ??= differenceOf([event], [mended]);
+    if (usable.remarks.length === 0) append.mending ??= differenceOf([withWholeAddress(event)], [mended]);
     if (usable.data !== undefined) return mended;
     this.#result.skippedEvents++;
     return undefined;
   }
+}
+
+/** @param events undefined in place of each event that is left out */
+function replaceEvents(append: NumberedAppend, events: readonly (NewEvent | undefined)[]): void {
+  append.events = events.filter((event) => event !== undefined);
+  append.row &&= {
+    ...append.row,
+    appendIds: append.row.appendIds.filter((_, at) => events[at] !== undefined),
+  };
+}
+
+/** The empty parts of an address are no conversion that the user needs to hear of. */
+function withWholeAddress(event: NewEvent): NewEvent {
+  const data = Object(event.data);
+  return data.address instanceof Object
+    ? { ...event, data: { ...data, address: withEmptyParts(data.address) } }
+    : event;
 }

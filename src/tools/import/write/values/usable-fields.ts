@@ -1,5 +1,6 @@
 import { customerEvents, ITEM_NAME_LENGTH_MAX } from '../../../../core/shop/customer-events.js';
 import { readProfile } from '../../../../core/shop/profile/fields.js';
+import { withEmptyParts } from '../../../../core/shop/profile/partial-address.js';
 import { shorten } from '../../../../lib/shorten.js';
 import type { Remark } from '../../../../sources/remark.js';
 import { fieldLeftOut, SIDE_FIELDS } from '../../../../sources/side-fields.js';
@@ -58,7 +59,7 @@ function usableValue(field: string, value: unknown, remarks: Remark[]): unknown 
       const given = { [field]: value };
       const { profile, leftOut } = readProfile(given);
       for (const path of leftOut) leaveOut(path, valueAt(given, path.split('.')));
-      return profile[field] ?? undefined;
+      return profile.address ? withEmptyParts(profile.address) : (profile[field] ?? undefined);
     }
     case 'channel':
       return valueAt(mendedData('registered', { channel: value }), [field]) ?? leaveOut(field, value);

@@ -1,0 +1,43 @@
+/** An address keeps the parts that it has. docs/reference/profiles.md states the rules. */
+import type { Address } from '../customer-events.js';
+
+/** A stored address has a string in each of these, which is empty if the part is unknown. */
+const MAIN_PARTS = ['street', 'city', 'country'] as const;
+const PARTS = [...MAIN_PARTS, 'postalCode', 'region'] as const;
+
+/** An empty part states that there is none. A missing part states nothing. */
+export type StatedAddress = { readonly [Part in keyof Address]?: string | undefined };
+
+export function hasEmptyPart(address: unknown): boolean {
+  return MAIN_PARTS.some((part) => Object(address)[part] === '');
+}
+
+export function hasMissingPart(address: StatedAddress): boolean {
+  return MAIN_PARTS.some((part) => address[part] === undefined);
+}
+
+export function withEmptyParts(address: StatedAddress): Address {
+  const { street = '', city = '', country = '' } = address;
+  return { ...address, street, city, country };
+}
+
+/** Returns the data of an event without its address, if that has an empty part. */
+export function withoutPartialAddress(data: unknown): unknown {
+  const { address, ...rest } = Object(data);
+  return hasEmptyPart(address) ? rest : data;
+}
+
+/** Whether a stored address says all that a partial one says, and more. */
+export function isPartOf(partial: StatedAddress, stored: unknown): boolean {
+  const known: StatedAddress = Object(stored);
+  const plain = (text: unknown) =>
+    String(text ?? '')
+      .replace(/[\s-]/g, '')
+      .toLowerCase();
+  // Sources write a region as a code or as a name, and a city or postal code implies it.
+  const compared = PARTS.filter((part) => part !== 'region' || !(partial.city || partial.postalCode));
+  return (
+    MAIN_PARTS.some((part) => !partial[part] && known[part]) &&
+    compared.every((part) => !partial[part] || plain(partial[part]) === plain(known[part]))
+  );
+}
