@@ -16,7 +16,8 @@ interface Digits {
 const GROUPING = /[\s'’_]/g;
 /** A minus sign or a bracket may be outside the currency sign: `-$5.00`, `(5.00 €)`. */
 const CURRENCY_SIGNS =
-  /(?<=^[-+(]?)(?:\p{Currency_Symbol}|[A-Z]{2,3}\$?|kr\.?(?= )|kr|Fr\.?|zł|Kč)+\s*|\s*(?:\p{Currency_Symbol}|[A-Z]{3}|kr\.?|Fr\.?|zł|Kč)+(?=\)?$)/gu;
+  /(?<=^[-+(]?)(?:[A-Z]?\p{Currency_Symbol}|[A-Z]{2,3}\$?|kr\.?(?= )|kr|Fr\.?|zł|Kč)+\s*|\s*(?:\p{Currency_Symbol}|[A-Z]{3}|kr\.?|Fr\.?|zł|Kč)+(?=\)?$)/gu;
+const CURRENCY_MARK = /[A-Z]{0,2}\p{Currency_Symbol}|(?<!\p{L})(?:kr\.?|Fr\.?|zł|Kč)(?!\p{L})/u;
 /** After these currency signs, a comma separates thousands. */
 const COMMA_FOR_THOUSANDS = /^[-+(]?[$£¥₹][\d ]+,/;
 /** No amount is longer, and the patterns here are slow on long texts. */
@@ -33,6 +34,11 @@ const signs = new Map<string, string>();
 export function currencyIn(text: string): string | undefined {
   const code = /(?<!\p{L})[A-Z]{3}(?!\p{L})/u.exec(text.normalize('NFKC'))?.[0];
   return code === undefined || decimalsOf(code) === undefined ? undefined : code;
+}
+
+/** Returns the currency beside an amount as it is written: `CHF`, `US$`, `€` or `kr.`. */
+export function currencyMarkIn(text: string): string | undefined {
+  return currencyIn(text) ?? CURRENCY_MARK.exec(text.normalize('NFKC'))?.[0];
 }
 
 /** Whether an amount has the code or the sign of another currency. `$` matches every dollar. */

@@ -18,6 +18,7 @@ export class DateError extends Error {
 const SLASHED = /^(\d{1,2})([/-])(\d{1,2})\2(\d{4}|\d{2})(?=$|[\s,T])/;
 const DOTTED = /^(\d{1,2})\.\s?(\d{1,2})\.\s?(\d{4}|\d{2})(?=$|[\s,T])/;
 const YEAR_FIRST = /^(\d{4})[/.](\d{1,2})[/.](\d{1,2})(?=$|[\s,T])/;
+const ISO_DAY = /^\d{4}-\d{1,2}-\d{1,2}(?=$|[\s,T])/;
 const DAY_MONTH_NAME =
   /^(?:\p{L}+\.?,\s+)?(\d{1,2})(?:st|nd|rd|th|\.)?[\s-]+(?:de\s+)?(\p{L}+)\.?,?[\s-]+(?:de\s+)?(\d{4}|\d{2})(?=$|[\s,T])/u;
 const MONTH_NAME_DAY =
@@ -45,6 +46,15 @@ export function parseDate(text: string, rules: DateRules): Date {
         : '';
     throw new DateError(`${thrown.message}${advice}`);
   }
+}
+
+/** Whether a text begins like a date. `parseDate` may still refuse it. */
+export function looksLikeDate(text: string): boolean {
+  if (text.length > DATE_LENGTH_MAX) return false;
+  const plain = text.normalize('NFKC').trim();
+  if ([SLASHED, DOTTED, YEAR_FIRST].some((form) => form.test(plain)) || ISO_DAY.test(plain)) return true;
+  const month = DAY_MONTH_NAME.exec(plain)?.[2] ?? MONTH_NAME_DAY.exec(plain)?.[1];
+  return month !== undefined && monthsNamed(month).length > 0;
 }
 
 /**

@@ -1,10 +1,10 @@
 /** Refuses a new condition that would not mean what it says. Stored conditions are not checked, so they keep working. */
 import { ACTIVITY } from '../../core/model/check-event.js';
+import { isQuantity } from '../../core/model/field-kinds.js';
 import type { Model } from '../../core/model/model.js';
 import { pathText } from '../../core/model/path-text.js';
 import { shorten } from '../../lib/shorten.js';
 import { type Filter, isBound, matcherByMeaning } from './comparison.js';
-import { isQuantity } from './meanings.js';
 import { invalid, type LeafRule, leavesOf, type Rule } from './rule.js';
 import { checkEventRule, checkSalesRule, checkStateRule, type SampleOf } from './shapes.js';
 import { isRelative, parseTime } from './times.js';

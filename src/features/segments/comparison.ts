@@ -1,19 +1,12 @@
 /** Compares the values at a path of a state or of an event's data. */
+
+import { type FieldKind, fieldKindOf } from '../../core/model/field-kinds.js';
 import { fieldOf, type ValuePath } from '../../core/model/json-value.js';
 import type { Comparison } from '../../core/segments.js';
 import { groupBy } from '../../lib/group-by.js';
 import { momentText } from '../../lib/moment.js';
 import { UNDATED_AT_MS, UNDATED_TEXT } from '../../lib/undated.js';
-import {
-  type FieldKind,
-  fieldKindOf,
-  isEqual,
-  type Operand,
-  orderOf,
-  readOperand,
-  readValue,
-  type Value,
-} from './meanings.js';
+import { isEqual, type Operand, orderOf, readOperand, readValue, type Value } from './meanings.js';
 import { crossingsOf, isRelative, type RelativeTime } from './times.js';
 
 export interface Filter {

@@ -1,8 +1,10 @@
 /** Checks that a comparison's operands can match the values that a schema allows. */
+
+import { type FieldKind, isQuantity } from '../../core/model/field-kinds.js';
 import { pathText } from '../../core/model/path-text.js';
 import { shorten } from '../../lib/shorten.js';
 import { type Filter, isBound, Matcher, matcherByMeaning } from './comparison.js';
-import { type FieldKind, isQuantity, type Operand } from './meanings.js';
+import type { Operand } from './meanings.js';
 import { invalid, nearest } from './rule.js';
 import { matchesPattern, type Shape } from './schema-shapes.js';
 import { isRelative } from './times.js';

@@ -378,3 +378,45 @@ it("refuses a masked account's date, and does not let it change traits", async (
   expect((await importPlan('max')).stdout).toContain('traits-masked');
   expect(await guarded.root.get(email)).toMatchObject({ state: { profile: { traits: { plan: 'pro' } } } });
 });
+
+describe('amounts and dates as traits', () => {
+  const table = (emails: readonly string[], ...cells: string[]) => [
+    'Email;Total Orders;Worth;Due',
+    ...cells.map((row, at) => `${emails[at]};0;${row}`),
+  ];
+  const traits = '--traits=worth,due';
+
+  it("follow the formats that the column's other cells prove, and a mix is named", async () => {
+    const emails = [newEmail(), newEmail(), newEmail(), newEmail()];
+    const file = table(emails, '1.250;02/03/2028', '3.100,50 €;25/03/2028', 'n/a;2028-04-01', '$9;');
+    const { remarks, printed } = await importing(file, traits, asOf(1));
+    expect(await Promise.all(emails.map(traitsOf))).toEqual([
+      { worth: 1250, due: '2028-03-02' },
+      { worth: 3100.5, due: '2028-03-25' },
+      { worth: 'n/a', due: '2028-04-01' },
+      { worth: 9 },
+    ]);
+    expect(remarks).toEqual({ 'mixed-trait:worth': 1, 'trait-currencies:worth': 1 });
+    expect(printed).toMatch(/worth\W+ mixes numbers \W+1.250\W+ and text \W+n\/a/);
+  });
+
+  it.each([[[]], [[asOf(1)]]])(
+    'stay text if they are ambiguous, until an option mends them: %j',
+    async (dated) => {
+      const email = newEmail();
+      const file = table([email], '1,250;05/03/2028');
+      const { remarks } = await importing(file, traits, ...dated);
+      expect(remarks).toMatchObject({ 'trait-kept-as-text:worth': 1, 'trait-kept-as-text:due': 1 });
+      expect(await traitsOf(email)).toEqual({ worth: '1,250', due: '05/03/2028' });
+      const mended = await importing(file, traits, '--decimal=point', '--dates=day-first', ...dated);
+      expect([await traitsOf(email), mended.remarks]).toEqual([{ worth: 1250, due: '2028-03-05' }, {}]);
+    },
+  );
+
+  it('are read in the strings of JSON too, where a plain number is meant as text', async () => {
+    const email = newEmail();
+    const record = { email, orders_count: 0, worth: '$1,250.00', due: '05/03/2028', seats: '12' };
+    await importing([JSON.stringify(record)], `${traits},seats`, '--dates=month-first');
+    expect(await traitsOf(email)).toEqual({ worth: 1250, due: '2028-05-03', seats: '12' });
+  });
+});

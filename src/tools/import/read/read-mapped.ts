@@ -65,7 +65,8 @@ export async function readMappedRecords(
   const sample = options.traits === undefined ? seen : await firstRecords(seen);
   return readRecords(allOf(sample), {
     traitColumns:
-      options.traits && new TraitColumns(options.traits, chosen, firstColumns(sample, chosen), notes.columns),
+      options.traits &&
+      new TraitColumns(options.traits, chosen, firstColumns(sample, chosen), spelling, notes),
     chosen,
     spelling: { ...spelling, decimal },
     appendIds,

@@ -19,7 +19,7 @@ import {
 import type { ListRow, RowEvent } from './list-row.js';
 import { compareNotes, compareTags, contactOf } from './profile-difference.js';
 import { type ComparedRow, noDifference, type RowDifference } from './row-difference.js';
-import { traitsIn } from './trait-difference.js';
+import { rereadTraits, traitsIn } from './trait-difference.js';
 
 export function compareDatedRow(compared: ComparedRow, asOfMs: number, nowMs: number): RowDifference {
   const { events, row, history, onChange } = compared;
@@ -28,6 +28,7 @@ export function compareDatedRow(compared: ComparedRow, asOfMs: number, nowMs: nu
   if (registration !== undefined && !history.own.some(isAboutProfile))
     difference.added.push(withoutContact(registration));
   compareTagsAndNotes(compared, asOfMs, difference);
+  if (onChange !== 'skip') difference.changes.push(...rereadTraits(compared));
 
   const consents = consentsOf(events, row, nowMs);
   for (const purpose of row.refusals.keys()) {

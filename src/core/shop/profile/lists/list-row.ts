@@ -47,6 +47,8 @@ export interface ListRow {
   readonly truncated: readonly string[];
   /** Whether the row names all tags that the list gives the customer. */
   readonly hasAllTags: boolean;
+  /** By trait: the text of a cell that was read as a number or a date. */
+  readonly traitTexts?: ReadonlyMap<string, string>;
   /** Whether an event was stored under one of the mapping's keys. */
   hasKeyOf(event: StoredEvent): boolean;
 }

@@ -1,5 +1,14 @@
+import { groupBy } from '../../../../lib/group-by.js';
+import { ownField } from '../../../model/by-label.js';
 import { type TraitChanges, type TraitValue, withTraits } from '../traits.js';
-import { fieldOf, isAboutTraits, type ListHistory, profileStateOf, TRAITS_CHANGED } from './list-history.js';
+import {
+  deciding,
+  fieldOf,
+  isAboutTraits,
+  type ListHistory,
+  profileStateOf,
+  TRAITS_CHANGED,
+} from './list-history.js';
 import type { RowEvent, StoredEvent } from './list-row.js';
 import { verdictOnChange } from './profile-difference.js';
 import type { ComparedRow, RowDifference } from './row-difference.js';
@@ -45,6 +54,24 @@ export function compareTraits(compared: ComparedRow, difference: RowDifference):
   for (const trait of traits.stands) difference.skipped.push(['stored-value-stands', asEvents([trait])[0]!]);
   const isRepeat = traits.same.length + surplus.length === Object.keys(traitsIn(stated)).length;
   if (isRepeat && traits.same.some(([, value]) => value !== null)) difference.repeated.push(stated);
+}
+
+/**
+ * Replaces each trait that this list has stored as the text of its cell, because an earlier release could not read it, or
+ * lacked an option. The new event has the time of the old one. A statement of that time would lose the tie to the text.
+ */
+export function rereadTraits({ events, row, history }: ComparedRow): RowEvent[] {
+  const traits = traitsIn(events.find(isAboutTraits));
+  const stored = eventsByTrait(history);
+  const reread = [...(row.traitTexts ?? [])].flatMap(([name, text]) => {
+    const event = deciding(stored.get(name) ?? []);
+    const value = ownField(traits, name) ?? text;
+    const isText = event !== undefined && history.isOwn(event) && traitsIn(event)[name] === text;
+    return isText && value !== text ? [{ trait: [name, value] as Trait, atMs: event.occurredAtMs }] : [];
+  });
+  return [...groupBy(reread, ({ atMs }) => atMs)].flatMap(([occurredAtMs, same]) =>
+    asEvents(same.map(({ trait }) => trait)).map((event) => ({ ...event, occurredAtMs })),
+  );
 }
 
 /** A list can gain a column, so any import may be the first of a trait. */

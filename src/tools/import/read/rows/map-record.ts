@@ -1,5 +1,4 @@
 import type { NewEvent } from '../../../../client/types.js';
-import type { TraitChanges } from '../../../../core/shop/profile/traits.js';
 import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import { readPerson } from '../../../../sources/person.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
@@ -9,6 +8,7 @@ import type { AppendIds } from '../../append-ids.js';
 import type { ImportedAppend } from '../../imported-append.js';
 import type { UnplacedOrder } from '../read-lines.js';
 import { listAppend, withTraitsEvent } from './read-list-row.js';
+import type { RowTraits } from './trait-columns.js';
 
 /** A generous estimate of an event's size on the wire, without its data. */
 const EVENT_BYTES = 300;
@@ -24,7 +24,7 @@ export function mapRecord(
   scope: Scope,
   chosen: NamedMapping,
   appendIds: AppendIds,
-  traits: TraitChanges = {},
+  traits?: RowTraits,
 ): MappedAppends {
   const { record } = scope;
   const read = recordEventsOf(scope, chosen);

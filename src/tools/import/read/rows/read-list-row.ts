@@ -1,7 +1,6 @@
 import { basename } from 'node:path';
 import { TRAITS_CHANGED } from '../../../../core/shop/profile/lists/list-history.js';
 import type { ListRow } from '../../../../core/shop/profile/lists/list-row.js';
-import type { TraitChanges } from '../../../../core/shop/profile/traits.js';
 import { COLUMN_IN_KEY } from '../../../../sources/column-roles.js';
 import { listCellsOf } from '../../../../sources/list-cells.js';
 import type { MappedRecord } from '../../../../sources/mapped-record.js';
@@ -10,6 +9,7 @@ import type { NamedMapping } from '../../../../sources/ready/index.js';
 import { evaluateAll } from '../../../../sources/values.js';
 import { type AppendIds, followingId } from '../../append-ids.js';
 import type { ImportedAppend } from '../../imported-append.js';
+import type { RowTraits } from './trait-columns.js';
 
 /** Combines a row's events into one append, so that the row is compared with the store as a whole. */
 export function listAppend(
@@ -45,10 +45,12 @@ export function listAppend(
 }
 
 /** The event comes last, because it has no key. */
-export function withTraitsEvent(append: ImportedAppend, traits: TraitChanges): ImportedAppend {
-  if (Object.keys(traits).length === 0) return append;
+export function withTraitsEvent(append: ImportedAppend, read: RowTraits | undefined): ImportedAppend {
+  if (read === undefined || Object.keys(read.traits).length === 0) return append;
+  const { traits, texts } = read;
   return {
     ...append,
+    row: { ...append.row!, traitTexts: texts },
     events: [...append.events, { type: TRAITS_CHANGED, data: { traits } }],
     sizeBytes: append.sizeBytes + Buffer.byteLength(JSON.stringify(traits)),
   };

@@ -1,28 +1,90 @@
+/** Tells the numbers and dates in a trait's column from text. Only a mapping says what a column holds, so here the form decides. */
+import { fieldKindOf, isQuantity } from '../../../../core/model/field-kinds.js';
+import { MomentError, parseMoment } from '../../../../lib/moment.js';
+import { timeZone } from '../../../../lib/time-zone.js';
+import { AmountError, currencyMarkIn, parseDecimal } from '../../../../sources/amounts.js';
 import { textOf } from '../../../../sources/cells.js';
-import type { DecimalSign } from '../../../../sources/notation.js';
+import { DateError, dayAt, looksLikeDate, parseDate } from '../../../../sources/dates.js';
+import type { Spelling } from '../../../../sources/mapped-record.js';
 
-/** No leading zero, plus sign, exponent or thousands separator: those mark codes, or depend on the country. */
-const NUMBER = /^(?!-0$)-?(0|[1-9]\d*)(?:([.,])(\d+))?$/;
+const UTC = timeZone('UTC');
+const BOOLEAN = /^(?:true|false)$/i;
 /** A double keeps this many digits exactly. */
 const DIGITS_MAX = 15;
-const BOOLEAN = /^(?:true|false)$/i;
+/** No amount is longer. */
+const NUMBER_LENGTH_MAX = 40;
+/** With this many decimals, a sign before three digits is not assumed to separate thousands. */
+const DECIMALS = 6;
+/** A leading zero, a plus sign, an exponent and uneven groups mark a code. */
+const DIGITS =
+  /^(?=.?\d)(?:0|[1-9]\d*|[1-9]\d{0,2}(?:(?:[.,'’ ]\d{3})+|(?:,\d\d)+,\d{3}))?(?:[.,](?:\d+|[-–—]{1,2}))?$/;
+/** Accountants write `(5.00)` and `5.00-`. Without decimals or a currency, those are area codes and ranges. */
+const ACCOUNTING_MINUS = /^\((.+)\)$|^(.+\d) ?-$/;
+const NO_NUMBER = /^-0$|^\d{1,3}(?:\.\d{3}){3}$/;
+/** Spreadsheets mark text with an apostrophe. Before a minus sign, shops write it to prevent a formula. */
+const TEXT_MARK = /^'(?!-)/;
 
-/** Returns the trait in a table's cell, or null for an empty cell. Only a plain number or boolean does not stay text. */
-export function traitInCell(
-  cell: string,
-  decimal: DecimalSign | undefined,
-): string | number | boolean | null {
-  const text = textOf(cell);
-  if (text === '') return null;
-  // Spreadsheets mark text with an apostrophe, which `textOf` drops.
-  if (cell.startsWith("'")) return text;
-  return BOOLEAN.test(text) ? text.toLowerCase() === 'true' : (numberIn(text, decimal) ?? text);
+export interface TraitCell {
+  readonly value: string | number | boolean;
+  readonly kind: 'number' | 'date' | 'text';
+  /** The sign or code beside an amount. */
+  readonly currency?: string | undefined;
+  /** Why a cell that looks like a number or a date stays text. It follows the cell's text. */
+  readonly problem?: string;
 }
 
-function numberIn(text: string, decimal: DecimalSign | undefined): number | undefined {
-  const [, whole, sign, fraction = ''] = NUMBER.exec(text) ?? [];
-  if (whole === undefined || whole.length + fraction.length > DIGITS_MAX) return undefined;
-  if (sign !== undefined && sign !== (decimal === 'comma' ? ',' : '.')) return undefined;
-  const mayBeThousands = fraction.length === 3 && whole.length <= 3 && whole !== '0';
-  return mayBeThousands && decimal === undefined ? undefined : Number(text.replace(',', '.'));
+/** Whether a trait of this name can hold amounts and dates. A postal code, a phone number or a version only resembles them. */
+export function holdsQuantities(name: string): boolean {
+  return isQuantity(fieldKindOf([name]));
+}
+
+/** Returns null for an empty cell. */
+export function traitInCell(name: string, cell: string, spelling: Spelling): TraitCell | null {
+  const text = textOf(cell);
+  if (text === '') return null;
+  const asText: TraitCell = { value: text, kind: 'text' };
+  if (TEXT_MARK.test(cell)) return asText;
+  if (BOOLEAN.test(text)) return { value: text.toLowerCase() === 'true', kind: 'text' };
+  if (!holdsQuantities(name))
+    return looksLikeNumber(text) && String(Number(text)) === text
+      ? { value: Number(text), kind: 'number' }
+      : asText;
+  try {
+    if (looksLikeDate(text)) return { value: isoTextOf(text, spelling), kind: 'date' };
+    if (!looksLikeNumber(text)) return asText;
+    const value = Number(parseDecimal(text, DECIMALS, spelling.decimal)) + 0;
+    return { value, kind: 'number', currency: currencyMarkIn(text) };
+  } catch (thrown) {
+    if (!(thrown instanceof AmountError || thrown instanceof DateError)) throw thrown;
+    return { ...asText, problem: thrown.message };
+  }
+}
+
+export function looksLikeNumber(text: string): boolean {
+  if (text.length > NUMBER_LENGTH_MAX || NO_NUMBER.test(text) || text.replace(/\D/g, '').length > DIGITS_MAX)
+    return false;
+  const currency = currencyMarkIn(text) ?? '';
+  const bare = text.normalize('NFKC').replace(currency, '').trim();
+  const accounted = currency !== '' || /[.,]/.test(bare) ? ACCOUNTING_MINUS.exec(bare) : null;
+  // `TOP10` is a voucher, although TOP is a currency.
+  if (/^[A-Z]{3}\d+$|^\d+[A-Z]{3}$/.test(text)) return false;
+  return DIGITS.test((accounted?.[1] ?? accounted?.[2] ?? bare.replace(/^[-−]/, '')).trim());
+}
+
+/** Returns a day or a time in a form that segments and SQL read. A day stays that day in every time zone. */
+function isoTextOf(text: string, spelling: Spelling): string {
+  const day = dayAt(text, '');
+  const isDay = !day.includes(':');
+  const date = isDay ? parseDate(day, { order: spelling.order }) : parseDate(text, spelling);
+  if (isIsoTextOf(date, text)) return text;
+  return isDay ? date.toISOString().slice(0, 10) : date.toISOString();
+}
+
+function isIsoTextOf(date: Date, text: string): boolean {
+  try {
+    return parseMoment(text, UTC).getTime() === date.getTime();
+  } catch (thrown) {
+    if (thrown instanceof MomentError) return false;
+    throw thrown;
+  }
 }

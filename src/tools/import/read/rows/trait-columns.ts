@@ -10,20 +10,28 @@ import {
 } from '../../../../core/shop/profile/traits.js';
 import { counted } from '../../../../lib/printable.js';
 import { shorten } from '../../../../lib/shorten.js';
+import { timeZone } from '../../../../lib/time-zone.js';
+import { textOf } from '../../../../sources/cells.js';
 import { columnsOf } from '../../../../sources/column-roles.js';
 import { Columns } from '../../../../sources/columns.js';
 import { isList, SHORT_ROW } from '../../../../sources/list-cells.js';
-import type { MappedRecord, RecordTable } from '../../../../sources/mapped-record.js';
+import type { MappedRecord, RecordTable, Spelling } from '../../../../sources/mapped-record.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
 import { TRAITS_NEED_LIST } from '../../choices.js';
-import { type ColumnUse, isAboutConsent } from '../../report/column-use.js';
+import { isAboutConsent } from '../../report/column-use.js';
 import { NamingRemark } from '../../report/naming-remark.js';
+import type { FileNotes } from '../file-notes.js';
 import { NOT_CALCULATED } from '../workbook/not-calculated.js';
-import { traitInCell } from './trait-cells.js';
+import { TraitReader } from './trait-reader.js';
 
 const ALL = '*';
+/** JSON records can have any number of field names. */
+const READERS_MAX = 1000;
 /** Exports of user tables have password hashes and session keys. */
 const SECRET = /passw|user.?pass|secret(?!ar)|token$|session.?token|(?:api|activation).?key/i;
+/** JSON has numbers and booleans of its own, so such a string is meant as text. */
+const JSON_SCALAR = /^(?:-?\d+(?:\.\d+)?|true|false)$/i;
+const UTC = timeZone('UTC')!;
 const NAME_RULE = `at most ${TRAIT_NAME_LENGTH_MAX} characters, none of . * [ ], and is not __proto__`;
 
 interface TraitColumn {
@@ -35,11 +43,21 @@ interface TraitColumn {
   readonly remark?: NamingRemark;
 }
 
+export interface RowTraits {
+  /** Null for an empty cell. */
+  readonly traits: TraitChanges;
+  /** The text of each cell that was read as something else. */
+  readonly texts: ReadonlyMap<string, string>;
+}
+
 export class TraitColumns {
   readonly #named: readonly string[];
   readonly #takesAll: boolean;
   readonly #mapped: readonly string[];
-  readonly #use: ColumnUse;
+  readonly #notes: FileNotes;
+  readonly #stated: Spelling;
+  readonly #readers = new Map<string, TraitReader>();
+  #agreed: Spelling | undefined;
   /** The rows of a table share their columns. */
   #last: { columns: Columns; chosen: TraitColumn[] } | undefined;
 
@@ -62,9 +80,16 @@ export class TraitColumns {
 
   /**
    * @param columns the columns of a table, or the fields of the first records
+   * @param stated the formats that the user and the mapping state
    * @throws INVALID_ARGUMENT if the file is no customer list, or a name is not that of a usable column
    */
-  constructor(names: readonly string[], chosen: NamedMapping, columns: Columns, use: ColumnUse) {
+  constructor(
+    names: readonly string[],
+    chosen: NamedMapping,
+    columns: Columns,
+    stated: Spelling,
+    notes: FileNotes,
+  ) {
     if (chosen.sales !== undefined || !isList(chosen.mapping))
       throw new RingfoldError(
         'INVALID_ARGUMENT',
@@ -73,21 +98,36 @@ export class TraitColumns {
     this.#named = names.filter((name) => name !== ALL);
     this.#takesAll = names.includes(ALL);
     this.#mapped = columnsOf(chosen.mapping).flat();
-    this.#use = use;
+    this.#notes = notes;
+    const instantsAt = (clockMs: number) => {
+      notes.assumedZone = UTC.name;
+      return UTC.instantsAt(clockMs);
+    };
+    this.#stated = { ...stated, zone: stated.zone ?? { name: UTC.name, instantsAt } };
     if (columns.names.length > 0) for (const name of this.#named) checkColumn(name, columns);
   }
 
-  /** Returns the traits of a record, with null for empty cells. Adds a remark to it for each one that is left out. */
-  read(table: RecordTable, record: MappedRecord): TraitChanges {
-    const { spelling, remarks } = record;
+  /** Infers from a table's row how each column writes numbers and dates. */
+  learn(columns: Columns, cells: readonly string[]): void {
+    for (const { name, place, isTaken } of this.#columnsOf({ columns, rows: [cells] }))
+      if (isTaken) this.#readerOf(name).learn(cells[place] ?? '');
+  }
+
+  /** Returns the traits of a record. Adds a remark to it for each one that is left out or doubtful. */
+  read(table: RecordTable, record: MappedRecord): RowTraits {
+    const { remarks } = record;
     const { columns, rows, values } = table;
-    if (this.#last?.columns !== columns) this.#last = { columns, chosen: this.#choose(table) };
+    const chosen = this.#columnsOf(table);
     const given = new Map<string, unknown>();
-    for (const { name, place, isTaken, remark } of this.#last.chosen) {
-      const value =
+    const texts = new Map<string, string>();
+    for (const { name, place, isTaken, remark } of chosen) {
+      const cell =
         values === undefined
-          ? traitInCell(rows.find((row) => row[place]?.trim())?.[place] ?? '', spelling.decimal)
+          ? (rows.find((row) => textOf(row[place] ?? ''))?.[place] ?? null)
           : jsonValueAt(values, place);
+      const isRead = isTaken && typeof cell === 'string' && cell !== NOT_CALCULATED;
+      const value = isRead ? this.#valueIn(name, cell, record, values !== undefined) : cell;
+      if (isRead && value !== cell) texts.set(name, values === undefined ? textOf(cell) : cell);
       if (value !== null && remark !== undefined) remarks.push(remark.about(columns.names[place]!));
       if (!isTaken) continue;
       if (record.endsBefore(place)) record.remark(SHORT_ROW);
@@ -96,10 +136,47 @@ export class TraitColumns {
     }
     const { traits, leftOut } = readTraits(Object.fromEntries(given));
     for (const name of leftOut) if (given.get(name) !== null) remarks.push(this.#unusable.about(name));
-    for (const { name, place, remark } of this.#last.chosen)
+    for (const { name, place, remark } of chosen)
       if (remark === undefined && Object.hasOwn(traits, name) && traits[name] !== null)
-        this.#use.markUsed(columns.names[place]!);
-    return traits;
+        this.#notes.columns.markUsed(columns.names[place]!);
+    return { traits, texts };
+  }
+
+  /** An option takes precedence over the column's own cells, and those over the other columns. */
+  #valueIn(
+    name: string,
+    cell: string,
+    { spelling: ofFile, remarks }: MappedRecord,
+    isJson: boolean,
+  ): unknown {
+    if (isJson && JSON_SCALAR.test(cell)) return cell;
+    const reader = this.#readerOf(name);
+    const formatOf = <Format extends 'order' | 'decimal'>(format: Format) =>
+      this.#stated[format] ?? (reader as Spelling)[format] ?? ofFile[format] ?? this.#ofOtherTraits()[format];
+    const spelling = { zone: this.#stated.zone, order: formatOf('order'), decimal: formatOf('decimal') };
+    const value = reader.read(cell, spelling, remarks);
+    return isJson && (value === null || typeof value === 'boolean' || value === textOf(cell)) ? cell : value;
+  }
+
+  /** The formats that the columns of traits agree on. */
+  #ofOtherTraits(): Spelling {
+    this.#agreed ??= {
+      order: onlyOne(Array.from(this.#readers.values(), ({ order }) => order)),
+      decimal: onlyOne(Array.from(this.#readers.values(), ({ decimal }) => decimal)),
+    };
+    return this.#agreed;
+  }
+
+  #readerOf(name: string): TraitReader {
+    const reader = this.#readers.get(name) ?? new TraitReader(name);
+    if (this.#readers.size < READERS_MAX) this.#readers.set(name, reader);
+    return reader;
+  }
+
+  #columnsOf(table: RecordTable): TraitColumn[] {
+    const { columns } = table;
+    if (this.#last?.columns !== columns) this.#last = { columns, chosen: this.#choose(table) };
+    return this.#last.chosen;
   }
 
   #choose({ columns, values = [] }: RecordTable): TraitColumn[] {
@@ -161,4 +238,9 @@ function jsonValueAt(values: NonNullable<RecordTable['values']>, place: number):
 
 function isObject(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function onlyOne<Value>(values: readonly (Value | undefined)[]): Value | undefined {
+  const given = new Set(values.filter((value) => value !== undefined));
+  return given.size === 1 ? [...given][0] : undefined;
 }

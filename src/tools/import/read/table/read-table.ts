@@ -52,10 +52,11 @@ export async function* readTable(
   const { chosen, columns } = layout;
   options.notes.header = headerOf(sample, layout);
   checkCustomerColumn(layout, options.fileName);
+  const stated = options.spellingOf(chosen);
   const traitColumns =
-    options.traits && new TraitColumns(options.traits, chosen, columns, options.notes.columns);
+    options.traits && new TraitColumns(options.traits, chosen, columns, stated, options.notes);
   const body = sample.filter(({ number }) => number > layout.headerLine);
-  const spelling = await spellingFor(layout, body, options);
+  const spelling = await spellingFor(layout, body, stated, traitColumns);
   const format: RowFormat = {
     isJson: false,
     problemOf: (row) => problemOf(row, columns.names.length),
@@ -109,15 +110,17 @@ function headerOf(sample: readonly Line[], { headerLine, separator }: Layout): s
 async function spellingFor(
   layout: Layout,
   sample: readonly Line[],
-  options: TableOptions,
+  stated: Spelling,
+  traitColumns: TraitColumns | undefined,
 ): Promise<Spelling> {
   const learnt = new SpellingOfFile(layout.chosen, layout.columns);
   for await (const { rows } of rowsOf(layout, sample)) {
-    if (rows.some(({ cells, problem }) => problem === undefined && learnt.learn(cells))) break;
+    const readable = rows.filter(({ problem }) => problem === undefined);
+    for (const { cells } of readable) traitColumns?.learn(layout.columns, cells);
+    if (readable.some(({ cells }) => learnt.learn(cells)) && traitColumns === undefined) break;
     // A table that is broken throughout reveals no formats, and should be refused without delay.
-    if (rows.length > LINES_PER_CHUNK / 2 && rows.every(({ problem }) => problem !== undefined)) break;
+    if (rows.length > LINES_PER_CHUNK / 2 && readable.length === 0) break;
   }
-  const stated = options.spellingOf(layout.chosen);
   return { ...stated, order: stated.order ?? learnt.order, decimal: stated.decimal ?? learnt.decimal };
 }
 

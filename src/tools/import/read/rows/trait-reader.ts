@@ -1,0 +1,75 @@
+import { counted } from '../../../../lib/printable.js';
+import { shorten } from '../../../../lib/shorten.js';
+import { decimalSignOf } from '../../../../sources/amounts.js';
+import { textOf } from '../../../../sources/cells.js';
+import { dateOrderOf } from '../../../../sources/dates.js';
+import type { Spelling } from '../../../../sources/mapped-record.js';
+import type { DateOrder, DecimalSign } from '../../../../sources/notation.js';
+import type { Remark } from '../../../../sources/remark.js';
+import { holdsQuantities, looksLikeNumber, type TraitCell, traitInCell } from './trait-cells.js';
+
+const SHOWN_MAX = 40;
+const KIND_WORDS = { number: 'numbers', date: 'dates', text: 'text' } as const;
+
+/** Reads the cells of one trait, and notices those that differ from the rest. */
+export class TraitReader {
+  /** What the column's own cells prove. */
+  order: DateOrder | undefined;
+  decimal: DecimalSign | undefined;
+  readonly #name: string;
+  readonly #holdsQuantities: boolean;
+  #first: { readonly kind: TraitCell['kind']; readonly text: string } | undefined;
+  #currency: string | undefined;
+
+  constructor(name: string) {
+    this.#name = name;
+    this.#holdsQuantities = holdsQuantities(name);
+  }
+
+  /** Call it for a sample of the cells before `read`. */
+  learn(cell: string): void {
+    if (!this.#holdsQuantities || !/\d[.,/-]/.test(cell)) return;
+    const text = textOf(cell);
+    const order = this.order ?? dateOrderOf(text);
+    if (order !== 'either') this.order = order;
+    if (this.decimal === undefined && looksLikeNumber(text)) this.decimal = decimalSignOf(text);
+  }
+
+  /** Returns null for an empty cell. */
+  read(cell: string, spelling: Spelling, remarks: Remark[]): TraitCell['value'] | null {
+    const read = traitInCell(this.#name, cell, spelling);
+    if (read === null) return null;
+    const { value, kind, currency, problem } = read;
+    const text = shorten(textOf(cell), SHOWN_MAX);
+    if (problem !== undefined) {
+      remarks.push(unreadable(this.#name, text, problem));
+      return value;
+    }
+    this.#first ??= { kind, text };
+    const first = this.#first;
+    if (kind !== first.kind) {
+      const mix = `${KIND_WORDS[first.kind]} ("${first.text}") and ${KIND_WORDS[kind]} ("${text}")`;
+      remarks.push({
+        code: `mixed-trait:${this.#name}`,
+        text: () =>
+          `The trait "${this.#name}" mixes ${mix}. A comparison with a number or a date skips the other values.`,
+      });
+    }
+    this.#currency ??= currency;
+    if (currency !== undefined && currency !== this.#currency)
+      remarks.push({
+        code: `trait-currencies:${this.#name}`,
+        text: () =>
+          `The trait "${this.#name}" has amounts in ${this.#currency} and in ${currency}. It keeps only the numbers, unconverted.`,
+      });
+    return value;
+  }
+}
+
+function unreadable(name: string, text: string, problem: string): Remark {
+  return {
+    code: `trait-kept-as-text:${name}`,
+    text: (count) =>
+      `${counted(count, 'value')} of the trait "${name}" stored as text: "${text}" ${problem}. Then import the file again.`,
+  };
+}
