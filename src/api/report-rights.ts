@@ -7,6 +7,7 @@ import { CUSTOMER } from '../core/access/narrow-rights.js';
 import { refusalOfType } from '../core/model/chosen-events.js';
 import type { Model } from '../core/model/model.js';
 import { CONTACT_FIELDS } from '../core/shop/customer-profile.js';
+import { TAG_EVENTS } from '../core/shop/profile/tags.js';
 import { SALE_EVENTS } from '../core/shop/sales/report.js';
 
 /** The handler checks the report later, so a field may have any value. */
@@ -37,6 +38,7 @@ function profileEvents(report: Unchecked): string[] {
   if (profile.registeredAt != null) types.push('registered', 'registration-corrected');
   // The first report about an account registers it.
   if (report.customerId && !report.import) types.push('registered');
+  if (Object(report.import).tags !== undefined) types.push(...TAG_EVENTS);
   const answers = Object.values(Object(profile.consents)).map((one) => Object(one).given ?? one);
   if (answers.some((isGiven) => isGiven !== true)) types.push('consent-withdrawn');
   // Like an order, a consent adds its giver's address to the profile.

@@ -95,6 +95,8 @@ export interface ImportedProfileReport extends ProfileReport {
     metadata: Readonly<Record<string, unknown>>;
     notRemovedAfter?: number | undefined;
     isDryRun?: boolean | undefined;
+    /** The tags of the list that `metadata` names. With `all`, the customer has no others there. */
+    tags?: { kind: 'all' | 'some'; names: readonly string[]; sinceMs?: number | undefined } | undefined;
   };
 }
 

@@ -93,6 +93,8 @@ export const FEATURE_LEVELS = {
   removedSales: 9,
   /** An address of the built-in customer can have an empty street, city or country. Older software would refuse it. */
   partialAddresses: 9,
+  /** An import leaves the tags of a dated list to the node. Older software would refuse them. */
+  statedTags: 9,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

@@ -10,6 +10,8 @@ export const WEBHOOK_TOPICS: Readonly<Record<VendorName, readonly string[]>> = {
     'customers/create',
     'customers/update',
     'customers/delete',
+    'customer.tags_added',
+    'customer.tags_removed',
     'customers_email_marketing_consent/update',
     'customers_marketing_consent/update',
   ],

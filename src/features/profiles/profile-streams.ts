@@ -5,14 +5,22 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { writingModel } from '../../core/model/rollout.js';
+import { metadataOf } from '../../core/model/stored-json.js';
 import { canStore, EVENT_LEVELS } from '../../core/shop/event-levels.js';
 import type { ProfileChange } from '../../core/shop/profile/change.js';
 import type { StatedTimes, StoredProfile } from '../../core/shop/profile/facts.js';
 import { restatements } from '../../core/shop/profile/restate.js';
-import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
+import {
+  hasTagEvents,
+  mayShareTags,
+  restatedTags,
+  TAG_EVENTS,
+  type TaggedProfile,
+} from '../../core/shop/profile/tags.js';
+import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
 import { currentCustomer } from '../current-customer.js';
-import { currentState, untilUnchanged } from '../current-state.js';
+import { currentState, LINEARIZABLE, untilUnchanged } from '../current-state.js';
 import { ANY, type FeatureCalls } from '../own-streams.js';
 import { canRestate } from './staged-values.js';
 import { statedTimes } from './stated-times.js';
@@ -67,6 +75,16 @@ export class ProfileStreams {
     );
   }
 
+  get canStoreTags(): boolean {
+    const { eventVersions } = writingModel(this.#parts.model).aggregate(CUSTOMER);
+    return this.keepsTimes && TAG_EVENTS.every((type) => eventVersions.has(type));
+  }
+
+  /** An import may send its rows to any node, so it must learn whether all of them know tags. */
+  get takesListedTags(): boolean {
+    return this.canStoreTags && this.#parts.catalog.featureLevel >= FEATURE_LEVELS.statedTags;
+  }
+
   async read(customerId: string, context: CallContext): Promise<ReadProfile> {
     const { calls } = this.#parts;
     // The times come first. Every statement changes them, so their revision also notices one between the two reads.
@@ -91,6 +109,34 @@ export class ProfileStreams {
     return profiles.filter((profile) => profile !== undefined);
   }
 
+  /** Only the events show which source has set a value. */
+  async eventsOf(
+    customerId: string,
+    types: readonly string[],
+    context: CallContext,
+  ): Promise<TaggedProfile['events']> {
+    const all = {
+      customerId,
+      aggregateType: CUSTOMER,
+      direction: 'forwards',
+      limit: Number.POSITIVE_INFINITY,
+    } as const;
+    const found = [];
+    for await (const { events } of this.#parts.calls.read({ ...all, ...LINEARIZABLE }, context))
+      for (const event of events.filter(({ type }) => types.includes(type)))
+        found.push({ ...event, data: parseJsonBytes(event.data), metadata: metadataOf(event) });
+    return found;
+  }
+
+  withTagEvents(profiles: readonly ReadProfile[], context: CallContext): Promise<TaggedProfile[]> {
+    return Promise.all(
+      profiles.map(async (profile) => ({
+        ...profile,
+        events: hasTagEvents(profile) ? await this.eventsOf(profile.customerId, TAG_EVENTS, context) : [],
+      })),
+    );
+  }
+
   /** Returns the parts of a write that fails if another statement has come since `read`. */
   streamsOf(read: ReadProfile, { events, times }: ProfileChange, metadata: object): StreamEvents[] {
     const streams: StreamEvents[] = [];
@@ -98,7 +144,7 @@ export class ProfileStreams {
       const proposed = events.map((event) => ({
         ...event,
         data: jsonOf(event.data),
-        metadata: jsonOf(metadata),
+        metadata: jsonOf({ ...metadata, ...event.metadata }),
       }));
       streams.push({ aggregateType: CUSTOMER, expected: read.expectedState, events: proposed });
     }
@@ -127,9 +173,11 @@ export class ProfileStreams {
       const changes = restatements(profiles, ({ customerId }, fact) =>
         canRestate(this.#parts.model, customerId, fact),
       );
-      for (const [at, change] of changes.entries()) {
+      const tags = mayShareTags(profiles) ? restatedTags(await this.withTagEvents(profiles, context)) : [];
+      for (const [at, { events, times }] of changes.entries()) {
         const { customerId } = profiles[at]!;
-        const key = JSON.stringify([customerId, change.times]);
+        const change = { events: [...events, ...(tags[at] ?? [])], times };
+        const key = JSON.stringify([customerId, times, tags[at]]);
         if (change.events.length === 0 || written.has(key)) continue;
         const streams = this.streamsOf(profiles[at]!, change, RESTATED);
         await this.#parts.calls

@@ -7,17 +7,20 @@ import {
 } from '../../core/shop/profile/decide.js';
 import { compareFacts, type StoredProfile, storedFact } from '../../core/shop/profile/facts.js';
 import type { StatedProfile } from '../../core/shop/profile/fields.js';
+import { PROFILE_TYPES } from '../../core/shop/profile/lists/list-history.js';
 import {
   hasEmptyPart,
   hasMissingPart,
   isPartOf,
   withEmptyParts,
 } from '../../core/shop/profile/partial-address.js';
+import { decideTags, hasTagEvents } from '../../core/shop/profile/tags.js';
+import { needsEvents } from '../../core/shop/profile/versions.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import { untilUnchanged } from '../current-state.js';
-import { type ProfileParts, ProfileStreams } from './profile-streams.js';
+import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
 import { canRestate, withStagedTraits } from './staged-values.js';
 
 export interface ProfileRequest extends Pick<WriteRequest, 'customerId' | 'notRemovedAfter' | 'isImported'> {
@@ -84,7 +87,7 @@ export class ProfileWriter {
   async #attempt(request: ProfileRequest, context: CallContext): Promise<ProfileOutcome> {
     const { customerId, notRemovedAfter, isImported, message } = request;
     const read = await this.streams.read(customerId, context);
-    const decision = await this.#decide(read, request, context);
+    const decision = await this.#withTags(await this.#decide(read, request, context), read, request, context);
     const streams = [
       ...(message ? [message.activity] : []),
       ...this.streams.streamsOf(read, decision, request.metadata),
@@ -143,8 +146,9 @@ export class ProfileWriter {
       [read, ...linked],
       this.streams.keepsPartialAddresses,
     );
+    const isTraced = keepsTimes && statement.version && needsEvents(read, profile, statement.version);
     const decision = decideProfile(
-      read,
+      isTraced ? { ...read, events: await this.streams.eventsOf(customerId, PROFILE_TYPES, context) } : read,
       { ...statement, profile, registeredAtMs },
       {
         canStore: (type) => this.streams.canStore(type),
@@ -155,6 +159,35 @@ export class ProfileWriter {
       },
     );
     return { ...decision, unsupported: [...decision.unsupported, ...unsupported] };
+  }
+
+  async #withTags(
+    decision: ProfileDecision,
+    read: ReadProfile,
+    { customerId, statement: { tags, asOfMs } }: ProfileRequest,
+    context: CallContext,
+  ): Promise<ProfileDecision> {
+    if (tags === undefined) return decision;
+    if (!this.streams.canStoreTags)
+      return tags.names.length === 0
+        ? decision
+        : { ...decision, unsupported: [...decision.unsupported, 'tags'] };
+    // Most customers of a list have no tags, and then need no event whatever the others have.
+    const ids =
+      tags.names.length > 0 || hasTagEvents(read) ? await this.#parts.customerIdsOf(customerId, context) : [];
+    const otherIds = ids.filter((id) => id !== customerId);
+    const profiles = [read, ...(await this.streams.readAll(otherIds, context))];
+    const { events, times, outdated } = decideTags(
+      await this.streams.withTagEvents(profiles, context),
+      tags,
+      asOfMs,
+    );
+    return {
+      ...decision,
+      events: [...decision.events, ...events],
+      times: { ...decision.times, ...times },
+      outdated: [...decision.outdated, ...outdated],
+    };
   }
 }
 

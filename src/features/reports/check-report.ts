@@ -7,6 +7,8 @@ import { buyerNames } from '../../core/shop/buyer-names.js';
 import { ORDER_ITEMS_MAX } from '../../core/shop/customer-events.js';
 import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import type { ProfileStatement } from '../../core/shop/profile/decide.js';
+import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
+import { STATED_TAGS_MAX } from '../../core/shop/profile/tags.js';
 import { TRAITS_MAX } from '../../core/shop/profile/traits.js';
 import { itemCountOf, type SaleReport } from '../../core/shop/sales/sale-report.js';
 import { checkWholeCharacters, InexactJsonError } from '../../lib/exact-json.js';
@@ -62,6 +64,8 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
       'profile.traits',
       `must have at most ${REPORTED_TRAITS_MAX} traits, of which a profile keeps ${TRAITS_MAX}`,
     );
+  if (Object(json).import?.tags?.names?.length > STATED_TAGS_MAX)
+    throw invalid('import.tags', `must have at most ${STATED_TAGS_MAX} tags`);
   const { report, leftOut } = withUsableSideFields(json);
   const { data, error } = (compiledSchema(reportSchema) as typeof reportSchema).safeParse(report);
   if (data === undefined) throw schemaError(error.issues);
@@ -75,6 +79,8 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
   if ([order, payment, refund, profile].filter(Boolean).length !== 1)
     throw invalid('', 'needs exactly one of order, payment, refund and profile');
   if (data.import && !(profile && customerId)) throw invalid('import', 'needs a profile and a customerId');
+  if (data.import?.tags && typeof Object(data.import.metadata[LIST_FIELD]).name !== 'string')
+    throw invalid('import.tags', 'needs the name of a list in the metadata');
   if (customerId) checkOrdinary(customerId);
   if (
     order?.items &&

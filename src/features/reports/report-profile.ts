@@ -74,13 +74,21 @@ export async function reportProfile(
 async function storeRow(
   { people: { profiles } }: SalesParts,
   { source, statement, customer }: Addressed,
-  imported: NonNullable<CheckedProfile['import']>,
+  { tags, ...imported }: NonNullable<CheckedProfile['import']>,
   context: CallContext,
 ): Promise<NodeReportResult> {
   if (!profiles.streams.keepsTimes) throw keepsNoTimes();
+  if (tags && !profiles.streams.takesListedTags) throw takesNoTags();
   const customerId = customer.customerId!;
   const metadata = { source, ...imported.metadata };
-  const request = { ...imported, customerId, statement, metadata, isAccount: false, isImported: true };
+  const request = {
+    ...imported,
+    customerId,
+    statement: { ...statement, tags: tags && { ...tags, metadata } },
+    metadata,
+    isAccount: false,
+    isImported: true,
+  };
   return profileResult(customerId, await profiles.write(request, context), []);
 }
 
@@ -123,8 +131,16 @@ function store(
     const consents = statement.consents.filter(
       ({ isGiven, atMs = statement.asOfMs }) => !isGiven || removedAtMs === 0 || atMs > removedAtMs,
     );
+    // A person who has come back does not get the tags that the removal has erased.
+    const tags = statement.asOfMs > removedAtMs ? statement.tags : undefined;
     const outcome = await people.profiles.write(
-      { customerId, notRemovedAfter, statement: { ...statement, consents }, isAccount, metadata: { source } },
+      {
+        customerId,
+        notRemovedAfter,
+        statement: { ...statement, consents, tags },
+        isAccount,
+        metadata: { source },
+      },
       context,
     );
     const isUnguarded = notRemovedAfter === undefined && outcome.began.length > 0;
@@ -171,6 +187,12 @@ function profileResult(
     warnings: [...fieldWarning('outdated', outcome.outdated), ...unstoredWarnings(outcome)],
   };
   return withWarnings(result, outcome.isFiltered ? [...codes, 'filtered'] : codes);
+}
+
+function takesNoTags(): RingfoldError {
+  const message =
+    'dated tags need feature level 9 and the events tagged and untagged: run `ringfold upgrade`';
+  return new RingfoldError('INVALID_ARGUMENT', message, { details: { reason: 'unsupported' } });
 }
 
 function keepsNoTimes(): RingfoldError {

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { addressParts, customerEvents } from '../../core/shop/customer-events.js';
 import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
+import { STATED_TAGS_MAX } from '../../core/shop/profile/tags.js';
 import { traitValue } from '../../core/shop/profile/traits.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
 
@@ -81,6 +82,13 @@ const importSchema = z.strictObject({
   metadata: z.record(z.string(), z.unknown()),
   notRemovedAfter: z.int().min(0).optional(),
   isDryRun: z.boolean().optional(),
+  tags: z
+    .strictObject({
+      kind: z.enum(['all', 'some']),
+      names: z.array(customerEvents.tagged.shape.tag).max(STATED_TAGS_MAX),
+      sinceMs: z.int().optional(),
+    })
+    .optional(),
 });
 
 export const reportSchema = z

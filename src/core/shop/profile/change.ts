@@ -5,6 +5,8 @@ export interface ProfileEvent {
   readonly type: string;
   readonly data: object;
   readonly occurredAtMs: number;
+  /** It is added to the metadata of the write. */
+  readonly metadata?: Readonly<Record<string, unknown>>;
 }
 
 /** What to write for one customer, atomically. */

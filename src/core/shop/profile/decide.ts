@@ -15,12 +15,21 @@ import {
   isRedacted,
   isSameValue,
   pathOf,
+  type StatedTimes,
   type StoredFact,
   type StoredProfile,
   storedFact,
 } from './facts.js';
 import type { StatedProfile } from './fields.js';
+import type { StatedTags } from './tags.js';
 import { DELETED_TRAITS_MAX, type TraitChanges, type TraitValue, withTraits } from './traits.js';
+import {
+  compareVersions,
+  type RecordVersion,
+  storedVersionMs,
+  type TracedProfile,
+  versionTimes,
+} from './versions.js';
 
 /** Systems record one registration at slightly different times, and some only by its day. */
 const SAME_REGISTRATION_MS_MAX = 86_400_000;
@@ -37,6 +46,10 @@ export interface ProfileStatement {
   readonly isDated: boolean;
   /** Registers a customer who was never registered or closed, or corrects a later registration. */
   readonly registeredAtMs?: number | undefined;
+  /** Orders the contact data among the records of one account, if `asOfMs` cannot. */
+  readonly version?: RecordVersion | undefined;
+  /** `decideTags` judges them, because it needs the person's events. */
+  readonly tags?: StatedTags | undefined;
 }
 
 export interface StatedConsent {
@@ -74,11 +87,11 @@ export function withdrawalsOf(statement: ProfileStatement): ProfileStatement | u
   const consents = statement.consents.filter(({ isGiven }) => !isGiven);
   return consents.length === 0
     ? undefined
-    : { ...statement, profile: {}, consents, registeredAtMs: undefined };
+    : { ...statement, profile: {}, consents, registeredAtMs: undefined, tags: undefined };
 }
 
 export function decideProfile(
-  stored: StoredProfile,
+  stored: TracedProfile,
   statement: ProfileStatement,
   policy: ProfilePolicy,
 ): ProfileDecision {
@@ -111,7 +124,10 @@ export function decideProfile(
   if (policy.canStore('registration-corrected')) events.push(...registrationCorrection(stored, statement));
   return {
     events,
-    times: timesOf([...repeatedFacts(repeats), ...restated, ...changes]),
+    times: {
+      ...timesOf([...repeatedFacts(repeats), ...restated, ...changes]),
+      ...versionsOf(stored, all, statement.version),
+    },
     outdated: outdated.map(({ fact }) => pathOf(fact)),
     surplus: surplus.map(pathOf).concat(skipped),
     unsupported: wanted.filter((fact) => !isSupported(fact)).map(pathOf),
@@ -142,11 +158,13 @@ interface Comparison {
   readonly fact: Fact;
   readonly known: StoredFact;
   readonly verdict: 'repeat' | 'change' | 'outdated';
+  /** The version of the record that the field is from afterwards, if that is a record of the statement's account. */
+  readonly versionMs?: number | undefined;
 }
 
 function comparisonsOf(
-  stored: StoredProfile,
-  { profile, consents, asOfMs, isDated }: ProfileStatement,
+  stored: TracedProfile,
+  { profile, consents, asOfMs, isDated, version }: ProfileStatement,
   { keepsTimes, linked }: ProfilePolicy,
 ): Comparison[] {
   const compare = (stated: Omit<Fact, 'statedAtMs'>, ownAtMs?: number): Comparison => {
@@ -164,7 +182,14 @@ function comparisonsOf(
   };
   const { traits = {}, ...contact } = profile;
   return [
-    ...Object.entries(contact).map(([name, value]) => compare({ kind: 'contact', name, value })),
+    ...Object.entries(contact)
+      .map(([name, value]) => compare({ kind: 'contact', name, value }))
+      .map((one) => (version && keepsTimes ? withVersion(one, stored, version) : one))
+      // A field that a record merely leaves empty deletes only what its own account has stated.
+      .filter(
+        ({ fact, versionMs }) =>
+          fact.value !== null || !version || version.previous || versionMs !== undefined,
+      ),
     ...Object.entries(traits).map(([name, value]) => compare({ kind: 'traits', name, value })),
     ...consents.map(({ purpose, isGiven, atMs, evidence }) =>
       compare(
@@ -173,6 +198,37 @@ function comparisonsOf(
       ),
     ),
   ];
+}
+
+/** Among the records of one account, their versions decide instead of their dates. */
+function withVersion(comparison: Comparison, stored: TracedProfile, version: RecordVersion): Comparison {
+  const { fact, known, verdict } = comparison;
+  const knownMs = storedVersionMs(stored, known, version);
+  if (knownMs === undefined) {
+    const isStated = fact.value !== null || version.previous !== undefined;
+    const counts = isStated && verdict !== 'outdated' && fact.statedAtMs >= known.statedAtMs;
+    return counts ? { ...comparison, versionMs: version.atMs } : comparison;
+  }
+  const versionMs = Math.max(knownMs, version.atMs);
+  const order = verdict === 'repeat' ? 0 : compareVersions(version, known, knownMs);
+  if (order === 0) return { ...comparison, versionMs };
+  // An earlier record still shows that the stored value is no older than its own.
+  if (order < 0) return { fact: { ...fact, value: known.value }, known, verdict: 'repeat', versionMs };
+  const statedAtMs = Math.max(fact.statedAtMs, known.statedAtMs + 1);
+  return { fact: { ...fact, statedAtMs }, known, verdict: 'change', versionMs };
+}
+
+function versionsOf(
+  { times }: StoredProfile,
+  comparisons: readonly Comparison[],
+  version: RecordVersion | undefined,
+): StatedTimes {
+  const entries = comparisons.flatMap(({ fact, known, versionMs }) => {
+    if (versionMs === undefined) return [];
+    const statedAtMs = Math.max(fact.statedAtMs, known.statedAtMs);
+    return Object.entries(versionTimes({ ...fact, statedAtMs }, version!, versionMs));
+  });
+  return Object.fromEntries(entries.filter(([key, entry]) => !isSameValue(times[key] ?? null, entry)));
 }
 
 /** A second registration would reopen a closed customer, and set off the consumers that greet new ones. */

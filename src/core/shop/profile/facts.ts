@@ -29,7 +29,7 @@ export interface StoredFact extends Fact {
   readonly isStated: boolean;
 }
 
-/** By `timeKeyOf`. An entry counts only while the field's event has that time. */
+/** By `timeKeyOf`. An entry counts only while the field's event has that time. `tags.ts` and `versions.ts` add entries of their own. */
 export type StatedTimes = Readonly<Record<string, readonly [eventAtMs: number | null, statedAtMs: number]>>;
 
 export interface StoredProfile {
@@ -42,9 +42,13 @@ export function pathOf({ kind, name }: Field): string {
   return kind === 'contact' ? name : `${kind}.${name}`;
 }
 
-/** A hash, because the name of a trait can be personal data, and reserved streams cannot be redacted. */
 export function timeKeyOf(field: Field): string {
-  return xxHash32(utf8Bytes(pathOf(field))).toString(36);
+  return hashedKey(pathOf(field));
+}
+
+/** The name of a trait or a tag can be personal data, and reserved streams cannot be redacted. */
+export function hashedKey(name: string): string {
+  return xxHash32(utf8Bytes(name)).toString(36);
 }
 
 export function fieldsOf({ state }: StoredProfile): Field[] {

@@ -5,7 +5,7 @@ export type Payload = Readonly<Record<string, unknown>>;
 
 /** The object in a delivery whose topic Ringfold knows. */
 export interface Content {
-  readonly kind: 'sale' | 'customer' | 'consent' | 'dispute' | 'deletion';
+  readonly kind: 'sale' | 'customer' | 'consent' | 'tags-added' | 'tags-removed' | 'dispute' | 'deletion';
   /** The name of the ready mapping that reads it. */
   readonly mapping: string;
   readonly object: Payload;
@@ -15,8 +15,12 @@ export interface Content {
   readonly asOf?: unknown;
   /** The sender's URL, if each site counts its customers from 1. */
   readonly site?: string;
-  /** The fields of a customer that have changed at `asOf`. Without it, all fields are stated for that time. */
-  readonly changed?: readonly string[];
+  /** The earlier values of a customer's fields that have changed at `asOf`. Without it, all fields are stated for that time. */
+  readonly previous?: Payload;
+  /** The topic announces a new customer, so any other record of the same second is later. */
+  readonly isCreation?: boolean;
+  /** Earlier releases left this topic to a key's own mapping, which therefore takes precedence if it gives events. */
+  readonly yieldsToMapping?: boolean;
 }
 
 /** A delivery in the terms that all vendors share. */

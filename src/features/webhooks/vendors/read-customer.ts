@@ -1,20 +1,26 @@
+import { customerEvents } from '../../../core/shop/customer-events.js';
 import type { ProfileStatement } from '../../../core/shop/profile/decide.js';
-import { readProfile } from '../../../core/shop/profile/fields.js';
+import { readProfile, type StatedProfile } from '../../../core/shop/profile/fields.js';
 import { consentsOf } from '../../../core/shop/profile/lists/dated-row.js';
+import { LIST_FIELD } from '../../../core/shop/profile/lists/list-row.js';
 import { contactOf } from '../../../core/shop/profile/lists/profile-difference.js';
-import { withEmptyParts } from '../../../core/shop/profile/partial-address.js';
+import { isPartOf, withEmptyParts } from '../../../core/shop/profile/partial-address.js';
+import { STATED_TAGS_MAX, type StatedTags } from '../../../core/shop/profile/tags.js';
 import { BadLine } from '../../../sources/bad-line.js';
+import type { KeyedEvent } from '../../../sources/keyed-event.js';
 import { listCellsOf } from '../../../sources/list-cells.js';
+import { recordEventsOf } from '../../../sources/record-events.js';
 import { fieldWarning } from '../../profiles/warnings.js';
-import { type DeliveredRecord, plainEvent } from './delivered-record.js';
+import { DeliveredRecord, plainEvent } from './delivered-record.js';
 import type { DeliveredCustomer, DeliveryWrite, Meaning } from './delivery.js';
+import { type Content, type Payload, textIn } from './envelope.js';
 
-/** Reads a customer as a row of a dated list. Tags and notes are no part of a statement, so only an import stores them. */
+/** Reads a customer as a row of a dated list. Notes are no part of a statement, so only an import stores them. */
 export function readCustomer(
   record: DeliveredRecord,
   asOfMs: number,
   nowMs: number,
-  changed?: readonly string[],
+  content: Content,
 ): Meaning {
   return record.map((customerId, keyed) => {
     const events = keyed.map(plainEvent);
@@ -22,27 +28,96 @@ export function readCustomer(
     const registration = events.find(({ type }) => type === 'registered')!;
     const statement = {
       consents: consentsOf(events, row, nowMs),
-      asOfMs,
+      // The vendors' times are whole seconds, and a customer is often changed in the second of its creation.
+      asOfMs: content.isCreation ? asOfMs - 1 : asOfMs,
       registeredAtMs: registration.occurredAtMs,
     };
     const customer = record.customer(customerId, keyed);
     const contact = contactOf(registration, row);
-    if (changed === undefined) {
+    const { previous, object } = content;
+    if (previous === undefined) {
       // A shop sends the whole address, so a part that it lacks is empty.
       if (contact.address) contact.address = withEmptyParts(contact.address);
-      return [profileWrite(record, customer, contact, statement)];
+      const write = profileWrite(record, customer, contact, statement);
+      // Newer versions of Shopify's API leave the field out.
+      if (!row.hasAllTags || object.tags == null) return [write];
+      // A rule that refuses a tag must not keep the contact data out.
+      const tags = { ...tagsOf(record, 'all', customerId, keyed), sinceMs: statement.registeredAtMs };
+      return [write, profileWrite(record, customer, {}, { consents: [], asOfMs: statement.asOfMs, tags })];
     }
     // A payment provider's stale or missing fields must not replace what the shop knows.
-    const fresh = Object.entries(contact).filter(([field]) => changed.includes(field));
-    const old = Object.entries(contact).filter(
-      ([field, value]) => value !== null && !changed.includes(field),
-    );
+    const fields = Object.entries(contact);
+    const old = Object.fromEntries(fields.filter(([field]) => !Object.hasOwn(previous, field)));
+    const fresh = Object.fromEntries(fields.filter(([field]) => Object.hasOwn(previous, field)));
+    const version = { source: record.source.vendor, account: textIn(object.id), atMs: statement.asOfMs };
     const oldAsOfMs = Math.min(registration.occurredAtMs ?? asOfMs, asOfMs);
+    const repeat = profileWrite(record, customer, old, { ...statement, asOfMs: oldAsOfMs, version });
+    if (Object.keys(fresh).length === 0) return [repeat];
+    // A change follows the records of its second that only repeat the field.
+    const change = { ...version, atMs: asOfMs + 1, previous: previousContactOf(record, object, previous) };
+    // If the previous address had the missing parts, they were emptied.
+    if (fresh.address && isPartOf(fresh.address, change.previous.address))
+      fresh.address = withEmptyParts(fresh.address);
     return [
-      profileWrite(record, customer, Object.fromEntries(old), { ...statement, asOfMs: oldAsOfMs }),
-      ...(fresh.length > 0 ? [profileWrite(record, customer, Object.fromEntries(fresh), statement)] : []),
+      repeat,
+      profileWrite(record, customer, fresh, { ...statement, asOfMs: change.atMs, version: change }),
     ];
   });
+}
+
+/** `previous` has only the parts of an address that have changed. An unreadable value must not cost the new one. */
+function previousContactOf(
+  { source, chosen }: DeliveredRecord,
+  object: Payload,
+  previous: Payload,
+): StatedProfile {
+  const address = previous.address && { ...Object(object.address), ...Object(previous.address) };
+  try {
+    const { cells } = new DeliveredRecord(source, { ...object, ...previous, address }, chosen);
+    const { events } = recordEventsOf({ record: cells, perOf: () => 'row' }, chosen);
+    const { profile } = readProfile(Object(events.find(({ type }) => type === 'registered')?.data));
+    return profile.address ? { ...profile, address: withEmptyParts(profile.address) } : profile;
+  } catch (thrown) {
+    if (thrown instanceof BadLine) return {};
+    throw thrown;
+  }
+}
+
+/** The record has only the customer's number and the tags that have changed. It does not bring a removed person back. */
+export function readTagChange(
+  record: DeliveredRecord,
+  asOfMs: number,
+  _nowMs: number,
+  { kind }: Content,
+): Meaning {
+  if (record.person('').number === '') throw new BadLine('it names no customer');
+  return record.map((customerId, keyed) => {
+    const tags = tagsOf(record, kind === 'tags-added' ? 'added' : 'removed', customerId, keyed);
+    // The tags go to the customer who has the number, and not to a second one whose id it is.
+    const { identifiers, account } = record.customer(customerId, []);
+    const customer = { identifiers, account, occurredAtMs: asOfMs, isPassive: true };
+    return tags.names.length === 0
+      ? []
+      : [profileWrite(record, customer, {}, { consents: [], asOfMs, tags })];
+  });
+}
+
+/** The tags belong to the list that an import of the same shop's customers has. Unusable ones are left out, with a remark. */
+function tagsOf(
+  record: DeliveredRecord,
+  kind: StatedTags['kind'],
+  customerId: string,
+  events: readonly KeyedEvent[],
+): StatedTags {
+  const { source, chosen, cells } = record;
+  const given = events.filter(({ type }) => type === 'tagged');
+  const names = given
+    .flatMap(({ data }) => customerEvents.tagged.safeParse(data).data?.tag ?? [])
+    .slice(0, STATED_TAGS_MAX);
+  for (const { code, message } of fieldWarning('left-out', names.length < given.length ? ['tags'] : []))
+    cells.remark({ code, text: () => message });
+  const list = { name: chosen.name, ...(source.shop !== '' && { source: source.shop }) };
+  return { kind, names, metadata: { customerNumber: record.person(customerId).number, [LIST_FIELD]: list } };
 }
 
 /** A consent states only the phone number that it is given for, and does not bring a removed person back. */

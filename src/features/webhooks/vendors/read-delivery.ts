@@ -9,7 +9,7 @@ import { CLOCK_SKEW_MS_MAX } from '../../reports/check-report.js';
 import { DeliveredRecord } from './delivered-record.js';
 import type { Delivery, DeliverySource, Meaning, Reading } from './delivery.js';
 import { type Content, type Envelope, type EnvelopeReader, type Payload, textIn } from './envelope.js';
-import { readConsent, readCustomer, readDeletion } from './read-customer.js';
+import { readConsent, readCustomer, readDeletion, readTagChange } from './read-customer.js';
 import { readOwnEvents } from './read-own-events.js';
 import { readDispute, readSale } from './read-sale.js';
 import { shopifyEnvelope } from './shopify.js';
@@ -24,7 +24,14 @@ const ENVELOPES: Readonly<Record<VendorName, EnvelopeReader>> = {
   stripe: stripeEnvelope,
   woocommerce: wooCommerceEnvelope,
 };
-const READERS = { sale: readSale, dispute: readDispute, customer: readCustomer, consent: readConsent };
+const READERS = {
+  sale: readSale,
+  dispute: readDispute,
+  customer: readCustomer,
+  consent: readConsent,
+  'tags-added': readTagChange,
+  'tags-removed': readTagChange,
+};
 
 /** Reads a delivery whose signature has been checked. A payload that cannot be used gives a rejection, never an error. */
 export function readDelivery(source: DeliverySource, delivery: Delivery, nowMs: number): Reading {
@@ -57,19 +64,20 @@ function meaningOf(source: DeliverySource, envelope: Envelope, payload: Payload,
     };
   if (!envelope.isVersionUsable) return wrongVersion(envelope, 'has an unknown format');
   if (topic === '') throw new BadLine('it came without a topic. Check that no proxy drops headers');
-  if (content === undefined) {
-    const { mapping } = source;
-    if (mapping === undefined)
-      return { kind: 'ignored', reason: 'topic', message: 'only a --mapping reads this topic' };
+  const { mapping } = source;
+  if (mapping !== undefined && (content === undefined || content.yieldsToMapping)) {
     const record = new DeliveredRecord(source, { topic, ...payload }, { name: 'own', mapping, needs: [] });
-    return readOwnEvents(record, textIn(envelope.customerNumber));
+    const own = readOwnEvents(record, textIn(envelope.customerNumber));
+    if (content === undefined || own.kind !== 'ignored') return own;
   }
+  if (content === undefined)
+    return { kind: 'ignored', reason: 'topic', message: 'only a --mapping reads this topic' };
   const missing = content.needs.filter((field) => content.object[field] === undefined);
   if (missing.length > 0) return wrongVersion(envelope, `lacks ${missing.join(', ')}`);
   const chosen = readyMappings().find(({ name }) => name === content.mapping)!;
   const record = new DeliveredRecord(source, content.object, chosen, content.site);
   if (content.kind === 'deletion') return readDeletion(record);
-  return READERS[content.kind](record, asOfMsOf(content, nowMs), nowMs, content.changed);
+  return READERS[content.kind](record, asOfMsOf(content, nowMs), nowMs, content);
 }
 
 function wrongVersion({ version, versionAdvice }: Envelope, fault: string): Meaning {

@@ -21,7 +21,7 @@ export function shopifyEnvelope(payload: Payload, delivery: Delivery): Envelope 
   const customerNumber = payload.customer_id ?? Object(payload.customer).id;
   return {
     topic,
-    id: payload.id ?? customerNumber,
+    id: payload.id ?? customerNumber ?? payload.customerId,
     isTest: headerOf(delivery, 'x-shopify-test') === 'true' || payload.test === true,
     version,
     isVersionUsable: /^(?:\d{4}-\d\d)?$/.test(version),
@@ -48,7 +48,24 @@ function contentOf(topic: string, object: Payload, triggeredAt: string): Content
     case 'customers/update':
     case 'customers/enable':
     case 'customers/disable':
-      return { kind: 'customer', mapping, object, needs: ['id', 'created_at', 'updated_at'], asOf };
+      return {
+        kind: 'customer',
+        mapping,
+        object,
+        needs: ['id', 'created_at', 'updated_at'],
+        asOf,
+        isCreation: topic === 'customers/create',
+      };
+    case 'customer.tags_added':
+    case 'customer.tags_removed':
+      return {
+        kind: topic === 'customer.tags_added' ? 'tags-added' : 'tags-removed',
+        mapping,
+        object: { id: object.customerId, tags: object.tags },
+        needs: ['id', 'tags'],
+        asOf: object.occurredAt ?? triggeredAt,
+        yieldsToMapping: true,
+      };
     case 'customers_email_marketing_consent/update':
       return consent('email_marketing_consent', {
         id: object.customer_id,

@@ -46,7 +46,8 @@ function contentOf(topic: string, object: Payload, { created: asOf, data }: Payl
         object,
         needs: ['id', 'created'],
         asOf,
-        changed: Object.keys(Object(Object(data).previous_attributes)),
+        previous: Object(Object(data).previous_attributes),
+        isCreation: topic === 'customer.created',
       };
     case 'customer.deleted':
       return { kind: 'deletion', mapping: 'stripe-customers', object, needs: ['id'] };

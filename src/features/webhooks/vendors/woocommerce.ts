@@ -46,6 +46,7 @@ function contentOf(topic: string, object: Payload, site: string): Content | unde
         needs: [...TIMES, 'id'],
         asOf,
         site,
+        isCreation: topic === 'customer.created',
       };
     case 'customer.deleted':
       return { kind: 'deletion', mapping: 'woocommerce-customers', object, needs: ['id'], site };

@@ -5,6 +5,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { eventTypeOf } from '../../../core/shop/profile/change.js';
 import { factsOf } from '../../../core/shop/profile/lists/dated-row.js';
+import { TAG_EVENTS } from '../../../core/shop/profile/tags.js';
 import { IMPOSSIBLE_REVISION } from '../../../core/stream/expected-revision.js';
 import { statementIn } from '../compare/lists/row-statement.js';
 import type { ImportStore } from '../import-store.js';
@@ -54,7 +55,11 @@ export class ImportAudience {
       },
       report: async (report, options) => {
         cluster ??= this.#askCluster(client, callOptions);
-        const possible = factsOf(statementIn(report)).map((fact) => importedEvent(eventTypeOf(fact)));
+        const types = [
+          ...factsOf(statementIn(report)).map(eventTypeOf),
+          ...(report.import.tags ? TAG_EVENTS : []),
+        ];
+        const possible = types.map((type) => importedEvent(type));
         // Most statements write nothing, so the node is asked before a consumer is named.
         if ([...(await cluster).unnamed].some((consumer) => firstFor(consumer, possible))) {
           const { events } = await store.report(

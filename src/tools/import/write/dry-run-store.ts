@@ -128,8 +128,11 @@ export class DryRunStore implements ImportStore {
 
   /** The node knows the times of repeats, and this store the planned events. An event must be new to both. */
   async report(report: ImportedProfileReport, options?: CallOptions): Promise<ReportResult> {
-    const { metadata, isDryRun } = report.import;
-    const result = await this.#node.report({ ...report, import: { metadata, isDryRun: true } }, options);
+    const { metadata, isDryRun, tags } = report.import;
+    const result = await this.#node.report(
+      { ...report, import: { metadata, isDryRun: true, tags } },
+      options,
+    );
     if (result.events.length === 0) return result;
     const name = { customerId: report.customerId, aggregate: 'customer' };
     const stream = (await this.#stored.read([name])).get(name)!;
@@ -137,7 +140,9 @@ export class DryRunStore implements ImportStore {
     const { events: lacking, outdated } = decideFromEvents(known, statementIn(report));
     const events = result.events.flatMap((event) => {
       const same = lacking.find(
-        (one) => one.type === event.type && fieldOf(one, 'purpose') === fieldOf(event, 'purpose'),
+        (one) =>
+          one.type === event.type &&
+          ['purpose', 'tag'].every((field) => fieldOf(one, field) === fieldOf(event, field)),
       );
       return same === undefined ? [] : [newEventOf({ ...same, data: event.data, metadata })];
     });

@@ -12,6 +12,7 @@ import {
 import { removalPositionOf } from '../../../core/stream/removal-guard.js';
 import { mapInBatches } from '../../../lib/batches.js';
 import { groupBy } from '../../../lib/group-by.js';
+import { isSame } from '../../../lib/is-same.js';
 import { counted } from '../../../lib/printable.js';
 import type { CompareResult } from '../compare/compare-result.js';
 import { storedEventOf } from '../compare/lists/list-events.js';
@@ -78,6 +79,13 @@ export class StatementWriter {
       row,
       outcomes.filter(({ fate }) => hasLost || fate !== 'outdated'),
     );
+    for (const { type, data } of statement.tags === undefined ? [] : row.tagChanges) {
+      if (!events.some((event) => event.type === type && isSame(event.data, data)))
+        this.#result.skip(listRemark(hasLost ? 'older-export' : 'tag-stands'), {
+          ...append,
+          events: [{ type, data }],
+        });
+    }
     for (const { code, message } of warnings) {
       if (!COUNTED_WARNINGS.includes(code))
         this.#result.remarks.add(

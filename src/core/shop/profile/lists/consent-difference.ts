@@ -1,3 +1,4 @@
+import { TAG_EVENTS } from '../tags.js';
 import {
   deciding,
   fieldOf,
@@ -108,7 +109,9 @@ class StoredConsent {
     if (lastOwn?.type !== GIVEN) {
       if (answer === 'blank') return;
       // A dated yes leaves no event if it is a repeat, so the lack of one shows a no only in an undated list.
-      const saidNo = lastOwn ?? (this.#history.latestDateMs === undefined ? this.#history.own[0] : undefined);
+      // Webhooks state a list's tags too, so a tag shows no earlier import.
+      const firstImport = this.#history.own.find(({ type }) => !TAG_EVENTS.includes(type));
+      const saidNo = lastOwn ?? (this.#history.latestDateMs === undefined ? firstImport : undefined);
       const isOldNo =
         saidNo !== undefined && listDateOf(saidNo) === undefined && saidNo.revision < last.revision;
       if (isOldNo && !this.#history.isMasked) {

@@ -1,10 +1,13 @@
-/** A row of a dated list is a statement, which `decideProfile` judges. Only its registration, tags and notes are compared here. */
+/** A row of a dated list is a statement, which `decideProfile` and `decideTags` judge. Only its registration and notes are compared here. */
+
+import { customerEvents } from '../../customer-events.js';
 import { CONTACT_FIELDS } from '../../customer-profile.js';
 import type { CustomerState } from '../../customer-state.js';
 import { eventsOf, valuesOf } from '../change.js';
 import type { ProfileStatement, StatedConsent } from '../decide.js';
 import { type Fact, isSameValue, storedFact } from '../facts.js';
 import { readEmail } from '../fields.js';
+import { STATED_TAGS_MAX, type StatedTags } from '../tags.js';
 import type { TraitChanges } from '../traits.js';
 import { consentEvents } from './consent-difference.js';
 import {
@@ -16,18 +19,25 @@ import {
   isAboutTraits,
   profileStateOf,
 } from './list-history.js';
-import type { ListRow, RowEvent } from './list-row.js';
+import { LIST_FIELD, type ListRow, type RowEvent } from './list-row.js';
 import { compareNotes, compareTags, contactOf } from './profile-difference.js';
 import { type ComparedRow, noDifference, type RowDifference } from './row-difference.js';
 import { rereadTraits, traitsIn } from './trait-difference.js';
 
-export function compareDatedRow(compared: ComparedRow, asOfMs: number, nowMs: number): RowDifference {
+/** @param statesTags whether the node decides on tags. Otherwise they follow the rules for undated lists. */
+export function compareDatedRow(
+  compared: ComparedRow,
+  asOfMs: number,
+  nowMs: number,
+  statesTags: boolean,
+): RowDifference {
   const { events, row, history, onChange } = compared;
   const difference = noDifference();
   const registration = events.find(({ type }) => type === 'registered');
   if (registration !== undefined && !history.own.some(isAboutProfile))
     difference.added.push(withoutContact(registration));
-  compareTagsAndNotes(compared, asOfMs, difference);
+  const stated = statesTags ? statedTags(compared, registration, difference) : undefined;
+  compareUnlessOlder(stated ? [compareNotes] : [compareTags, compareNotes], compared, asOfMs, difference);
   if (onChange !== 'skip') difference.changes.push(...rereadTraits(compared));
 
   const consents = consentsOf(events, row, nowMs);
@@ -40,9 +50,10 @@ export function compareDatedRow(compared: ComparedRow, asOfMs: number, nowMs: nu
     ...(registration && contactOf(registration, row)),
     traits: traitsIn(events.find(isAboutTraits)),
   };
-  const statement = { profile, consents, asOfMs, isDated: true };
+  const statement = { profile, consents, asOfMs, isDated: true, tags: stated?.tags };
   return {
     ...difference,
+    tagChanges: stated?.changes ?? [],
     statement:
       onChange === 'skip' ? withoutChanges(statement, profileStateOf(history.events), difference) : statement,
   };
@@ -59,11 +70,40 @@ function withoutContact(registration: RowEvent): RowEvent {
   return { ...registration, data: Object.fromEntries(fields) };
 }
 
-function compareTagsAndNotes(compared: ComparedRow, asOfMs: number, difference: RowDifference): void {
+/** Returns undefined if the row says nothing about tags, or if its tags have times of their own or are too many. */
+function statedTags(
+  compared: ComparedRow,
+  registration: RowEvent | undefined,
+  difference: RowDifference,
+): { tags: StatedTags; changes: RowEvent[] } | undefined {
+  const { events, row, onChange } = compared;
+  const listed = events.filter(({ type }) => type === 'tagged');
+  const fits = ({ data, occurredAtMs }: RowEvent) =>
+    occurredAtMs === undefined && customerEvents.tagged.safeParse(data).success;
+  const isSilent = listed.length === 0 && !row.hasAllTags;
+  if (isSilent || listed.length > STATED_TAGS_MAX || !listed.every(fits)) return undefined;
+  // This comparison only counts. The node decides, because it knows when each tag was last stated.
+  const found: RowDifference = { ...difference, added: [], changes: [] };
+  compareTags(compared, found);
+  const kept = difference.kept.map((event) => fieldOf(event, 'tag'));
+  const tags: StatedTags = {
+    kind: row.hasAllTags && onChange !== 'skip' ? 'all' : 'some',
+    names: listed.map((event) => String(fieldOf(event, 'tag'))).filter((tag) => !kept.includes(tag)),
+    metadata: { ...row.metadata, [LIST_FIELD]: row.list },
+    sinceMs: registration?.occurredAtMs,
+  };
+  return { tags, changes: [...found.added, ...found.changes] };
+}
+
+function compareUnlessOlder(
+  steps: readonly (typeof compareNotes)[],
+  compared: ComparedRow,
+  asOfMs: number,
+  difference: RowDifference,
+): void {
   const isOlder = asOfMs < (compared.history.latestDateMs ?? asOfMs);
   const found = isOlder ? { ...difference, added: [], changes: [] } : difference;
-  compareTags(compared, found);
-  compareNotes(compared, found);
+  for (const step of steps) step(compared, found);
   if (isOlder)
     for (const event of [...found.added, ...found.changes]) difference.skipped.push(['older-export', event]);
 }

@@ -9,7 +9,13 @@ import { storedNumber } from './shopify-ids.js';
 export const TRAITS_CHANGED = 'traits-changed';
 export const GIVEN = 'consent-given';
 export const WITHDRAWN = 'consent-withdrawn';
-const PROFILE_TYPES = ['registered', 'name-changed', 'email-changed', 'phone-changed', 'address-changed'];
+export const PROFILE_TYPES = [
+  'registered',
+  'name-changed',
+  'email-changed',
+  'phone-changed',
+  'address-changed',
+];
 
 /** A customer's stored events, and which of them came from the list that is being imported. */
 export class ListHistory {
@@ -58,7 +64,7 @@ export function isAboutConsent({ type }: { type: string }): boolean {
   return type === GIVEN || type === WITHDRAWN;
 }
 
-/** Whether a dated row states this kind of event. Tags and notes have no statements. */
+/** Whether a dated row states this kind of event. Notes have no statements, and tags are no part of the profile. */
 export function isStated(event: { type: string }): boolean {
   return isAboutProfile(event) || isAboutTraits(event) || isAboutConsent(event);
 }

@@ -2,6 +2,7 @@
 import { isSame } from '../../../../lib/is-same.js';
 import { ownField } from '../../../model/by-label.js';
 import { REDACTED } from '../../../redaction.js';
+import { isStatedTag } from '../tags.js';
 import { isAboutProfile, isAboutTraits, type ListHistory } from './list-history.js';
 import type { RowEvent, StoredEvent } from './list-row.js';
 import { traitsIn } from './trait-difference.js';
@@ -32,10 +33,10 @@ export function replacedValues(
   return events.flatMap((event, at) => {
     if (!kinds.includes(event.type)) return [];
     const isAlike = (other: Content) => event.type === (isAboutProfile(other) ? 'registered' : other.type);
-    // A row has many tags, and only the key shows which is which.
-    const own = history.own.filter(
-      (other) => isAlike(other) && (event.type !== 'tagged' || other.appendId === event.appendId),
-    );
+    // A row has many tags, and only the key shows which is which. A stated tag has no key, so it may be any of them.
+    const mayBeTag = (other: StoredEvent) =>
+      other.appendId === event.appendId || (!isDated && isStatedTag(other));
+    const own = history.own.filter((other) => isAlike(other) && (event.type !== 'tagged' || mayBeTag(other)));
     return Object.entries(valuesIn(event)).flatMap(([field, value]) => {
       const isIn = (some: readonly Content[], wanted: unknown) =>
         some.some((other) => isAlike(other) && isSame(valueIn(other, field), wanted));
@@ -45,7 +46,13 @@ export function replacedValues(
       );
       return (
         earlier
-          .map((stored) => ({ at, field, value, stored, isSuperseded: stored !== earlier.at(-1) }))
+          .map((stored) => ({
+            at,
+            field,
+            value,
+            stored,
+            isSuperseded: stored !== earlier.at(-1) && !isStatedTag(stored),
+          }))
           // A trait may change with every export, which would take too many questions to the node.
           .filter((one) => !one.isSuperseded || !isAboutTraits(event) || isRedacted(one))
       );

@@ -52,6 +52,8 @@ export interface RowDifference {
   readonly remarks: RowRemark[];
   /** What only a node can decide, because it knows when each value was last stated. */
   readonly statement?: ProfileStatement;
+  /** The events that the statement's tags need, unless the node knows of a later statement. */
+  readonly tagChanges?: readonly RowEvent[];
 }
 
 export function noDifference(): RowDifference {

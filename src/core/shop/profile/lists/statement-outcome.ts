@@ -2,6 +2,7 @@ import { ownField } from '../../../model/by-label.js';
 import { eventTypeOf } from '../change.js';
 import { decideProfile, type ProfileDecision, type ProfileStatement } from '../decide.js';
 import { type Fact, isSameValue, pathOf, storedFact } from '../facts.js';
+import { asUnstated, decideTags } from '../tags.js';
 import { factsOf } from './dated-row.js';
 import { fieldOf, profileStateOf } from './list-history.js';
 import type { RowEvent, StoredEvent } from './list-row.js';
@@ -24,7 +25,19 @@ export function decideFromEvents(
     linked: [],
     keepsHistory: false,
   };
-  return decideProfile({ state: profileStateOf(stored), times: {} }, statement, policy);
+  const profile = { state: profileStateOf(stored), times: {} };
+  const decision = decideProfile(profile, statement, policy);
+  if (statement.tags === undefined) return decision;
+  const { events, outdated } = decideTags(
+    [{ ...profile, events: stored.map(asUnstated) }],
+    statement.tags,
+    statement.asOfMs,
+  );
+  return {
+    ...decision,
+    events: [...decision.events, ...events],
+    outdated: [...decision.outdated, ...outdated],
+  };
 }
 
 /** @param written the events that the node has appended to `stored` for the statement */
@@ -34,7 +47,7 @@ export function outcomesOf(
   written: readonly RowEvent[],
 ): FactOutcome[] {
   const before = { state: profileStateOf(stored), times: {} };
-  const surplus = new Set(decideFromEvents(stored, statement).surplus);
+  const surplus = new Set(decideFromEvents(stored, { ...statement, tags: undefined }).surplus);
   const fateOf = (fact: Fact): FactOutcome['fate'] => {
     const { value } = storedFact(before, fact);
     const isConsent = fact.kind === 'consents';

@@ -57,6 +57,7 @@ export class ListComparison implements Comparison {
     const rows = batch.filter(({ row }) => row !== undefined);
     if (rows.length === 0) return decisions;
     const isDated = this.#policy.asOfMs !== undefined && (await this.#support.hasStatements(rows[0]!));
+    const statesTags = isDated && (await this.#support.takesTags());
     const stored = await streams.readIfAllowed(rows);
     const removed = rows.filter((append) => stored?.get(append)?.status === 'removed');
     for (const append of await this.#importedBefore(removed, isDated)) decisions.set(append, 'removed');
@@ -91,7 +92,7 @@ export class ListComparison implements Comparison {
         onChange: this.#policy.onChange,
       };
       const difference = isDated
-        ? compareDatedRow(compared, this.#policy.asOfMs!, Date.now())
+        ? compareDatedRow(compared, this.#policy.asOfMs!, Date.now(), statesTags)
         : await this.#compareUndated(append, compared);
       for (const event of withheld) difference.skipped.push(['erased-row', event]);
       if (standing.length > 0) difference.remarks.push('redaction-stands');
@@ -99,11 +100,12 @@ export class ListComparison implements Comparison {
         difference.remarks.push('may-undo-redaction');
       if (stream === undefined) difference.remarks.push('not-compared');
       const sent = rowAppends(append, compared, difference, events);
-      const { statement } = difference;
+      const { statement, tagChanges = [] } = difference;
       if (statement !== undefined)
         this.#statements.set(append, {
           append,
           statement,
+          tagChanges,
           sent,
           metadata: { ...row.metadata, [LIST_FIELD]: row.list },
         });

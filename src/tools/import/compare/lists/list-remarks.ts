@@ -26,7 +26,7 @@ const TEXTS: Record<RowRemark, Remark['text']> = {
     `${counted(count, 'change')} of a name, email address, phone number, address or trait not applied: a program or another list has set ` +
     'the stored value, and the row has no date. To apply it, use --on-change correct.',
   'tag-stands': (count) =>
-    `${counted(count, 'tag')} left as stored: a program or another list has set or removed it, and the row has no date.`,
+    `${counted(count, 'tag')} left as stored: a program or another list has set or removed it, or it was redacted.`,
   'redaction-stands': (count) =>
     `A value of ${counted(count, 'row')} was left as stored, because a redaction or a stage of the model has changed its event. ` +
     'If the value is new, append it.',
@@ -48,7 +48,7 @@ const TEXTS: Record<RowRemark, Remark['text']> = {
     `${counted(count, 'consent')} of this list not withdrawn: the cell is empty, which states nothing in a dated list. ` +
     'If it means no, write "no" in it, or import the file without --as-of.',
   'older-export': (count) =>
-    `${counted(count, 'change')} of a tag or note not applied, because a later export of this list was imported before.`,
+    `${counted(count, 'change')} of a tag or note not applied, because a later export of this list or a later webhook came before.`,
   'value-deleted': (count) =>
     `${counted(count, 'value')} deleted, because the cell of a phone number, address or trait is empty.`,
   'later-value-stands': (count) =>

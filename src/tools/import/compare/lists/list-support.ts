@@ -1,6 +1,7 @@
 import type { CallOptions } from '../../../../client/types.js';
 import { RingfoldError } from '../../../../core/errors.js';
 import { TRAITS_CHANGED } from '../../../../core/shop/profile/lists/list-history.js';
+import { LIST_FIELD } from '../../../../core/shop/profile/lists/list-row.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { ModelProbe } from '../sales/model-probe.js';
@@ -16,6 +17,7 @@ export class ListSupport {
   readonly #asOfMs: number | undefined;
   #hasTraits: Promise<boolean> | undefined;
   #hasStatements: Promise<boolean> | undefined;
+  #takesTags: Promise<boolean> | undefined;
 
   constructor(store: ImportStore, callOptions: CallOptions, asOfMs: number | undefined) {
     this.#store = store;
@@ -36,6 +38,29 @@ export class ListSupport {
   hasStatements(row: NumberedAppend): Promise<boolean> {
     this.#hasStatements ??= this.#askForStatements(row);
     return this.#hasStatements;
+  }
+
+  /** Whether the node decides on the tags of a dated list. Ask only if it has statements. */
+  takesTags(): Promise<boolean> {
+    this.#takesTags ??= this.#askForTags();
+    return this.#takesTags;
+  }
+
+  async #askForTags(): Promise<boolean> {
+    const metadata = { [LIST_FIELD]: { name: ANY_CUSTOMER } };
+    const tags = { kind: 'some', names: [], metadata } as const;
+    const statement = { profile: {}, consents: [], asOfMs: this.#asOfMs!, isDated: true, tags };
+    try {
+      await this.#store.report(
+        reportOf(ANY_CUSTOMER, statement, { metadata, isDryRun: true }),
+        this.#callOptions,
+      );
+      return true;
+    } catch (thrown) {
+      // An earlier release does not know the field, and an account may have the right for only one of the two events.
+      if (['INVALID_ARGUMENT', 'PERMISSION_DENIED'].includes(RingfoldError.from(thrown).code)) return false;
+      throw thrown;
+    }
   }
 
   async #askForStatements(row: NumberedAppend): Promise<boolean> {

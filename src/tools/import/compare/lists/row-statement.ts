@@ -1,5 +1,6 @@
 import type { ImportedProfileReport } from '../../../../client/report-types.js';
 import type { ProfileStatement } from '../../../../core/shop/profile/decide.js';
+import type { RowEvent } from '../../../../core/shop/profile/lists/list-row.js';
 import type { NumberedAppend } from '../../imported-append.js';
 
 /** The part of a row that the node decides on, after the row's appends. */
@@ -7,6 +8,8 @@ export interface RowStatement {
   readonly append: NumberedAppend;
   readonly statement: ProfileStatement;
   readonly metadata: Readonly<Record<string, unknown>>;
+  /** The changes of tags that the stored events suggest. The node leaves out those that a later statement overrides. */
+  readonly tagChanges: readonly RowEvent[];
   /** The appends that were sent for the row. */
   readonly sent: readonly NumberedAppend[];
 }
@@ -16,7 +19,7 @@ const SOURCE = 'import';
 
 export function reportOf(
   customerId: string,
-  { profile, consents, asOfMs }: ProfileStatement,
+  { profile, consents, asOfMs, tags }: ProfileStatement,
   options: ImportedProfileReport['import'],
 ): ImportedProfileReport {
   const answers = consents.map(({ purpose, isGiven, atMs = asOfMs, evidence }) => [
@@ -28,7 +31,12 @@ export function reportOf(
     customerId,
     asOf: new Date(asOfMs),
     profile: { ...profile, consents: Object.fromEntries(answers) },
-    import: options,
+    import: {
+      ...options,
+      ...(tags && {
+        tags: { kind: tags.kind === 'all' ? 'all' : 'some', names: tags.names, sinceMs: tags.sinceMs },
+      }),
+    },
   };
 }
 
@@ -36,6 +44,7 @@ export function reportOf(
 export function statementIn({
   asOf,
   profile: { consents, ...profile },
+  import: { tags, metadata },
 }: ImportedProfileReport): ProfileStatement {
   return {
     profile: profile as ProfileStatement['profile'],
@@ -45,5 +54,6 @@ export function statementIn({
     }),
     asOfMs: new Date(asOf!).getTime(),
     isDated: true,
+    tags: tags && { ...tags, metadata },
   };
 }
