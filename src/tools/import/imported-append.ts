@@ -2,6 +2,7 @@ import type { AppendItem, CustomerHistory, NewEvent } from '../../client/types.j
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { ListRow } from '../../core/shop/profile/lists/list-row.js';
 import type { Person } from '../../sources/person.js';
+import type { Head } from './report/head-counts.js';
 import type { Movement } from './report/money-sums.js';
 
 /** The append that one line, or several export lines, ask for. */
@@ -36,7 +37,9 @@ export interface ImportedAppend extends Pick<AppendItem, 'customerId' | 'expecte
 export interface SourceRecord {
   readonly rowCount: number;
   /** The money that it has added to the file's sums. It is subtracted if the store refuses the record. */
-  movements?: Movement[];
+  movements?: (Movement & { readonly customerId: string })[];
+  /** Likewise, what it has added to the counts of persons. */
+  heads?: Head[];
 }
 
 /** An append with its position in the file. */

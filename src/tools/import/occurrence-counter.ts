@@ -47,6 +47,11 @@ export class OccurrenceCounter {
     }
     return count;
   }
+
+  /** Returns how often `next` has seen a digest. */
+  countOf(digest: string): number {
+    return this.#segments[digest.charCodeAt(0)]!.countOf(wordAt(digest, 1), wordAt(digest, 5));
+  }
 }
 
 function wordAt(digest: string, start: number): number {
@@ -69,6 +74,10 @@ class Segment {
       this.#used++;
     }
     return ++this.#words[at + 2]!;
+  }
+
+  countOf(high: number, low: number): number {
+    return this.#words[this.#slotOf(high, low) + 2]!;
   }
 
   get #slots(): number {

@@ -35,6 +35,8 @@ Left out  1 row without a customer (first in line 2), placed EUR 7.50,
           paid EUR 7.50
 Sums      placed EUR 1,200.30, paid EUR 1,200.10, refunded EUR 20.00
           placed JPY 800, paid JPY 800, refunded JPY 0
+Buyers    2, with 3 orders
+Net sales EUR 1,180.30, JPY 800
 Not used  Newsletter (yes), Porto (4.90)
 `;
 
@@ -54,6 +56,9 @@ Not used  Newsletter (yes), Porto (4.90)
       rows: { read: 5, used: 4, leftOut: 1, bad: 0 },
       leftOut: [{ reason: 'without a customer', rows: 1, firstLine: 2, sums: { EUR: { placedMinor: 750 } } }],
       sums: { EUR: { placedMinor: 120_030, cancelledMinor: 0, paidMinor: 120_010, refundedMinor: 2000 } },
+      buyers: 2,
+      orders: 3,
+      netSalesMinor: { EUR: 118_030, JPY: 800 },
       unusedColumns: [{ name: 'Newsletter', examples: ['yes'] }, { name: 'Porto' }],
     });
   });
@@ -87,6 +92,51 @@ Not used  Newsletter (yes), Porto (4.90)
     );
     expect(stdout).toContain('2 read = 1 used + 0 left out + 1 bad');
     expect(stdout).toContain('placed EUR 5.00,');
+    expect(stdout).toContain('Buyers    1, with 1 order\nNet sales EUR 5.00\n');
+  });
+
+  it('counts no buyer whose only order the store refuses', async () => {
+    const refused = line('order-placed', 'b', 70, 'm').replace('{', '{"expected":9,');
+    const { stdout } = await importing(line('order-placed', 'a', 500) + refused, ['--keep-going']);
+    expect(stdout).toContain('Buyers    1, with 1 order');
+  });
+
+  it('subtracts an order once that is cancelled and refunded, and no refund without its order', async () => {
+    const taken = ['order-placed', 'order-cancelled', 'payment-refunded'].map((type) => line(type, 'a', 500));
+    const { stdout } = await importing(
+      [...taken, line('order-placed', 'b', 70), line('payment-refunded', 'c', 9)].join(''),
+    );
+    expect(stdout).toContain('Net sales EUR 0.70');
+  });
+
+  it("counts the persons and consents of a list, and names no column that is the shop's own figure", async () => {
+    const list = `Email,Accepts Email Marketing,Accepts SMS Marketing,Total Spent,Total Orders,Tax Exempt,Postal opt-in
+al@example.org,yes,no,12.00,1,no,yes
+AL@example.org,yes,,12.00,1,no,
+bo@example.org,unsubscribed,yes,5.00,1,no,
+cy@example.org,yes,no,0.00,0,no,
+`;
+    expect((await importing(list)).stdout).toContain(`Persons   3
+Consents  email-marketing: 2 yes, 1 no
+          sms-marketing: 1 yes, 2 no
+Not used  Postal opt-in (yes)
+`);
+    expect(JSON.parse((await importing(list, ['--json'])).stdout).reconciliation).toMatchObject({
+      persons: 3,
+      consents: { 'email-marketing': { yes: 2, no: 1 } },
+    });
+  });
+
+  it.each([
+    ['Pending,a@example.org', 'Pending,b@example.org', 'all payments are pending.'],
+    ['Pending,a@example.org', 'Failed,b@example.org', 'all payments are pending or failed.'],
+    ['Paid,', 'Paid,', 'the file has only rows without a customer. Check --customer-id.'],
+  ])('says why no row was used: %s and %s', async (one, other, cause) => {
+    const rows = [one, other].map((cells, at) => `py_${at},2026-01-05 08:00:00,9.00,0.00,eur,${cells}`);
+    const header = 'id,Created date (UTC),Amount,Amount Refunded,Currency,Status,Customer Email';
+    expect((await importing([header, ...rows].join('\n'))).stderr).toBe(
+      `No row was used, because ${cause}\n`,
+    );
   });
 
   it('gives no sums for a file that was not read to its end', async () => {

@@ -103,7 +103,7 @@ function hasVoid({ events }: Claim): boolean {
   return events.some(({ type }) => type === 'order-voided');
 }
 
-function netSalesMinor(totalMinor: number, cancelledMinor: number, refundedMinor: number): number {
+export function netSalesMinor(totalMinor: number, cancelledMinor: number, refundedMinor: number): number {
   return totalMinor - Math.max(cancelledMinor, refundedMinor);
 }
 

@@ -2,8 +2,9 @@ import { moneyText } from '../../../lib/money.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
 import type { LeftOut, RefusedLine } from '../read/read-lines.js';
+import { HeadCounts } from './head-counts.js';
 import { MoneySums, movementOf } from './money-sums.js';
-import { OrderBalances } from './order-balances.js';
+import { type FileSales, OrderBalances } from './order-balances.js';
 
 const REASONS_MAX = 20;
 const OTHER_REASONS = 'for other reasons';
@@ -28,6 +29,7 @@ export class FileAccount {
   readonly leftOut = new Map<string, LeftOutRows>();
   /** Includes the events that the store already has. */
   readonly sums = new MoneySums();
+  readonly heads = new HeadCounts();
   readonly #balances = new OrderBalances();
   readonly #keys = new OccurrenceCounter();
   #keyCount = 0;
@@ -48,14 +50,16 @@ export class FileAccount {
     this.#last = record;
     this.eventsRead += append.events.length;
     if (this.#isRepeat(append)) append.isRepeatInFile = true;
-    if (append.isRepeatInFile || append.aggregate !== 'customer' || this.#refused.has(record)) return;
+    if (append.aggregate !== 'customer' || this.#refused.has(record)) return;
+    this.heads.add(append);
+    if (append.isRepeatInFile) return;
     for (const event of append.events) {
       const movement = movementOf(event);
       if (movement === undefined) continue;
       this.sums.addMovement(movement, 1n);
       this.#balances.add(customerId, movement, lineNumber);
       record.movements ??= [];
-      record.movements.push(movement);
+      record.movements.push({ ...movement, customerId });
     }
   }
 
@@ -76,7 +80,16 @@ export class FileAccount {
   refuse(record: SourceRecord): void {
     this.#refused.add(record);
     this.rowsBad += record.rowCount;
-    for (const movement of record.movements ?? []) this.sums.addMovement(movement, -1n);
+    this.heads.refuse(record);
+    for (const movement of record.movements ?? []) {
+      this.sums.addMovement(movement, -1n);
+      this.#balances.remove(movement.customerId, movement);
+    }
+  }
+
+  /** Call it at the end of the file. */
+  sales(): FileSales {
+    return this.#balances.sales();
   }
 
   /** Returns warnings about sums that cannot be right. Call it at the end of the file. */

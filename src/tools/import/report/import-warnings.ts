@@ -1,6 +1,9 @@
 import type { RingfoldError } from '../../../core/errors.js';
 import { counted } from '../../../lib/printable.js';
 import { shorten } from '../../../lib/shorten.js';
+import { READY_MAPPING_NAMES } from '../../../sources/ready/index.js';
+import { NO_CUSTOMER } from '../../../sources/record-events.js';
+import type { FileAccount } from './file-account.js';
 import type { StageResults } from './import-totals.js';
 import { type Reconciliation, remarkText } from './reconciliation.js';
 import type { RefusedFile } from './refused-file.js';
@@ -32,9 +35,7 @@ export function warningsOf({
   const removedEvents = fates.of('removed');
   const warnings: (string | false | undefined)[] = [
     ...(account?.impossibilities() ?? []),
-    account?.rowsUsed === 0 &&
-      account.leftOut.size > 0 &&
-      'No row was used. Check the mapping, and --customer-id.',
+    account?.rowsUsed === 0 && account.leftOut.size > 0 && nothingUsed(account, notes.mapping),
     account?.rowsRead === 0 && 'The file has no records.',
     ...notes.otherLists.map((name) => `The list "${name}" was not imported. Put it into a file of its own.`),
     ...remarks.map(remarkText),
@@ -68,4 +69,20 @@ export function warningsOf({
       `${counted(refused.lineCount, 'bad line')} saved in ${refused.path}. Correct that file and import it.`,
   ];
   return warnings.filter((warning) => typeof warning === 'string');
+}
+
+/** Says why, and gives advice only where the file may have been misread. */
+function nothingUsed({ leftOut, rowsBad }: FileAccount, mapping = ''): string {
+  const reasons = [...leftOut.keys()];
+  const isReady = READY_MAPPING_NAMES.includes(mapping);
+  const records = `${rowsBad > 0 ? 'readable ' : ''}${isReady ? mapping.split('-')[1] : 'rows'}`;
+  const statuses = reasons.map((reason) => /^with status "(.+)"$/.exec(reason)?.[1]?.toLowerCase());
+  const cause = statuses.includes(undefined)
+    ? `the file has only ${rowsBad > 0 ? 'bad rows, and ' : ''}rows ${reasons.join(', or ')}`
+    : `all ${records} are ${[...new Set(statuses)].join(' or ')}`;
+  const doubts = [
+    ...(isReady ? [] : ['the mapping']),
+    ...(leftOut.has(NO_CUSTOMER) ? ['--customer-id'] : []),
+  ];
+  return `No row was used, because ${cause}.${doubts.length === 0 ? '' : ` Check ${doubts.join(', and ')}.`}`;
 }

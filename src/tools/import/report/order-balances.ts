@@ -1,3 +1,4 @@
+import { netSalesMinor } from '../../../core/shop/sales/sales-view.js';
 import { moneyText } from '../../../lib/money.js';
 import { counted } from '../../../lib/printable.js';
 import { shorten } from '../../../lib/shorten.js';
@@ -32,10 +33,20 @@ const RULES: readonly Rule[] = [
   { more: 'cancelled', than: 'placed', advice: 'Check the file and the mapping.' },
 ];
 
-/** Finds orders whose sums in the file are impossible. */
+export interface FileSales {
+  /** Includes cancelled orders. */
+  readonly orderCount: number;
+  /** By currency, in minor units. */
+  readonly netSales: ReadonlyMap<string, bigint>;
+}
+
+/** Adds up the net sales of a file's orders, and finds orders whose sums in the file are impossible. */
 export class OrderBalances {
   readonly #balances = new Map<string, Balance>();
+  readonly #lateRefusals = new Map<string, Balance>();
   readonly #broken = new Map<Rule, { count: number; first: Balance }>();
+  readonly #netSales = new Map<string, bigint>();
+  #orderCount = 0;
   #hasForgotten = false;
 
   add(customerId: string, { kind, amountMinor, currency, orderId }: Movement, lineNumber: number): void {
@@ -53,6 +64,26 @@ export class OrderBalances {
     balance[kind] = (balance[kind] ?? 0) + amountMinor;
   }
 
+  /** Takes back a movement of a bad record. */
+  remove(customerId: string, movement: Movement): void {
+    const { kind, amountMinor, currency, orderId } = movement;
+    if (orderId === undefined) return;
+    const key = `${customerId}\0${orderId}\0${currency}`;
+    const balance = this.#balances.get(key);
+    const before = balance?.[kind];
+    if (balance === undefined || before === undefined) {
+      // The order has been added up already, so its opposite is added up too.
+      const late = this.#lateRefusals.get(key) ?? { orderId, currency, lineNumber: 0 };
+      this.#lateRefusals.set(key, { ...late, [kind]: (late[kind] ?? 0) + amountMinor });
+    } else balance[kind] = before === amountMinor ? undefined : before - amountMinor;
+  }
+
+  /** Call this at the end of the file. */
+  sales(): FileSales {
+    this.#check();
+    return { orderCount: this.#orderCount, netSales: this.#netSales };
+  }
+
   /** Call this at the end of the file. */
   warnings(): string[] {
     this.#check();
@@ -64,7 +95,10 @@ export class OrderBalances {
   }
 
   #check(): void {
+    for (const balance of this.#lateRefusals.values()) this.#addSales(balance, -1);
+    this.#lateRefusals.clear();
     for (const balance of this.#balances.values()) {
+      this.#addSales(balance, 1);
       for (const rule of RULES) {
         if (!this.#breaks(balance, rule)) continue;
         const { count = 0, first = balance } = this.#broken.get(rule) ?? {};
@@ -72,6 +106,13 @@ export class OrderBalances {
       }
     }
     this.#balances.clear();
+  }
+
+  #addSales({ placed, cancelled, refunded = 0, currency }: Balance, sign: 1 | -1): void {
+    if (placed === undefined && cancelled === undefined) return;
+    if (placed !== undefined) this.#orderCount += sign;
+    const netMinor = netSalesMinor(placed ?? 0, cancelled ?? 0, placed === undefined ? 0 : refunded);
+    this.#netSales.set(currency, (this.#netSales.get(currency) ?? 0n) + BigInt(sign * netMinor));
   }
 
   #breaks(balance: Balance, { more, than }: Rule): boolean {

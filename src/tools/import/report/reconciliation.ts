@@ -2,8 +2,9 @@
 
 import { groupBy } from '../../../lib/group-by.js';
 import { moneyText } from '../../../lib/money.js';
-import { printable } from '../../../lib/printable.js';
+import { counted, printable } from '../../../lib/printable.js';
 import { shorten } from '../../../lib/shorten.js';
+import { unneededColumnsOf } from '../../../sources/ready/unneeded-columns.js';
 import type { FileNotes } from '../read/file-notes.js';
 import { isAboutConsent, type UnusedColumn } from './column-use.js';
 import type { FileAccount } from './file-account.js';
@@ -31,7 +32,7 @@ export function reconciliationLines({ notes, account }: Reconciliation): string[
     const rows = `${numberText(rowCount)} ${rowCount === 1 ? 'row' : 'rows'} ${reason} (first in line ${firstLine})`;
     return [rows, ...sumTexts(sums)];
   });
-  const unused = unusedTexts(notes.columns.unused);
+  const unused = unusedTexts(unusedColumnsOf(notes));
   const more = unused.splice(UNUSED_COLUMNS_SHOWN_MAX).length;
   return [
     ...section('Mapping', [chosen]),
@@ -41,6 +42,7 @@ export function reconciliationLines({ notes, account }: Reconciliation): string[
       'Sums',
       account.sums.byCurrency.map(([currency, sums]) => allSumTexts(currency, sums)),
     ),
+    ...figureLines(account),
     ...section('Not used', [more === 0 ? unused : [...unused, `and ${more} more (--json lists all)`]]),
   ];
 }
@@ -63,7 +65,8 @@ export function reconciliationJson({ notes, account, remarks }: Reconciliation):
         sums: sumsJson(sums),
       })),
       sums: sumsJson(account.sums),
-      unusedColumns: notes.columns.unused,
+      ...figuresJson(account),
+      unusedColumns: unusedColumnsOf(notes),
     }),
     remarks: remarks.map(({ remark, count, firstLine, sums }) => ({
       code: remark.code,
@@ -72,6 +75,43 @@ export function reconciliationJson({ notes, account, remarks }: Reconciliation):
       sums: sumsJson(sums),
     })),
   };
+}
+
+/** The figures that a shop's owner can compare with those of the shop. */
+function figureLines(account: FileAccount): string[] {
+  const { persons, buyers, consents } = account.heads;
+  const { orderCount, netSales } = account.sales();
+  const orders = orderCount === 0 ? '' : `, with ${counted(orderCount, 'order')}`;
+  return [
+    ...section('Persons', persons.count === 0 ? [] : [[numberText(persons.count)]]),
+    ...section(
+      'Consents',
+      consents.map(([purpose, { yes, no }]) => [
+        `${purpose}: ${numberText(yes.count)} yes, ${numberText(no.count)} no`,
+      ]),
+    ),
+    ...section('Buyers', buyers.count === 0 ? [] : [[`${numberText(buyers.count)}${orders}`]]),
+    ...section('Net sales', [[...netSales].map(([currency, minor]) => moneyText(minor, currency)).sort()]),
+  ];
+}
+
+function figuresJson(account: FileAccount): object {
+  const { persons, buyers, consents } = account.heads;
+  const { orderCount, netSales } = account.sales();
+  return {
+    persons: persons.count,
+    consents: Object.fromEntries(
+      consents.map(([purpose, { yes, no }]) => [purpose, { yes: yes.count, no: no.count }]),
+    ),
+    buyers: buyers.count,
+    orders: orderCount,
+    netSalesMinor: Object.fromEntries([...netSales].map(([currency, minor]) => [currency, exact(minor)])),
+  };
+}
+
+function unusedColumnsOf({ mapping, columns }: FileNotes): UnusedColumn[] {
+  const isUnneeded = unneededColumnsOf(mapping);
+  return columns.unused.filter(({ name }) => !isUnneeded(name));
 }
 
 export function remarkText({ remark, count, firstLine, firstCustomerId, sums }: CountedRemark): string {
@@ -119,9 +159,13 @@ function sumTexts({ byCurrency }: MoneySums): string[] {
   );
 }
 
-/** In minor units. A sum that a JSON number cannot hold exactly is a string of digits. */
+/** A sum that a JSON number cannot hold exactly is a string of digits. */
+function exact(sum: bigint): number | string {
+  return Number.isSafeInteger(Number(sum)) ? Number(sum) : String(sum);
+}
+
+/** In minor units. */
 function sumsJson({ byCurrency }: MoneySums): object {
-  const exact = (sum: bigint) => (Number.isSafeInteger(Number(sum)) ? Number(sum) : String(sum));
   return Object.fromEntries(
     byCurrency.map(([currency, sums]) => [
       currency,
