@@ -95,6 +95,8 @@ export const FEATURE_LEVELS = {
   partialAddresses: 9,
   /** An import leaves the tags of a dated list to the node. Older software would refuse them. */
   statedTags: 9,
+  /** The ledger keeps failed refunds and won disputes. Older software would count their money again. */
+  reversals: 9,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

@@ -10,6 +10,15 @@ export interface KeyedEvent {
   readonly key: string;
   /** Returns the data that earlier versions made from the same record, or undefined if they could not. */
   readonly formerData?: () => unknown;
+  /** The shop's internal id of an order. Only the ledger stores it, so that the line itself stays as earlier releases sent it. */
+  readonly internalId?: string;
+  /** The event types that the record says nothing about. A dated record denies the others that it lacks. */
+  readonly silentOn?: readonly string[];
+}
+
+/** Returns the types of a record's events, and the types that it says nothing about. */
+export function undeniedTypesOf(events: readonly KeyedEvent[]): string[] {
+  return events.flatMap(({ type, silentOn = [] }) => [type, ...silentOn]);
 }
 
 /** The code in a column that identifies an event. @throws BadLine if there is none */

@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 import Stripe from 'stripe';
-import type { VendorName } from '../../src/sources/webhook-topics.js';
+import type { VendorName } from '../../src/core/shop/vendors.js';
 
 export function stripeEvent(type: string, object: object, createdAtMs: number): object {
   const created = Math.floor(createdAtMs / 1000);

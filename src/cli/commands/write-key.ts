@@ -1,9 +1,9 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { WebhookSettings, WriteKey, WriteKeyControl } from '../../client/write-key-types.js';
 import { RingfoldError } from '../../core/errors.js';
+import { VENDOR_NAMES } from '../../core/shop/vendors.js';
 import type { MessageNotice } from '../../core/write-keys.js';
 import { printable } from '../../lib/printable.js';
-import { VENDOR_NAMES } from '../../sources/webhook-topics.js';
 import { EXIT } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';

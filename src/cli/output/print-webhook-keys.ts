@@ -1,3 +1,4 @@
+import { VENDORS, type VendorName } from '../../core/shop/vendors.js';
 import {
   type DeletionRequest,
   secretVariableOf,
@@ -5,7 +6,6 @@ import {
   type WriteKey,
 } from '../../core/write-keys.js';
 import { printable } from '../../lib/printable.js';
-import { type VendorName, WEBHOOK_TOPICS } from '../../sources/webhook-topics.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { renderTable } from './table.js';
 
@@ -16,7 +16,7 @@ export function webhookFields({ name, webhook, deliveries }: WriteKey) {
       webhook,
       path: WEBHOOKS_PATH + name,
       secretVariable: secretVariableOf(name),
-      topics: WEBHOOK_TOPICS[webhook.vendor as VendorName],
+      topics: VENDORS[webhook.vendor as VendorName].webhooks.topics,
       deliveries: deliveries && {
         lastAt: deliveries.lastAtMs === 0 ? null : new Date(deliveries.lastAtMs),
         counts: deliveries.counts,

@@ -40,6 +40,14 @@ export interface VendorWebhooks {
   readonly pings: boolean;
   /** Whether it sends a webhook again after a failure. */
   readonly repeats: boolean;
+  /** Whether a deleted order goes to a trash, from which it can come back. */
+  readonly restoresOrders: boolean;
+  /** The topics to subscribe to. */
+  readonly topics: readonly string[];
+  /** The topics that take money, an order or a tag back. Earlier releases left them to a key's own mapping, which still gets them. */
+  readonly takingBack: readonly string[];
+  /** All topics about money, consent or identity. One that Ringfold does not read causes a warning. */
+  readonly relevant: RegExp;
 }
 
 /** By the `source` that the ready mappings write into the metadata of their events. */
@@ -49,23 +57,93 @@ export const VENDORS = {
     numbers: 'account',
     hasGlobalIds: true,
     misread: 'balance',
-    webhooks: { signatureHeader: 'X-Shopify-Hmac-SHA256', signsTime: false, pings: false, repeats: true },
+    webhooks: {
+      signatureHeader: 'X-Shopify-Hmac-SHA256',
+      signsTime: false,
+      pings: false,
+      repeats: true,
+      restoresOrders: false,
+      topics: [
+        'orders/create',
+        'orders/updated',
+        'orders/cancelled',
+        'orders/delete',
+        'customers/create',
+        'customers/update',
+        'customers/delete',
+        'customer.tags_added',
+        'customer.tags_removed',
+        'customers_email_marketing_consent/update',
+        'customers_marketing_consent/update',
+      ],
+      takingBack: ['orders/delete', 'customer.tags_added', 'customer.tags_removed'],
+      relevant:
+        /^(?:orders?|refunds|returns|disputes|tender_transactions|subscription_billing_attempts|customers?)[/._]/,
+    },
   },
   stripe: {
     sales: 'charges',
     numbers: 'payer',
     numberPrefix: 'cus_',
     misread: 'cents',
-    webhooks: { signatureHeader: 'Stripe-Signature', signsTime: true, pings: false, repeats: true },
+    webhooks: {
+      signatureHeader: 'Stripe-Signature',
+      signsTime: true,
+      pings: false,
+      repeats: true,
+      restoresOrders: false,
+      topics: [
+        'charge.succeeded',
+        'charge.captured',
+        'charge.updated',
+        'charge.refunded',
+        'charge.dispute.closed',
+        'charge.dispute.funds_reinstated',
+        'refund.failed',
+        'refund.updated',
+        'customer.created',
+        'customer.updated',
+        'customer.deleted',
+      ],
+      takingBack: [
+        'refund.failed',
+        'refund.updated',
+        'charge.refund.updated',
+        'charge.dispute.updated',
+        'charge.dispute.funds_reinstated',
+      ],
+      relevant: /^(?:charge|refund|payment_intent|checkout\.session|invoice|invoice_payment|credit_note)\./,
+    },
   },
   woocommerce: {
     sales: 'orders',
     numbers: 'site',
     misread: 'guests',
-    webhooks: { signatureHeader: 'X-WC-Webhook-Signature', signsTime: false, pings: true, repeats: false },
+    webhooks: {
+      signatureHeader: 'X-WC-Webhook-Signature',
+      signsTime: false,
+      pings: true,
+      repeats: false,
+      restoresOrders: true,
+      topics: [
+        'order.created',
+        'order.updated',
+        'order.deleted',
+        'order.restored',
+        'customer.created',
+        'customer.updated',
+        'customer.deleted',
+      ],
+      takingBack: ['order.deleted'],
+      relevant: /^(?:order|customer)\.|^action\..*(?:order|payment|refund|customer)/,
+    },
   },
   hubspot: { sales: 'deals' },
 } as const satisfies Record<string, Vendor>;
+
+/** The vendors that send webhooks. */
+export const VENDOR_NAMES = ['shopify', 'stripe', 'woocommerce'] as const;
+export type VendorName = (typeof VENDOR_NAMES)[number];
 
 const BY_SOURCE: ReadonlyMap<string | undefined, Vendor> = new Map(Object.entries(VENDORS));
 const UNKNOWN: Vendor = {};

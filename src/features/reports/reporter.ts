@@ -66,7 +66,7 @@ export class Reporter {
         ? report.lines[0]!.type === STATING_EVENTS.payment
         : await people.isRecordRemoved(namesOfPaidOrders(report), context);
     const customer = paysRemovedOrder ? { ...named, isPassive: true } : named;
-    return await withCustomer(this.#parts, customer, context, async (identified, notRemovedAfter) => {
+    const result = await withCustomer(this.#parts, customer, context, async (identified, notRemovedAfter) => {
       const { customerId } = identified;
       const outcome = await this.#writer.write({ customerId, report, notRemovedAfter, isRemoved }, context);
       if (outcome.isRemoved) return SUPPRESSED;
@@ -85,6 +85,9 @@ export class Reporter {
         await people.completeProfile(customer, identified, context);
       return resultOf(outcome, identified);
     });
+    if (result.status === 'suppressed' && report.lines[0]!.type === STATING_EVENTS.order)
+      await this.#writer.withdraw(report, context);
+    return result;
   }
 }
 

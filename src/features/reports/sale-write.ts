@@ -2,22 +2,23 @@ import type { AppendResult, CallContext, ProposedEvent } from '../../core/custom
 import { RingfoldError } from '../../core/errors.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { isRuleError } from '../../core/model/rule-errors.js';
-import { haveDifferentAddresses } from '../../core/shop/buyer-names.js';
 import { canStore } from '../../core/shop/event-levels.js';
 import { decide } from '../../core/shop/sales/decide.js';
 import { asOneAppend, type Decision, type Refusal } from '../../core/shop/sales/decision.js';
 import {
   hasOrderOf,
-  hasTwinOf,
+  isFormerBuyer,
+  isOvertaken,
   type Placement,
   placementOf,
   type Step,
+  withdrawalsOf,
 } from '../../core/shop/sales/placement.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import type { RemovalGuarded } from '../../core/stream/removal-guard.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import type { KeyedQueue } from '../../lib/keyed-queue.js';
-import { NO_SEARCH, searchHolders } from '../holder-search.js';
+import { type HolderSearch, NO_SEARCH, searchHolders } from '../holder-search.js';
 import type { RemovalGuards } from '../identity/removal-guards.js';
 import { unchanged, untilDecided } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
@@ -28,6 +29,8 @@ import type { SaleWarning } from './warnings.js';
 
 /** @limit write Attempts of a report while other nodes or imports append to its customer. `UNAVAILABLE`, which clients retry. */
 const ATTEMPTS_MAX = 200;
+/** @limit write Times that a report places its sale while other reports move it. `UNAVAILABLE`, which clients retry. */
+const PASSES_MAX = 32;
 
 export interface SaleRequest extends RemovalGuarded {
   /** The customer that `identify` has named. */
@@ -62,6 +65,15 @@ interface WriteParts extends SalesParts {
 }
 
 type Stored = Omit<SaleOutcome, 'customerId'> & { readonly decision: Decision };
+type StepResult = Stored | 'blocked' | 'overtaken';
+
+interface MoveResult {
+  /** What the new holder has got. */
+  readonly events: readonly NewSaleEvent[];
+  readonly end: 'moved' | 'not-moved' | 'overtaken';
+}
+
+const NOTHING_STORED = { refusal: undefined, events: [], warnings: [], appended: undefined };
 
 /** The way of one report into the store. Every step can be repeated, so a retry finishes what a failure has left. */
 export class SaleWrite {
@@ -83,34 +95,75 @@ export class SaleWrite {
     this.#holderId = request.customerId;
   }
 
+  /**
+   * Writers for different customers can miss each other. So a writer looks again after it has placed or moved a sale, and
+   * the last of them sees all copies.
+   */
   async run(): Promise<SaleOutcome> {
+    let search = await this.#search();
+    let outcome: SaleOutcome | undefined;
+    for (let pass = 1; pass <= PASSES_MAX; pass++) {
+      const { hasMoved, hasPlaced, ...next } = await this.#pass(search);
+      outcome = outcome === undefined ? next : joined(outcome, next);
+      if (!hasMoved && !hasPlaced) return outcome;
+      const knownIds = [...search.customerIds, next.customerId];
+      search = await this.#search();
+      if (!hasMoved && search.customerIds.every((id) => knownIds.includes(id))) return outcome;
+    }
+    throw new RingfoldError('UNAVAILABLE', 'other reports keep giving the sale to other customers');
+  }
+
+  /**
+   * Takes the order from its former buyers, because the buyer whom the report names was removed. They keep the report's
+   * date, so that earlier statements do not bring the order back.
+   */
+  async withdraw(): Promise<void> {
     const { report } = this.#request;
-    // Tracking must go on while a partition is down, and an index needs all of them.
-    const search = this.#isTracked ? NO_SEARCH : await searchHolders(this.#parts, report, this.#context);
+    for (const customerId of new Set((await this.#search()).customerIds)) {
+      const stream = await this.#read(customerId);
+      if (stream.isTruncated || !isFormerBuyer(report, stream)) continue;
+      await this.#step({ customerId, report });
+      for (const step of withdrawalsOf(report, await this.#read(customerId))) await this.#step(step);
+    }
+  }
+
+  /** Tracking must go on while a partition is down, and an index needs all of them. */
+  async #search(): Promise<HolderSearch> {
+    return this.#isTracked
+      ? NO_SEARCH
+      : await searchHolders(this.#parts, this.#request.report, this.#context);
+  }
+
+  async #pass(search: HolderSearch): Promise<SaleOutcome & { hasMoved?: boolean; hasPlaced?: boolean }> {
+    const { report } = this.#request;
     const attempted = await this.#untilStored(() => this.#attempt(search.customerIds));
-    if (attempted === 'removed')
-      return {
-        customerId: '',
-        refusal: undefined,
-        events: [],
-        warnings: [],
-        appended: undefined,
-        isRemoved: true,
-      };
+    if (attempted === 'removed') return { ...NOTHING_STORED, customerId: '', isRemoved: true };
     const { placement, stored } = attempted;
+    const { customerId } = placement;
+    if (stored === undefined) return { ...NOTHING_STORED, customerId, warnings: placement.warnings };
     const { refusal, appended } = stored;
     const events = [...stored.events];
     const warnings = new Set([...placement.warnings.filter((code) => code !== 'moved'), ...stored.warnings]);
     if (search.hasMore) warnings.add('common-id');
     if (search.lacksIndex && mayBeElsewhere(report, stored.decision)) warnings.add('not-searched');
+    let hasMoved = false;
     for (const move of refusal === undefined ? placement.moves : []) {
-      const given = await this.#move(move);
-      events.push(...given.events);
-      warnings.add(given.isMoved ? 'moved' : 'not-moved');
+      const { end, events: given } = await this.#move(move);
+      events.push(...given);
+      hasMoved = end !== 'not-moved';
+      if (end !== 'overtaken') warnings.add(end);
       // The later moves include the claim that leads the next report to this one.
-      if (!given.isMoved) break;
+      if (end !== 'moved') break;
     }
-    return { customerId: placement.customerId, refusal, events, warnings: [...warnings], appended };
+    const hasPlaced = stored.events.some(({ type }) => type === report.lines[0]!.type);
+    return {
+      customerId,
+      refusal,
+      events,
+      warnings: [...warnings],
+      appended,
+      ...(!this.#isTracked && { hasMoved, hasPlaced }),
+    };
   }
 
   #untilStored<Result>(attempt: () => Promise<Result | undefined>): Promise<Result> {
@@ -123,7 +176,7 @@ export class SaleWrite {
 
   async #attempt(
     foundIds: readonly string[],
-  ): Promise<{ placement: Placement; stored: Stored } | 'removed' | undefined> {
+  ): Promise<{ placement: Placement; stored?: Stored } | 'removed' | undefined> {
     const { report, appendId, isRemoved } = this.#request;
     const linkedIds = await this.#linkedIds();
     const streams = await Promise.all([...new Set([...linkedIds, ...foundIds])].map((id) => this.#read(id)));
@@ -132,16 +185,13 @@ export class SaleWrite {
       linkedIds.add(buyer.customerId);
     }
     if (await isRemoved?.()) return 'removed';
-    const otherPersonIds = await this.#otherPersonIds(
-      streams.filter(({ customerId }) => !linkedIds.has(customerId)),
-    );
     const [own, ...others] = streams.map(({ customerId, ledger }) => ({
       customerId,
       ledger,
       isLinked: linkedIds.has(customerId),
-      isOtherPerson: otherPersonIds.has(customerId),
     }));
-    const placement = placementOf(report, own!, others, this.#parts.clock.nowMs());
+    const placement = placementOf(report, { ...own!, takesOver: true }, others, this.#parts.clock.nowMs());
+    if (placement.isOutdated) return { placement };
     const holder = streams.find(({ customerId }) => customerId === placement.customerId)!;
     const truncated = streams.find(
       (one) => one.isTruncated && (one === holder || linkedIds.has(one.customerId)),
@@ -161,22 +211,6 @@ export class SaleWrite {
     return streams.filter((stream) => hasOrderOf(report, stream));
   }
 
-  /** Returns the unlinked holders of the report's order whose persons have other addresses than its customer's. */
-  async #otherPersonIds(unlinked: readonly StreamLedger[]): Promise<Set<string>> {
-    const { report, customerId } = this.#request;
-    const { members, ownAddresses } = this.#parts.people.parts;
-    const addressesOf = async (id: string) =>
-      ownAddresses.everOf(
-        await members.walkKnown(await members.read(id, this.#context), this.#context),
-        this.#context,
-      );
-    const ids = new Set<string>();
-    for (const holder of unlinked.filter((stream) => hasTwinOf(report, stream)))
-      if (haveDifferentAddresses(await addressesOf(customerId), await addressesOf(holder.customerId)))
-        ids.add(holder.customerId);
-    return ids;
-  }
-
   /** The request's customer comes first. */
   async #linkedIds(): Promise<Set<string>> {
     const { members } = this.#parts.people.parts;
@@ -185,23 +219,28 @@ export class SaleWrite {
     return new Set(person.map(({ customerId }) => customerId));
   }
 
-  async #move({ gift, withdrawal }: Placement['moves'][number]) {
+  async #move({ gift, withdrawal }: Placement['moves'][number]): Promise<MoveResult> {
     for (const { customerId, report } of [gift, withdrawal]) {
       const stream = await this.#read(customerId);
       const { refusal, warnings } = asOneAppend(this.#decide(stream, report));
       const isLacking = stream.isTruncated || stream.revision === undefined;
       if (isLacking || refusal !== undefined || warnings.includes('not-stored'))
-        return { events: [], isMoved: false };
+        return { events: [], end: 'not-moved' };
     }
     const given = await this.#step(gift);
-    const isMoved = isWhole(given) && isWhole(await this.#step(withdrawal));
-    return { events: given === 'blocked' ? [] : given.events, isMoved };
+    const last = isWhole(given) ? await this.#step(withdrawal) : given;
+    return {
+      events: typeof given === 'string' ? [] : given.events,
+      end: last === 'overtaken' ? last : isWhole(last) ? 'moved' : 'not-moved',
+    };
   }
 
-  #step({ customerId, report }: Step): Promise<Stored | 'blocked'> {
+  #step(step: Step): Promise<StepResult> {
+    const { customerId, report } = step;
     this.#holderId = customerId;
-    return this.#untilStored(async () => {
+    return this.#untilStored<StepResult>(async () => {
       const stream = await this.#read(customerId);
+      if (isOvertaken(step, stream.ledger)) return 'overtaken';
       return stream.revision === undefined ? 'blocked' : await this.#store(stream, report, undefined);
     }).catch((thrown) => {
       // The report itself is stored already.
@@ -280,8 +319,19 @@ export class SaleWrite {
   }
 }
 
-function isWhole(stored: Stored | 'blocked'): boolean {
-  return stored !== 'blocked' && stored.refusal === undefined && !stored.warnings.includes('filtered');
+function joined(first: SaleOutcome, next: SaleOutcome): SaleOutcome {
+  // The report is stored, whatever has happened to the sale since.
+  if (next.isRemoved || next.refusal !== undefined) return first;
+  return {
+    ...next,
+    events: [...first.events, ...next.events],
+    warnings: [...new Set([...first.warnings, ...next.warnings])],
+    appended: first.appended ?? next.appended,
+  };
+}
+
+function isWhole(stored: StepResult): boolean {
+  return typeof stored !== 'string' && stored.refusal === undefined && !stored.warnings.includes('filtered');
 }
 
 /** Whether the report adds money with a provider's id, which no other source in the stream confirms. */

@@ -1,4 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
+import type { Report } from '../../core/shop/sales/report.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
 import type { SalesParts } from './parts.js';
 import { type SaleOutcome, type SaleRequest, SaleWrite } from './sale-write.js';
@@ -19,5 +20,10 @@ export class SaleWriter {
    */
   write(request: SaleRequest, context: CallContext): Promise<SaleOutcome> {
     return new SaleWrite(this.#shared, request, context).run();
+  }
+
+  /** Takes an order from its holder, because its source has given it to a person who was removed. */
+  withdraw(report: Report, context: CallContext): Promise<void> {
+    return new SaleWrite(this.#shared, { customerId: '', report }, context).withdraw();
   }
 }

@@ -8,6 +8,7 @@ const RESULTS = [
   'unchanged',
   'suppressed',
   'ignored',
+  'unread',
   'deletion-request',
   'rejected',
   'refused',

@@ -1,5 +1,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import type { Identifier, IdentifyRequest } from '../../core/people.js';
 import type { NodeReportResult } from '../../core/reports.js';
@@ -20,6 +21,7 @@ import type { Reporter } from '../reports/reporter.js';
 import { proposed } from '../reports/sale-write.js';
 import { asRejection } from '../tracking/message-writer.js';
 import { Rejection } from '../tracking/rejections.js';
+import { cancelDeletedOrder } from './deleted-order.js';
 import type { DeletionRequests } from './deletion-requests.js';
 import type { DeliveryResult } from './delivery-counts.js';
 import { claimImportedAccount, isAccountRemoved } from './imported-account.js';
@@ -31,6 +33,7 @@ const REASONS: Record<Extract<Meaning, { kind: 'rejected' }>['reason'], Rejectio
   'no-customer': 'no-identity',
   'api-version': 'api-version',
   'test-mode': 'test-mode',
+  'other-account': 'invalid-message',
 };
 
 export interface DeliveryParts extends SalesParts {
@@ -61,6 +64,9 @@ export class DeliveryWriter {
     switch (meaning.kind) {
       case 'ignored':
         return 'ignored';
+      case 'unread':
+        this.warnings.push({ code: 'topic-unread', message: meaning.message });
+        return 'unread';
       case 'rejected':
         return this.#reject(new Rejection(REASONS[meaning.reason], meaning.message));
       case 'deletion':
@@ -86,7 +92,7 @@ export class DeliveryWriter {
         const { status, customerId, warnings } = await this.#writeOne(write);
         results.push(status);
         if (status === 'suppressed') break;
-        this.names.push({ kind: CUSTOMER_ID, value: customerId });
+        if (customerId !== '') this.names.push({ kind: CUSTOMER_ID, value: customerId });
         // Vendors reorder their webhooks all the time.
         this.warnings.push(...warnings.filter(({ code }) => code !== 'outdated'));
       } catch (thrown) {
@@ -116,6 +122,8 @@ export class DeliveryWriter {
         return reportProfile(this.#parts, write, write.customer, this.#context);
       case 'refund':
         return this.#writeRefund(write);
+      case 'deleted-order':
+        return cancelDeletedOrder(this.#parts, write, this.#context);
       case 'event':
         return this.#writeEvent(write);
     }
@@ -144,7 +152,12 @@ export class DeliveryWriter {
     paymentId,
     report,
   }: Extract<DeliveryWrite, { kind: 'refund' }>): Promise<NodeReportResult> {
-    const { people, reporter, clock } = this.#parts;
+    const { people, reporter, clock, catalog } = this.#parts;
+    if (report.lines[0]!.role === 'none' && catalog.featureLevel < FEATURE_LEVELS.reversals)
+      throw new Rejection(
+        'refused-by-model',
+        'the cluster cannot keep a failed refund or a won dispute yet; run `ringfold upgrade`, and send the webhook again',
+      );
     const {
       customerIds: [customerId],
       lacksIndex,

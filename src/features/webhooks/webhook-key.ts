@@ -1,6 +1,7 @@
 /** Checks and reads the settings of a webhook key. */
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { VENDOR_NAMES } from '../../core/shop/vendors.js';
 import {
   type NewWriteKey,
   secretVariableOf,
@@ -10,7 +11,6 @@ import {
 import { utf8Bytes } from '../../lib/bytes.js';
 import { jsonPath } from '../../lib/json-path.js';
 import { MAPPING, type Mapping } from '../../sources/mapping.js';
-import { VENDOR_NAMES } from '../../sources/webhook-topics.js';
 import { reportSchema } from '../reports/report-schema.js';
 import { WEBHOOK_LIMITS } from './limits.js';
 import type { DeliverySource } from './vendors/delivery.js';

@@ -12,6 +12,8 @@ import type { Remark } from '../remark.js';
 import { sideField } from '../side-fields.js';
 import { labelOf } from '../words.js';
 
+/** A number, or the end of a global id. A spreadsheet may have damaged it. */
+const INTERNAL_ID = /(?:^|\/)(\d{1,20})$/;
 const SKU_LENGTH_MAX = 256;
 const QUANTITY_MAX = customerEvents.orderPlaced.shape.itemCount.maxValue!;
 
@@ -36,7 +38,11 @@ interface ShopTransfer {
 /** What a shop reports about an order, in a table or through its API. */
 export interface ShopOrder {
   readonly placedAt: Date | undefined;
+  /** When the shop stored the order, if that was not when it was placed. */
+  readonly createdAt?: Date;
   readonly total: Money;
+  /** What earlier versions read from the same record. */
+  readonly formerTotal?: Money;
   readonly items: readonly ShopItem[];
   /** Default: the sum of the items' quantities. */
   readonly itemCount?: Big;
@@ -52,13 +58,13 @@ const UNREADABLE_ITEM: Remark = {
     `${counted(orders, 'order')} had items whose price could not be read. These prices were left out; totals are not affected.`,
 };
 
-/** Returns the events of an order. Reads the columns `number` and `method`, and the columns in `references`. */
+/** Returns the events of an order. Reads the columns `number`, `internalId` and `method`, and the columns in `references`. */
 export function orderEvents(
   record: MappedRecord,
   order: ShopOrder,
   references: readonly string[],
 ): KeyedEvent[] {
-  const { placedAt, total, payment, refund, cancellation } = order;
+  const { placedAt, createdAt, total, payment, refund, cancellation } = order;
   const orderId = keyPart(record, 'number');
   const itemCount = itemCountOf(order);
   const items = order.items.flatMap((item) => itemData(item, total.currency) ?? []);
@@ -75,7 +81,14 @@ export function orderEvents(
   });
   const paidAt = payment?.at ?? placedAt;
   const events = [
-    event('order-placed', 'order', placedAt, { itemCount, total, ...(items.length > 0 && { items }) }),
+    withFormerAmount(
+      {
+        ...event('order-placed', 'order', placedAt, { itemCount, total, ...(items.length > 0 && { items }) }),
+        internalId: INTERNAL_ID.exec(record.text('internalId'))?.[1],
+        ...(createdAt && { metadata: { createdAtMs: createdAt.getTime() } }),
+      },
+      order.formerTotal,
+    ),
     // A free order needs no payment, unless the shop has recorded one.
     payment &&
       (payment.amount.amountMinor !== 0 || payment.at !== undefined) &&
@@ -99,11 +112,12 @@ export function orderEvents(
   return events.filter((found) => typeof found === 'object');
 }
 
-/** Gives a payment or refund its `formerData`, if earlier versions read another amount. */
+/** Gives an order, payment or refund its `formerData`, if earlier versions read another amount. */
 export function withFormerAmount(event: KeyedEvent, amount: Money | undefined): KeyedEvent {
-  const data = event.data as { amount: Money };
-  if (amount === undefined || amount.amountMinor === data.amount.amountMinor) return event;
-  return { ...event, formerData: () => ({ ...data, amount }) };
+  const data = Object(event.data);
+  const field = 'total' in data ? 'total' : 'amount';
+  if (amount === undefined || amount.amountMinor === data[field].amountMinor) return event;
+  return { ...event, formerData: () => ({ ...data, [field]: amount }) };
 }
 
 /** The amount in the column `total`, with its currency. @throws BadLine */

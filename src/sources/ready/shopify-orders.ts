@@ -1,5 +1,6 @@
 import Big from 'big.js';
 import type { Money } from '../../core/shop/customer-events.js';
+import { TIME_TOLERANCE_MS } from '../../core/shop/sales/line-events.js';
 import { counted } from '../../lib/printable.js';
 import { BadLine } from '../bad-line.js';
 import type { MappedRecord } from '../mapped-record.js';
@@ -7,15 +8,8 @@ import { roundedMoneyOf } from '../minor-units.js';
 import type { Remark } from '../remark.js';
 import { plainWord } from '../words.js';
 import type { ReadyMapping } from './ready-mapping.js';
-import {
-  itemsOfRows,
-  moneyIn,
-  orderEvents,
-  refundOf,
-  type ShopOrder,
-  totalOf,
-  unknownStatus,
-} from './shop-order.js';
+import { moneyIn, orderEvents, refundOf, type ShopOrder, totalOf, unknownStatus } from './shop-order.js';
+import { afterEdits } from './shopify-edits.js';
 
 /** https://shopify.dev/docs/api/admin-graphql/latest/enums/OrderDisplayFinancialStatus */
 const PAID = ['paid', 'partiallyrefunded', 'refunded'];
@@ -35,17 +29,20 @@ export const SHOPIFY_ORDERS: ReadyMapping = {
   recognisedBy: ['number', 'createdAt', 'total', ['quantity', 'status'], 'currency'],
   columns: {
     number: 'Name',
+    internalId: 'Id',
     email: ['Email', 'contact_email', 'customer.email', 'customer.defaultEmailAddress.emailAddress'],
     ownEmail: ['customer.email', 'customer.defaultEmailAddress.emailAddress'],
     customerNumber: ['customer.id', 'customer.legacyResourceId'],
     phone: ['Phone', 'customer.phone', 'Billing Phone'],
     billingName: ['Billing Name', 'billing_address.name'],
     createdAt: ['Created at', 'processed_at'],
+    storedAt: 'stored_at',
     paidAt: 'Paid at',
     cancelledAt: 'Cancelled at',
     status: ['Financial Status', 'displayFinancialStatus'],
     currency: ['Currency', 'currencyCode', 'totalPriceSet.shopMoney.currencyCode'],
     total: ['Total', 'total_price', 'totalPriceSet.shopMoney.amount'],
+    currentTotal: ['current_total_price', 'currentTotalPriceSet.shopMoney.amount'],
     presentedTotal: 'total_price_set.presentment_money.amount',
     outstanding: ['Outstanding Balance', 'total_outstanding', 'totalOutstandingSet.shopMoney.amount'],
     refunded: ['Refunded Amount', 'totalRefundedSet.shopMoney.amount'],
@@ -55,6 +52,8 @@ export const SHOPIFY_ORDERS: ReadyMapping = {
     transactionAmount: 'refunds.transactions.amount',
     transactionCurrency: 'refunds.transactions.currency',
     quantity: ['Lineitem quantity', ...ofItem('quantity')],
+    currentQuantity: ofItem('current_quantity'),
+    fulfillment: 'Lineitem fulfillment status',
     sku: ['Lineitem sku', ...ofItem('sku')],
     itemName: ['Lineitem name', ...ofItem('name'), ...ofItem('title')],
     itemPrice: ['Lineitem price', ...ofItem('price'), ...ofItem('originalUnitPriceSet.shopMoney.amount')],
@@ -85,6 +84,7 @@ export const SHOPIFY_ORDERS: ReadyMapping = {
       data: { email: { column: 'email', as: 'email' } },
     },
   ],
+  unwrap: withTimeOfSale,
   reasonToLeaveOut,
   sales: {
     eventsOf: (record) => orderEvents(record, orderOf(record), ['reference', 'paymentId', 'references']),
@@ -102,7 +102,7 @@ const NO_ITEMS: Remark = {
 const BALANCE_UNPAID: Remark = {
   code: 'balance-unpaid',
   text: (orders) =>
-    `${counted(orders, 'order')} had an outstanding balance for a part of the total, as after an edit. The rest counts as paid. The order's total still includes the balance, even if its items were removed.`,
+    `${counted(orders, 'order')} had an outstanding balance for a part of the total. The rest counts as paid.`,
 };
 const PAID_WITH_BALANCE: Remark = {
   code: 'paid-with-balance',
@@ -119,6 +119,16 @@ const REFUND_CONVERTED: Remark = {
   text: (orders) =>
     `${counted(orders, 'order')} had refunds in the buyer's currency. They were converted to the shop's currency at the rate of the order.`,
 };
+
+/** An order that was migrated into the shop has the time of its migration as `created_at`. */
+export function withTimeOfSale(order: Readonly<Record<string, unknown>>): typeof order {
+  const [created, processed] =
+    'created_at' in order ? ['created_at', 'processed_at'] : ['createdAt', 'processedAt'];
+  const apartMs = Date.parse(String(order[created])) - Date.parse(String(order[processed]));
+  return Math.abs(apartMs) > TIME_TOLERANCE_MS
+    ? { ...order, [created]: order[processed], stored_at: order[created] }
+    : order;
+}
 
 function reasonToLeaveOut(record: MappedRecord): string | undefined {
   if (record.text('bulkParent') !== '') return 'with a part of an order from a bulk operation';
@@ -149,23 +159,36 @@ function isCheckout(record: MappedRecord): boolean {
 
 function orderOf(record: MappedRecord): ShopOrder {
   if (record.text('quantity') === '') record.remark(NO_ITEMS);
-  const total = totalOf(record);
+  const gross = totalOf(record);
+  const { currency } = gross;
   const status = record.agreed('status', plainWord) ?? '';
   const stated =
-    refundOf([moneyIn(record, 'refunded', total.currency)]) ?? refundedByTransactions(record, total);
+    refundOf([moneyIn(record, 'refunded', currency)]) ?? transactionsOf(record, gross, 'success');
   if (status === 'partiallyrefunded' && stated === undefined) record.remark(PART_UNKNOWN);
-  const paid = paidOf(record, status, total, stated);
+  const cancelledAt = record.date('cancelledAt');
+  const edited = afterEdits(record, {
+    gross,
+    status,
+    refundedMinor: stated?.amountMinor ?? 0,
+    pendingMinor: transactionsOf(record, gross, 'pending')?.amountMinor ?? 0,
+    isCancelled: cancelledAt !== undefined,
+  });
+  const total = { currency, amountMinor: edited.totalMinor };
+  const paid =
+    edited.paidMinor === undefined
+      ? paidOf(record, status, total, stated)
+      : { currency, amountMinor: edited.paidMinor };
   const refunded =
     stated ?? (status === 'refunded' && record.text('refunded') === '' ? refundOf([paid]) : undefined);
-  const formerAmount = status === 'partiallypaid' || UNPAID.includes(status) ? undefined : total;
-  const placedAt = record.date('createdAt');
-  const cancelledAt = record.date('cancelledAt');
+  const formerAmount = status === 'partiallypaid' || UNPAID.includes(status) ? undefined : gross;
   return {
-    placedAt,
+    placedAt: record.date('createdAt'),
+    createdAt: record.date('storedAt'),
     total,
-    items: itemsOfRows(record, 'quantity', total.currency),
+    formerTotal: gross,
+    items: edited.items,
     payment: paid && { amount: paid, at: record.date('paidAt'), formerAmount },
-    refund: refunded && { amount: refunded, at: record.date('refundedAt'), formerAmount: stated ?? total },
+    refund: refunded && { amount: refunded, at: record.date('refundedAt'), formerAmount: stated ?? gross },
     cancellation: cancelledAt && { at: cancelledAt },
   };
 }
@@ -198,11 +221,15 @@ function paidOf(
 }
 
 /** A refund of the REST API may only restock items. Money has moved if it has a successful transaction. */
-function refundedByTransactions(record: MappedRecord, total: Money): Money | undefined {
+function transactionsOf(
+  record: MappedRecord,
+  total: Money,
+  status: 'success' | 'pending',
+): Money | undefined {
   const transactions = record.rows.filter(
     (row) =>
       ['refund', ''].includes(row.text('transactionKind')) &&
-      ['success', ''].includes(row.text('transactionStatus')),
+      (row.text('transactionStatus') || 'success') === status,
   );
   const sum = transactions.reduce(
     (before, row) => before.plus(inShopCurrency(row, record, total)),

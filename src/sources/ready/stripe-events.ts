@@ -4,20 +4,31 @@ import type { MappedRecord } from '../mapped-record.js';
 
 const SHOWN_MAX = 50;
 
+interface StripeEvent {
+  readonly object?: unknown;
+  readonly type?: unknown;
+  readonly account?: unknown;
+  readonly api_version?: unknown;
+  readonly created?: unknown;
+  readonly data?: { readonly object?: unknown } | null;
+}
+
 /** Returns the object in an event of one of these types. Anything else is returned as it is. */
-export function objectInEvent(outer: object, types: RegExp): object {
-  const { object, type, data } = outer as {
-    object?: unknown;
-    type?: unknown;
-    data?: { object?: unknown } | null;
-  };
-  const isRead = object === 'event' && typeof type === 'string' && types.test(type);
+export function objectInEvent(outer: StripeEvent, types: RegExp): object {
+  const { object, type, data, account } = outer;
+  const isRead = object === 'event' && typeof type === 'string' && types.test(type) && !account;
   return isRead && data?.object instanceof Object ? data.object : outer;
+}
+
+/** Adds what only the event says about its charge: the version of the API, and when the refunds had this sum. */
+export function withEventFacts(charge: object, { api_version, created }: StripeEvent) {
+  return { ...charge, event: { api_version, created } };
 }
 
 /** A log of events has many types. Returns the reason to leave out one that was not unwrapped. */
 export function otherEvent(record: MappedRecord): string | undefined {
-  return record.text('object') === 'event'
+  if (record.text('object') !== 'event') return undefined;
+  return record.text('account') === ''
     ? `with Stripe's event "${shorten(record.text('type'), SHOWN_MAX)}"`
-    : undefined;
+    : 'with an event of a connected account';
 }

@@ -10,7 +10,7 @@ import type { Remark } from '../remark.js';
 import { labelOf, plainWord, yesOrNo } from '../words.js';
 import type { ReadyMapping } from './ready-mapping.js';
 import { moneyIn, withFormerAmount } from './shop-order.js';
-import { objectInEvent, otherEvent } from './stripe-events.js';
+import { objectInEvent, otherEvent, withEventFacts } from './stripe-events.js';
 
 const RECEIVED = ['paid', 'succeeded', 'refunded', 'partiallyrefunded', 'partialrefund', 'disputed'];
 /** The ends of a dispute that take no money: https://docs.stripe.com/api/disputes/object. */
@@ -23,6 +23,9 @@ const DISPUTE_CLOSED = ['won', 'warningclosed', 'chargerefunded', 'prevented'];
 const NO_DECIMALS = 'BIF CLP DJF GNF JPY KMF KRW MGA PYG RWF VND VUV XAF XOF XPF'.split(' ');
 const THREE_DECIMALS = 'BHD JOD KWD OMR TND'.split(' ');
 
+/** From this version on, the part of a charge that was not captured does not count as refunded. */
+const RELEASE_IS_NO_REFUND_FROM = '2025-03-31';
+
 const ofMetadata = (...keys: string[]) => keys.flatMap((key) => [`${key} (metadata)`, `metadata.${key}`]);
 
 /** Payments as Stripe's dashboard exports them, and the charges, payment intents and refunds of its API. */
@@ -34,6 +37,8 @@ export const STRIPE_PAYMENTS: ReadyMapping = {
     createdAt: ['Created date (UTC)', 'Created (UTC)'],
     createdSeconds: 'created',
     refundedAt: ['Refunded date (UTC)', 'Refunded at (UTC)', 'refunds.data.created'],
+    statedAt: 'event.created',
+    apiVersion: 'event.api_version',
     amount: 'Amount',
     received: ['amount_captured', 'amount_received'],
     refunded: 'Amount Refunded',
@@ -61,7 +66,8 @@ export const STRIPE_PAYMENTS: ReadyMapping = {
   events: [],
   unwrap(outer) {
     const object = objectInEvent(outer, /^(?:charge|payment_intent)\.\w+$/);
-    return chargeOf(object) ?? object;
+    const charge = chargeOf(object) ?? object;
+    return object === outer ? charge : withEventFacts(charge, outer);
   },
   reasonToLeaveOut: (record) => otherEvent(record) ?? reasonToLeaveOut(record),
   sales: {
@@ -81,6 +87,11 @@ const TEST_CHARGE: Remark = {
   code: 'test-charge',
   text: (charges) =>
     `${counted(charges, 'charge')} came from Stripe's test mode and moved no money, but counted like any other payment. For real sums, import only exports of live mode.`,
+};
+const CAPTURE_UNCLEAR: Remark = {
+  code: 'capture-unclear',
+  text: (charges) =>
+    `${counted(charges, 'charge')} had a partial capture and a refund, but no API version. Before ${RELEASE_IS_NO_REFUND_FROM}, Stripe counted the uncaptured part as refunded, so the refund may be off by that part. Check it at Stripe, or import the charge's events.`,
 };
 const DISPUTE_LOST: Remark = {
   code: 'dispute-lost',
@@ -136,7 +147,7 @@ function eventsOf(record: MappedRecord): KeyedEvent[] {
   if (isIntent) record.remark(INTENT_WITHOUT_REFUNDS);
   if (['test', 'false'].includes(plainWord(record.text('mode')))) record.remark(TEST_CHARGE);
   const id = (isIntent && record.text('charge')) || keyPart(record, 'id');
-  const { paid, refundedMinor } = amountsOf(record);
+  const { paid, refundedMinor, formerMinor } = amountsOf(record);
   const paidAt = record.date(['createdAt', 'createdSeconds']);
   const method = labelOf(record.text('method'));
   const references = [id, record.text(isIntent ? 'id' : 'intent'), record.text('shopPayment')];
@@ -157,17 +168,22 @@ function eventsOf(record: MappedRecord): KeyedEvent[] {
     amount: paid,
     ...(method !== '' && { method }),
   });
-  const refunded = refundedMinor > 0 ? { ...paid, amountMinor: refundedMinor } : undefined;
   const lostMinor = lostMinorOf(record, { ...paid, amountMinor: paid.amountMinor - refundedMinor });
   const amount = { ...paid, amountMinor: refundedMinor + lostMinor };
-  if (amount.amountMinor <= 0) return [payment];
-  const returnedAt = record.date(refunded ? 'refundedAt' : 'disputedAt') ?? paidAt;
-  const refund = withFormerAmount(event('payment-refunded', 'refund', returnedAt, { amount }), refunded);
-  // A webhook may report the same dispute by itself.
-  return [
-    payment,
-    lostMinor > 0 ? { ...refund, metadata: { ...metadata, sumWithDispute: amount.amountMinor } } : refund,
-  ];
+  if (amount.amountMinor <= 0) {
+    const isSilent = !record.hasColumn('refunded') || record.remarks.includes(DISPUTE_UNDECIDED);
+    return [isSilent ? { ...payment, silentOn: ['payment-refunded'] } : payment];
+  }
+  const returnedAt = record.date(refundedMinor > 0 ? ['refundedAt', 'statedAt'] : 'disputedAt') ?? paidAt;
+  const former = formerMinor > 0 ? { ...paid, amountMinor: formerMinor } : undefined;
+  const refund = withFormerAmount(event('payment-refunded', 'refund', returnedAt, { amount }), former);
+  if (lostMinor === 0) return [payment, refund];
+  // A webhook may report the same dispute by itself, or that it was won after all.
+  const sums = {
+    sumWithDispute: amount.amountMinor,
+    ...(refundedMinor > 0 && { sumWithoutDispute: refundedMinor }),
+  };
+  return [payment, { ...refund, metadata: { ...metadata, ...sums } }];
 }
 
 /** What a lost dispute has returned to the buyer. @param kept the part of the charge that was not refunded */
@@ -186,7 +202,8 @@ function lostMinorOf(record: MappedRecord, kept: Money): number {
   return Math.max(0, Math.min(Math.abs(disputed.amountMinor), kept.amountMinor));
 }
 
-function amountsOf(record: MappedRecord): { paid: Money; refundedMinor: number } {
+/** `formerMinor` is the refund that earlier releases read, which guessed without the version of the API. */
+function amountsOf(record: MappedRecord): { paid: Money; refundedMinor: number; formerMinor: number } {
   const currency = record.currency('amount', 'currency');
   if (currency === undefined) throw new BadLine('it has no amount');
   const amount = stripeMoneyIn(record, 'amount', currency)!;
@@ -195,10 +212,15 @@ function amountsOf(record: MappedRecord): { paid: Money; refundedMinor: number }
   const isRefunded = plainWord(record.text('status')) === 'refunded';
   const refundedMinor =
     stripeMoneyIn(record, 'refunded', currency)?.amountMinor ?? (isRefunded ? amount.amountMinor : 0);
-  // Older versions of the API count the part that was not captured as refunded.
   const releasedMinor = amount.amountMinor - paid.amountMinor;
-  const includesReleased = refundedMinor === releasedMinor || refundedMinor > paid.amountMinor;
-  return { paid, refundedMinor: refundedMinor - (includesReleased ? releasedMinor : 0) };
+  const guess = refundedMinor === releasedMinor || refundedMinor > paid.amountMinor;
+  const mayBeEither =
+    releasedMinor > 0 && refundedMinor >= releasedMinor && refundedMinor <= paid.amountMinor;
+  const version = record.text('apiVersion');
+  if (mayBeEither && version === '') record.remark(CAPTURE_UNCLEAR);
+  const includesReleased = mayBeEither && version !== '' ? version < RELEASE_IS_NO_REFUND_FROM : guess;
+  const without = (isIncluded: boolean) => refundedMinor - (isIncluded ? releasedMinor : 0);
+  return { paid, refundedMinor: without(includesReleased), formerMinor: without(guess) };
 }
 
 /** The dashboard writes major units, and the API its own minor units. */

@@ -62,6 +62,7 @@ export const WOOCOMMERCE_ORDERS: ReadyMapping = {
       'Numero ordine',
       'Bestelnummer',
     ],
+    internalId: ['order_id', 'id'],
     date: [
       'order_date',
       'date_created_gmt',

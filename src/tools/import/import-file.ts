@@ -159,7 +159,14 @@ export class FileImport {
       read,
       badLines,
       target: peopleTarget(sender, { client, people, callOptions, streams, output }, options),
-      leftOutOrders: new LeftOutOrders(store, callOptions, streams, compared.remarks),
+      leftOutOrders: new LeftOutOrders({
+        store,
+        reports: dryRun === undefined ? client : undefined,
+        callOptions,
+        streams,
+        remarks: compared.remarks,
+        policy: policyOf(options),
+      }),
     };
   }
 

@@ -27,6 +27,8 @@ export interface ImportedAppend extends Pick<AppendItem, 'customerId' | 'expecte
   person?: Person;
   /** Returns the data that earlier versions made from the same record and mapping, or undefined if they could not. */
   formerData?: () => unknown;
+  /** The shop's internal id of the order. */
+  internalId?: string;
   /** The types of all events that its record produced. */
   recordTypes?: readonly string[];
   /** An estimate, used to size batches. */

@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import type { Identifiers } from '../../../src/client/index.js';
 import type { CustomerState } from '../../../src/core/model/index.js';
-import { VENDOR_NAMES, type VendorName } from '../../../src/sources/webhook-topics.js';
+import { VENDOR_NAMES, type VendorName } from '../../../src/core/shop/vendors.js';
 import { collect } from '../../support/collect.js';
 import { runAt } from '../../support/real-node.js';
 import { TrackedShop } from '../../support/tracked-shop.js';

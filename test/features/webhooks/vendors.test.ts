@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ORDER_ITEMS_MAX } from '../../../src/core/shop/customer-events.js';
+import { VENDOR_NAMES, VENDORS, type VendorName } from '../../../src/core/shop/vendors.js';
 import { readDelivery } from '../../../src/features/webhooks/vendors/read-delivery.js';
 import { isPing, signatureFault } from '../../../src/features/webhooks/vendors/signatures.js';
-import { VENDOR_NAMES, type VendorName, WEBHOOK_TOPICS } from '../../../src/sources/webhook-topics.js';
 import { signed, stripeEvent } from '../../support/vendor-deliveries.js';
 import {
   CHANGED,
@@ -62,7 +62,7 @@ describe('signatures', () => {
 
 describe('a delivery', () => {
   it.for(VENDOR_NAMES)('of %s is read under each topic that the command prints', (vendor) => {
-    for (const topic of WEBHOOK_TOPICS[vendor])
+    for (const topic of VENDORS[vendor].webhooks.topics)
       expect(read(vendor, topic, {})).toMatchObject({ topic, reason: 'api-version' });
   });
 

@@ -1,7 +1,16 @@
 /** Compares what the claims of a sale are worth with what their events have counted. */
 import { groupBy } from '../../../lib/group-by.js';
 import type { Money } from '../customer-events.js';
-import { type Claim, countedBy, isAffirming, isCharge, isLoose, isManual, voiceOf } from './claim.js';
+import {
+  type Claim,
+  countedBy,
+  isAffirming,
+  isCharge,
+  isLoose,
+  isManual,
+  isReversal,
+  voiceOf,
+} from './claim.js';
 import { CLAIMS_PER_SALE_MAX } from './decision.js';
 import { shares } from './evidence.js';
 import { itemsIn, moneyOfMajor, type OrderValue, orderValueOf } from './order-value.js';
@@ -9,7 +18,7 @@ import { best } from './rank.js';
 import type { Fact } from './report.js';
 import type { Sale } from './same-money.js';
 import { areEqual, isSameMoney, minorIn, minus, NOTHING, plus, type Sums, sumsOf, total } from './sums.js';
-import { latestOfEach, looseSums, providerSums } from './voices.js';
+import { latestOfEach, looseSums, mayIncludeFailed, providerSums } from './voices.js';
 import type { WarningCode } from './warnings.js';
 
 /** One fact of an order, or all payments or all refunds of a sale. */
@@ -86,6 +95,8 @@ export function moneyBalanceOf(fact: Fact, ofSale: readonly Claim[], values: rea
   }
   if (further.size > 0) target = plus(target, sumsOfVoice([...further], values));
   if (hasEqualLines(stating)) warnings.push('may-count-twice');
+  if (stating.some(isReversal) && stating.some((sum) => mayIncludeFailed(sum, stating)))
+    warnings.push('undated-stays');
   if (byHand.length > 0) target = withCorrections(target, countedBy(stating), countedBy(byHand));
   return { fact, claims, target, value, warnings };
 }

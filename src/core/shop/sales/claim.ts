@@ -1,6 +1,6 @@
 import type { Money } from '../customer-events.js';
 import { isKnownSource, isProvider, isShop } from '../vendors.js';
-import { mentionsIn, orderKey, referencesIn, textOf } from './evidence.js';
+import { mentionsIn, orderKey, referencesIn, textOf, timesOf } from './evidence.js';
 import { compareRanks, type Rank } from './rank.js';
 import {
   type Entrance,
@@ -127,6 +127,8 @@ export function rankByArrival({ recordedAtMs, revision }: Arrival): Rank {
 /** Whether a further statement of a source replaces its stored one. */
 export function replaces(fresh: Claim, stored: Claim): boolean {
   if (fresh.line.role === 'repeat' || fresh.move === 'out') return false;
+  // Several events may repeat a reversal, and the first has its time.
+  if (isReversal(fresh) && isReversal(stored)) return fresh.asOfMs! < stored.asOfMs!;
   return fresh.asOfMs === undefined || compareRanks(rankByDate(fresh), rankByDate(stored)) > 0;
 }
 
@@ -144,7 +146,7 @@ export function restated(stored: Claim, fresh: Claim): Claim {
   const isReassigned = stored.key !== undefined && fresh.key !== undefined && stored.key !== fresh.key;
   const { orderId, key } = isReassigned ? current : stored;
   const atMs = stored.atMs ?? fresh.atMs;
-  const { sumWithDispute: _, ...lasting } = other.line.metadata ?? {};
+  const { sumWithDispute: _, sumWithoutDispute: _without, ...lasting } = other.line.metadata ?? {};
   return {
     ...stored,
     entrance,
@@ -185,6 +187,19 @@ export function isManual({ line }: Claim): boolean {
 /** Whether it says that an order, cancellation, payment or refund exists. */
 export function isAffirming(claim: Claim): boolean {
   return claim.move !== 'out' && claim.line.role !== 'none' && !isManual(claim);
+}
+
+/** A refund that has failed, or a dispute that was won. `atMs` is its beginning, and `asOfMs` its end. */
+export function isReversal({ line, amount }: Claim): boolean {
+  return line.role === 'none' && (amount?.amountMinor ?? 0) > 0;
+}
+
+/** The time between two orders or payments, by the times of theirs that are closest. Infinite if one has none. */
+export function timeApartMs(one: Claim, other: Claim): number {
+  const others = timesOf(other.atMs, other.line.metadata);
+  return Math.min(
+    ...timesOf(one.atMs, one.line.metadata).flatMap((atMs) => others.map((time) => Math.abs(time - atMs))),
+  );
 }
 
 /** A provider's payment or refund, which has an id of its own. */

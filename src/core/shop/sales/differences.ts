@@ -3,7 +3,7 @@ import { decimalsOf } from '../../../lib/money.js';
 import { REDACTED } from '../../redaction.js';
 import type { Money, OrderItem } from '../customer-events.js';
 import type { Balance } from './balances.js';
-import { type Claim, isLoose } from './claim.js';
+import { type Claim, isLoose, isReversal } from './claim.js';
 import { itemsEventOf, itemsIn, type OrderValue } from './order-value.js';
 import { CORRECTING_EVENTS, isMoney, type NewSaleEvent, STATING_EVENTS } from './report.js';
 import { areEqual, effectOf, isNothing, minorIn, minus, type Sums } from './sums.js';
@@ -31,7 +31,9 @@ export function moneyEvent(balance: Balance, amount: Money, owner: Claim): NewSa
   const reason =
     amount.amountMinor === 0
       ? `${owner.source || 'the file'} reports a ${fact} that is already counted`
-      : `more was counted for this customer than the sources report`;
+      : isReversal(owner)
+        ? 'the refund has failed, or the dispute was won'
+        : `more was counted for this customer than the sources report`;
   return {
     type: CORRECTING_EVENTS[amount.amountMinor === 0 ? 'payment' : fact],
     data: { amount, ...(orderId !== undefined && { orderId }), reason },

@@ -1,7 +1,17 @@
 /** A report's lines among the stored claims, before anything is appended. */
 import { amountOf, ofFact } from './balances.js';
-import { type Claim, claimOf, isAffirming, rankByDate, replaces, restated, statedBy } from './claim.js';
+import {
+  type Claim,
+  claimOf,
+  isAffirming,
+  rankByDate,
+  replaces,
+  restated,
+  statedBy,
+  timeApartMs,
+} from './claim.js';
 import { CLAIMS_PER_SALE_MAX, type LineDecision, type Refusal, type Target } from './decision.js';
+import { internalIdIn } from './evidence.js';
 import type { Ledger } from './ledger.js';
 import { orderValueOf } from './order-value.js';
 import { overlapsOf } from './overlaps.js';
@@ -124,13 +134,25 @@ export class Draft {
   }
 }
 
+/** Whether the stored amount is what an earlier release reads from the fresh record. Only this release stores a shop's internal id. */
+function wasMisread(stored: Claim, { line, asOfMs = Number.POSITIVE_INFINITY, fact }: Claim): boolean {
+  if (line.misreadMinor === undefined || line.misreadMinor !== stored.amount?.amountMinor) return false;
+  if (line.role === 'repeat' || asOfMs < (stored.asOfMs ?? 0)) return false;
+  return asOfMs === stored.asOfMs || (fact !== 'payment' && internalIdIn(stored.line.metadata) === undefined);
+}
+
 function isWholeRefund({ fact, line: { open } }: Claim): boolean {
   return fact === 'refund' && open !== undefined && open.major === undefined && open.products === undefined;
 }
 
-function entryOf(fresh: Claim, stored: Claim | undefined): Entry {
-  const { line, asOfMs } = fresh;
+function entryOf(given: Claim, stored: Claim | undefined): Entry {
   const decision: LineDecision = { events: [], warnings: new Set(), partners: [] };
+  const isMisread = stored !== undefined && wasMisread(stored, given);
+  if (isMisread) decision.warnings.add('misread');
+  // In a tie the greater amount wins, so the same record must be dated later to mend its first reading.
+  const isRepeat = isMisread && given.asOfMs !== undefined && given.asOfMs === stored.asOfMs;
+  const fresh = isRepeat ? { ...given, asOfMs: given.asOfMs + 1 } : given;
+  const { line, asOfMs } = fresh;
   if (stored === undefined) return { line, asOfMs, stored, claim: fresh, isAccepted: true, decision };
   const isLower = compareRanks(rankByDate(fresh).slice(1, 3), rankByDate(stored).slice(1, 3)) < 0;
   const isCancelled = fresh.fact === 'cancellation' && isAffirming(fresh);
@@ -147,10 +169,12 @@ function entryOf(fresh: Claim, stored: Claim | undefined): Entry {
   const offered: Claim = stays ? { ...fresh, line: { ...line, role: 'repeat' } } : fresh;
   const isAccepted = replaces(offered, stored);
   const differs = !isSameMoney(fresh.amount, stored.amount) && !areEqual(statedBy(fresh), statedBy(stored));
+  const apartMs = timeApartMs(fresh, stored);
   if (
     fresh.entrance === 'report' &&
     isHead(fresh) &&
-    Math.abs(fresh.atMs! - stored.atMs!) > SAME_ORDER_WITHIN_MS
+    Number.isFinite(apartMs) &&
+    apartMs > SAME_ORDER_WITHIN_MS
   )
     decision.warnings.add('doubtful-order');
   if (mayBeOlder) decision.warnings.add('undated-stays');

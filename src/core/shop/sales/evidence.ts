@@ -10,6 +10,7 @@ const DESCRIPTION_LENGTH_MAX = 1000;
 /** A shorter reference may be a counter or a placeholder that unrelated customers share. */
 const REFERENCE_LENGTH_MIN = 10;
 export const STRIPE_ID = /^(?:ch|pi|py)_/;
+const INTERNAL_ID = 'id:';
 /** These two keep the keys of any event within the limits of an index. */
 const IDS_MAX = 100;
 const KEY_LENGTH_MAX = 160;
@@ -35,6 +36,27 @@ export function mentionsIn({ orderReference, description }: Metadata): string[] 
   const matches = textOf(description)?.slice(0, DESCRIPTION_LENGTH_MAX).matchAll(ORDER_IN_TEXT) ?? [];
   const numbers = Array.from(matches, ([, number]) => number!);
   return (named === undefined ? numbers : [named, ...numbers]).slice(0, IDS_MAX).map(orderNumber);
+}
+
+/** A shop's internal id of an order, as an `orderReference`. No order number has this form. */
+export function internalIdReference(id: string): string {
+  return `${INTERNAL_ID}${id}`;
+}
+
+/** Adds the internal id to the metadata of an order. The order's deletion names nothing else. */
+export function withInternalId(metadata: Metadata | undefined, id: string | undefined): Metadata | undefined {
+  return id === undefined ? metadata : { ...metadata, orderReference: internalIdReference(id) };
+}
+
+/** Returns the reference that `internalIdReference` has made, if the metadata has one. */
+export function internalIdIn({ orderReference }: Metadata = {}): string | undefined {
+  const reference = textOf(orderReference);
+  return reference?.startsWith(INTERNAL_ID) ? reference : undefined;
+}
+
+/** A migrated order has two times, and a source or an earlier release may give either. The shop's `created_at` comes first. */
+export function timesOf(atMs: number | undefined, { createdAtMs }: Metadata = {}): number[] {
+  return [createdAtMs, atMs].filter((time): time is number => Number.isSafeInteger(time));
 }
 
 /** Whether a reference can prove a match between two customers. */

@@ -16,6 +16,8 @@ export function ledgerOf(events: Iterable<SaleEvent>, sha256: Sha256): Ledger {
 /** Reads stored events as claims. It stores no matches: they follow from the set of claims, whatever their order. */
 export class Ledger {
   readonly index = new ClaimIndex();
+  /** Whether any claim has ever left for another customer. */
+  hasWithdrawals = false;
   readonly #sha256: Sha256;
   /** By customer. */
   readonly #previous = new Map<string, { readonly event: SaleEvent; readonly claim: Claim }>();
@@ -32,6 +34,7 @@ export class Ledger {
   add(event: SaleEvent): void {
     if (factOf(event.type) === undefined) return;
     const report = this.#reportOf(event);
+    this.hasWithdrawals ||= report.move === 'out';
     const [line, ...companions] = report.lines as [Line, ...Line[]];
     const known = this.#claimBehind(event, report);
     // A new claim starts with its event, because `push` would reserve room for 16 more.

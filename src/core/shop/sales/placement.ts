@@ -10,6 +10,7 @@ import {
   referenceName,
   SAME_AS,
   SEPARATE_FROM,
+  timeApartMs,
 } from './claim.js';
 import { CLAIMS_PER_SALE_MAX } from './decision.js';
 import { claimsOf } from './draft.js';
@@ -18,7 +19,7 @@ import type { Ledger } from './ledger.js';
 import { TIME_TOLERANCE_MS } from './line-events.js';
 import { itemsEventOf, itemsIn, orderValueOf } from './order-value.js';
 import { areCompatible } from './overlaps.js';
-import { best } from './rank.js';
+import { best, compareRanks, type Rank } from './rank.js';
 import type { Line, Report } from './report.js';
 import { mayPay, salesOf } from './same-money.js';
 import { areOtherShops, isHead, type Order, shareAmount } from './same-order.js';
@@ -32,8 +33,12 @@ export interface Holder {
   readonly ledger: Ledger;
   /** Whether it is the report's customer, or the same person. */
   readonly isLinked: boolean;
-  /** Its own addresses prove that it is not the report's customer. */
-  readonly isOtherPerson?: boolean;
+}
+
+/** The report's own customer. */
+export interface NamedHolder extends Holder {
+  /** Whether it takes a sale from another buyer, if the report is the later one. */
+  readonly takesOver: boolean;
 }
 
 /** A report, and the customer on whose stream to decide it. */
@@ -49,6 +54,8 @@ export interface Placement extends Step {
    */
   readonly moves: readonly { readonly gift: Step; readonly withdrawal: Step }[];
   readonly warnings: readonly WarningCode[];
+  /** The source has since given the order to a buyer who was removed, so the report must not be stored. */
+  readonly isOutdated?: boolean;
 }
 
 /** The keys under which the indexes `order` and `payment` have the other holders of a report. */
@@ -76,9 +83,26 @@ export function hasOrderOf(report: Report, holder: Omit<Holder, 'isLinked'>): bo
   );
 }
 
-/** Whether the report's own source has reported its order for the customer. */
-export function hasTwinOf(report: Report, holder: Omit<Holder, 'isLinked'>): boolean {
-  return hasClaim(report, holder, isTwin);
+/** Whether the customer has the report's order from an earlier statement that named another buyer, or may have. */
+export function isFormerBuyer(report: Report, holder: Omit<Holder, 'isLinked'>): boolean {
+  return hasClaim(report, holder, (claim, head) => {
+    const number = head.line.metadata?.customerNumber;
+    const isSameAccount = number !== undefined && claim.line.metadata?.customerNumber === number;
+    return isTwin(claim, head) && !isSameAccount && dateOf(claim) <= dateOf(head);
+  });
+}
+
+/** Returns the steps that take the report's order from a customer, and give it to nobody. */
+export function withdrawalsOf(report: Report, holder: Omit<Holder, 'isLinked'>): Step[] {
+  const fresh = claimsOf(report, { customerId: holder.customerId, nowMs: 0 });
+  const claims = holder.ledger.index.around(fresh, CLAIMS_PER_SALE_MAX) ?? [];
+  return partsOfOrder(fresh[0]!, claims).map((claim) => moveOf(claim, holder).withdrawal);
+}
+
+/** Whether another writer has restated the claim since its withdrawal was planned. The withdrawal must then not be stored. */
+export function isOvertaken({ customerId, report }: Step, ledger: Ledger): boolean {
+  const stored = ledger.find(customerId, report, report.lines[0]!);
+  return report.move === 'out' && stored !== undefined && stored.asOfMs !== report.asOfMs;
 }
 
 function hasClaim(
@@ -95,14 +119,14 @@ interface Holding extends Holder {
   readonly claims: readonly Claim[];
 }
 
-/** @param own the customer that the report names */
 export function placementOf(
   report: Report,
-  own: Holder,
+  own: NamedHolder,
   others: readonly Holder[],
   nowMs: number,
 ): Placement {
-  if (others.length === 0) return { customerId: own.customerId, report, moves: [], warnings: [] };
+  const atHome = { customerId: own.customerId, report, moves: [], warnings: [] };
+  if (others.length === 0 && !own.ledger.hasWithdrawals) return atHome;
   const fresh = claimsOf(report, { customerId: own.customerId, nowMs });
   const [head] = fresh as [Claim];
   const holdings = [
@@ -115,7 +139,10 @@ export function placementOf(
     }),
   );
   const home = holdings[0]!;
-  const holder = isCharge(head) ? buyerOf(fresh, home, holdings) : holderOfOrder(head, holdings);
+  if (hasLeftForGood(head, holdings)) return { ...atHome, isOutdated: true, warnings: ['older'] };
+  if (others.length === 0) return atHome;
+  const bid = own.takesOver && head.fact !== 'refund' ? bidOf(head, home) : undefined;
+  const holder = isCharge(head) ? buyerOf(fresh, home, holdings, bid) : holderOfOrder(head, holdings, bid);
   const { customerId } = holder;
   const moves = isCharge(head)
     ? []
@@ -153,10 +180,11 @@ export function placementOf(
 }
 
 /** The customer's own stream if it has the order, else the one that a link or the report's own id proves. */
-function holderOfOrder(head: Claim, holdings: readonly Holding[]): Holding {
+function holderOfOrder(head: Claim, holdings: readonly Holding[], bid: Rank | undefined): Holding {
   const home = holdings[0]!;
   const twins = twinsOf(head, holdings);
-  if (twins.some((one) => one !== home && !one.isLinked)) return latestBuyerOf(head, home, twins);
+  if (twins.some((one) => one !== home && !one.isLinked))
+    return latestHolderOf(home, twins, (claim) => isTwin(claim, head), bid);
   const person = holdings.filter((one) => one === home || one.isLinked);
   const isStored = ({ id, source, move }: Claim) =>
     id === head.id && source === head.source && move !== 'out';
@@ -182,40 +210,78 @@ function twinsOf(head: Claim, holdings: readonly Holding[]): Holding[] {
   return isDated ? holdings.filter(({ claims }) => twins.some((twin) => claims.includes(twin))) : [];
 }
 
-/** A source can give an order to another buyer, as when it corrects a guest's address. */
-function latestBuyerOf(head: Claim, home: Holding, twins: readonly Holding[]): Holding {
-  const asOfMsAt = ({ claims }: Holding) => claims.find((claim) => isTwin(claim, head))!.asOfMs ?? 0;
-  // Writers who mend a race must agree on the customer, or each could take the order from the other.
-  const latest = best(twins, (one) => [
-    asOfMsAt(one),
-    -twins.filter(({ customerId }) => customerId < one.customerId).length,
+function dateOf({ asOfMs }: Claim): number {
+  return asOfMs ?? 0;
+}
+
+/**
+ * Returns the rank with which a dated statement claims a sale for its customer. It wins a tie only if that customer has never
+ * had the sale, so that repeats move nothing back.
+ */
+function bidOf(head: Claim, { claims }: Holding): Rank | undefined {
+  if (head.asOfMs === undefined) return undefined;
+  return [head.asOfMs, !claims.some(({ id, source }) => id === head.id && source === head.source)];
+}
+
+/**
+ * A source can give a sale to another buyer, as when it corrects a guest's address. The latest statement decides.
+ * @param holders the customers who have the sale, in a claim that `isOfSale`
+ */
+function latestHolderOf(
+  home: Holding,
+  holders: readonly Holding[],
+  isOfSale: (claim: Claim) => boolean,
+  bid: Rank | undefined,
+): Holding {
+  const dateAt = ({ claims }: Holding) => Math.max(...claims.filter(isOfSale).map(dateOf));
+  // Writers who mend a race must agree on the customer, or each could take the sale from the other.
+  const latest = best(holders, (one) => [
+    dateAt(one),
+    -holders.filter(({ customerId }) => customerId < one.customerId).length,
   ])!;
-  const isReplaced = latest.isOtherPerson === true && head.asOfMs! > asOfMsAt(latest);
-  return isReplaced ? (twins.find((one) => one === home || one.isLinked) ?? home) : latest;
+  const isOfPerson = (one: Holding) => one === home || (one.isLinked && home.isLinked);
+  if (isOfPerson(latest) || bid === undefined || compareRanks(bid, [dateAt(latest), false]) <= 0)
+    return latest;
+  return holders.find(isOfPerson) ?? home;
+}
+
+/** Whether nobody has the order, because a later statement than this one has withdrawn it. */
+function hasLeftForGood(head: Claim, holdings: readonly Holding[]): boolean {
+  const copies = holdings.flatMap(({ claims }) => claims.filter((claim) => isCopy(claim, head)));
+  return copies.every(({ move }) => move === 'out') && copies.some((claim) => dateOf(claim) > dateOf(head));
+}
+
+function isTwin(stored: Claim, head: Claim): boolean {
+  return isAffirming(stored) && isCopy(stored, head);
 }
 
 /**
  * One source has reported one order for two customers. A source may number each customer's orders from one, so the time
  * must match too.
  */
-function isTwin(stored: Claim, head: Claim): boolean {
-  if (!isHead(stored) || !isHead(head) || !isAffirming(stored) || isLoose(stored) || isLoose(head))
-    return false;
+function isCopy(stored: Claim, head: Claim): boolean {
+  if (!isHead(stored) || !isHead(head) || isLoose(stored) || isLoose(head)) return false;
   if (head.entrance === 'tracking') return false;
   const isOneName = stored.id === head.id || (stored.key === head.key && stored.shop === head.shop);
   const toleranceMs = stored.entrance === 'report' && head.entrance === 'report' ? 0 : TIME_TOLERANCE_MS;
-  return isOneName && stored.source === head.source && Math.abs(stored.atMs! - head.atMs!) <= toleranceMs;
+  return isOneName && stored.source === head.source && timeApartMs(stored, head) <= toleranceMs;
 }
 
 function movesOfOrder(head: Claim, from: Holding, to: Holding) {
-  const twin = from.claims.find((claim) => isTwin(claim, head));
-  if (twin === undefined || from === to || (from.isLinked && to.isLinked)) return [];
-  const order = orderOf(twin, from.claims)!;
+  const stays = from === to || (from.isLinked && to.isLinked);
+  return stays ? [] : partsOfOrder(head, from.claims).map((claim) => moveOf(claim, to));
+}
+
+/** Returns the claims of one customer that move with the order. */
+function partsOfOrder(head: Claim, claims: readonly Claim[]): Claim[] {
+  const twin = claims.find((claim) => isTwin(claim, head));
+  if (twin === undefined) return [];
+  const order = orderOf(twin, claims)!;
   const itemsEvent = itemsEventOf(orderValueOf(order));
   const data = { ...Object(twin.line.data), ...(itemsEvent && { items: itemsIn(itemsEvent) }) };
   // The twin leaves last, because it leads the next report to the rest.
   const parts = order.claims.filter((claim) => claim !== twin && claim.move !== 'out' && !isLoose(claim));
-  return [...parts, { ...twin, line: { ...twin.line, data } }].map((claim) => moveOf(claim, to));
+  return [...parts, { ...twin, line: { ...twin.line, data } }];
 }
 
 /** A customer's charges, each with its refunds. */
@@ -244,18 +310,22 @@ function isSameCharge(one: Claim, other: Claim): boolean {
 }
 
 /**
- * A charge belongs to the customer whose order it has paid, or else to the one who had it first. An order number alone
- * proves nothing about a stranger, because one account with a provider may serve several shops.
+ * A charge belongs to the customer whose order it has paid, or else to the payer whom the provider has named last. An order
+ * number alone proves nothing about a stranger, because one account with a provider may serve several shops.
  */
-function buyerOf(given: readonly Claim[], payer: Holding, holdings: readonly Holding[]): Holding {
+function buyerOf(given: readonly Claim[], payer: Holding, holdings: readonly Holding[], bid?: Rank): Holding {
   const isOfCharge = (claim: Claim) => given.some((one) => isSameCharge(claim, one));
   const charge = [...given, ...holdings.flatMap(({ claims }) => claims.filter(isOfCharge))];
   const references = charge.flatMap((claim) => claim.references).filter(isUnique);
   const payments = charge.filter(({ fact }) => fact === 'payment');
+  const isHeld = (claim: Claim) => isOfCharge(claim) && claim.move !== 'out';
+  const holders = holdings.filter(({ claims }) => claims.some(isHeld));
+  const isDating = (claim: Claim) => isHeld(claim) && claim.fact === 'payment';
+  const latest = holders.length === 0 ? payer : latestHolderOf(payer, holders, isDating, bid);
   const rankOf = (holding: Holding) => {
     const ofOrders = holding.claims.filter((claim) => !isCharge(claim) && isAffirming(claim));
     const named = ofOrders.filter((claim) => charge.some((one) => names(one, claim)));
-    const holds = holding.claims.some((claim) => isOfCharge(claim) && claim.move !== 'out');
+    const holds = holders.includes(holding);
     const isPaid = (claim: Claim) =>
       claim.scope === 'order' &&
       (claim.fact === 'order' || claim.fact === 'payment') &&
@@ -271,14 +341,16 @@ function buyerOf(given: readonly Claim[], payer: Holding, holdings: readonly Hol
       named.some(isOfShop),
       isPerson && named.some(isHead),
       named.some(isPaid),
-      holds,
-      // Writers who mend a race must agree on the customer.
-      holds
-        ? -holdings.filter(({ customerId }) => customerId < holding.customerId).length
-        : Number(holding === payer),
+      holding.claims.some((claim) => isHeld(claim) && isMerged(claim, holding)),
+      holding === latest,
     ];
   };
   return best(holdings, rankOf)!;
+}
+
+/** Whether an import has matched the charge with other money of this customer. */
+function isMerged({ id, sameAs }: Claim, { claims }: Holding): boolean {
+  return claims.some((other) => !isCharge(other) && (sameAs.includes(other.id) || other.sameAs.includes(id)));
 }
 
 function names(charge: Claim, ofOrder: Claim): boolean {
@@ -294,7 +366,7 @@ function isUnproven(charge: readonly Claim[], buyer: Holding, holdings: readonly
   return charge.some(isAffirming) && !hasOrder(buyer) && holdings.some(hasOrder);
 }
 
-function moveOf(claim: Claim, to: Holding): Placement['moves'][number] {
+function moveOf(claim: Claim, to: Pick<Holder, 'customerId'>): Placement['moves'][number] {
   const { id, entrance, source, shop, asOfMs, scope, atMs } = claim;
   const metadata = { ...claim.line.metadata };
   for (const field of [CORRECTED_TO_FIELD, REPORTED_FIELD, SAME_AS, SEPARATE_FROM]) delete metadata[field];

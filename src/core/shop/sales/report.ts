@@ -103,10 +103,13 @@ export interface Line extends NewSaleEvent {
   readonly open?: OpenAmount | undefined;
   /**
    * - `update`: it changes an order, and never places one.
-   * - `none`: the order is not paid, not refunded or not cancelled. Only a dated report can say that.
+   * - `none`: the order is not paid, not refunded or not cancelled. Only a dated report can say that. With an amount, it
+   *   is a reversal: this refund has failed, or this dispute was won.
    * - `repeat`: the stored statement stays. The line can only add evidence and missing items.
    */
   readonly role?: 'update' | 'none' | 'repeat' | undefined;
+  /** The amount that earlier releases read from the same record, if it differs. It is not stored. */
+  readonly misreadMinor?: number | undefined;
 }
 
 /** What one source knows about one order, payment or refund at one moment. */

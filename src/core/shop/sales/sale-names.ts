@@ -1,7 +1,7 @@
 /** Names that find a sale under any buyer. Suppressions are stored under their digests, so the forms cannot change. */
 import { type Claim, isCharge, isLoose, referenceName } from './claim.js';
 import { claimsOf } from './draft.js';
-import { isUnique } from './evidence.js';
+import { internalIdIn, isUnique, timesOf } from './evidence.js';
 import type { Report } from './report.js';
 import { isHead } from './same-order.js';
 
@@ -14,12 +14,15 @@ const DAY_MS = 86_400_000;
 
 /** Returns the name of a source's order or of a provider's payment. Other claims have none. */
 export function saleNameOf(claim: Claim): string | undefined {
-  const { source, shop = '', key, atMs, entrance } = claim;
-  if (isCharge(claim)) return paymentNamesOf(claim)[0];
-  // A source may number each customer's orders from one, so the time is part of the name.
-  return isHead(claim) && !isLoose(claim) && entrance !== 'tracking' && atMs !== undefined
-    ? JSON.stringify(['order', key, source, shop, Math.floor(atMs / MINUTE_MS)])
-    : undefined;
+  return (isCharge(claim) ? paymentNamesOf(claim) : orderNamesOf(claim))[0];
+}
+
+/** Names an order by the shop's internal id, which is all that its deletion says. */
+export function internalIdNameOf(
+  { source, shop = '' }: Pick<Report, 'source' | 'shop'>,
+  reference: string,
+): string {
+  return JSON.stringify(['order-id', reference, source, shop]);
 }
 
 /** Returns the name of the order or payment that a report is about. */
@@ -29,7 +32,7 @@ export function reportedSaleOf(report: Report): string | undefined {
 
 /** Returns the names to suppress when the claim's holder is removed. */
 export function namesToSuppress(claim: Claim): string[] {
-  const names = [saleNameOf(claim), ...paymentNamesOf(claim)].filter((name) => name !== undefined);
+  const names = [...orderNamesOf(claim), ...paymentNamesOf(claim)];
   return isHead(claim) ? [...names, ...mentionNamesOf(claim, 0), ...numberNamesOf(claim)] : names;
 }
 
@@ -38,8 +41,8 @@ export function namesToCheck(report: Report): string[] {
   const head = headOf(report);
   if (isCharge(head))
     return [...paymentNamesOf(head), ...mentionNamesOf(head, 0), ...mentionNamesOf(head, 1)];
-  const name = saleNameOf(head);
-  return name === undefined ? [] : [name];
+  const id = internalIdIn(head.line.metadata);
+  return [...orderNamesOf(head), ...(id === undefined ? [] : [internalIdNameOf(head, id)])];
 }
 
 /**
@@ -80,6 +83,15 @@ export function isSaleName(text: string): boolean {
 
 function headOf(report: Report): Claim {
   return claimsOf(report, { customerId: '', nowMs: 0 })[0]!;
+}
+
+/** A source may number each customer's orders from one, so the time is part of the name. */
+function orderNamesOf(claim: Claim): string[] {
+  const { source, shop = '', key, atMs, entrance, line } = claim;
+  if (!isHead(claim) || isLoose(claim) || entrance === 'tracking') return [];
+  return timesOf(atMs, line.metadata).map((timeMs) =>
+    JSON.stringify(['order', key, source, shop, Math.floor(timeMs / MINUTE_MS)]),
+  );
 }
 
 function paymentNamesOf(claim: Claim): string[] {

@@ -1,10 +1,13 @@
 /** The request of the call `report`, and its lines. They have the ids that an import of the same source gives them. */
 
 import type { OrderItem } from '../customer-events.js';
-import { isShop } from '../vendors.js';
+import { isProvider, isShop } from '../vendors.js';
+import type { Claim } from './claim.js';
 import { derivedId, keyName, type Sha256 } from './derived-ids.js';
+import { referencesIn } from './evidence.js';
 import { type Fact, type Line, type Report, STATING_EVENTS } from './report.js';
 import { companionOf } from './stored-report.js';
+import { itemCountIn } from './sums.js';
 
 export interface ReportedOrder {
   readonly id: string;
@@ -73,20 +76,49 @@ export function reportOf(given: SaleReport, sha256: Sha256): Report {
   return { entrance: 'report', source, shop, asOfMs, lines };
 }
 
-/** A shop's dated export also says what an order lacks: a payment, a refund, a cancellation. */
+/**
+ * A vendor's dated record also says what its sale lacks: an order's payment, refund or cancellation, or a charge's refund.
+ * @param statedTypes the events that the record has, or says nothing about
+ */
 export function denialsOf(
   { source, shop, asOfMs }: Omit<Report, 'lines'>,
   head: Line,
   statedTypes: readonly string[],
   sha256: Sha256,
 ): Line[] {
-  if (asOfMs === undefined || !isShop(source) || head.type !== STATING_EVENTS.order) return [];
+  if (asOfMs === undefined) return [];
+  const [chargeId] = referencesIn(head.metadata ?? {});
+  if (isProvider(source) && head.type === STATING_EVENTS.payment && chargeId !== undefined) {
+    const denial = companionOf(head, claimId(sha256, shop, 'refund', chargeId), STATING_EVENTS.refund);
+    return statedTypes.includes(denial.type) ? [] : [{ ...denial, scope: 'payment' }];
+  }
+  if (!isShop(source) || head.type !== STATING_EVENTS.order) return [];
   const facts: Fact[] = ['payment', 'refund', 'cancellation'];
   return facts
     .filter((fact) => !statedTypes.includes(STATING_EVENTS[fact]))
     .map((fact) =>
       companionOf(head, claimId(sha256, shop, fact, Object(head.data).orderId), STATING_EVENTS[fact]),
     );
+}
+
+/** Returns the report that a refund has failed, or that a dispute was won. */
+export function reversalOf(given: SaleReport & { readonly refund: ReportedRefund }, sha256: Sha256): Report {
+  const report = reportOf(given, sha256);
+  return { ...report, lines: [{ ...report.lines[0]!, role: 'none' }] };
+}
+
+/** Returns a stored order as it is after its deletion: cancelled, and without any money that its shop states. */
+export function deletedOrderOf({ orderId, amount, atMs, line }: Claim, deletedAtMs: number): ReportedOrder {
+  return {
+    id: orderId!,
+    placedAtMs: atMs,
+    currency: amount!.currency,
+    totalMinor: amount!.amountMinor,
+    itemCount: itemCountIn(line.data),
+    paidMinor: 0,
+    refundedMinor: 0,
+    cancelledAtMs: deletedAtMs,
+  };
 }
 
 /** An order counts at least one item, even if all were returned or the quantity is half a kilo. */

@@ -1,6 +1,8 @@
 /** Decides whether another customer has the order of a file's line. An import takes that as proof of one person. */
 import { canonicalJson } from '../../../lib/canonical-json.js';
 import { isKnownSource, sourceOf } from '../vendors.js';
+import { timesOf } from './evidence.js';
+import { TIME_TOLERANCE_MS } from './line-events.js';
 import type { NewSaleEvent, SaleEvent } from './report.js';
 import { storedReportOf } from './stored-report.js';
 
@@ -17,7 +19,7 @@ export function isSameLine(stored: SaleEvent, order: NewSaleEvent): boolean {
   if (vendor !== undefined && vendor !== order.metadata?.source) return false;
   const isSameTotal = totalText(stored) === totalText(order);
   if (order.occurredAtMs === undefined) return isSameTotal;
-  const apartMs = Math.abs(order.occurredAtMs - stored.occurredAtMs);
+  const apartMs = linesApartMs(stored, order);
   // A day without a time of day proves little.
   if (apartMs === 0 && stored.occurredAtMs % DAY_MS !== 0) return true;
   // The files may have been read in different time zones.
@@ -29,11 +31,20 @@ export function isSameLine(stored: SaleEvent, order: NewSaleEvent): boolean {
  * holder then need not be the customer that the file names.
  */
 export function isPlacedByLedger(stored: SaleEvent, order: NewSaleEvent): boolean {
-  if (stored.occurredAtMs !== order.occurredAtMs) return false;
+  if (linesApartMs(stored, order) !== 0) return false;
   return (
     stored.type !== 'order-placed' ||
     (isKnownSource(sourceOf(stored)) && storedReportOf(stored).asOfMs !== undefined)
   );
+}
+
+/** Whether the ledger takes the two for one order, whoever has them. */
+export function isTwinLine(stored: SaleEvent, order: NewSaleEvent): boolean {
+  return isKnownSource(sourceOf(stored)) && linesApartMs(stored, order) <= TIME_TOLERANCE_MS;
+}
+
+function linesApartMs(stored: SaleEvent, { occurredAtMs, metadata }: NewSaleEvent): number {
+  return Math.min(...timesOf(occurredAtMs, metadata).map((atMs) => Math.abs(atMs - stored.occurredAtMs)));
 }
 
 /** Two lines of one file with the same key are the same order. It is empty for an order without a time. */

@@ -1,7 +1,7 @@
 /** Decides which claims are about the same order. */
 import { groupBy } from '../../../lib/group-by.js';
 import { isShop } from '../vendors.js';
-import { type Claim, isLoose, isManual } from './claim.js';
+import { type Claim, isLoose, isManual, timeApartMs } from './claim.js';
 import { best, compareRanks, type Rank } from './rank.js';
 import { isSameMoney } from './sums.js';
 import { Timeline } from './timeline.js';
@@ -137,7 +137,7 @@ export function shareAmount(one: Claim, other: Claim): boolean {
 }
 
 function areClose(one: Claim, other: Claim, withinMs = SAME_ORDER_WITHIN_MS): boolean {
-  return Math.abs(one.seenAtMs - other.seenAtMs) <= withinMs;
+  return Math.abs(one.seenAtMs - other.seenAtMs) <= withinMs || timeApartMs(one, other) <= withinMs;
 }
 
 function rankForHead(head: Claim, { heads }: Order): Rank {

@@ -99,6 +99,7 @@ export function quoteIn(metadata: Metadata): Pick<Line, 'type' | 'data'> | undef
 /** Returns a further statement about the order or payment of `head`. Without an amount, it says that there is none. */
 export function companionOf(head: Line, id: string, type: string, amountMinor?: number): Line {
   const { orderId, itemCount } = Object(head.data);
+  const { source, paymentReference } = head.metadata ?? {};
   const amount = { amountMinor: amountMinor ?? 0, currency: moneyIn(head.data)?.currency };
   const sums = isMoney(factOf(type)!)
     ? { amount }
@@ -107,7 +108,7 @@ export function companionOf(head: Line, id: string, type: string, amountMinor?: 
     id,
     type,
     data: { ...(orderId !== undefined && { orderId }), ...sums },
-    metadata: evidenceIn(head.metadata),
+    metadata: evidenceIn(factOf(head.type) === 'order' ? { source, paymentReference } : head.metadata),
     role: amountMinor === undefined ? 'none' : undefined,
   };
 }
@@ -118,8 +119,17 @@ export function evidenceIn({
   paymentReference,
   orderReference,
   sumWithDispute,
+  sumWithoutDispute,
+  createdAtMs,
 }: Metadata = {}): Metadata {
-  return withoutAbsent({ source, paymentReference, orderReference, sumWithDispute });
+  return withoutAbsent({
+    source,
+    paymentReference,
+    orderReference,
+    sumWithDispute,
+    sumWithoutDispute,
+    createdAtMs,
+  });
 }
 
 /**

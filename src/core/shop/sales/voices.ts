@@ -1,10 +1,18 @@
 /** Adds up the claims of one voice. */
 import { groupBy } from '../../../lib/group-by.js';
-import { type Claim, isLoose, rankByDate, referenceName, statedBy } from './claim.js';
+import {
+  type Claim,
+  isAffirming,
+  isLoose,
+  isReversal,
+  rankByDate,
+  referenceName,
+  statedBy,
+} from './claim.js';
 import { shares } from './evidence.js';
 import { best } from './rank.js';
 import { SAME_ORDER_WITHIN_MS } from './same-order.js';
-import { minorIn, NOTHING, plus, type Sums, total } from './sums.js';
+import { minorIn, minus, NOTHING, plus, type Sums, sumsOf, total } from './sums.js';
 import { Timeline } from './timeline.js';
 
 const STRIPE_DISPUTE = /^refund:(?:dp|du|pdp)_/;
@@ -65,10 +73,15 @@ export function providerSums(claims: readonly Claim[], payments: readonly Claim[
 
 /** Stripe's sum of refunds leaves out a lost dispute, unless an import has added it. A bank may dispute the refunded part too. */
 function refundsOfPayment(sum: Claim, parts: readonly Claim[], payments: readonly Claim[]): Sums {
-  const stated = highest([statedBy(sum), sumOf(parts)]);
-  const disputes = parts.filter(({ references: [own = ''] }) => STRIPE_DISPUTE.test(own));
-  if (disputes.length === 0 || sum.line.metadata?.sumWithDispute === sum.amount?.amountMinor) return stated;
-  const both = plus(statedBy(sum), sumOf(disputes));
+  const running = parts.filter(isReversal).reduce((rest, reversal) => {
+    const part = sumsOf({ ...reversal.amount!, amountMinor: reversedMinorOf(sum, reversal) });
+    const left = minus(rest, part);
+    return left.amounts.every(({ amountMinor }) => amountMinor > 0) ? left : rest;
+  }, statedBy(sum));
+  const stated = highest([running, sumOf(parts)]);
+  const disputes = parts.filter((part) => isDispute(part) && isAffirming(part));
+  if (disputes.length === 0 || hasDispute(sum)) return stated;
+  const both = plus(running, sumOf(disputes));
   const paid = highest(
     payments
       .filter(({ source, references }) => source === sum.source && shares(references, sum.references))
@@ -76,6 +89,36 @@ function refundsOfPayment(sum: Claim, parts: readonly Claim[], payments: readonl
   );
   const exceedsPaid = paid.amounts.some(({ amountMinor, currency }) => minorIn(both, currency) > amountMinor);
   return highest([stated, exceedsPaid ? paid : both]);
+}
+
+/** Returns the part of a sum that a reversal takes back. Only a sum from before the reversal's end can include it. */
+function reversedMinorOf(sum: Claim, reversal: Claim): number {
+  const { atMs: beganAtMs = 0, asOfMs: endedAtMs = 0, amount } = reversal;
+  const { asOfMs } = sum;
+  if (isDispute(reversal)) {
+    if (!hasDispute(sum) || (asOfMs ?? 0) >= endedAtMs) return 0;
+    const { sumWithoutDispute } = sum.line.metadata!;
+    const rest = Number.isSafeInteger(sumWithoutDispute) ? Number(sumWithoutDispute) : 0;
+    return Math.min(amount!.amountMinor, sum.amount!.amountMinor - rest);
+  }
+  // If a refund fails within its first second, the greater of that second's sums has it.
+  const isIncluded =
+    asOfMs !== undefined && asOfMs >= beganAtMs && (asOfMs < endedAtMs || asOfMs === beganAtMs);
+  return isIncluded ? amount!.amountMinor : 0;
+}
+
+/** Whether an undated sum may include a refund that has failed. */
+export function mayIncludeFailed(sum: Claim, claims: readonly Claim[]): boolean {
+  if (sum.scope !== 'payment' || sum.asOfMs !== undefined || !isAffirming(sum)) return false;
+  return claims.some((one) => isReversal(one) && !isDispute(one) && shares(one.references, sum.references));
+}
+
+function isDispute({ references: [own = ''] }: Claim): boolean {
+  return STRIPE_DISPUTE.test(own);
+}
+
+function hasDispute({ line, amount }: Claim): boolean {
+  return amount !== undefined && line.metadata?.sumWithDispute === amount.amountMinor;
 }
 
 function sumOf(claims: readonly Claim[]): Sums {

@@ -9,6 +9,8 @@ export const WARNINGS = {
     'The report has replaced a total that had no date. If that total was newer, report it again with its date.',
   mended:
     'The stored sums were wrong, for example because two sources had each been counted. This is now corrected.',
+  misread:
+    'The stored amount was too high, because it included removed items or money that was never captured. This is now corrected.',
   'doubtful-order':
     'The order number fits several orders, or an order with another total and time. Check the orders of this customer, and name the shop in each report and import.',
   'two-currencies':
@@ -23,7 +25,7 @@ export const WARNINGS = {
     "A refund lists a product whose price the order lacks, so it does not count. Report the refund's amount.",
   'other-customer': 'The order or payment belongs to another customer, and counts there.',
   moved:
-    'A part of this sale was stored for another customer. It has moved to the customer who has the order.',
+    'This sale, or a part of it, was stored for another customer. It has moved to the buyer whom the source has named last.',
   'maybe-other-customer':
     'A payment names the order number of another customer, but nothing else proves the match, so each keeps their own. If they are one person, link them.',
   'not-stored':

@@ -3,8 +3,12 @@ import type { Identifier, IdentifyRequest } from '../../../core/people.js';
 import type { VendorNumber } from '../../../core/shop/imported-numbers.js';
 import type { ProfileStatement } from '../../../core/shop/profile/decide.js';
 import type { NewSaleEvent, Report } from '../../../core/shop/sales/report.js';
+import type { VendorName } from '../../../core/shop/vendors.js';
 import type { Mapping } from '../../../sources/mapping.js';
-import type { VendorName } from '../../../sources/webhook-topics.js';
+
+/** An undated deletion counts this long after the order's stored statement, and a restoration after its own time. */
+export const DELETED_AFTER_MS = 2;
+export const RESTORED_AFTER_MS = 3;
 
 export interface Delivery {
   /** The names are in lower case. */
@@ -41,6 +45,12 @@ export type DeliveryWrite =
   | { readonly kind: 'sale'; readonly customer: DeliveredCustomer; readonly report: Report }
   /** It names no customer, and belongs to the one who has the payment. */
   | { readonly kind: 'refund'; readonly paymentId: string; readonly report: Report }
+  /** It names only the shop's internal id of the order, as `internalIdReference` writes it. */
+  | {
+      readonly kind: 'deleted-order';
+      readonly origin: Pick<Report, 'source' | 'shop'>;
+      readonly reference: string;
+    }
   | {
       readonly kind: 'profile';
       readonly customer: DeliveredCustomer;
@@ -72,11 +82,13 @@ export type Meaning =
   | { readonly kind: 'ignored'; readonly reason: 'topic' | 'left-out'; readonly message: string }
   | {
       readonly kind: 'rejected';
-      readonly reason: 'unreadable' | 'api-version' | 'test-mode' | 'no-customer';
+      readonly reason: 'unreadable' | 'api-version' | 'test-mode' | 'no-customer' | 'other-account';
       readonly message: string;
     }
   /** The vendor has erased the buyer of an order, which asks to delete the customer who has it. */
   | { readonly kind: 'erased-buyer'; readonly report: Report }
+  /** A topic about money, consent or identity that Ringfold does not read. */
+  | { readonly kind: 'unread'; readonly message: string }
   /** The vendor has deleted a customer, or asks for that. `number` is its id of the customer. */
   | { readonly kind: 'deletion'; readonly number: string; readonly customer: DeliveredCustomer };
 

@@ -5,7 +5,16 @@ export type Payload = Readonly<Record<string, unknown>>;
 
 /** The object in a delivery whose topic Ringfold knows. */
 export interface Content {
-  readonly kind: 'sale' | 'customer' | 'consent' | 'tags-added' | 'tags-removed' | 'dispute' | 'deletion';
+  readonly kind:
+    | 'sale'
+    | 'customer'
+    | 'consent'
+    | 'tags-added'
+    | 'tags-removed'
+    | 'dispute'
+    | 'refund'
+    | 'deleted-order'
+    | 'deletion';
   /** The name of the ready mapping that reads it. */
   readonly mapping: string;
   readonly object: Payload;
@@ -13,14 +22,14 @@ export interface Content {
   readonly needs: readonly string[];
   /** The time at which the object was true, as the vendor writes it. */
   readonly asOf?: unknown;
+  /** Dates the statement after others of the same second. */
+  readonly laterMs?: number;
   /** The sender's URL, if each site counts its customers from 1. */
   readonly site?: string;
-  /** The earlier values of a customer's fields that have changed at `asOf`. Without it, all fields are stated for that time. */
+  /** The earlier values of the fields that have changed at `asOf`. Without it, all fields are stated for that time. */
   readonly previous?: Payload;
   /** The topic announces a new customer, so any other record of the same second is later. */
   readonly isCreation?: boolean;
-  /** Earlier releases left this topic to a key's own mapping, which therefore takes precedence if it gives events. */
-  readonly yieldsToMapping?: boolean;
 }
 
 /** A delivery in the terms that all vendors share. */
@@ -28,6 +37,8 @@ export interface Envelope {
   readonly topic: string;
   readonly id: unknown;
   readonly isTest: boolean;
+  /** The connected account that a platform gets the event for. */
+  readonly account?: string;
   /** Empty if the vendor sends none. */
   readonly version: string;
   readonly isVersionUsable: boolean;

@@ -1,17 +1,17 @@
+import { VENDORS, type VendorName, type VendorWebhooks } from '../../../core/shop/vendors.js';
 import { shorten } from '../../../lib/shorten.js';
 import { timeZone } from '../../../lib/time-zone.js';
 import { BadLine } from '../../../sources/bad-line.js';
 import { DateError, parseDate } from '../../../sources/dates.js';
 import { parseRecord, withLongNumbersQuoted } from '../../../sources/json-record.js';
 import { readyMappings } from '../../../sources/ready/index.js';
-import type { VendorName } from '../../../sources/webhook-topics.js';
 import { CLOCK_SKEW_MS_MAX } from '../../reports/check-report.js';
 import { DeliveredRecord } from './delivered-record.js';
 import type { Delivery, DeliverySource, Meaning, Reading } from './delivery.js';
 import { type Content, type Envelope, type EnvelopeReader, type Payload, textIn } from './envelope.js';
 import { readConsent, readCustomer, readDeletion, readTagChange } from './read-customer.js';
 import { readOwnEvents } from './read-own-events.js';
-import { readDispute, readSale } from './read-sale.js';
+import { readDeletedOrder, readDispute, readRefund, readSale } from './read-sale.js';
 import { shopifyEnvelope } from './shopify.js';
 import { stripeEnvelope } from './stripe.js';
 import { wooCommerceEnvelope } from './woocommerce.js';
@@ -27,6 +27,7 @@ const ENVELOPES: Readonly<Record<VendorName, EnvelopeReader>> = {
 const READERS = {
   sale: readSale,
   dispute: readDispute,
+  refund: readRefund,
   customer: readCustomer,
   consent: readConsent,
   'tags-added': readTagChange,
@@ -64,20 +65,53 @@ function meaningOf(source: DeliverySource, envelope: Envelope, payload: Payload,
     };
   if (!envelope.isVersionUsable) return wrongVersion(envelope, 'has an unknown format');
   if (topic === '') throw new BadLine('it came without a topic. Check that no proxy drops headers');
-  const { mapping } = source;
-  if (mapping !== undefined && (content === undefined || content.yieldsToMapping)) {
-    const record = new DeliveredRecord(source, { topic, ...payload }, { name: 'own', mapping, needs: [] });
-    const own = readOwnEvents(record, textIn(envelope.customerNumber));
-    if (content === undefined || own.kind !== 'ignored') return own;
-  }
-  if (content === undefined)
+  const { relevant, takingBack }: VendorWebhooks = VENDORS[source.vendor].webhooks;
+  const isMapped = content === undefined || takingBack.includes(topic);
+  const mapped = isMapped ? readByMapping(source, envelope, payload) : undefined;
+  if (content !== undefined) return combined(readContent(source, envelope, content, nowMs), mapped);
+  if (mapped !== undefined && (mapped.kind !== 'ignored' || !relevant.test(topic))) return mapped;
+  if (!relevant.test(topic))
     return { kind: 'ignored', reason: 'topic', message: 'only a --mapping reads this topic' };
+  const message = `Ringfold does not read the topic ${shown(topic)}, which is about money, consent or identity. See docs/reference/webhook-vendors.md for the topics that have the same facts, and unsubscribe from this one.`;
+  return { kind: 'unread', message };
+}
+
+function readByMapping(
+  source: DeliverySource,
+  { topic, customerNumber }: Envelope,
+  payload: Payload,
+): Meaning | undefined {
+  const { mapping } = source;
+  if (mapping === undefined) return undefined;
+  const record = new DeliveredRecord(source, { topic, ...payload }, { name: 'own', mapping, needs: [] });
+  return readOwnEvents(record, textIn(customerNumber));
+}
+
+/** Adds the events of the key's own mapping to what Ringfold reads by itself. */
+function combined(own: Meaning, mapped: Meaning | undefined): Meaning {
+  if (mapped?.kind !== 'writes') return own;
+  if (own.kind !== 'writes') return mapped;
+  return {
+    ...own,
+    writes: [...mapped.writes, ...own.writes],
+    warnings: [...own.warnings, ...mapped.warnings],
+  };
+}
+
+function readContent(source: DeliverySource, envelope: Envelope, content: Content, nowMs: number): Meaning {
+  if (envelope.account)
+    return {
+      kind: 'rejected',
+      reason: 'other-account',
+      message: `the event is about the connected account ${shown(envelope.account)} (Stripe Connect), whose money and customers are not the platform's own: send only the events of your own account`,
+    };
   const missing = content.needs.filter((field) => content.object[field] === undefined);
   if (missing.length > 0) return wrongVersion(envelope, `lacks ${missing.join(', ')}`);
   const chosen = readyMappings().find(({ name }) => name === content.mapping)!;
   const record = new DeliveredRecord(source, content.object, chosen, content.site);
   if (content.kind === 'deletion') return readDeletion(record);
-  return READERS[content.kind](record, asOfMsOf(content, nowMs), nowMs, content);
+  if (content.kind === 'deleted-order') return readDeletedOrder(record);
+  return READERS[content.kind](record, asOfMsOf(content, nowMs) + (content.laterMs ?? 0), nowMs, content);
 }
 
 function wrongVersion({ version, versionAdvice }: Envelope, fault: string): Meaning {

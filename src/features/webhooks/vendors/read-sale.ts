@@ -1,14 +1,17 @@
 import { defaultScope } from '../../../core/shop/sales/claim.js';
+import { internalIdReference, withInternalId } from '../../../core/shop/sales/evidence.js';
 import { factOf, isStating, type Line, type Report } from '../../../core/shop/sales/report.js';
-import { denialsOf, reportOf } from '../../../core/shop/sales/sale-report.js';
+import { denialsOf, reportOf, reversalOf } from '../../../core/shop/sales/sale-report.js';
+import { moneyIn } from '../../../core/shop/sales/sums.js';
 import { shortSha256 } from '../../../lib/sha256.js';
 import { BadLine } from '../../../sources/bad-line.js';
 import { areTooMany } from '../../../sources/item-limits.js';
-import { type KeyedEvent, keyPart } from '../../../sources/keyed-event.js';
+import { type KeyedEvent, keyPart, undeniedTypesOf } from '../../../sources/keyed-event.js';
 import { stripeMoneyIn } from '../../../sources/ready/stripe-payments.js';
 import type { Remark } from '../../../sources/remark.js';
 import { type DeliveredRecord, plainEvent } from './delivered-record.js';
 import type { DeliveryWrite, Meaning } from './delivery.js';
+import type { Content } from './envelope.js';
 import { profileWrite } from './read-customer.js';
 
 const TOO_MANY_ITEMS: Remark = {
@@ -43,20 +46,36 @@ export function readSale(record: DeliveredRecord, asOfMs: number): Meaning {
 function saleReportOf(record: DeliveredRecord, events: readonly KeyedEvent[], asOfMs: number): Report {
   const origin = originOf(record, asOfMs);
   const stated = events.filter(({ type }) => isStating(type)).map((event) => lineOf(record, event));
-  const denied = denialsOf(
-    origin,
-    stated[0]!,
-    stated.map(({ type }) => type),
-    shortSha256,
-  );
+  const denied = denialsOf(origin, stated[0]!, undeniedTypesOf(events), shortSha256);
   return { ...origin, lines: [...stated, ...denied] };
 }
 
 /** A lost dispute is a refund with an id of its own. The charge's `amount_refunded` never includes it. */
 export function readDispute(record: DeliveredRecord, asOfMs: number): Meaning {
+  const status = record.cells.text('status');
+  if (status === 'lost') return refundMeaning(record, asOfMs, reportOf);
+  return status === 'won'
+    ? refundMeaning(record, asOfMs, reversalOf)
+    : { kind: 'ignored', reason: 'left-out', message: 'only a dispute that is lost or won is stored' };
+}
+
+/** The charge's own events have the sum of its refunds, but none of them follows a failure. */
+export function readRefund(
+  record: DeliveredRecord,
+  asOfMs: number,
+  _nowMs: number,
+  { previous }: Content,
+): Meaning {
+  // A later change of a failed refund does not have the time of the failure.
+  const hasFailed =
+    ['failed', 'canceled'].includes(record.cells.text('status')) && (!previous || 'status' in previous);
+  return hasFailed && record.cells.text('charge') !== ''
+    ? refundMeaning(record, asOfMs, reversalOf)
+    : { kind: 'ignored', reason: 'left-out', message: "only a refund's failure is stored" };
+}
+
+function refundMeaning(record: DeliveredRecord, asOfMs: number, toReport: typeof reversalOf): Meaning {
   const { cells } = record;
-  if (cells.text('status') !== 'lost')
-    return { kind: 'ignored', reason: 'left-out', message: 'only a lost dispute is stored' };
   const currency = cells.currency('amount', 'currency');
   if (currency === undefined) throw new BadLine('it has no amount');
   const paymentId = keyPart(cells, 'charge');
@@ -66,8 +85,15 @@ export function readDispute(record: DeliveredRecord, asOfMs: number): Meaning {
     refundedAtMs: cells.date('createdSeconds')?.getTime(),
     paymentId,
   };
-  const report = reportOf({ ...originOf(record, asOfMs), refund }, shortSha256);
+  if (refund.amountMinor <= 0) throw new BadLine('its amount is not above zero');
+  const report = toReport({ ...originOf(record, asOfMs), refund }, shortSha256);
   return { kind: 'writes', writes: [{ kind: 'refund', paymentId, report }], warnings: [] };
+}
+
+export function readDeletedOrder({ source: { vendor, shop }, cells }: DeliveredRecord): Meaning {
+  const origin = { source: vendor, shop: shop || undefined };
+  const reference = internalIdReference(keyPart(cells, 'id'));
+  return { kind: 'writes', writes: [{ kind: 'deleted-order', origin, reference }], warnings: [] };
 }
 
 function originOf({ source: { vendor, shop } }: DeliveredRecord, asOfMs: number) {
@@ -77,7 +103,13 @@ function originOf({ source: { vendor, shop } }: DeliveredRecord, asOfMs: number)
 function lineOf(record: DeliveredRecord, event: KeyedEvent): Line {
   // An amount covers what it covers in the vendor's files. A report's default is the whole order.
   const scope = defaultScope({ entrance: 'file', source: record.source.vendor }, factOf(event.type)!);
-  const line = { id: record.idOf(event), ...plainEvent(event), ...(scope !== 'order' && { scope }) };
+  const line = {
+    id: record.idOf(event),
+    ...plainEvent(event),
+    metadata: withInternalId(event.metadata, event.internalId),
+    misreadMinor: moneyIn(event.formerData?.())?.amountMinor,
+    ...(scope !== 'order' && { scope }),
+  };
   const { items, ...data } = Object(event.data);
   if (!areTooMany(items)) return line;
   record.cells.remark(TOO_MANY_ITEMS);

@@ -1,4 +1,5 @@
 /** https://shopify.dev/docs/api/webhooks */
+import { withTimeOfSale } from '../../../sources/ready/shopify-orders.js';
 import { type Delivery, headerOf } from './delivery.js';
 import type { Content, Envelope, Payload } from './envelope.js';
 
@@ -34,7 +35,15 @@ export function shopifyEnvelope(payload: Payload, delivery: Delivery): Envelope 
 function contentOf(topic: string, object: Payload, triggeredAt: string): Content | undefined {
   const asOf = object.updated_at;
   if (ORDER_TOPICS.test(topic))
-    return { kind: 'sale', mapping: 'shopify-orders', object, needs: ORDER_FIELDS, asOf };
+    return {
+      kind: 'sale',
+      mapping: 'shopify-orders',
+      object: withTimeOfSale(object),
+      needs: ORDER_FIELDS,
+      asOf,
+    };
+  if (topic === 'orders/delete')
+    return { kind: 'deleted-order', mapping: 'shopify-orders', object, needs: ['id'] };
   const mapping = 'shopify-customers';
   const consent = (field: string, ids: Payload): Content => ({
     kind: 'consent',
@@ -64,7 +73,6 @@ function contentOf(topic: string, object: Payload, triggeredAt: string): Content
         object: { id: object.customerId, tags: object.tags },
         needs: ['id', 'tags'],
         asOf: object.occurredAt ?? triggeredAt,
-        yieldsToMapping: true,
       };
     case 'customers_email_marketing_consent/update':
       return consent('email_marketing_consent', {

@@ -1,8 +1,8 @@
 /** All three vendors sign the raw body with HMAC-SHA256. Only Stripe signs a time too. */
 
 import { createHmac, timingSafeEqual } from 'node:crypto';
+import type { VendorName } from '../../../core/shop/vendors.js';
 import { VENDORS } from '../../../core/shop/vendors.js';
-import type { VendorName } from '../../../sources/webhook-topics.js';
 import { type Delivery, headerOf } from './delivery.js';
 
 /** @limit write Difference between the time in a signature of Stripe and the node's clock. HTTP 401. */

@@ -1,8 +1,9 @@
 /** https://docs.stripe.com/api/events/object */
+import { withEventFacts } from '../../../sources/ready/stripe-events.js';
 import { type Content, type Envelope, type Payload, textIn } from './envelope.js';
 
 const CHARGE_FIELDS = ['id', 'created', 'amount', 'amount_refunded', 'currency', 'status'];
-const DISPUTE_FIELDS = ['id', 'created', 'amount', 'currency', 'status', 'charge'];
+const RETURN_FIELDS = ['id', 'created', 'amount', 'currency', 'status', 'charge'];
 
 export function stripeEnvelope(event: Payload): Envelope {
   const topic = textIn(event.type);
@@ -12,6 +13,7 @@ export function stripeEnvelope(event: Payload): Envelope {
     topic,
     id: event.id,
     isTest: event.livemode === false,
+    account: textIn(event.account),
     version,
     // A thin event only names its object, and a node calls nobody.
     isVersionUsable: event.object === 'event' && /^(?:\d{4}-\d\d-\d\d|$)/.test(version),
@@ -21,23 +23,33 @@ export function stripeEnvelope(event: Payload): Envelope {
   };
 }
 
-/** Payment intents and refunds are not read, because the events of their charge have the same money. */
-function contentOf(topic: string, object: Payload, { created: asOf, data }: Payload): Content | undefined {
+/** Payment intents are not read, because the events of their charge have the same money. */
+function contentOf(topic: string, object: Payload, event: Payload): Content | undefined {
+  const { created: asOf, data } = event;
+  const { previous_attributes: previous } = Object(data);
+  const mapping = 'stripe-payments';
+  // The mapping reads the id of a related charge from the field that a payment intent has for it.
+  const ofCharge = {
+    mapping,
+    object: { ...object, latest_charge: object.charge },
+    needs: RETURN_FIELDS,
+    asOf,
+  };
   switch (topic) {
     case 'charge.succeeded':
     case 'charge.captured':
     case 'charge.updated':
     case 'charge.refunded':
-      return { kind: 'sale', mapping: 'stripe-payments', object, needs: CHARGE_FIELDS, asOf };
+      return { kind: 'sale', mapping, object: withEventFacts(object, event), needs: CHARGE_FIELDS, asOf };
     case 'charge.dispute.closed':
-      // The mapping reads the id of a related charge from the field that a payment intent has for it.
-      return {
-        kind: 'dispute',
-        mapping: 'stripe-payments',
-        object: { ...object, latest_charge: object.charge },
-        needs: DISPUTE_FIELDS,
-        asOf,
-      };
+    case 'charge.dispute.updated':
+    case 'charge.dispute.funds_reinstated':
+      return { kind: 'dispute', ...ofCharge };
+    case 'refund.failed':
+      return { kind: 'refund', ...ofCharge };
+    case 'refund.updated':
+    case 'charge.refund.updated':
+      return { kind: 'refund', ...ofCharge, ...(previous && { previous: Object(previous) }) };
     case 'customer.created':
     case 'customer.updated':
       return {

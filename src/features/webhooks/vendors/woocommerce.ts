@@ -1,5 +1,5 @@
 /** A payload is the object of WooCommerce's REST API. No header names the version, but only v2 and v3 have times in UTC. */
-import { type Delivery, headerOf } from './delivery.js';
+import { type Delivery, headerOf, RESTORED_AFTER_MS } from './delivery.js';
 import type { Content, Envelope, Payload } from './envelope.js';
 
 const TIMES = ['date_created_gmt', 'date_modified_gmt'];
@@ -19,9 +19,19 @@ export function wooCommerceEnvelope(payload: Payload, delivery: Delivery): Envel
   };
 }
 
-/** An import leaves a failed order out. A webhook cannot, because an earlier one has stored the order while it was pending. */
-function cancelledIfFailed(order: Payload): Payload {
-  return order.status === 'failed' ? { ...order, status: 'cancelled' } : order;
+/**
+ * An import leaves a failed or trashed order out. A webhook cannot, because an earlier one has stored the order, or is still
+ * on its way. The order counts as cancelled, and without any money.
+ */
+function cancelledIfVoid(order: Payload): Payload {
+  if (order.status !== 'failed' && order.status !== 'trash') return order;
+  return {
+    ...order,
+    status: 'cancelled',
+    date_paid: null,
+    date_paid_gmt: null,
+    refunds: order.refunds && [],
+  };
 }
 
 function contentOf(topic: string, object: Payload, site: string): Content | undefined {
@@ -33,10 +43,14 @@ function contentOf(topic: string, object: Payload, site: string): Content | unde
       return {
         kind: 'sale',
         mapping: 'woocommerce-orders',
-        object: cancelledIfFailed(object),
+        object: cancelledIfVoid(object),
         needs: ORDER_FIELDS,
         asOf,
+        // A payload is built at its delivery. So an update before the deletion may already have the restored state.
+        laterMs: topic === 'order.restored' ? RESTORED_AFTER_MS : 0,
       };
+    case 'order.deleted':
+      return { kind: 'deleted-order', mapping: 'woocommerce-orders', object, needs: ['id'] };
     case 'customer.created':
     case 'customer.updated':
       return {

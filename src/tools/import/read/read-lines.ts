@@ -54,6 +54,8 @@ export interface UnplacedOrder {
   readonly orderId: string;
   readonly appendId: string;
   readonly source: string;
+  /** Undefined if the record has no readable time. */
+  readonly placedAtMs: number | undefined;
   /** The shop has erased its buyer. */
   readonly isErased: boolean;
 }

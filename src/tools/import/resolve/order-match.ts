@@ -1,14 +1,31 @@
 import { isSameLine, lineKey } from '../../../core/shop/sales/same-line.js';
+import { REPORTED_FIELD } from '../../../core/shop/sales/stored-report.js';
+import { vendorOf } from '../../../core/shop/vendors.js';
+import type { Person } from '../../../sources/person.js';
 import { saleEventOf } from '../compare/sales/planned-stream.js';
 import { lineOf } from '../compare/sales/sale-record.js';
 import type { NumberedAppend } from '../imported-append.js';
-import type { KnownCustomer } from './known-customer.js';
+import { type KnownCustomer, mayHaveName } from './known-customer.js';
 import type { PersonRecord } from './person-record.js';
 import { orderOf } from './record-facts.js';
 
 export function hasOrder({ events }: KnownCustomer, order: NumberedAppend, matches = isSameLine): boolean {
   const stored = events.find(({ appendId }) => appendId === order.appendId);
   return stored !== undefined && matches(saleEventOf(stored), lineOf(order));
+}
+
+/** Whether the order has moved from this customer to another buyer. */
+export function hasLostOrder({ events }: KnownCustomer, { appendId }: NumberedAppend): boolean {
+  const statements = events.map(({ metadata }) => Object(metadata[REPORTED_FIELD]));
+  return statements.findLast(({ id, by }) => id === appendId && by !== 'ledger')?.move === 'out';
+}
+
+/** Another address alone may be the same account's new one. But where the billing address names the buyer, a guest has nothing else. */
+export function namesOtherBuyer(person: Person, holder: KnownCustomer): boolean {
+  const { vendor, number, email, isIdChosen } = person;
+  if (number !== '' && holder.numbers.length > 0 && !holder.numbers.includes(number)) return true;
+  const isBilledGuest = vendorOf(vendor).numbers === 'site' && ['', '0'].includes(number) && !isIdChosen;
+  return !mayHaveName(holder, person) || (isBilledGuest && !holder.storedEmails.includes(email));
 }
 
 /** Empty unless the record is a shop's order. */

@@ -1,11 +1,11 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { isFiledWithOthers } from '../../../core/shop/imported-numbers.js';
 import { fieldOf } from '../../../core/shop/profile/lists/list-history.js';
-import { isPlacedByLedger } from '../../../core/shop/sales/same-line.js';
+import { isPlacedByLedger, isTwinLine } from '../../../core/shop/sales/same-line.js';
 import { hasUniqueNumbers, isProvider, vendorOf } from '../../../core/shop/vendors.js';
 import type { Person } from '../../../sources/person.js';
 import { asAccount, derivedCustomerId, hasOnlyPhone } from '../../../sources/person.js';
-import type { OnRemoved } from '../choices.js';
+import type { OnChange, OnRemoved } from '../choices.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { recentEntries } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
@@ -29,7 +29,7 @@ import {
   STORED_TWICE,
   STORED_UNDER_CONTACT,
 } from './match-remarks.js';
-import { hasOrder, orderKeyOf } from './order-match.js';
+import { hasLostOrder, hasOrder, namesOtherBuyer, orderKeyOf } from './order-match.js';
 import type { PersonRecord, Resolution } from './person-record.js';
 import { mayBeSeveralPeople, mayJoinByPhone, ownerByPhone, sharesPhone } from './phone-match.js';
 import { idOf, isAccountRow, isListRow, orderOf, standsForAddress } from './record-facts.js';
@@ -49,6 +49,7 @@ type Decision = Resolution | Conflict;
 export interface ResolverOptions {
   readonly identify?: boolean;
   readonly asOf?: Date;
+  readonly onChange?: OnChange;
   readonly onRemoved?: OnRemoved;
 }
 
@@ -178,7 +179,11 @@ export class PersonResolver {
     return [
       ...doubles.filter((one) => provesNumber(one, person)),
       ...byOrder.filter(
-        (one) => order !== undefined && hasOrder(one, order) && !this.#isLeftToLedger(one, order),
+        (one) =>
+          order !== undefined &&
+          this.#mayBeBuyer(one, record) &&
+          !hasLostOrder(own, order) &&
+          !this.#isLeftToLedger(one, order),
       ),
       ...byPhone.filter((one) => isOld && sharesPhone(one, person) && mayJoinByPhone(one, record)),
     ];
@@ -186,7 +191,7 @@ export class PersonResolver {
 
   #holderOfOrder(record: PersonRecord, evidence: Evidence): Decision | undefined {
     const order = orderOf(record);
-    const holder = order && evidence.byOrder.find((customer) => hasOrder(customer, order));
+    const holder = order && evidence.byOrder.find((customer) => this.#mayBeBuyer(customer, record));
     if (order === undefined || holder === undefined) return undefined;
     const own = evidence.own === 'removed' ? undefined : evidence.own;
     if (own !== undefined && hasOrder(own, order)) return undefined;
@@ -225,6 +230,15 @@ export class PersonResolver {
     this.#decide(record, holder.customerId);
     this.#file.add(customerOfFile(holder.customerId, { ...record, person: asAccount(person) }), '');
     return atHolder;
+  }
+
+  /** Whether the customer has the record's order, and the file does not give it to somebody else. The ledger would then move it. */
+  #mayBeBuyer(customer: KnownCustomer, record: PersonRecord): boolean {
+    const order = orderOf(record)!;
+    if (!hasOrder(customer, order) || hasLostOrder(customer, order)) return false;
+    const { asOf, onChange } = this.#options;
+    const mayMove = asOf !== undefined && onChange === 'correct' && hasOrder(customer, order, isTwinLine);
+    return !(mayMove && namesOtherBuyer(record.person, customer));
   }
 
   #provesOrder(holder: KnownCustomer, record: PersonRecord): boolean {

@@ -11,7 +11,7 @@ import type { Fate } from '../../fate.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { changedError } from '../changed-lines.js';
 import { changeOf } from '../event-difference.js';
-import { wasMisread } from './misread-amounts.js';
+import { hasMisreadTotal, wasMisread } from './misread-amounts.js';
 import { statementsOf } from './planned-stream.js';
 import type { KnownLine, SaleRecord } from './sale-record.js';
 import {
@@ -55,6 +55,10 @@ export class ChangedSales {
       Math.abs(claim.seenAtMs - (line.occurredAtMs ?? claim.seenAtMs)) > TIME_TOLERANCE_MS
     )
       record.remark(TIME_STAYS, append);
+    if (this.#onChange !== 'skip' && hasMisreadTotal(known)) {
+      record.isMisread = true;
+      return 'accept';
+    }
     if (asOfMs !== undefined) return this.#ofDated(known, asOfMs);
     if (claim.fact === 'order') return this.#ofOrder(known, canRecount);
     if (!isKnownSource(source))
@@ -148,7 +152,7 @@ export class ChangedSales {
     const hasGrown = isRunningSum && amount.amountMinor > claim.amount.amountMinor && !isOutdated;
     const isMisread = isComparable && wasMisread(known);
     if (this.#onChange !== 'skip' && (hasGrown || isMisread)) {
-      if (isMisread) record.remark(AMOUNT_MISREAD, append);
+      if (isMisread && !record.isMisread) record.remark(AMOUNT_MISREAD, append);
       return 'accept';
     }
     const isOlderSum = isRunningSum && !hasGrown && (claim.fact === 'refund' || claim.asOfMs !== undefined);

@@ -1,33 +1,47 @@
-import type { CallOptions } from '../../../../client/types.js';
+import type { CallOptions, Client } from '../../../../client/types.js';
 import { normalOrderId } from '../../../../core/model/normal-forms.js';
-import { isAffirming } from '../../../../core/shop/sales/claim.js';
+import { type Claim, isAffirming } from '../../../../core/shop/sales/claim.js';
 import type { Ledger } from '../../../../core/shop/sales/ledger.js';
-import type { Line } from '../../../../core/shop/sales/report.js';
-import { standingOf } from '../../../../core/shop/sales/standing.js';
+import { deletedOrderOf } from '../../../../core/shop/sales/sale-report.js';
+import { type Standing, standingOf } from '../../../../core/shop/sales/standing.js';
+import { isShop } from '../../../../core/shop/vendors.js';
+import type { Remark } from '../../../../sources/remark.js';
 import type { ImportStore } from '../../import-store.js';
 import type { LeftOut, UnplacedOrder } from '../../read/read-lines.js';
 import type { Remarks } from '../../report/remarks.js';
 import { IndexLookup } from '../../resolve/index-lookup.js';
+import type { WritePolicy } from '../comparison.js';
 import type { StoredStreams } from '../stored-streams.js';
 import { PlannedStream } from './planned-stream.js';
-import { BUYER_ERASED, ORDER_STAYS } from './sales-remarks.js';
+import { BUYER_ERASED, ORDER_CANCELLED, ORDER_STAYS } from './sales-remarks.js';
 
 const BATCH_ORDERS_MAX = 500;
 
+/** A file may have the shop's local time. Another shop's order with the same number is further away. */
+const SAME_TIME_WITHIN_MS = 14 * 60 * 60_000;
+
+export interface LeftOutParts {
+  readonly store: ImportStore;
+  /** Undefined in a dry run. */
+  readonly reports: Pick<Client, 'report'> | undefined;
+  readonly callOptions: CallOptions;
+  readonly streams: StoredStreams;
+  readonly remarks: Remarks;
+  readonly policy: WritePolicy;
+}
+
 /**
- * Reports stored orders that the file lists as failed, deleted, lost or anonymised. It cancels none, because they may still be
- * paid.
+ * Finds stored orders that the file lists as failed, deleted, lost or anonymised. A shop's dated file cancels the first two
+ * with `--on-change correct`. The others are only reported.
  */
 export class LeftOutOrders {
+  readonly #parts: LeftOutParts;
   readonly #orders: IndexLookup;
-  readonly #streams: StoredStreams;
-  readonly #remarks: Remarks;
   #waiting: (UnplacedOrder & { readonly lineNumber: number })[] = [];
 
-  constructor(store: ImportStore, callOptions: CallOptions, streams: StoredStreams, remarks: Remarks) {
-    this.#orders = new IndexLookup(store, callOptions, 'order', normalOrderId);
-    this.#streams = streams;
-    this.#remarks = remarks;
+  constructor(parts: LeftOutParts) {
+    this.#parts = parts;
+    this.#orders = new IndexLookup(parts.store, parts.callOptions, 'order', normalOrderId);
   }
 
   async add({ order, lineNumber }: LeftOut): Promise<void> {
@@ -47,19 +61,38 @@ export class LeftOutOrders {
       })),
     );
     const ledgers = new Map<string, Ledger>();
-    for (const [order, stream] of (await this.#streams.readIfAllowed(candidates)) ?? []) {
+    for (const [order, stream] of (await this.#parts.streams.readIfAllowed(candidates)) ?? []) {
       const ledger = ledgers.get(order.customerId) ?? new PlannedStream(stream).ledger;
       ledgers.set(order.customerId, ledger);
-      const placed = openOrderIn(ledger, order);
-      if (placed !== undefined)
-        this.#remarks.add(order.isErased ? BUYER_ERASED : ORDER_STAYS, order, [placed]);
+      const claim = ledger.index
+        .withId(order.appendId)
+        .find((one) => one.source === order.source && isAffirming(one));
+      const remark = claim && (await this.#settle(order, claim, standingOf(claim, ledger)));
+      if (remark !== undefined) this.#parts.remarks.add(remark, order, [claim!.line]);
     }
   }
-}
 
-function openOrderIn(ledger: Ledger, { appendId, source, isErased }: UnplacedOrder): Line | undefined {
-  const claim = ledger.index.withId(appendId).find((one) => one.source === source && isAffirming(one));
-  return claim !== undefined && (isErased || standingOf(claim, ledger).cancelled.count === 0)
-    ? claim.line
-    : undefined;
+  async #settle(order: UnplacedOrder, claim: Claim, { cancelled }: Standing): Promise<Remark | undefined> {
+    if (order.isErased) return BUYER_ERASED;
+    const { reports, callOptions, policy } = this.#parts;
+    const { asOfMs, onChange, shop } = policy;
+    const isOpen = cancelled.count === 0;
+    if (asOfMs !== undefined && asOfMs < (claim.asOfMs ?? 0)) return undefined;
+    const isSameOrder = Math.abs(order.placedAtMs! - claim.atMs!) <= SAME_TIME_WITHIN_MS;
+    if (asOfMs === undefined || onChange !== 'correct' || !isShop(order.source) || !isSameOrder)
+      return isOpen ? ORDER_STAYS : undefined;
+    const { placedAtMs, cancelledAtMs: _, ...deleted } = deletedOrderOf(claim, asOfMs);
+    const asOf = new Date(asOfMs);
+    await reports?.report(
+      {
+        source: order.source,
+        ...(shop !== '' && { shop }),
+        asOf,
+        customerId: claim.customerId,
+        order: { ...deleted, placedAt: new Date(placedAtMs!), cancelledAt: asOf },
+      },
+      callOptions,
+    );
+    return isOpen ? ORDER_CANCELLED : undefined;
+  }
 }

@@ -4,15 +4,26 @@ import { vendorOf } from '../../../../core/shop/vendors.js';
 import { decimalsOf } from '../../../../lib/money.js';
 import type { KnownLine } from './sale-record.js';
 
+/** Whether the stored total of an order still includes the items that were removed from it. An undated file mends only its like. */
+export function hasMisreadTotal({ line, claim, record }: KnownLine): boolean {
+  const isComparable = record.report.asOfMs !== undefined || claim.asOfMs === undefined;
+  return (
+    claim.fact === 'order' &&
+    isComparable &&
+    line.misreadMinor !== undefined &&
+    line.misreadMinor === claim.amount?.amountMinor
+  );
+}
+
 /**
  * Whether an earlier version has stored too much for this line. Some read the cents of Stripe's API as whole units, and
  * some ignored the outstanding balance of a Shopify order.
  */
-export function wasMisread({ append, record, line, claim, standing, versions }: KnownLine): boolean {
+export function wasMisread({ record, line, claim, standing, versions }: KnownLine): boolean {
   const [amount, stored] = [moneyIn(line.data)!, claim.amount!];
   if (versions === undefined || claim.asOfMs !== undefined || amount.amountMinor >= stored.amountMinor)
     return false;
-  if (isSameMoney(moneyIn(append.formerData?.()), stored)) return true;
+  if (line.misreadMinor === stored.amountMinor || (record.isMisread && claim.fact === 'payment')) return true;
   const first = versions.events[0]!;
   if (first.isImported || !isSameMoney(moneyIn(first.data), stored)) return false;
   const { misread } = vendorOf(record.report.source);

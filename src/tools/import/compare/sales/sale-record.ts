@@ -1,4 +1,5 @@
 import type { Claim } from '../../../../core/shop/sales/claim.js';
+import { withInternalId } from '../../../../core/shop/sales/evidence.js';
 import { factOf, isMoney, isStating, type Line, type Report } from '../../../../core/shop/sales/report.js';
 import { denialsOf } from '../../../../core/shop/sales/sale-report.js';
 import type { Standing } from '../../../../core/shop/sales/standing.js';
@@ -43,14 +44,15 @@ export function isReadable({ type, data }: Line): boolean {
   );
 }
 
-export function lineOf({ appendId, events }: NumberedAppend): Line {
+export function lineOf({ appendId, events, formerData, internalId }: NumberedAppend): Line {
   const { type, data, metadata, occurredAt } = events[0]!;
   return {
     id: appendId,
     type,
     data,
-    metadata,
+    metadata: withInternalId(metadata, internalId),
     occurredAtMs: occurredAt === undefined ? undefined : new Date(occurredAt).getTime(),
+    misreadMinor: moneyIn(formerData?.())?.amountMinor,
   };
 }
 
@@ -60,6 +62,8 @@ export class SaleRecord {
   companions: readonly Line[] = [];
   /** The fate of all further money of the record, because its order or payment waits for the user's decision. */
   blockedBy: Fate | undefined;
+  /** An earlier release has misread the order's total, and so its payment too. */
+  isMisread = false;
   readonly report: Report;
   readonly #lines: Line[] = [];
   readonly #remarks: Remarks;

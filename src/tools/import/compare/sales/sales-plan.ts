@@ -88,7 +88,17 @@ export class SalesPlan {
       ledger: this.#streamOf(customerId).ledger,
     });
     const own = holderOf({ customerId: first.customerId, isLinked: true });
-    const placement = placementOf(record.report, own, candidates.map(holderOf), this.#nowMs);
+    const takesOver = this.#context.policy.onChange === 'correct' && !this.#context.isMasked;
+    const placement = placementOf(
+      record.report,
+      { ...own, takesOver },
+      candidates.map(holderOf),
+      this.#nowMs,
+    );
+    if (placement.isOutdated) {
+      for (const append of appends) this.decisions.set(append, 'repeated');
+      return;
+    }
     const moves = this.#context.isMasked ? [] : placement.moves.filter((move) => this.#claims(move));
     const refusal = moves
       .map(({ withdrawal }) => asOneAppend(this.#decide(withdrawal)).refusal)
@@ -258,8 +268,12 @@ export class SalesPlan {
         this.#add(carrier, [
           stream.plan(appendFor(line, step.customerId, stream.versionsOf(line), events, 'fail')),
         ]);
-      if (step === gift)
-        record.remark(PAID_BY_OTHER_ID, { ...line, customerId: gift.customerId }, gift.report.lines);
+      if (step !== gift) continue;
+      const remark =
+        gift.report.source === record.report.source && record.report.asOfMs !== undefined
+          ? WARNING_REMARKS.moved
+          : PAID_BY_OTHER_ID;
+      record.remark(remark, { ...line, customerId: gift.customerId }, gift.report.lines);
     }
   }
 

@@ -55,7 +55,13 @@ export const ORDER_STAYS: Remark = {
   code: 'order-stays',
   text: (count) =>
     `The file has ${counted(count, 'order')} as a draft, abandoned, failed, deleted or not won that the store has as placed. The order stays, ` +
-    'because the file may be an older export. If it has not come about, append an order-cancelled event.',
+    "because the file may be an older export. To cancel it, import a shop's file with --as-of and --on-change correct, or append an order-cancelled event.",
+};
+
+export const ORDER_CANCELLED: Remark = {
+  code: 'order-cancelled',
+  text: (count) =>
+    `The file has ${counted(count, 'order')} as a draft, failed or deleted that the store had as placed. Each is now cancelled.`,
 };
 
 export const BUYER_ERASED: Remark = {
@@ -110,7 +116,8 @@ export const PAID_BY_OTHER_ID: Remark = {
   code: 'paid-by-other-id',
   text: (count) =>
     `Two sources name different customers for ${counted(count, 'line')} of orders or payments. The money counts once: for the ` +
-    'customer who has the order, or else for the one who had it first.',
+    'customer who has the order, or else for the one who had it first. If the file is the later word, import it with ' +
+    '--as-of and --on-change correct.',
 };
 
 export const PAYMENTS_NOT_SEARCHED: Remark = {
@@ -193,6 +200,7 @@ export const WARNING_REMARKS = {
     ]),
   ) as Record<WarningCode, Remark>),
   'may-count-twice': MAY_COUNT_TWICE,
+  misread: AMOUNT_MISREAD,
 };
 
 /** Returns the remarks on a line, each with the events whose money it is about. */

@@ -1,4 +1,6 @@
 import type { NewEvent } from '../../../../client/types.js';
+import { BadLine } from '../../../../sources/bad-line.js';
+import { undeniedTypesOf } from '../../../../sources/keyed-event.js';
 import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import { readPerson } from '../../../../sources/person.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
@@ -36,8 +38,8 @@ export function mapRecord(
   const { aggregate } = chosen.mapping;
   const person =
     aggregate === 'customer' ? readPerson(record, chosen, customerId, appendIds.source) : undefined;
-  const recordTypes = keyed.map(({ type }) => type);
-  const appends = keyed.map(({ key, formerData, ...event }) => {
+  const recordTypes = undeniedTypesOf(keyed);
+  const appends = keyed.map(({ key, formerData, internalId, silentOn: _, ...event }) => {
     const appendId = appendIds.ofKey(aggregate, key);
     const sizeBytes = EVENT_BYTES + Buffer.byteLength(JSON.stringify([event.data, event.metadata]));
     return {
@@ -50,6 +52,7 @@ export function mapRecord(
       person,
       recordTypes,
       formerData,
+      internalId,
     };
   });
   return {
@@ -62,12 +65,22 @@ export function mapRecord(
 /** A record that is left out may be stored as an order, from an earlier export or by an earlier version. */
 function unplacedOrder(
   record: MappedRecord,
-  { vendor: source, mapping }: NamedMapping,
+  { vendor: source, mapping, sales }: NamedMapping,
   ids: AppendIds,
   isErased: boolean,
 ): UnplacedOrder | undefined {
   if (source === undefined || !('number' in mapping.columns)) return undefined;
   const orderId = record.text('number');
   if (orderId === '' || orderId.length > ORDER_ID_LENGTH_MAX) return undefined;
-  return { orderId, source, isErased, appendId: ids.ofKey('customer', `order-${orderId}`) };
+  const placedAtMs = sales && readableTimeOf(record, sales.dates[0]!);
+  return { orderId, source, placedAtMs, isErased, appendId: ids.ofKey('customer', `order-${orderId}`) };
+}
+
+/** A record that is left out never stops the import. */
+function readableTimeOf(record: MappedRecord, column: string): number | undefined {
+  try {
+    return record.date(column)?.getTime();
+  } catch (thrown) {
+    if (!(thrown instanceof BadLine)) throw thrown;
+  }
 }

@@ -1,0 +1,86 @@
+/** A shop's deletion of an order names only its internal id, and may have no time. The stored order supplies the rest. */
+import type { CallContext } from '../../core/customer-store.js';
+import type { NodeReportResult } from '../../core/reports.js';
+import { type Claim, isAffirming } from '../../core/shop/sales/claim.js';
+import { internalIdIn, paymentKeys } from '../../core/shop/sales/evidence.js';
+import { internalIdNameOf } from '../../core/shop/sales/sale-names.js';
+import { deletedOrderOf, reportOf } from '../../core/shop/sales/sale-report.js';
+import { isHead } from '../../core/shop/sales/same-order.js';
+import { storedReportOf } from '../../core/shop/sales/stored-report.js';
+import { vendorOf } from '../../core/shop/vendors.js';
+import { searchSale } from '../holder-search.js';
+import { claimsHeldBy, suppressSale } from '../identity/held-sales.js';
+import type { SalesParts } from '../reports/parts.js';
+import type { Reporter } from '../reports/reporter.js';
+import { DELETED_AFTER_MS, type DeliveryWrite, RESTORED_AFTER_MS } from './vendors/delivery.js';
+
+type Deletion = Extract<DeliveryWrite, { kind: 'deleted-order' }>;
+
+const SECOND_MS = 1000;
+
+const WARNINGS = {
+  'order-unknown':
+    "No stored order has the id of the deleted one. If it was stored without the shop's id, as by a report or an earlier release, it still counts: append an order-cancelled event.",
+  'deletion-undated':
+    'The order was restored, and this deletion has no time, so it may be a late copy of the first one. The order still counts. If it is in the trash again, import it with --as-of and --on-change correct.',
+} as const;
+
+/** An order, with the other claims that its shop has about it. */
+interface StoredOrder {
+  readonly head: Claim;
+  readonly others: readonly Claim[];
+}
+
+export async function cancelDeletedOrder(
+  parts: SalesParts & { readonly reporter: Reporter },
+  deletion: Deletion,
+  context: CallContext,
+): Promise<NodeReportResult> {
+  const { origin, reference } = deletion;
+  const isFinal = !vendorOf(origin.source).webhooks!.restoresOrders;
+  const order = await storedOrderOf(parts, deletion, context);
+  if (order === undefined) {
+    // The order's own webhooks may be late.
+    if (isFinal) await suppressSale(parts.people.parts, internalIdNameOf(origin, reference), context);
+    return unchanged('', 'order-unknown');
+  }
+  const { customerId, asOfMs: storedAsOfMs = 0 } = order.head;
+  const facts = order.others.filter(isAffirming).map(({ fact }) => fact);
+  if (facts.length === 1 && facts[0] === 'cancellation') return unchanged(customerId);
+  if (!isFinal && wasJustRestored(order)) return unchanged(customerId, 'deletion-undated');
+  const nowMs = parts.clock.nowMs();
+  const asOfMs = Math.max(storedAsOfMs + DELETED_AFTER_MS, isFinal ? nowMs : 0);
+  const report = reportOf({ ...origin, asOfMs, order: deletedOrderOf(order.head, nowMs) }, parts.digest);
+  const customer = { customerId, identifiers: [], isPassive: true };
+  return await parts.reporter.reportSale(report, customer, { keepsAddress: false }, context);
+}
+
+async function storedOrderOf(
+  parts: SalesParts,
+  { origin: { source, shop }, reference }: Deletion,
+  context: CallContext,
+): Promise<StoredOrder | undefined> {
+  const keys = { orders: [], payments: paymentKeys([], [reference], undefined) };
+  const found: StoredOrder[] = [];
+  for (const customerId of new Set((await searchSale(parts, keys, context)).customerIds)) {
+    const claims = (await claimsHeldBy(parts.people.parts, customerId, context)).filter(
+      (claim) => claim.source === source && claim.shop === shop && claim.move !== 'out',
+    );
+    const head = claims.find((claim) => isHead(claim) && internalIdIn(claim.line.metadata) === reference);
+    if (head)
+      found.push({ head, others: claims.filter((claim) => claim !== head && claim.key === head.key) });
+  }
+  return found.sort((one, other) => (other.head.asOfMs ?? 0) - (one.head.asOfMs ?? 0))[0];
+}
+
+/** Whether the order's latest statement is a restoration, or has reopened it. */
+function wasJustRestored({ head: { asOfMs = 0 }, others }: StoredOrder): boolean {
+  const last = others.find(({ fact }) => fact === 'cancellation')?.events.at(-1);
+  const reopenedAtMs = Object(last?.data).reopened === true ? storedReportOf(last!).asOfMs : undefined;
+  return asOfMs % SECOND_MS === RESTORED_AFTER_MS || asOfMs - reopenedAtMs! < SECOND_MS;
+}
+
+function unchanged(customerId: string, code?: keyof typeof WARNINGS): NodeReportResult {
+  const warnings = code === undefined ? [] : [{ code, message: WARNINGS[code] }];
+  return { status: 'unchanged', customerId, events: [], warnings };
+}

@@ -1,0 +1,190 @@
+/**
+ * Shopify's `total_price` and `quantity` keep everything that an order has ever had. Ringfold's total is before refunds: what
+ * was removed without money being returned lowers it, and a refund never does.
+ */
+import Big from 'big.js';
+import type { Money } from '../../core/shop/customer-events.js';
+import { groupBy } from '../../lib/group-by.js';
+import { counted } from '../../lib/printable.js';
+import type { MappedRecord } from '../mapped-record.js';
+import { roundedMoneyOf } from '../minor-units.js';
+import type { Remark } from '../remark.js';
+import { itemsOfRows, moneyIn, quantityIn, type ShopItem } from './shop-order.js';
+
+/** With these statuses, a table's outstanding balance is money that the buyer still owes, or never paid. */
+const OWING = ['partiallypaid', 'pending', 'unpaid', 'due', 'voided', 'expired', ''];
+
+const BALANCE_REMOVED: Remark = {
+  code: 'balance-removed',
+  text: (orders) =>
+    `${counted(orders, 'order')} had an outstanding balance although no payment is due, as after an edit. The balance was subtracted from the total. The file does not say which items were removed, so they may still be listed.`,
+};
+const REFUND_AFTER_EDIT: Remark = {
+  code: 'refund-after-edit',
+  text: (orders) =>
+    `${counted(orders, 'order')} had removed items and a refund without items. The refund was taken to be for the removed items. If it was not, the total and the net sales are too high by that refund.`,
+};
+
+/** The order as its record states it. */
+export interface StatedOrder {
+  /** The total with everything that was removed. */
+  readonly gross: Money;
+  readonly status: string;
+  readonly refundedMinor: number;
+  /** Refunds that the provider has not confirmed yet. */
+  readonly pendingMinor: number;
+  readonly isCancelled: boolean;
+}
+
+export interface EditedOrder {
+  readonly totalMinor: number;
+  /** Undefined unless an edit has made it differ from what the status and the total say. */
+  readonly paidMinor?: number;
+  readonly items: readonly ShopItem[];
+}
+
+/** An entry of the REST API's `refunds`. An edit writes one with items and without money. */
+interface RefundEntry {
+  readonly lines: readonly Record<string, unknown>[];
+  readonly hasMoney: boolean;
+  /** What the shop has kept of the items' price, such as a restocking fee. */
+  readonly kept: Big;
+}
+
+export function afterEdits(record: MappedRecord, order: StatedOrder): EditedOrder {
+  const { currency } = order.gross;
+  const currentMinor = moneyIn(record, 'currentTotal', currency)?.amountMinor;
+  const outstandingMinor = moneyIn(record, 'outstanding', currency)?.amountMinor ?? 0;
+  return currentMinor === undefined
+    ? byBalance(record, order, outstandingMinor)
+    : byCurrentTotal(record, order, currentMinor, outstandingMinor);
+}
+
+/** The CSV export has no current total. Its balance is the total less what was received, so it has the removed items. */
+function byBalance(
+  record: MappedRecord,
+  { gross, status, refundedMinor }: StatedOrder,
+  outstandingMinor: number,
+): EditedOrder {
+  const { amountMinor: grossMinor, currency } = gross;
+  const items = itemsOfRows(record, 'quantity', currency);
+  if (OWING.includes(status) || outstandingMinor <= 0 || outstandingMinor >= grossMinor)
+    return { totalMinor: grossMinor, items };
+  record.remark(BALANCE_REMOVED);
+  const totalMinor = Math.max(grossMinor - outstandingMinor, Math.min(refundedMinor, grossMinor));
+  // A removed item is never fulfilled.
+  const [pending, others] = [true, false].map((isPending) =>
+    record.rows
+      .filter((row) => (row.text('fulfillment') === 'pending') === isPending)
+      .flatMap((row) => itemsOfRows(row, 'quantity', currency)),
+  ) as [ShopItem[], ShopItem[]];
+  const value = sumOf(pending.map(({ price, quantity }) => price?.times(quantity ?? 1)));
+  const isProven = others.length > 0 && roundedMoneyOf(value, currency).amountMinor === outstandingMinor;
+  return { totalMinor, paidMinor: totalMinor, items: isProven ? others : items };
+}
+
+/** The current total lacks both the removed and the refunded items. */
+function byCurrentTotal(
+  record: MappedRecord,
+  { gross, status, refundedMinor, pendingMinor, isCancelled }: StatedOrder,
+  currentMinor: number,
+  outstandingMinor: number,
+): EditedOrder {
+  const { amountMinor: grossMinor, currency } = gross;
+  const minorOf = (amount: Big) => roundedMoneyOf(amount, currency).amountMinor;
+  const items = itemsOfRows(record, 'quantity', currency);
+  if (status.endsWith('refunded') && refundedMinor + pendingMinor === 0)
+    return { totalMinor: grossMinor, items };
+  const entries = refundEntriesOf(record);
+  // A cancellation removes all items in a last entry, and the cancelled order keeps them.
+  const isEmptied = isCancelled && currentMinor === 0;
+  const withLines = entries.filter(({ lines }) => lines.length > 0);
+  const removed = (isEmptied ? withLines.slice(0, -1) : withLines).flatMap(({ lines, hasMoney }) =>
+    hasMoney ? [] : lines,
+  );
+  const keptMinor = Math.max(0, minorOf(sumOf(entries.map(({ kept }) => kept))));
+  const returnedMinor = refundedMinor + pendingMinor + keptMinor;
+  const taxFields = record.json('taxes_included') === true ? [] : ['total_tax'];
+  const removedMinor = minorOf(
+    sumOf(removed.flatMap((line) => ['subtotal', ...taxFields].map((field) => numberIn(line[field])))),
+  );
+  const editedMinor = isEmptied
+    ? Math.max(grossMinor - removedMinor, returnedMinor)
+    : currentMinor + returnedMinor;
+  // A refund in the buyer's currency is converted, so it may miss its items' price by a rounding.
+  const isRounded = grossMinor - editedMinor <= entries.length && record.remarks.some(isConversion);
+  const totalMinor = isRounded ? grossMinor : Math.max(0, Math.min(grossMinor, editedMinor));
+  if (
+    totalMinor < grossMinor &&
+    !isEmptied &&
+    entries.some(({ lines, hasMoney }) => hasMoney && !lines.length)
+  )
+    record.remark(REFUND_AFTER_EDIT);
+  // The balance is negative while the shop owes money. A cancelled order may have been paid only in part.
+  const isPaidByBalance = outstandingMinor < 0 || (isEmptied && status === 'refunded');
+  const receivedMinor = currentMinor + refundedMinor + keptMinor - Math.min(outstandingMinor, 0);
+  const isEdited = totalMinor < grossMinor || (returnedMinor === 0 && currentMinor === grossMinor);
+  return {
+    totalMinor,
+    ...(isPaidByBalance && { paidMinor: Math.min(grossMinor, receivedMinor) }),
+    items: (isEdited && remainingItems(record, currency, removed, isEmptied)) || items,
+  };
+}
+
+/** Returns undefined if no item remains. Returned and refunded items stay, if the record tells them from the removed ones. */
+function remainingItems(
+  record: MappedRecord,
+  currency: string,
+  removed: readonly Record<string, unknown>[],
+  isEmptied: boolean,
+): ShopItem[] | undefined {
+  const hasIds = removed.length > 0 && removed.every((line) => line.line_item_id !== undefined);
+  const removedById = groupBy(removed, (line) => String(line.line_item_id));
+  const items = record.rows.flatMap((row) =>
+    itemsOfRows(row, 'quantity', currency).flatMap((item) => {
+      const { quantity: ordered = new Big(1), price, total } = item;
+      const gone = sumOf(
+        (removedById.get(row.text('line_items.id')) ?? []).map((line) => numberIn(line.quantity)),
+      );
+      const quantity =
+        hasIds || isEmptied ? ordered.minus(gone) : (quantityIn(row, 'currentQuantity') ?? ordered);
+      if (quantity.eq(ordered)) return item;
+      return quantity.gt(0) ? { ...item, quantity, price: price ?? total?.div(ordered) } : [];
+    }),
+  );
+  return items.length === 0 ? undefined : items;
+}
+
+function refundEntriesOf(record: MappedRecord): RefundEntry[] {
+  return objectsIn(record.json('refunds')).map((entry) => {
+    const statuses = objectsIn(entry.transactions)
+      .filter(({ kind = 'refund' }) => kind === 'refund')
+      .map(({ status = 'success' }) => status);
+    const isSettled = statuses.includes('success') && !statuses.includes('pending');
+    const discrepancies = objectsIn(entry.order_adjustments).filter(
+      ({ kind }) => kind === 'refund_discrepancy',
+    );
+    const lines = objectsIn(entry.refund_line_items);
+    return {
+      lines,
+      hasMoney: isSettled || statuses.includes('pending'),
+      kept: sumOf(isSettled && lines.length > 0 ? discrepancies.map(({ amount }) => numberIn(amount)) : []),
+    };
+  });
+}
+
+function isConversion({ code }: Remark): boolean {
+  return code === 'refund-converted';
+}
+
+function objectsIn(list: unknown): Record<string, unknown>[] {
+  return Array.isArray(list) ? list.map(Object) : [];
+}
+
+function numberIn(value: unknown): Big | undefined {
+  return /^-?\d{1,12}(?:\.\d{1,20})?$/.test(String(value)) ? new Big(String(value)) : undefined;
+}
+
+function sumOf(numbers: readonly (Big | undefined)[]): Big {
+  return numbers.reduce<Big>((sum, number) => sum.plus(number ?? 0), new Big(0));
+}
