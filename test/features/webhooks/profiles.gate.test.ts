@@ -275,7 +275,7 @@ describe("Shopify's tags", () => {
     expect(await store.tracesOf('debtor')).toEqual([]);
   });
 
-  it("are left to a key's own mapping, if that reads the topic", async () => {
+  it("also go through a key's own mapping, if that reads the topic", async () => {
     const number = ++lastNumber;
     const event = { type: 'note-added', key: '{occurredAt}', data: { text: 'topic' } };
     const when = [{ column: 'topic', is: ['customer.tags_added'] }];
@@ -284,7 +284,7 @@ describe("Shopify's tags", () => {
     await take(payload(number, day(1), { tags: 'old' }));
     for (const hook of [tags('added', number, day(2), 'gold'), tags('removed', number, day(2), 'old')])
       expect((await store.shop.deliver('own', signed(...hook, 'secret'))).body.result).toBe('stored');
-    await expectTags([number], []);
+    await expectTags([number], ['gold']);
     expect((await store.person(`gid://shopify/Customer/${number}`))?.state?.notes.count).toBe(1);
   });
 });

@@ -80,13 +80,17 @@ describe('a delivery', () => {
     ['unreadable', 'future', () => order({ updated_at: '2025-04-01T00:05:01Z' })],
     ['unreadable', 'no time', () => order({ updated_at: null })],
     ['no-customer', 'without a customer', () => order({ email: '', customer: null })],
-    ['topic', '--mapping', () => read('shopify', 'refunds/create', { order_id: 9001 })],
+    ['topic', '--mapping', () => read('shopify', 'products/create', { id: 9001 })],
     [
       'left-out',
       'not captured',
       () => read('stripe', 'charge.succeeded', { ...STRIPE_CHARGE, captured: false }),
     ],
-    ['left-out', 'lost', () => read('stripe', 'charge.dispute.closed', { ...STRIPE_DISPUTE, status: 'won' })],
+    [
+      'left-out',
+      'lost',
+      () => read('stripe', 'charge.dispute.closed', { ...STRIPE_DISPUTE, status: 'warning_closed' }),
+    ],
   ] as const)('stores nothing for the reason %s: %s', ([reason, text, reading]) => {
     expect(reading()).toMatchObject({ reason, message: expect.stringContaining(text) });
   });

@@ -54,13 +54,14 @@ describe('orders of Shopify', () => {
     ['paid,0,0', 'placed 5000, received 5000'],
     ['partially_paid,0,35.00', 'placed 5000, received 1500'],
     ['partially_refunded,4.00,0', 'placed 5000, received 5000, refunded 400'],
-    ['paid,0,20.00', 'placed 5000, received 3000'],
+    ['pending,0,20.00', 'placed 5000, received 3000'],
+    ['paid,0,20.00', 'placed 3000, received 3000'],
     ['paid,0,50.00', 'placed 5000, received 5000'],
     ['paid,0,-5.00', 'placed 5000, received 5000'],
-    ['refunded,30.00,20.00', 'placed 5000, received 3000, refunded 3000'],
-    ['refunded,,20.00', 'placed 5000, received 3000, refunded 3000'],
+    ['refunded,30.00,20.00', 'placed 3000, received 3000, refunded 3000'],
+    ['refunded,,20.00', 'placed 3000, received 3000, refunded 3000'],
     ['refunded,50.00,20.00', 'placed 5000, received 5000, refunded 5000'],
-    ['authorized,42.00,8.00', 'placed 5000, received 4200, refunded 4200'],
+    ['authorized,42.00,8.00', 'placed 4200, received 4200, refunded 4200'],
     ['voided,0,0', 'placed 5000'],
     ['voided,0,45.00', 'placed 5000'],
     ['refunded,,', 'placed 5000, received 5000, refunded 5000'],
@@ -71,7 +72,7 @@ describe('orders of Shopify', () => {
 
   it.each([
     ['partially_paid,0,', 'no amount for that part'],
-    ['paid,0,5.00', "The order's total still includes the balance"],
+    ['paid,0,5.00', 'The balance was subtracted from the total'],
     ['paid,0,50.00', 'and an outstanding balance'],
     ['settled,0,0', 'an unknown status, such as "settled"'],
   ])('warn of what the file leaves open: %s', async (facts, warning) => {

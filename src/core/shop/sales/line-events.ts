@@ -4,7 +4,7 @@ import { type Claim, isAffirming, rankByDate, SAME_AS, SEPARATE_FROM, statedBy }
 import type { Target } from './decision.js';
 import { moneyEvent, orderIdOf } from './differences.js';
 import type { Entry } from './draft.js';
-import { mentionsIn } from './evidence.js';
+import { internalIdIn, mentionsIn } from './evidence.js';
 import { itemsIn } from './order-value.js';
 import { best } from './rank.js';
 import { isMoney, isStating, type Metadata, type NewSaleEvent, NOTE_EVENT } from './report.js';
@@ -27,7 +27,9 @@ function hasNewEvidence({ claim, stored }: Entry): boolean {
   if (stored === undefined) return false;
   if (claim.sameAs.length > stored.sameAs.length) return true;
   const sizeOf = (one: Claim) =>
-    one.references.length + one.numbers.length + (one.fact === 'order' ? one.amounts.length : 0);
+    one.references.length +
+    one.numbers.length +
+    (one.fact === 'order' ? one.amounts.length + Number(internalIdIn(one.line.metadata) !== undefined) : 0);
   return claim.asOfMs !== undefined && claim.entrance !== 'tracking' && sizeOf(claim) > sizeOf(stored);
 }
 
