@@ -116,6 +116,8 @@ async function checkPerson(
   compare('contact data', contact, right.contact);
   compare('traits', traits, right.traits);
   compare('consents', inForce.map(([purpose]) => purpose).sort(), right.consents);
+  // The tag `member` only creates the customers that a link needs.
+  compare('tags', (person.state?.tags ?? []).filter((tag) => tag !== 'member').sort(), right.tags);
   return { statements, right, person, compare };
 }
 

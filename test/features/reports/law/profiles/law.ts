@@ -4,7 +4,12 @@ import { type Input, type Law, pickRounds, roundsOf } from '../trial.js';
 import { check, defineSegments, type ProfileTrial } from './check.js';
 import { generateHousehold, namesOf, type Resident } from './household.js';
 import { browserMessage, render, rowOfCaller } from './render.js';
-import { generateStatements, type Statement } from './statements.js';
+import {
+  generateStatements,
+  generateStripeHistory,
+  generateTagChanges,
+  type Statement,
+} from './statements.js';
 
 export const PROFILES: Law<ProfileTrial> = { trialOf, defineSegments, check };
 
@@ -12,7 +17,12 @@ function trialOf(index: number): ProfileTrial {
   const random = seededPrng(2, index);
   const household = generateHousehold(index, random);
   const { residents, persons, sharedPhone } = household;
-  const statements = residents.flatMap((resident) => generateStatements(resident, random));
+  const statements = residents.flatMap((resident) => {
+    const own = generateStatements(resident, random);
+    return [...own, ...generateTagChanges(resident, own, random)];
+  });
+  // The updates of two customers of Stripe in one second have no order, so a household has at most one.
+  if (random.chance(0.5)) statements.push(...generateStripeHistory(random.pick(residents), random));
   const inputs = [
     ...statements.map((statement) => render(statement, random)),
     ...residents.flatMap((resident) => linksOf(resident, statements, random)),

@@ -14,6 +14,8 @@ export interface RightProfile {
   readonly traits: Readonly<Record<string, unknown>>;
   /** The purposes in force, sorted. */
   readonly consents: readonly string[];
+  /** Sorted. */
+  readonly tags: readonly string[];
 }
 
 export function rightProfileOf(statements: readonly Statement[]): RightProfile {
@@ -32,7 +34,25 @@ export function rightProfileOf(statements: readonly Statement[]): RightProfile {
     contact: winnersOf(claimsOf('contact')),
     traits: winnersOf(claimsOf('traits')),
     consents: Object.keys(winnersOf(answers)).sort(),
+    tags: tagsOf(statements),
   };
+}
+
+/** Each list has its own tags for a resident. In a tie, a removal wins over a mention, and a mention over an omission. */
+function tagsOf(statements: readonly Statement[]): string[] {
+  const isSameList = (one: Statement, other: Statement) =>
+    one.resident === other.resident &&
+    (one.entrance === 'account-list') === (other.entrance === 'account-list');
+  const ends = ({ tags, asOfMs }: Statement, tag: string, setAtMs: number) =>
+    tags?.names.includes(tag)
+      ? tags.kind === 'removed' && asOfMs >= setAtMs
+      : tags?.kind === 'all' && asOfMs > setAtMs;
+  const standing = statements.flatMap((one) =>
+    (one.tags?.names ?? []).filter(
+      (tag) => !statements.some((other) => isSameList(one, other) && ends(other, tag, one.asOfMs)),
+    ),
+  );
+  return [...new Set(standing)].sort();
 }
 
 function winnersOf(claims: readonly Claim[]): Record<string, unknown> {

@@ -1,5 +1,6 @@
-/** Writes a statement as its source would: a row of a list, an `identify` message or a report. */
+/** Writes a statement as its source would: a row of a list, a webhook, an `identify` message or a report. */
 import type { Prng } from '../../../../../src/lib/prng.js';
+import { stripeEvent } from '../../../../support/vendor-deliveries.js';
 import type { FilePart, Input } from '../trial.js';
 import type { Resident } from './household.js';
 import { type Answer, BEFORE_ALL_MS, LISTED_TRAITS, type Statement } from './statements.js';
@@ -19,6 +20,22 @@ export function render(statement: Statement, random: Prng): Input {
         options: [...options, '--source', 'accounts', '--customer-id', 'Account'],
         records: [{ Account: who.customerId, ...shopifyRow(statement) }],
       };
+    case 'shopify-webhook': {
+      const topic = asOfMs % 1000 === 0 ? 'customers/update' : 'customers/create';
+      const payload = { ...shopifyCustomer(statement), updated_at: iso(Math.ceil(asOfMs / 1000) * 1000) };
+      return { kind: 'webhook', vendor: 'shopify', topic, payload };
+    }
+    case 'shopify-tags': {
+      const { kind, names } = statement.tags!;
+      const payload = {
+        customerId: `gid://shopify/Customer/${resident.number}`,
+        tags: names,
+        occurredAt: iso(asOfMs),
+      };
+      return { kind: 'webhook', vendor: 'shopify', topic: `customer.tags_${kind}`, payload };
+    }
+    case 'stripe':
+      return stripeWebhook(statement);
     case 'identify':
       return identifyMessage(statement, random);
     case 'report':
@@ -43,7 +60,7 @@ function iso(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }
 
-function shopifyRow({ contact: { name, email, phone, address }, traits, answers }: Statement): object {
+function shopifyRow({ contact: { name, email, phone, address }, traits, answers, tags }: Statement): object {
   const cellOf = (purpose: Answer['purpose']) => {
     const answer = answers.find((one) => one.purpose === purpose);
     return answer && (answer.isGiven ? 'yes' : 'no');
@@ -58,6 +75,7 @@ function shopifyRow({ contact: { name, email, phone, address }, traits, answers 
     'Country Code': address?.country,
     'Accepts Email Marketing': cellOf('email-marketing'),
     'Accepts SMS Marketing': cellOf('sms-marketing'),
+    Tags: `"${tags?.names.join(', ') ?? ''}"`,
     ...traits,
   };
 }
@@ -67,6 +85,7 @@ function shopifyCustomer({
   contact: { name, email, phone, address },
   traits,
   answers,
+  tags,
 }: Statement): object {
   const consents = answers.map(({ purpose, isGiven, atMs }) => [
     `${purpose.replace('-', '_')}_consent`,
@@ -89,8 +108,23 @@ function shopifyCustomer({
       country_code: address.country,
     },
     ...Object.fromEntries(consents),
+    tags: tags?.names.join(', '),
     ...traits,
   };
+}
+
+function stripeWebhook({ resident, who, asOfMs, stripe }: Statement): Input {
+  const { createdAtMs, fields, previous } = stripe!;
+  const topic = previous ? 'customer.updated' : 'customer.created';
+  const object = {
+    id: `cus_${resident.mark}`,
+    object: 'customer',
+    created: createdAtMs / 1000,
+    email: who.email,
+    ...fields,
+  };
+  const payload = { ...stripeEvent(topic, object, asOfMs), data: { object, previous_attributes: previous } };
+  return { kind: 'webhook', vendor: 'stripe', topic, payload };
 }
 
 function identifyMessage({ resident, who, asOfMs, contact, traits }: Statement, random: Prng): Input {

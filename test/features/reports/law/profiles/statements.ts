@@ -7,6 +7,8 @@ export const BEFORE_ALL_MS = Date.UTC(2025, 0, 1);
 export const PURPOSES = ['email-marketing', 'sms-marketing'] as const;
 /** The traits for which lists have a column. */
 export const LISTED_TRAITS = ['plan', 'seats'];
+const ROWS = ['shopify-csv', 'shopify-api', 'shopify-webhook', 'account-list'] as const;
+const TAGS = ['gold', 'Größe L', 'wholesale'];
 const TRAITS: Record<string, readonly unknown[]> = {
   plan: ['free', 'pro', 'pro', null],
   seats: [9, 10, null],
@@ -28,19 +30,35 @@ export interface Answer {
   readonly atMs: number | undefined;
 }
 
+export interface Tags {
+  /** `all` names every tag that the list has for the resident. */
+  readonly kind: 'all' | 'added' | 'removed';
+  readonly names: readonly string[];
+}
+
+/** Stripe's customer after an event, and the earlier values of the fields that the event has changed. */
+export interface StripeRecord {
+  readonly createdAtMs: number;
+  readonly fields: { readonly name: string; readonly phone: string | null };
+  readonly previous?: object;
+}
+
 export interface Statement {
   readonly resident: Resident;
-  readonly entrance: 'shopify-csv' | 'shopify-api' | 'account-list' | 'identify' | 'report';
+  readonly entrance: (typeof ROWS)[number] | 'identify' | 'report' | 'shopify-tags' | 'stripe';
+  /** Vendors send whole seconds. The milliseconds say what came first, where their records show it. */
   readonly asOfMs: number;
   /** At least one of the two is present. */
   readonly who: { readonly customerId?: string; readonly email?: string };
   readonly contact: Contact;
   readonly traits: Readonly<Record<string, unknown>>;
   readonly answers: readonly Answer[];
+  readonly tags?: Tags;
+  readonly stripe?: StripeRecord;
 }
 
 export function isRow({ entrance }: Pick<Statement, 'entrance'>): boolean {
-  return entrance !== 'identify' && entrance !== 'report';
+  return ROWS.some((row) => row === entrance);
 }
 
 /** Each of the resident's email addresses is stated at least once. */
@@ -48,6 +66,8 @@ export function generateStatements(resident: Resident, random: Prng): Statement[
   const { accountId, emails } = resident;
   const entrances: Statement['entrance'][] = ['identify', 'identify', 'report', 'report'];
   if (emails.length > 0) entrances.push('shopify-csv', 'shopify-csv', 'shopify-api');
+  if (emails.length > 0 && resident.number !== undefined)
+    entrances.push('shopify-webhook', 'shopify-webhook');
   if (accountId !== undefined) entrances.push('account-list');
   // Each occasion is used once, because an export has one row for a customer.
   const occasions = random.shuffled(
@@ -59,8 +79,66 @@ export function generateStatements(resident: Resident, random: Prng): Statement[
   const numbered =
     accountId === undefined && emails.length > 1 ? chosen.filter(isRow).slice(0, emails.length) : [];
   return [...new Set([...numbered, ...chosen])]
-    .slice(0, random.between(2, 7))
+    .slice(0, random.between(2, 5))
     .map((occasion, at) => generateStatement({ resident, ...occasion }, emails[at], random));
+}
+
+/** These name only the customer number, so another statement must show whose it is. */
+export function generateTagChanges(
+  resident: Resident,
+  others: readonly Statement[],
+  random: Prng,
+): Statement[] {
+  const isKnown =
+    resident.number !== undefined && others.some(({ entrance }) => entrance === 'shopify-webhook');
+  return Array.from({ length: isKnown ? random.between(1, 3) : 0 }, () => ({
+    resident,
+    entrance: 'shopify-tags',
+    asOfMs: random.pick(DATES_MS),
+    who: {},
+    contact: {},
+    traits: {},
+    answers: [],
+    tags: {
+      kind: random.pick(['added', 'removed'] as const),
+      names: random.shuffled(TAGS).slice(random.between(1, 2)),
+    },
+  }));
+}
+
+/** A creation and up to three updates. Nothing orders three updates of one second, or two that undo each other. */
+export function generateStripeHistory(resident: Resident, random: Prng): Statement[] {
+  const {
+    firstName,
+    phones,
+    emails: [email],
+  } = resident;
+  if (email === undefined) return [];
+  const [createdAtMs = 0, laterMs = 0] = DATES_MS.slice(random.below(3));
+  const timesMs = random.pick([
+    [createdAtMs + 1],
+    [createdAtMs + 1, createdAtMs + 2],
+    [laterMs + 1, laterMs + 2],
+    [createdAtMs + 1, laterMs + 1, laterMs + 2],
+  ]);
+  const unused = {
+    name: random.shuffled(['Abel', 'Lima', 'Östberg', 'Zorn']).map((last) => `${firstName} ${last}`),
+    phone: random.shuffled([...phones, null]),
+  };
+  let fields = { name: unused.name.pop()!, phone: unused.phone.pop() ?? null };
+  const common = { resident, entrance: 'stripe', who: { email }, traits: {}, answers: [] } as const;
+  const contact = { email, name: fields.name, ...(fields.phone && { phone: fields.phone }) };
+  const creation = { ...common, asOfMs: createdAtMs, contact, stripe: { createdAtMs, fields } };
+  const updates = timesMs.map((asOfMs) => {
+    const changed = (['name', 'phone'] as const).filter(
+      (name) => unused[name].length > 0 && random.chance(0.7),
+    );
+    const previous = Object.fromEntries(changed.map((name) => [name, fields[name]]));
+    const contact = Object.fromEntries(changed.map((name) => [name, unused[name].pop()]));
+    fields = { ...fields, ...contact };
+    return { ...common, asOfMs, contact, stripe: { createdAtMs, fields, previous } };
+  });
+  return [creation, ...updates];
 }
 
 function generateStatement(
@@ -85,14 +163,25 @@ function generateStatement(
     city: 'Bonn',
     country: 'DE',
   }));
-  const traitNames = isRow(occasion) ? LISTED_TRAITS : Object.keys(TRAITS).filter(statesDeletable);
+  const isWebhook = entrance === 'shopify-webhook';
+  // Without a number, nothing shows that the rows of two addresses are about the same tags.
+  const hasTags = entrance === 'account-list' || resident.number !== undefined || emails.length < 2;
+  const tags: Tags = { kind: 'all', names: TAGS.filter(() => hasTags && random.chance(0.4)) };
+  const traitNames = isWebhook
+    ? []
+    : isRow(occasion)
+      ? LISTED_TRAITS
+      : Object.keys(TRAITS).filter(statesDeletable);
   const answerOf = (purpose: Answer['purpose']): Answer => {
-    const isDated = (entrance === 'report' || entrance === 'shopify-api') && random.chance(0.5);
+    const isDated = (entrance === 'report' || entrance === 'shopify-api' || isWebhook) && random.chance(0.5);
     const atMs = isDated ? random.pick(DATES_MS.filter((dateMs) => dateMs <= asOfMs)) : undefined;
     return { purpose, isGiven: random.chance(0.65), atMs };
   };
   return {
     ...occasion,
+    // The topic of a creation shows that it is the first record of its second.
+    ...(isWebhook && random.chance(0.3) && { asOfMs: asOfMs - 1 }),
+    ...(isRow(occasion) && (!isWebhook || random.chance(0.5)) && { tags }),
     who: { ...(namesAccount && { customerId: accountId }), ...(namesEmail && email && { email }) },
     contact: {
       ...(random.chance(0.7) && { name: `${firstName} ${random.pick(['Lima', 'Östberg'])}` }),
