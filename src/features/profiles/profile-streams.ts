@@ -7,9 +7,10 @@ import type { Model } from '../../core/model/model.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { canStore, EVENT_LEVELS } from '../../core/shop/event-levels.js';
-import type { ProfileChange } from '../../core/shop/profile/change.js';
+import { eventsOf, type ProfileChange, RESTATED, timesOf } from '../../core/shop/profile/change.js';
 import type { StatedTimes, StoredProfile } from '../../core/shop/profile/facts.js';
-import { restatements } from '../../core/shop/profile/restate.js';
+import { PROFILE_TYPES } from '../../core/shop/profile/lists/list-history.js';
+import { overriddenFacts, overriddenTimes, restatements } from '../../core/shop/profile/restate.js';
 import {
   hasTagEvents,
   mayShareTags,
@@ -25,8 +26,6 @@ import { ANY, type FeatureCalls } from '../own-streams.js';
 import { canRestate } from './staged-values.js';
 import { statedTimes } from './stated-times.js';
 
-/** The metadata of an event that repeats a fact for the sake of the person's state. */
-export const RESTATED = { restated: true } as const;
 /** A model that cannot fold or take one customer's events must not block links, or the writes of other customers. */
 const MODEL_FAILURES: readonly ErrorCode[] = ['FOLD_FAILED', 'INVALID_EVENT', 'UNKNOWN_EVENT'];
 
@@ -144,7 +143,7 @@ export class ProfileStreams {
       const proposed = events.map((event) => ({
         ...event,
         data: jsonOf(event.data),
-        metadata: jsonOf({ ...metadata, ...event.metadata }),
+        metadata: jsonOf(event.metadata ?? metadata),
       }));
       streams.push({ aggregateType: CUSTOMER, expected: read.expectedState, events: proposed });
     }
@@ -153,6 +152,21 @@ export class ProfileStreams {
       streams.push({ aggregateType: statedTimes.type, expected: read.expectedTimes, events: [stated] });
     }
     return streams;
+  }
+
+  /** Appends the contact data again that a plain, older event has overridden. Returns whether it has tried to. */
+  async restore(read: ReadProfile, context: CallContext, isImported?: boolean): Promise<boolean> {
+    const { customerId } = read;
+    if (overriddenTimes(read).length === 0) return false;
+    const facts = overriddenFacts(read, await this.eventsOf(customerId, PROFILE_TYPES, context)).filter(
+      (fact) => canRestate(this.#parts.model, customerId, fact),
+    );
+    if (facts.length === 0) return false;
+    const streams = this.streamsOf(read, { events: eventsOf(facts), times: timesOf(facts) }, RESTATED);
+    await this.#parts.calls
+      .write({ customerId, appendId: NO_BYTES, streams, values: [], isImported }, context)
+      .catch(unlessModelFailure);
+    return true;
   }
 
   /**
@@ -173,10 +187,16 @@ export class ProfileStreams {
       const changes = restatements(profiles, ({ customerId }, fact) =>
         canRestate(this.#parts.model, customerId, fact),
       );
-      const tags = mayShareTags(profiles) ? restatedTags(await this.withTagEvents(profiles, context)) : [];
+      const tags =
+        this.canStoreTags && mayShareTags(profiles)
+          ? restatedTags(await this.withTagEvents(profiles, context))
+          : [];
       for (const [at, { events, times }] of changes.entries()) {
         const { customerId } = profiles[at]!;
-        const change = { events: [...events, ...(tags[at] ?? [])], times };
+        const change = {
+          events: [...events, ...(tags[at]?.events ?? [])],
+          times: { ...times, ...tags[at]?.times },
+        };
         const key = JSON.stringify([customerId, times, tags[at]]);
         if (change.events.length === 0 || written.has(key)) continue;
         const streams = this.streamsOf(profiles[at]!, change, RESTATED);

@@ -86,7 +86,9 @@ export class ProfileWriter {
 
   async #attempt(request: ProfileRequest, context: CallContext): Promise<ProfileOutcome> {
     const { customerId, notRemovedAfter, isImported, message } = request;
-    const read = await this.streams.read(customerId, context);
+    let read = await this.streams.read(customerId, context);
+    if (!request.isDryRun && (await this.streams.restore(read, context, isImported)))
+      read = await this.streams.read(customerId, context);
     const decision = await this.#withTags(await this.#decide(read, request, context), read, request, context);
     const streams = [
       ...(message ? [message.activity] : []),
@@ -146,7 +148,7 @@ export class ProfileWriter {
       [read, ...linked],
       this.streams.keepsPartialAddresses,
     );
-    const isTraced = keepsTimes && statement.version && needsEvents(read, profile, statement.version);
+    const isTraced = keepsTimes && statement.version && needsEvents(read, profile);
     const decision = decideProfile(
       isTraced ? { ...read, events: await this.streams.eventsOf(customerId, PROFILE_TYPES, context) } : read,
       { ...statement, profile, registeredAtMs },

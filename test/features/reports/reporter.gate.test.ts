@@ -124,6 +124,19 @@ it('stores sums at level 7, and says that it cannot keep a date alone', async ()
   ]);
 });
 
+it("refuses an import's tags below feature level 9, so that it compares them itself", async () => {
+  const tags = { kind: 'all', names: ['gold'] };
+  const row = {
+    source: 'crm',
+    customerId: 'ana',
+    asOf: day(1),
+    profile: {},
+    import: { metadata: { list: { name: 'crm' } }, tags },
+  };
+  await expect((await open(8)).report(row)).rejects.toMatchObject({ details: { reason: 'unsupported' } });
+  expect((await (await open(9)).report(row)).events).toEqual([{ type: 'tagged', data: { tag: 'gold' } }]);
+});
+
 it('stores a profile without its traits and times below feature level 8, and says so', async () => {
   const { report, people } = await open(7);
   const profile = { name: 'Ana', traits: { plan: 'pro' } };

@@ -1,7 +1,16 @@
 /** A source's latest word on a profile field or a tag counts, in any order of arrival. */
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { defineAggregate, z } from '../../../src/core/model/index.js';
+import { TrackedShop } from '../../support/tracked-shop.js';
 import { signed, stripeEvent } from '../../support/vendor-deliveries.js';
-import { ConnectedShop, type Hook, permutationsOf, shopifyCustomer, soon } from './connected-shop.js';
+import {
+  ConnectedShop,
+  type Hook,
+  permutationsOf,
+  shopifyCustomer,
+  shopifyOrder,
+  soon,
+} from './connected-shop.js';
 import { STRIPE_CUSTOMER, WOO_CUSTOMER } from './payloads.js';
 
 const CREATED = '2025-01-01T10:00:00Z';
@@ -175,6 +184,12 @@ describe('a field that an update of Stripe only repeats', () => {
       repeat(number),
     ]);
     await expectProfiles(numbers, { name: 'Website visitor', phone: PHONE });
+    const inTie = await inEveryOrder((number) => [
+      stripe(number, CREATED, { name: 'Uli Berg' }),
+      report(number, 'crm', CREATED),
+      repeat(number),
+    ]);
+    await expectProfiles(inTie, { name: 'Website visitor', phone: PHONE });
     const withTwoAccounts = await inEveryOrder((number) => [
       stripe(number, day(1), { id: `cus_other${number}`, name: 'Ada' }, { name: null }),
       repeat(number),
@@ -182,6 +197,23 @@ describe('a field that an update of Stripe only repeats', () => {
     await expectProfiles(withTwoAccounts, { name: 'Ada' });
   });
 });
+
+it.for([[[]], [['--identify']]])(
+  "keeps a first webhook's address and name when an earlier order is imported with %j",
+  async ([options = []]) => {
+    const numbers = await inEveryOrder((number) => {
+      const [email, billing_address] = [`former-${emailOf(number)}`, { name: 'Zoe Former' }];
+      const times = { created_at: day(1), processed_at: day(1), updated_at: day(1) };
+      const order = shopifyOrder(number, email, { id: number, email }, { ...times, billing_address });
+      return [
+        payload(number, day(2), { first_name: 'Ada' }),
+        () => store.import([order], `--as-of=${day(1)}`, ...options),
+      ];
+    });
+    await expectProfiles(numbers, { name: 'Ada' });
+    for (const number of numbers) expect(await store.mailed(emailOf(number))).toEqual([emailOf(number)]);
+  },
+);
 
 describe("Shopify's tags", () => {
   it('follow the two topics, also before their customer, who needs no field for them', async () => {
@@ -221,15 +253,24 @@ describe("Shopify's tags", () => {
       );
     await sendPart((order, importAt) => order.slice(0, importAt));
     const rows = plans.map(({ number }) => payload(number, day(2), { tags: 'gold, new' }));
-    const foreseen = await store.import(rows, `--as-of=${day(2)}`, '--dry-run');
-    const { events } = await store.import(rows, `--as-of=${day(2)}`);
-    expect(foreseen.counts.tagged).toBeGreaterThan(0);
-    expect(events).toBeGreaterThan(0);
+    await store.import(rows, `--as-of=${day(2)}`);
     await sendPart((order, importAt) => order.slice(importAt + 1));
     await expectTags(
       plans.map(({ number }) => number),
       ['gold'],
     );
+  });
+
+  it('are foreseen by a dry run', async () => {
+    const number = ++lastNumber;
+    await take(payload(number, day(1), { tags: 'gold, old' }), tags('removed', number, day(3), 'late'));
+    const rows = [payload(number, day(2), { tags: 'gold, late, new' })];
+    const { counts } = await store.import(rows, `--as-of=${day(2)}`, '--identify', '--dry-run');
+    expect(counts).toMatchObject({ tagged: 1, untagged: 1 });
+    await expectTags([number], ['gold', 'old']);
+    const { output } = await store.import(rows, `--as-of=${day(2)}`, '--identify');
+    expect(output).toContain('1 change of a tag or note not applied');
+    await expectTags([number], ['gold', 'new']);
   });
 
   it('are settled when a link joins two customers that have them', async () => {
@@ -287,4 +328,15 @@ describe("Shopify's tags", () => {
     await expectTags([number], ['gold']);
     expect((await store.person(`gid://shopify/Customer/${number}`))?.state?.notes.count).toBe(1);
   });
+});
+
+it('a model without events for tags gets the rest of a customer, and a warning', async () => {
+  const events = { registered: { schema: z.looseObject({}), fold: () => ({}) } };
+  const own = defineAggregate({ type: 'customer', stateVersion: 1, initial: {}, mask: [], events });
+  const shop = await TrackedShop.start({ aggregates: [own] });
+  onTestFinished(() => shop.close());
+  await shop.connect('plain', { vendor: 'shopify' }, 'secret');
+  const hook = payload(1, CREATED, { tags: 'gold', email_marketing_consent: null });
+  expect((await shop.deliver('plain', signed(...hook, 'secret'))).body.result).toBe('stored');
+  expect(JSON.stringify(await shop.admin.writeKeys.warnings('plain'))).toMatch(/your own model: \\"tags/);
 });

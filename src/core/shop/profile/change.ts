@@ -5,7 +5,7 @@ export interface ProfileEvent {
   readonly type: string;
   readonly data: object;
   readonly occurredAtMs: number;
-  /** It is added to the metadata of the write. */
+  /** It replaces the metadata of the write. */
   readonly metadata?: Readonly<Record<string, unknown>>;
 }
 
@@ -14,6 +14,9 @@ export interface ProfileChange {
   readonly events: readonly ProfileEvent[];
   readonly times: StatedTimes;
 }
+
+/** The metadata of an event that repeats a fact for the sake of the person's state. */
+export const RESTATED = { restated: true } as const;
 
 /** A fact that needs an event. */
 export interface NewFact extends Fact {

@@ -25,6 +25,7 @@ import type { StatedTags } from './tags.js';
 import { DELETED_TRAITS_MAX, type TraitChanges, type TraitValue, withTraits } from './traits.js';
 import {
   compareVersions,
+  hasVersion,
   type RecordVersion,
   storedVersionMs,
   type TracedProfile,
@@ -219,16 +220,19 @@ function withVersion(comparison: Comparison, stored: TracedProfile, version: Rec
 }
 
 function versionsOf(
-  { times }: StoredProfile,
+  stored: StoredProfile,
   comparisons: readonly Comparison[],
   version: RecordVersion | undefined,
 ): StatedTimes {
-  const entries = comparisons.flatMap(({ fact, known, versionMs }) => {
-    if (versionMs === undefined) return [];
+  const entries = comparisons.flatMap(({ fact, known, verdict, versionMs }) => {
+    const winsTie = verdict === 'change' && fact.statedAtMs === known.statedAtMs;
+    if (versionMs === undefined && !(winsTie && fact.kind === 'contact' && hasVersion(stored, known)))
+      return [];
+    const from = versionMs === undefined ? undefined : { ...version!, atMs: versionMs };
     const statedAtMs = Math.max(fact.statedAtMs, known.statedAtMs);
-    return Object.entries(versionTimes({ ...fact, statedAtMs }, version!, versionMs));
+    return Object.entries(versionTimes({ ...fact, statedAtMs }, from));
   });
-  return Object.fromEntries(entries.filter(([key, entry]) => !isSameValue(times[key] ?? null, entry)));
+  return Object.fromEntries(entries.filter(([key, entry]) => !isSameValue(stored.times[key] ?? null, entry)));
 }
 
 /** A second registration would reopen a closed customer, and set off the consumers that greet new ones. */

@@ -5,7 +5,7 @@
 import { groupBy } from '../../../lib/group-by.js';
 import { UNDATED_AT_MS } from '../../../lib/undated.js';
 import type { FoldedEvent } from '../../model/aggregate.js';
-import type { ProfileChange, ProfileEvent } from './change.js';
+import { type ProfileChange, type ProfileEvent, RESTATED } from './change.js';
 import { hashedKey, isRedacted, type StatedTimes, type StoredProfile } from './facts.js';
 import { LIST_FIELD } from './lists/list-row.js';
 import { storedNumber } from './lists/shopify-ids.js';
@@ -103,10 +103,12 @@ export function decideTags(
       : // A tag that was listed before and has no event was redacted, or changed by a stage.
         !before.claimOf(listing, tag).isSet;
     const hasEvent = after.settersOf(tag).some((one) => isSameListing(one.listing, listing));
-    if (!isNew || hasEvent || !after.claimOf(listing, tag).isSet) return after.mendsOf(tag, 0);
+    const metadata = { ...stated.metadata, [STATED_AT_FIELD]: asOfMs };
+    if (!isNew || hasEvent || !after.claimOf(listing, tag).isSet)
+      return after.mendsOf(tag, 0, { listing, metadata });
     const isListed = stated.kind !== 'added' && last?.isSet !== false;
     const atMs = isListed ? (stated.sinceMs ?? UNDATED_AT_MS) : asOfMs;
-    return [after.eventOf(tag, true, atMs, { ...stated.metadata, [STATED_AT_FIELD]: asOfMs })];
+    return [after.eventOf(tag, true, atMs, metadata)];
   });
   const hasLost = [...tags].some(
     (tag) => after.claimOf(listing, tag).isSet !== (stated.kind !== 'removed' && stated.names.includes(tag)),
@@ -114,10 +116,14 @@ export function decideTags(
   return { events, times, outdated: hasLost ? ['tags'] : [] };
 }
 
-/** Returns the events that each of a person's profiles needs, so that the person's state has the right tags. */
-export function restatedTags(profiles: readonly TaggedProfile[]): ProfileEvent[][] {
+/** Returns the change that each of a person's profiles needs, so that the person's state has the right tags. */
+export function restatedTags(profiles: readonly TaggedProfile[]): ProfileChange[] {
   const history = new TagHistory(profiles);
-  return profiles.map((_, at) => history.tags.flatMap((tag) => history.mendsOf(tag, at)));
+  return profiles.map(({ times }, at) => {
+    const events = history.tags.flatMap((tag) => history.mendsOf(tag, at));
+    // Rules let a restatement pass only if it writes to `$profile` too.
+    return { events, times: events.length === 0 ? {} : { [TAGS_KEY]: times[TAGS_KEY] ?? [null, 0] } };
+  });
 }
 
 class TagHistory {
@@ -199,16 +205,25 @@ class TagHistory {
   }
 
   /** Returns the event that one profile needs if the stored events and the claims disagree. */
-  mendsOf(tag: string, profileAt: number): ProfileEvent[] {
+  mendsOf(
+    tag: string,
+    profileAt: number,
+    stating?: { listing: Listing; metadata: Metadata },
+  ): ProfileEvent[] {
     const events = this.eventsOf(tag);
     const holder = this.settersOf(tag).findLast((event) => this.#stands(event));
     const cause = holder ?? events.findLast((event) => event.profileAt === profileAt);
     if (cause?.profileAt !== profileAt) return [];
     const isRight = holder ? events.at(-1)!.isSet : !cause.isSet || this.#stands(cause);
     if (isRight) return [];
-    if (cause.listing === undefined) return [this.eventOf(tag, true, cause.occurredAtMs, {})];
+    if (cause.listing === undefined) return [this.eventOf(tag, true, cause.occurredAtMs, RESTATED)];
     const { atMs } = this.claimOf(cause.listing, tag);
-    return [this.eventOf(tag, holder !== undefined, atMs, { ...cause.metadata, [STATED_AT_FIELD]: atMs })];
+    const { [LIST_FIELD]: list, customerNumber } = cause.metadata;
+    const metadata =
+      stating && isSameListing(cause.listing, stating.listing)
+        ? stating.metadata
+        : { ...RESTATED, [LIST_FIELD]: list, customerNumber, [STATED_AT_FIELD]: atMs };
+    return [this.eventOf(tag, holder !== undefined, atMs, metadata)];
   }
 
   /** The event follows those that it overrides, or the fold would ignore it. */

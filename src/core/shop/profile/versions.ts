@@ -2,6 +2,8 @@
  * Some sources date only the fields that have changed. Their other fields are too old to replace what another source has
  * stated, but each record still replaces the earlier records of its own account.
  */
+import { utf8Bytes } from '../../../lib/bytes.js';
+import { xxHash32 } from '../../hash.js';
 import type { FoldedEvent } from '../../model/aggregate.js';
 import {
   hashedKey,
@@ -30,13 +32,11 @@ export interface TracedProfile extends StoredProfile {
 }
 
 /** Imports and earlier releases keep no versions, so only the event shows where their values came from. */
-export function needsEvents(stored: StoredProfile, profile: StatedProfile, version: RecordVersion): boolean {
+export function needsEvents(stored: StoredProfile, profile: StatedProfile): boolean {
   const { traits: _, ...contact } = profile;
   return Object.entries(contact).some(([name, value]) => {
     const known = storedFact(stored, { kind: 'contact', name });
-    return (
-      known.eventAtMs !== null && !isSameValue(value, known.value) && !hasVersion(stored, known, version)
-    );
+    return known.eventAtMs !== null && !isSameValue(value, known.value) && !hasVersion(stored, known);
   });
 }
 
@@ -48,9 +48,11 @@ export function storedVersionMs(
 ): number | undefined {
   // A redacted value must not come back with a record that only repeats it.
   if (isRedacted(known) && version.previous === undefined) return undefined;
-  if (hasVersion(stored, known, version)) {
-    const [statedAtMs, atMs] = stored.times[keyOf(known, version.source, version.account)] ?? [];
-    return statedAtMs === known.statedAtMs ? atMs : undefined;
+  if (hasVersion(stored, known)) {
+    const [account, atMs] = (['account', 'version'] as const).map(
+      (part) => stored.times[keyOf(known.name, part)]?.[1],
+    );
+    return account === accountHashOf(version) ? atMs : undefined;
   }
   // If the two times differ, any source may have repeated the value.
   const event = stored.events?.findLast(
@@ -71,21 +73,28 @@ export function compareVersions(version: RecordVersion, known: StoredFact, known
   return isSameValue(Object(version.previous)[known.name] ?? null, known.value) ? 1 : -1;
 }
 
-/** The entries count only while the field has this `statedAtMs`, so another source's statement ends them. */
+/**
+ * Returns the entries that say which record a fact came from. They count only while the field has this `statedAtMs`.
+ * @param from undefined if the fact has replaced another one in a tie, and is from no such record
+ */
 export function versionTimes(
-  fact: Pick<StoredFact, 'name' | 'statedAtMs'>,
-  { source, account }: RecordVersion,
-  atMs: number,
+  { name, statedAtMs }: Pick<StoredFact, 'name' | 'statedAtMs'>,
+  from: RecordVersion | undefined,
 ): StatedTimes {
-  const entry = [fact.statedAtMs, atMs] as const;
-  return { [keyOf(fact, source)]: entry, [keyOf(fact, source, account)]: entry };
+  return {
+    [keyOf(name, 'account')]: [statedAtMs, from ? accountHashOf(from) : 0],
+    [keyOf(name, 'version')]: [statedAtMs, from?.atMs ?? 0],
+  };
 }
 
-/** Whether the fact came from any account of this source, with a version. */
-function hasVersion({ times }: StoredProfile, known: StoredFact, { source }: RecordVersion): boolean {
-  return times[keyOf(known, source)]?.[0] === known.statedAtMs;
+export function hasVersion({ times }: StoredProfile, { name, statedAtMs }: StoredFact): boolean {
+  return times[keyOf(name, 'account')]?.[0] === statedAtMs;
 }
 
-function keyOf({ name }: Pick<StoredFact, 'name'>, source: string, account?: string): string {
-  return hashedKey(JSON.stringify(['version', name, source, account]));
+function accountHashOf({ source, account }: RecordVersion): number {
+  return xxHash32(utf8Bytes(JSON.stringify([source, account])));
+}
+
+function keyOf(name: string, part: 'account' | 'version'): string {
+  return hashedKey(JSON.stringify([part, name]));
 }

@@ -117,7 +117,11 @@ function tagsOf(
   for (const { code, message } of fieldWarning('left-out', names.length < given.length ? ['tags'] : []))
     cells.remark({ code, text: () => message });
   const list = { name: chosen.name, ...(source.shop !== '' && { source: source.shop }) };
-  return { kind, names, metadata: { customerNumber: record.person(customerId).number, [LIST_FIELD]: list } };
+  return {
+    kind,
+    names,
+    metadata: { source: source.vendor, customerNumber: record.person(customerId).number, [LIST_FIELD]: list },
+  };
 }
 
 /** A consent states only the phone number that it is given for, and does not bring a removed person back. */

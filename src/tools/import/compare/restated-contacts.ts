@@ -1,3 +1,5 @@
+import type { RecordedEvent } from '../../../client/types.js';
+import { isDerivedId } from '../../../core/shop/sales/derived-ids.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { followingId } from '../append-ids.js';
 import type { NumberedAppend } from '../imported-append.js';
@@ -16,6 +18,24 @@ export function isRestatedContact({ isRepeatInFile, person, row, events }: Numbe
     person?.vendor !== undefined &&
     row === undefined &&
     CONTACT_TYPES.includes(events[0]!.type)
+  );
+}
+
+/** Whether an order's name or email address may override another one that a later statement has given. */
+export function mayOverrideStatement(
+  { person, row, events: [event] }: NumberedAppend,
+  stored: readonly RecordedEvent[],
+  isLinked: boolean,
+): boolean {
+  if (person?.vendor === undefined || row !== undefined || !CONTACT_TYPES.includes(event?.type ?? ''))
+    return false;
+  const [field, value] = Object.entries(Object(event!.data))[0] ?? [''];
+  // An import derives its append ids, and a statement has none of that form.
+  return (
+    isLinked ||
+    stored.some(
+      ({ appendId, data }) => !isDerivedId(appendId) && ![undefined, value].includes(Object(data)[field]),
+    )
   );
 }
 

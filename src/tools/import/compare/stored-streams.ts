@@ -64,6 +64,11 @@ export class StoredStreams {
     }
   }
 
+  /** Returns the events that this import has last seen in a stream, without a call. */
+  seenIn(name: StreamName): readonly RecordedEvent[] {
+    return this.#events.get(streamOf(name)) ?? [];
+  }
+
   /** Caches the events that this import wrote, so they need not be read back. */
   recordWritten(append: ImportedAppend, { firstRevision, filteredEvents }: AppendResult): void {
     const stream = streamOf(append);

@@ -24,6 +24,7 @@ export class Identities {
   readonly #calls = new Semaphore(CALLS_AT_ONCE_MAX);
   /** Removed persons who have begun anew in this dry run, which the node cannot know. */
   readonly #begunAnew = recentEntries<true>(REMEMBERED_MAX);
+  readonly #linkedIds = recentEntries<true>(REMEMBERED_MAX);
   #hasProfiles: Promise<boolean> | undefined;
   #hasContacts: Promise<boolean> | undefined;
   #existed: Promise<boolean> | undefined;
@@ -64,7 +65,14 @@ export class Identities {
     };
     const answer = await this.#identify(ids, options);
     if (this.isDryRun && isUsable(answer) && answer.removedAt !== undefined) this.#begunAnew.set(name, true);
+    if (isUsable(answer) && answer.linked.length > 0)
+      for (const customerId of [answer.customerId, ...answer.linked]) this.#linkedIds.set(customerId, true);
     return answer;
+  }
+
+  /** Whether this import has linked the customer to another one. */
+  hasLinked(customerId: string): boolean {
+    return this.#linkedIds.has(customerId);
   }
 
   /**

@@ -37,6 +37,7 @@ export class AppendWriter {
   readonly #callOptions: CallOptions;
   readonly #writes: GuardedWrites;
   readonly #policy: WritePolicy;
+  readonly #people: PeopleChecks | undefined;
   readonly #mender: ValueMender;
   readonly #sideFields: SideFieldMender;
   readonly #earlierImports: EarlierImports;
@@ -61,6 +62,7 @@ export class AppendWriter {
     this.#client = client;
     this.#callOptions = callOptions;
     this.#policy = policy;
+    this.#people = people;
     this.#writes = new GuardedWrites(client, callOptions, people);
     this.#storedAppends = new StoredAppends(this.#writes);
     this.#mender = new ValueMender(client, callOptions);
@@ -102,6 +104,7 @@ export class AppendWriter {
       perStreamMax = Math.max(RETRIED_APPENDS_MIN, 2 * done.size);
     }
     await this.#statements.write(this.#lists.statementsOf(others), fates);
+    await this.#statements.restoreAfter(fates, this.#people?.identities);
     return fates;
   }
 

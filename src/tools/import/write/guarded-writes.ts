@@ -61,7 +61,11 @@ export class GuardedWrites {
     );
   }
 
-  async report({ append, statement, metadata }: RowStatement): Promise<ReportResult | RingfoldError> {
+  async report({
+    append,
+    statement,
+    metadata,
+  }: Pick<RowStatement, 'append' | 'statement' | 'metadata'>): Promise<ReportResult | RingfoldError> {
     const send = ({ notRemovedAfter }: Attempt) =>
       this.#store
         .report(reportOf(append.customerId, statement, { metadata, notRemovedAfter }), this.#callOptions)

@@ -14,13 +14,16 @@ import { mapInBatches } from '../../../lib/batches.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { isSame } from '../../../lib/is-same.js';
 import { counted } from '../../../lib/printable.js';
+import { UNDATED_AT_MS } from '../../../lib/undated.js';
 import type { CompareResult } from '../compare/compare-result.js';
 import { storedEventOf } from '../compare/lists/list-events.js';
 import { listRemark } from '../compare/lists/list-remarks.js';
 import type { RowStatement } from '../compare/lists/row-statement.js';
+import { mayOverrideStatement } from '../compare/restated-contacts.js';
 import { asRecorded, type StoredStreams } from '../compare/stored-streams.js';
 import type { Fates } from '../fate.js';
 import type { NumberedAppend } from '../imported-append.js';
+import type { Identities } from '../resolve/identities.js';
 import type { GuardedWrites } from './guarded-writes.js';
 
 const CUSTOMERS_AT_ONCE_MAX = 32;
@@ -63,6 +66,26 @@ export class StatementWriter {
         stored.push(...asRecorded(written, (stored.at(-1)?.revision ?? -1n) + 1n));
       }
     });
+  }
+
+  /** Sends an empty statement after orders whose contact data may be outdated. The node then restores the later values. */
+  async restoreAfter(fates: Fates, identities: Identities | undefined): Promise<void> {
+    const doubtful = [...fates].flatMap(([append, fate]) =>
+      fate === 'written' &&
+      mayOverrideStatement(
+        append,
+        this.#streams.seenIn(append),
+        identities?.hasLinked(append.customerId) === true,
+      )
+        ? append
+        : [],
+    );
+    const statement = { profile: {}, consents: [], asOfMs: UNDATED_AT_MS, isDated: true };
+    const byCustomer = [...groupBy(doubtful, ({ customerId }) => customerId).values()];
+    // The orders are stored, so a failure must not fail them. The customer's next statement has the same effect.
+    await mapInBatches(byCustomer, CUSTOMERS_AT_ONCE_MAX, ([append]) =>
+      this.#writes.report({ append: append!, statement, metadata: {} }),
+    );
   }
 
   /** Counts what was not written, and returns the rest. */

@@ -144,13 +144,6 @@ function mayStayUnder(truth: Truth, sale: Sale): string[] {
   return isCorrectedByFile ? versions.flatMap(({ address }) => address ?? []) : [];
 }
 
-/** A file appends an order's address with the order's time, which outranks an address in an earlier registration. */
-function mayStayListed({ imported }: Truth, human: Human): string[] {
-  return [...imported].flatMap(
-    ({ owner, kind, address }) => (owner === human.tag && kind === 'shopify-order' && address) || [],
-  );
-}
-
 /** An order stays out if WooCommerce's anonymised version arrives first. */
 function mayStayOut({ statements, firstRounds }: Truth, sale: Sale | undefined): boolean {
   const orders = statements.filter((one) => one.sale === sale && one.kind === 'woocommerce-order');
@@ -331,7 +324,7 @@ function humanFaults(truth: Truth, sight: Sight, human: Human, sales: readonly S
   const answersAlone = companionsOf(truth, sight, human).every((one) => answersOf(truth, one).length === 0);
   if (agrees(truth, human) && answersAlone) {
     const listed = new Set(sight.mailingList.filter((one) => human.addresses.includes(one)));
-    if (listed.size !== 1 || ![address!, ...mayStayListed(truth, human)].some((one) => listed.has(one)))
+    if (listed.size !== 1 || !listed.has(address!))
       faults.push(`${FAULTS.notMailed}: the list has [${[...listed]}] for ${human.tag}`);
   }
   return faults;
