@@ -2,7 +2,6 @@ import type { AppendItem, CustomerHistory, NewEvent } from '../../client/types.j
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { ListRow } from '../../core/shop/profile/lists/list-row.js';
 import type { Person } from '../../sources/person.js';
-import type { Head } from './report/head-counts.js';
 import type { Movement } from './report/money-sums.js';
 
 /** The append that one line, or several export lines, ask for. */
@@ -42,6 +41,12 @@ export interface SourceRecord {
   movements?: (Movement & { readonly customerId: string })[];
   /** Likewise, what it has added to the counts of persons. */
   heads?: Head[];
+}
+
+/** A figure of the import's summary, and the customer who counts for it. */
+export interface Head {
+  readonly figure: { count: number };
+  readonly digest: string;
 }
 
 /** An append with its position in the file. */

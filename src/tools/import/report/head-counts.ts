@@ -1,15 +1,9 @@
 import { fieldOf, GIVEN, WITHDRAWN } from '../../../core/shop/profile/lists/list-history.js';
-import type { NumberedAppend, SourceRecord } from '../imported-append.js';
+import type { Head, NumberedAppend, SourceRecord } from '../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
 
 /** A mapping can take the purpose from a column, so a file can have any number of them. */
 const PURPOSES_MAX = 20;
-
-/** One figure, and the customer who counts for it. */
-export interface Head {
-  readonly figure: { count: number };
-  readonly digest: string;
-}
 
 /** Counts the distinct customers of a file's used rows, as figures that the shop shows too. */
 export class HeadCounts {
