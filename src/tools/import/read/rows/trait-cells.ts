@@ -15,11 +15,13 @@ const DIGITS_MAX = 15;
 const NUMBER_LENGTH_MAX = 40;
 /** With this many decimals, a sign before three digits is not assumed to separate thousands. */
 const DECIMALS = 6;
-/** A leading zero, a plus sign, an exponent and uneven groups mark a code. */
+/** A leading zero, a plus sign and uneven groups mark a code. */
 const DIGITS =
   /^(?=.?\d)(?:0|[1-9]\d*|[1-9]\d{0,2}(?:(?:[.,'’ ]\d{3})+|(?:,\d\d)+,\d{3}))?(?:[.,](?:\d+|[-–—]{1,2}))?$/;
 /** Accountants write `(5.00)` and `5.00-`. Without decimals or a currency, those are area codes and ranges. */
 const ACCOUNTING_MINUS = /^\((.+)\)$|^(.+\d) ?-$/;
+/** As spreadsheets write it. `1E5` is a code. */
+const SCIENTIFIC = /^-?\d[.,](\d{1,14})E([-+]\d\d)$/i;
 const NO_NUMBER = /^-0$|^\d{1,3}(?:\.\d{3}){3}$/;
 /** Spreadsheets mark text with an apostrophe. Before a minus sign, shops write it to prevent a formula. */
 const TEXT_MARK = /^'(?!-)/;
@@ -51,7 +53,10 @@ export function traitInCell(name: string, cell: string, spelling: Spelling): Tra
       : asText;
   try {
     if (looksLikeDate(text)) return { value: isoTextOf(text, spelling), kind: 'date' };
-    if (!looksLikeNumber(text)) return asText;
+    const [, fraction, exponent] = SCIENTIFIC.exec(text) ?? [];
+    if (fraction === undefined && !looksLikeNumber(text)) return asText;
+    if (fraction !== undefined && Number(exponent) > fraction.length)
+      return { ...asText, problem: 'may have lost its last digits in a spreadsheet: export it in full' };
     const value = Number(parseDecimal(text, DECIMALS, spelling.decimal)) + 0;
     return { value, kind: 'number', currency: currencyMarkIn(text) };
   } catch (thrown) {
