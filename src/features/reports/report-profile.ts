@@ -131,13 +131,11 @@ function store(
     const consents = statement.consents.filter(
       ({ isGiven, atMs = statement.asOfMs }) => !isGiven || removedAtMs === 0 || atMs > removedAtMs,
     );
-    // A person who has come back does not get the tags that the removal has erased.
-    const tags = statement.asOfMs > removedAtMs ? statement.tags : undefined;
     const outcome = await people.profiles.write(
       {
         customerId,
         notRemovedAfter,
-        statement: { ...statement, consents, tags },
+        statement: { ...statement, consents },
         isAccount,
         metadata: { source },
       },
