@@ -44,12 +44,14 @@ export async function cancelDeletedOrder(
     if (isFinal) await suppressSale(parts.people.parts, internalIdNameOf(origin, reference), context);
     return unchanged('', 'order-unknown');
   }
-  const { customerId, asOfMs: storedAsOfMs = 0 } = order.head;
+  const { customerId } = order.head;
   const facts = order.others.filter(isAffirming).map(({ fact }) => fact);
   if (facts.length === 1 && facts[0] === 'cancellation') return unchanged(customerId);
   if (!isFinal && wasJustRestored(order)) return unchanged(customerId, 'deletion-undated');
   const nowMs = parts.clock.nowMs();
-  const asOfMs = Math.max(storedAsOfMs + DELETED_AFTER_MS, isFinal ? nowMs : 0);
+  // An undated file may be as new as its import.
+  const dates = [order.head, ...order.others].map(({ asOfMs, changed }) => asOfMs ?? changed.recordedAtMs);
+  const asOfMs = Math.max(Math.max(...dates) + DELETED_AFTER_MS, isFinal ? nowMs : 0);
   const report = reportOf({ ...origin, asOfMs, order: deletedOrderOf(order.head, nowMs) }, parts.digest);
   const customer = { customerId, identifiers: [], isPassive: true };
   return await parts.reporter.reportSale(report, customer, { keepsAddress: false }, context);

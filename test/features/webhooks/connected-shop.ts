@@ -3,6 +3,7 @@ import { expect } from 'vitest';
 import type { Identifiers } from '../../../src/client/index.js';
 import type { CustomerState } from '../../../src/core/model/index.js';
 import { VENDOR_NAMES, type VendorName } from '../../../src/core/shop/vendors.js';
+import type { StartNodeOptions } from '../../../src/embedded.js';
 import { collect } from '../../support/collect.js';
 import { runAt } from '../../support/real-node.js';
 import { TrackedShop } from '../../support/tracked-shop.js';
@@ -18,10 +19,11 @@ export type Hook = readonly [vendor: VendorName, topic: string, object: object];
 export class ConnectedShop {
   readonly shop: TrackedShop;
 
-  static async start(): Promise<ConnectedShop> {
-    const shop = await TrackedShop.start();
+  static async start(options?: StartNodeOptions): Promise<ConnectedShop> {
+    const shop = await TrackedShop.start(options);
     for (const vendor of VENDOR_NAMES) await shop.connect(vendor, { vendor }, SECRET);
-    await shop.client.segments.define('news', { consent: 'email-marketing' });
+    if (options?.aggregates === undefined)
+      await shop.client.segments.define('news', { consent: 'email-marketing' });
     return new ConnectedShop(shop);
   }
 

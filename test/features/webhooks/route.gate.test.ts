@@ -53,7 +53,8 @@ describe('a webhook key', () => {
     expect((await command('create', 'eu-shop', '--from', 'stripe')).stderr).toContain('exists');
     expect((await command('create', 'EU.shop', '--from', 'stripe')).stderr).toContain('already reads');
     expect((await command('create', 'us', '--shop', 'us')).stderr).toContain('--from');
-    await command('revoke', 'eu-shop');
+    expect((await command('create', 'payments', '--from', 'stripe')).stderr).toContain('refund.failed');
+    for (const name of ['payments', 'eu-shop']) await command('revoke', name);
     expect((await shop.post('webhooks/eu-shop', {}, '')).status).toBe(404);
   });
 

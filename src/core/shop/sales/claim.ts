@@ -1,6 +1,6 @@
 import type { Money } from '../customer-events.js';
 import { isKnownSource, isProvider, isShop } from '../vendors.js';
-import { mentionsIn, orderKey, referencesIn, textOf, timesOf } from './evidence.js';
+import { internalIdIn, mentionsIn, orderKey, referencesIn, textOf, timesOf } from './evidence.js';
 import { compareRanks, type Rank } from './rank.js';
 import {
   type Entrance,
@@ -192,6 +192,15 @@ export function isAffirming(claim: Claim): boolean {
 /** A refund that has failed, or a dispute that was won. `atMs` is its beginning, and `asOfMs` its end. */
 export function isReversal({ line, amount }: Claim): boolean {
   return line.role === 'none' && (amount?.amountMinor ?? 0) > 0;
+}
+
+/** Whether the stored amount is what an earlier release has read from the same record as this line. */
+export function isMisreading(stored: Claim, line: Line, asOfMs: number | undefined): boolean {
+  if (line.misreadMinor === undefined || line.misreadMinor !== stored.amount?.amountMinor) return false;
+  if (line.role === 'repeat' || (asOfMs ?? 0) < (stored.asOfMs ?? 0)) return false;
+  // A later total may as well be an edit. Earlier releases did not store the shop's id of the order.
+  const isOfEarlierRelease = stored.fact !== 'payment' && internalIdIn(stored.line.metadata) === undefined;
+  return isOfEarlierRelease || (asOfMs !== undefined && asOfMs === stored.asOfMs);
 }
 
 /** The time between two orders or payments, by the times of theirs that are closest. Infinite if one has none. */

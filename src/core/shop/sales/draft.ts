@@ -4,6 +4,7 @@ import {
   type Claim,
   claimOf,
   isAffirming,
+  isMisreading,
   rankByDate,
   replaces,
   restated,
@@ -11,7 +12,6 @@ import {
   timeApartMs,
 } from './claim.js';
 import { CLAIMS_PER_SALE_MAX, type LineDecision, type Refusal, type Target } from './decision.js';
-import { internalIdIn } from './evidence.js';
 import type { Ledger } from './ledger.js';
 import { orderValueOf } from './order-value.js';
 import { overlapsOf } from './overlaps.js';
@@ -134,20 +134,13 @@ export class Draft {
   }
 }
 
-/** Whether the stored amount is what an earlier release reads from the fresh record. Only this release stores a shop's internal id. */
-function wasMisread(stored: Claim, { line, asOfMs = Number.POSITIVE_INFINITY, fact }: Claim): boolean {
-  if (line.misreadMinor === undefined || line.misreadMinor !== stored.amount?.amountMinor) return false;
-  if (line.role === 'repeat' || asOfMs < (stored.asOfMs ?? 0)) return false;
-  return asOfMs === stored.asOfMs || (fact !== 'payment' && internalIdIn(stored.line.metadata) === undefined);
-}
-
 function isWholeRefund({ fact, line: { open } }: Claim): boolean {
   return fact === 'refund' && open !== undefined && open.major === undefined && open.products === undefined;
 }
 
 function entryOf(given: Claim, stored: Claim | undefined): Entry {
   const decision: LineDecision = { events: [], warnings: new Set(), partners: [] };
-  const isMisread = stored !== undefined && wasMisread(stored, given);
+  const isMisread = stored !== undefined && isMisreading(stored, given.line, given.asOfMs);
   if (isMisread) decision.warnings.add('misread');
   // In a tie the greater amount wins, so the same record must be dated later to mend its first reading.
   const isRepeat = isMisread && given.asOfMs !== undefined && given.asOfMs === stored.asOfMs;

@@ -5,7 +5,7 @@ import type { Person } from '../../../sources/person.js';
 import { saleEventOf } from '../compare/sales/planned-stream.js';
 import { lineOf } from '../compare/sales/sale-record.js';
 import type { NumberedAppend } from '../imported-append.js';
-import { type KnownCustomer, mayHaveName } from './known-customer.js';
+import { hasName, type KnownCustomer, mayHaveName } from './known-customer.js';
 import type { PersonRecord } from './person-record.js';
 import { orderOf } from './record-facts.js';
 
@@ -20,12 +20,14 @@ export function hasLostOrder({ events }: KnownCustomer, { appendId }: NumberedAp
   return statements.findLast(({ id, by }) => id === appendId && by !== 'ledger')?.move === 'out';
 }
 
-/** Another address alone may be the same account's new one. But where the billing address names the buyer, a guest has nothing else. */
+/** An order under a new address is still the holder's if it has the holder's account or name, unless the address names the buyer. */
 export function namesOtherBuyer(person: Person, holder: KnownCustomer): boolean {
   const { vendor, number, email, isIdChosen } = person;
-  if (number !== '' && holder.numbers.length > 0 && !holder.numbers.includes(number)) return true;
-  const isBilledGuest = vendorOf(vendor).numbers === 'site' && ['', '0'].includes(number) && !isIdChosen;
-  return !mayHaveName(holder, person) || (isBilledGuest && !holder.storedEmails.includes(email));
+  const hasNumbers = number !== '' && holder.numbers.length > 0;
+  if (hasNumbers && !holder.numbers.includes(number)) return true;
+  // Another column of ids is more likely a mistake than another buyer.
+  if (isIdChosen || email === '' || holder.storedEmails.includes(email)) return !mayHaveName(holder, person);
+  return vendorOf(vendor).numbers === 'site' || !(hasNumbers || hasName(holder, person));
 }
 
 /** Empty unless the record is a shop's order. */

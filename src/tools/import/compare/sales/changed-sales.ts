@@ -1,4 +1,4 @@
-import { type Claim, isAffirming } from '../../../../core/shop/sales/claim.js';
+import { type Claim, isAffirming, isMisreading } from '../../../../core/shop/sales/claim.js';
 import { areSameGoods } from '../../../../core/shop/sales/differences.js';
 import { TIME_TOLERANCE_MS } from '../../../../core/shop/sales/line-events.js';
 import type { SaleData } from '../../../../core/shop/sales/report.js';
@@ -11,7 +11,7 @@ import type { Fate } from '../../fate.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { changedError } from '../changed-lines.js';
 import { changeOf } from '../event-difference.js';
-import { hasMisreadTotal, wasMisread } from './misread-amounts.js';
+import { wasMisread } from './misread-amounts.js';
 import { statementsOf } from './planned-stream.js';
 import type { KnownLine, SaleRecord } from './sale-record.js';
 import {
@@ -55,7 +55,7 @@ export class ChangedSales {
       Math.abs(claim.seenAtMs - (line.occurredAtMs ?? claim.seenAtMs)) > TIME_TOLERANCE_MS
     )
       record.remark(TIME_STAYS, append);
-    if (this.#onChange !== 'skip' && hasMisreadTotal(known)) {
+    if (this.#onChange !== 'skip' && claim.fact === 'order' && isMisreading(claim, line, asOfMs)) {
       record.isMisread = true;
       return 'accept';
     }

@@ -5,8 +5,10 @@ import type { Ledger } from '../../../../core/shop/sales/ledger.js';
 import { deletedOrderOf } from '../../../../core/shop/sales/sale-report.js';
 import { type Standing, standingOf } from '../../../../core/shop/sales/standing.js';
 import { isShop } from '../../../../core/shop/vendors.js';
+import { counted } from '../../../../lib/printable.js';
 import type { Remark } from '../../../../sources/remark.js';
 import type { ImportStore } from '../../import-store.js';
+import type { NumberedAppend } from '../../imported-append.js';
 import type { LeftOut, UnplacedOrder } from '../../read/read-lines.js';
 import type { Remarks } from '../../report/remarks.js';
 import { IndexLookup } from '../../resolve/index-lookup.js';
@@ -72,9 +74,13 @@ export class LeftOutOrders {
     }
   }
 
-  async #settle(order: UnplacedOrder, claim: Claim, { cancelled }: Standing): Promise<Remark | undefined> {
+  async #settle(
+    order: UnplacedOrder & Pick<NumberedAppend, 'lineNumber' | 'customerId'>,
+    claim: Claim,
+    { cancelled }: Standing,
+  ): Promise<Remark | undefined> {
     if (order.isErased) return BUYER_ERASED;
-    const { reports, callOptions, policy } = this.#parts;
+    const { reports, callOptions, policy, remarks } = this.#parts;
     const { asOfMs, onChange, shop } = policy;
     const isOpen = cancelled.count === 0;
     if (asOfMs !== undefined && asOfMs < (claim.asOfMs ?? 0)) return undefined;
@@ -83,7 +89,7 @@ export class LeftOutOrders {
       return isOpen ? ORDER_STAYS : undefined;
     const { placedAtMs, cancelledAtMs: _, ...deleted } = deletedOrderOf(claim, asOfMs);
     const asOf = new Date(asOfMs);
-    await reports?.report(
+    const result = await reports?.report(
       {
         source: order.source,
         ...(shop !== '' && { shop }),
@@ -93,6 +99,8 @@ export class LeftOutOrders {
       },
       callOptions,
     );
+    for (const { code, message } of result?.warnings ?? [])
+      remarks.add({ code, text: (count) => `For ${counted(count, 'order')}: ${message}` }, order);
     return isOpen ? ORDER_CANCELLED : undefined;
   }
 }

@@ -4,17 +4,6 @@ import { vendorOf } from '../../../../core/shop/vendors.js';
 import { decimalsOf } from '../../../../lib/money.js';
 import type { KnownLine } from './sale-record.js';
 
-/** Whether the stored total of an order still includes the items that were removed from it. An undated file mends only its like. */
-export function hasMisreadTotal({ line, claim, record }: KnownLine): boolean {
-  const isComparable = record.report.asOfMs !== undefined || claim.asOfMs === undefined;
-  return (
-    claim.fact === 'order' &&
-    isComparable &&
-    line.misreadMinor !== undefined &&
-    line.misreadMinor === claim.amount?.amountMinor
-  );
-}
-
 /**
  * Whether an earlier version has stored too much for this line. Some read the cents of Stripe's API as whole units, and
  * some ignored the outstanding balance of a Shopify order.

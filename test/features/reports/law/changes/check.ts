@@ -76,8 +76,12 @@ async function checkCopy(shop: TrackedShop, copy: Copy, rows: Rows, faults: stri
       addUp(listed.map(rightSumsOf)),
     );
 
+    // SQL shows stored links only, and an import that races with a webhook leaves a presumed one.
+    const customerIds = persons.flatMap(({ customers }) => customers.map(({ customerId }) => customerId));
     const table = (name: string) =>
-      rows.filter(([id, kind]) => ids.includes(String(id)) && kind === name).map((row) => String(row[2]));
+      rows
+        .filter(([id, kind]) => customerIds.includes(String(id)) && kind === name)
+        .map((row) => String(row[2]));
     compare('SQL net sales', sum(table('net sales').map(Number)), right.netSalesMinor);
     compare('SQL payments', sum(table('payments').map(Number)), right.paidMinor - right.refundedMinor);
 

@@ -1,6 +1,7 @@
 /** What the law does not ask for, each with its reason. */
 
 import { totalOf } from '../sales/history.js';
+import type { Input } from '../trial.js';
 import {
   buyerOf,
   type Charge,
@@ -75,6 +76,11 @@ export function deletionNeedsWebhook(order: Order): boolean {
   return order.states.some(({ status }) => status === 'deleted' || status === 'trashed');
 }
 
+/** A report lacks that id, so a deletion that comes before the order's webhooks cannot find it. The deletion warns. */
+export function escapesDeletion(order: Order): boolean {
+  return stateOf(order).status === 'deleted';
+}
+
 /** WooCommerce's `order.deleted` has no date, so its place among the deliveries has to date it. */
 export function isUndated(topic: string): boolean {
   return topic === 'order.deleted';
@@ -97,7 +103,8 @@ export function lacksProof(sale: Sale): boolean {
   );
 }
 
-/** Writers who race for unlinked customers may miss each other. The sale's next statement mends that. */
-export function mayMissEachOther({ changes }: Sale): boolean {
-  return changes.includes('another buyer') || changes.includes('another payer');
+/** An import does not look again after its writes, so it may miss a writer for another buyer. The sale's next statement mends that. */
+export function mayMissEachOther({ changes }: Sale, racing: readonly { input: Input }[]): boolean {
+  const hasImport = racing.length > 1 && racing.some(({ input }) => input.kind === 'file');
+  return hasImport && (changes.includes('another buyer') || changes.includes('another payer'));
 }

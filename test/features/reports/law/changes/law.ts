@@ -71,7 +71,12 @@ function plan(sale: Sale, ofShop: Statement[], ofProvider: Statement[], random: 
     ...ofShop.flatMap((statement) => roundsFor(statement).map((round) => ({ ...statement, round }))),
     ...ofProvider.flatMap((statement) => roundsOf(rounds, random).map((round) => ({ ...statement, round }))),
   ];
-  if (mayMissEachOther(sale) && planned.filter(({ round }) => ROUNDS[round] === 'at once').length > 1) {
+  if (
+    mayMissEachOther(
+      sale,
+      planned.filter(({ round }) => ROUNDS[round] === 'at once'),
+    )
+  ) {
     const naming = (sale.order ? ofShop : ofProvider).filter(
       (one) => namesBuyer(one) && !isAfterDeletion(one),
     );

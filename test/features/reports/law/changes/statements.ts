@@ -10,6 +10,7 @@ import {
   csvHidesCapture,
   csvHidesRemoval,
   deletionNeedsWebhook,
+  escapesDeletion,
   hasAmbiguousCapture,
   needsAddress,
 } from './exceptions.js';
@@ -44,7 +45,7 @@ export function wholeOrder(telling: Telling): Statement[] {
   const order = sale.order!;
   const final = stateOf(order);
   const webhookShare = random.pick([0, 0.4, 0.9, 1]);
-  const reportShare = random.pick([0, 0, 0.4]);
+  const reportShare = random.pick([0, 0, escapesDeletion(order) ? 0 : 0.4]);
   const statements = order.states.flatMap((state, at) => [
     ...(random.chance(webhookShare) || (at === 0 && deletionNeedsWebhook(order))
       ? orderWebhooks(telling, state)
