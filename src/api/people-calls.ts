@@ -11,8 +11,13 @@ import {
 import { readCodec } from '../codec/wire/read.js';
 import { ALL } from '../core/access/account.js';
 import { type Caller, CUSTOMER } from '../core/access/caller.js';
-import type { LinkRequest, LinkResult, Person, PersonRequest } from '../core/people.js';
-import { REMOVED_RECORD } from '../core/shop/sales/sale-names.js';
+import {
+  type LinkRequest,
+  type LinkResult,
+  type Person,
+  type PersonRequest,
+  REMOVED_RECORD,
+} from '../core/people.js';
 import { DELETION_REQUEST } from '../core/write-keys.js';
 import { call, type Filter } from './call.js';
 import { maskBatches, maskExplanation, maskPerson } from './masks.js';

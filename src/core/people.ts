@@ -9,6 +9,9 @@ import type {
 } from './customer-store.js';
 import type { REFUSAL_REASONS, REVIEW_REASONS } from './refusal-reasons.js';
 
+/** The kind of identifier under which a removal suppresses the name of a sale, or of an account without an identifier. */
+export const REMOVED_RECORD = 'removed-record';
+
 /** `email`, `phone`, `anonymous`, or a kind of the user's own. */
 export interface Identifier {
   readonly kind: string;

@@ -2,14 +2,13 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import type { Identifier } from '../../core/people.js';
+import { type Identifier, REMOVED_RECORD } from '../../core/people.js';
 import type { Claim } from '../../core/shop/sales/claim.js';
 import { ledgerOf } from '../../core/shop/sales/ledger.js';
 import type { SaleEvent } from '../../core/shop/sales/report.js';
 import {
   mayBeSameOrder,
   namesToSuppress,
-  REMOVED_RECORD,
   saleNameOf,
   searchKeysOfSale,
 } from '../../core/shop/sales/sale-names.js';

@@ -543,7 +543,9 @@ describe('on a node of its own', () => {
       events: Object.fromEntries(events),
     });
     const { own, rejection } = await start({ aggregates: [customer] });
-    expect(await own.send(charge(1, 2, 60), failure(1, 'refund.failed', 3))).toEqual(['stored', 'rejected']);
+    expect(await own.send(charge(1, 2, 60), charge(1, 4, 0))).toEqual(['stored', 'rejected']);
     expect(await rejection('stripe')).toContain('refund-corrected');
+    expect(await own.send(failure(1, 'refund.failed', 3))).toEqual(['rejected']);
+    expect(await rejection('stripe')).toContain('index `payment`');
   });
 });

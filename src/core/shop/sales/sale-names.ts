@@ -5,9 +5,6 @@ import { internalIdIn, isUnique, timesOf } from './evidence.js';
 import type { Report } from './report.js';
 import { isHead } from './same-order.js';
 
-/** The kind of identifier under which a removal suppresses the name of a sale, or of an account without an identifier. */
-export const REMOVED_RECORD = 'removed-record';
-
 /** Tables round times to the minute. */
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;

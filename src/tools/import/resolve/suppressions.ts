@@ -1,7 +1,7 @@
 import type { Identifiers } from '../../../client/people-types.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { REMOVED_RECORD } from '../../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../../core/reserved.js';
-import { REMOVED_RECORD } from '../../../core/shop/sales/sale-names.js';
 import { accountOf, payerOf } from '../../../sources/person.js';
 import type { Remark } from '../../../sources/remark.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
