@@ -304,6 +304,15 @@ describe("Shopify's tags", () => {
     await expectTags([number], ['vip']);
   });
 
+  it('stay removed, and can be removed, when their times are forgotten', async () => {
+    const number = ++lastNumber;
+    const others = (at: number) => Array.from({ length: 200 }, (_, index) => `other-${at}-${index}`);
+    await take(tags('added', number, day(1), 'gone', 'going'), tags('removed', number, day(2), 'gone'));
+    await take(...[3, 4, 5].map((at) => tags('removed', number, day(at), ...others(at))));
+    await take(tags('removed', number, day(6), 'going'), payload(number, day(7), { tags: 'new' }));
+    await expectTags([number], ['new']);
+  });
+
   it('bring no removed person back, and no erased tag to one who has returned', async () => {
     const number = ++lastNumber;
     await take(payload(number, day(1), { tags: 'debtor' }));

@@ -184,7 +184,7 @@ class TagHistory {
   }
 
   /** Returns a list's latest word on a tag. In a tie, a removal wins over a mention, and a mention over an omission. */
-  claimOf(listing: Listing, tag: string): { isSet: boolean; atMs: number; wasEverSet: boolean } {
+  claimOf(listing: Listing, tag: string): { isSet: boolean; atMs: number; wasNamed: boolean } {
     // Undated lists and earlier releases leave only events.
     const isUnstated = (event: TagEvent) => isSameListing(event.listing, listing) && !isStatedTag(event);
     const events = this.eventsOf(tag).filter(isUnstated);
@@ -200,7 +200,7 @@ class TagHistory {
     return {
       isSet: setAtMs > removedAtMs && setAtMs >= listedAtMs,
       atMs: Math.max(setAtMs, removedAtMs, listedAtMs),
-      wasEverSet: setAtMs > NEVER,
+      wasNamed: Math.max(setAtMs, removedAtMs) > NEVER,
     };
   }
 
@@ -233,11 +233,12 @@ class TagHistory {
     return { type: isSet ? 'tagged' : 'untagged', data: { tag }, occurredAtMs, metadata };
   }
 
-  /** A tag that no statement has named is the work of a redaction or a stage, and stays as it is. */
+  /** If no statement names a tag, it comes from a redaction or a stage, or its times are forgotten. Its last event then counts. */
   #stands({ listing, tag }: TagEvent): boolean {
-    if (listing === undefined || isRedacted({ value: tag })) return true;
-    const { isSet, wasEverSet } = this.claimOf(listing, tag);
-    return isSet || !wasEverSet;
+    if (listing === undefined) return true;
+    const { isSet, wasNamed } = this.claimOf(listing, tag);
+    if (wasNamed && !isRedacted({ value: tag })) return isSet;
+    return this.eventsOf(tag).findLast((event) => isSameListing(event.listing, listing))!.isSet;
   }
 
   #statedAtMs(listing: Listing, word: Word, tag?: string): number {

@@ -5,7 +5,7 @@ import { CONTACT_FIELDS } from '../../customer-profile.js';
 import type { CustomerState } from '../../customer-state.js';
 import { eventsOf, valuesOf } from '../change.js';
 import type { ProfileStatement, StatedConsent } from '../decide.js';
-import { type Fact, isSameValue, storedFact } from '../facts.js';
+import { type Fact, isRedacted, isSameValue, storedFact } from '../facts.js';
 import { readEmail } from '../fields.js';
 import { STATED_TAGS_MAX, type StatedTags } from '../tags.js';
 import type { TraitChanges } from '../traits.js';
@@ -92,7 +92,8 @@ function statedTags(
     metadata: { ...row.metadata, [LIST_FIELD]: row.list },
     sinceMs: registration?.occurredAtMs,
   };
-  return { tags, changes: [...found.added, ...found.changes] };
+  const changes = [...found.added, ...found.changes];
+  return { tags, changes: changes.filter(({ data }) => !isRedacted({ value: data })) };
 }
 
 function compareUnlessOlder(
