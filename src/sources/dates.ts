@@ -6,6 +6,8 @@ import type { DateOrder } from './notation.js';
 export interface DateRules {
   /** How to read dates like 03/04/2025. Undefined if it is not known. */
   readonly order?: DateOrder;
+  /** How to read dates like 03.04.2025. Default: day first. */
+  readonly dottedOrder?: DateOrder;
   /** The zone for times that do not name one. */
   readonly zone?: TimeZone;
 }
@@ -73,12 +75,14 @@ export function dateOrderOf(text: string): DateOrder | 'either' | undefined {
 /**
  * Returns the day as `YYYY-MM-DD` and the rest of the text. The day is absent if `parseMoment` reads the text itself.
  */
-function dayOf(text: string, { order }: DateRules): { day?: string; rest: string } {
+function dayOf(text: string, { order, dottedOrder }: DateRules): { day?: string; rest: string } {
   const found = (pattern: RegExp) => pattern.exec(text);
   let parts = found(YEAR_FIRST);
   if (parts !== null) return dated(text, parts, parts[1], parts[2], parts[3]);
   parts = found(DOTTED);
   if (parts?.[3]?.length === 2) return inOrder(text, parts, [parts[1]!, parts[2]!, parts[3]!], order);
+  if (parts !== null && dottedOrder !== undefined)
+    return inOrder(text, parts, [parts[1]!, parts[2]!, parts[3]!], dottedOrder);
   if (parts !== null) return dated(text, parts, parts[3], parts[2], parts[1]);
   parts = found(DAY_MONTH_NAME);
   if (parts !== null) return dated(text, parts, parts[3], monthOf(parts[2]!, text), parts[1]);

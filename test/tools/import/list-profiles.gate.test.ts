@@ -413,6 +413,18 @@ describe('amounts and dates as traits', () => {
     },
   );
 
+  it('take no three decimals for a price from another column', async () => {
+    const email = newEmail();
+    await importing(table([email], '$1,250;1,5'), traits);
+    expect(await traitsOf(email)).toEqual({ worth: 1250, due: 1.5 });
+  });
+
+  it('follow --dates month-first with points too', async () => {
+    const email = newEmail();
+    await importing(table([email], '1;03.04.2028'), traits, '--dates=month-first');
+    expect(await traitsOf(email)).toEqual({ worth: 1, due: '2028-03-04' });
+  });
+
   it('are read in the strings of JSON too, where a plain number is meant as text', async () => {
     const email = newEmail();
     const record = { email, orders_count: 0, worth: '$1,250.00', due: '05/03/2028', seats: '12' };

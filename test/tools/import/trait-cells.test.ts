@@ -83,6 +83,9 @@ it.each([
   ['App Version', '1.10', '1.10'],
   ['app_version', '1.2.24', '1.2.24'],
   ['work_phone', '612 345 678', '612 345 678'],
+  ['Phone 2', '612 345 678', '612 345 678'],
+  ['Version (iOS)', '17.10', '17.10'],
+  ['Customer No.', '12.345.678', '12.345.678'],
   ['zip', '10115', 10115],
 ])('finds no amount or date in %s: %s', (name, cell, trait) =>
   expect(traitInCell(name, cell, { order: 'day-first' })?.value).toBe(trait),

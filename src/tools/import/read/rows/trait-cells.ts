@@ -2,10 +2,11 @@
 import { fieldKindOf, isQuantity } from '../../../../core/model/field-kinds.js';
 import { MomentError, parseMoment } from '../../../../lib/moment.js';
 import { timeZone } from '../../../../lib/time-zone.js';
-import { AmountError, currencyMarkIn, parseDecimal } from '../../../../sources/amounts.js';
+import { AmountError, currencyMarkIn, decimalSignOf, parseDecimal } from '../../../../sources/amounts.js';
 import { textOf } from '../../../../sources/cells.js';
-import { DateError, dayAt, looksLikeDate, parseDate } from '../../../../sources/dates.js';
+import { DateError, type DateRules, dayAt, looksLikeDate, parseDate } from '../../../../sources/dates.js';
 import type { Spelling } from '../../../../sources/mapped-record.js';
+import type { DecimalSign } from '../../../../sources/notation.js';
 
 const UTC = timeZone('UTC');
 const BOOLEAN = /^(?:true|false)$/i;
@@ -26,6 +27,12 @@ const NO_NUMBER = /^-0$|^\d{1,3}(?:\.\d{3}){3}$/;
 /** Spreadsheets mark text with an apostrophe. Before a minus sign, shops write it to prevent a formula. */
 const TEXT_MARK = /^'(?!-)/;
 
+/** As in `Phone 2` and `Version (iOS)`. */
+const QUALIFIER = /[ _-]*(?:\d{1,2}|\([^(]*\))$/;
+const SHORT_FOR_NUMBER = /[ _-]n[or]\.?$/i;
+
+export type TraitSpelling = Spelling & DateRules;
+
 export interface TraitCell {
   readonly value: string | number | boolean;
   readonly kind: 'number' | 'date' | 'text';
@@ -37,11 +44,17 @@ export interface TraitCell {
 
 /** Whether a trait of this name can hold amounts and dates. A postal code, a phone number or a version only resembles them. */
 export function holdsQuantities(name: string): boolean {
-  return isQuantity(fieldKindOf([name]));
+  return isQuantity(fieldKindOf([name.replace(QUALIFIER, '').replace(SHORT_FOR_NUMBER, ' number')]));
+}
+
+/** Whether a decimal sign would give an amount like `$1,250` three decimals, which few prices have. */
+export function givesThreeDecimals(cell: string, sign: DecimalSign | undefined): boolean {
+  const hasSign = (sign === 'comma' ? /\d,\d{3}/ : /\d\.\d{3}/).test(cell);
+  return hasSign && currencyMarkIn(cell) !== undefined && decimalSignOf(cell) === undefined;
 }
 
 /** Returns null for an empty cell. */
-export function traitInCell(name: string, cell: string, spelling: Spelling): TraitCell | null {
+export function traitInCell(name: string, cell: string, spelling: TraitSpelling): TraitCell | null {
   const text = textOf(cell);
   if (text === '') return null;
   const asText: TraitCell = { value: text, kind: 'text' };
@@ -77,10 +90,10 @@ export function looksLikeNumber(text: string): boolean {
 }
 
 /** Returns a day or a time in a form that segments and SQL read. A day stays that day in every time zone. */
-function isoTextOf(text: string, spelling: Spelling): string {
+function isoTextOf(text: string, spelling: TraitSpelling): string {
   const day = dayAt(text, '');
   const isDay = !day.includes(':');
-  const date = isDay ? parseDate(day, { order: spelling.order }) : parseDate(text, spelling);
+  const date = isDay ? parseDate(day, { ...spelling, zone: undefined }) : parseDate(text, spelling);
   if (isIsoTextOf(date, text)) return text;
   return isDay ? date.toISOString().slice(0, 10) : date.toISOString();
 }

@@ -22,6 +22,7 @@ import { isAboutConsent } from '../../report/column-use.js';
 import { NamingRemark } from '../../report/naming-remark.js';
 import type { FileNotes } from '../file-notes.js';
 import { NOT_CALCULATED } from '../workbook/not-calculated.js';
+import { givesThreeDecimals } from './trait-cells.js';
 import { TraitReader } from './trait-reader.js';
 
 const ALL = '*';
@@ -151,9 +152,15 @@ export class TraitColumns {
   ): unknown {
     if (isJson && JSON_SCALAR.test(cell)) return cell;
     const reader = this.#readerOf(name);
-    const formatOf = <Format extends 'order' | 'decimal'>(format: Format) =>
-      this.#stated[format] ?? (reader as Spelling)[format] ?? ofFile[format] ?? this.#ofOtherTraits()[format];
-    const spelling = { zone: this.#stated.zone, order: formatOf('order'), decimal: formatOf('decimal') };
+    const { zone, order, decimal } = this.#stated;
+    const otherDecimal = ofFile.decimal ?? this.#ofOtherTraits().decimal;
+    const spelling = {
+      zone,
+      order: order ?? reader.order ?? ofFile.order ?? this.#ofOtherTraits().order,
+      dottedOrder: order,
+      decimal:
+        decimal ?? reader.decimal ?? (givesThreeDecimals(cell, otherDecimal) ? undefined : otherDecimal),
+    };
     const value = reader.read(cell, spelling, remarks);
     return isJson && (value === null || typeof value === 'boolean' || value === textOf(cell)) ? cell : value;
   }

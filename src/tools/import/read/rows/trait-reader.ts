@@ -3,10 +3,15 @@ import { shorten } from '../../../../lib/shorten.js';
 import { decimalSignOf } from '../../../../sources/amounts.js';
 import { textOf } from '../../../../sources/cells.js';
 import { dateOrderOf } from '../../../../sources/dates.js';
-import type { Spelling } from '../../../../sources/mapped-record.js';
 import type { DateOrder, DecimalSign } from '../../../../sources/notation.js';
 import type { Remark } from '../../../../sources/remark.js';
-import { holdsQuantities, looksLikeNumber, type TraitCell, traitInCell } from './trait-cells.js';
+import {
+  holdsQuantities,
+  looksLikeNumber,
+  type TraitCell,
+  type TraitSpelling,
+  traitInCell,
+} from './trait-cells.js';
 
 const SHOWN_MAX = 40;
 const KIND_WORDS = { number: 'numbers', date: 'dates', text: 'text' } as const;
@@ -36,7 +41,7 @@ export class TraitReader {
   }
 
   /** Returns null for an empty cell. */
-  read(cell: string, spelling: Spelling, remarks: Remark[]): TraitCell['value'] | null {
+  read(cell: string, spelling: TraitSpelling, remarks: Remark[]): TraitCell['value'] | null {
     const read = traitInCell(this.#name, cell, spelling);
     if (read === null) return null;
     const { value, kind, currency, problem } = read;
