@@ -33,7 +33,7 @@ export function isList({ aggregate, events }: Mapping): boolean {
 export function listCellsOf(
   record: MappedRecord,
   mapping: Mapping,
-): Pick<ListRow, 'refusals' | 'refusedAtMs' | 'blanks' | 'truncated' | 'hasAllTags'> {
+): Pick<ListRow, 'refusals' | 'refusedAtMs' | 'blanks' | 'truncated' | 'hasStreetColumn' | 'hasAllTags'> {
   const registration = mapping.events.find(({ type }) => type === 'registered');
   const isShort = record.endsBefore(record.columns.names.length - 1);
   const isMissing = (column: string) => record.lacksCell(column);
@@ -49,6 +49,7 @@ export function listCellsOf(
       isBlank(record, mapping, registration?.data[part]),
     ),
     truncated,
+    hasStreetColumn: hasMainColumn(record, mapping, registration?.data.address),
     hasAllTags: registration !== undefined && tagColumns.some(isIn(record)) && !lacksTags,
   };
 }
@@ -87,12 +88,18 @@ function readableDate(record: MappedRecord, columns: string | string[]): Date | 
 
 function isBlank(record: MappedRecord, mapping: Mapping, value: unknown): boolean {
   // Reports often have only a country or a city. Without a street column, the address does not count as blank.
-  const columns = columnsIn(value);
+  return (
+    hasMainColumn(record, mapping, value) && columnsIn(value).every((column) => record.text(column) === '')
+  );
+}
+
+/** Whether the file has a column for a value, or for the street if the value is an address. */
+function hasMainColumn(record: MappedRecord, mapping: Mapping, value: unknown): boolean {
   const street = Object(value).members?.street;
-  const isPresent =
+  return (
     columnsIn(street ?? value).some(isIn(record)) ||
-    columnsIn(street).some((name) => isInNull(record, mapping, name));
-  return isPresent && columns.every((column) => record.text(column) === '');
+    columnsIn(street).some((name) => isInNull(record, mapping, name))
+  );
 }
 
 /** Whether a JSON record has null in place of the object with this field, as in `"default_address": null`. */

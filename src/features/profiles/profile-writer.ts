@@ -124,13 +124,14 @@ export class ProfileWriter {
 
   async #decide(
     read: StoredProfile,
-    { customerId, statement, isAccount, message }: ProfileRequest,
+    { customerId, statement, isAccount, isImported, message }: ProfileRequest,
     context: CallContext,
   ): Promise<ProfileDecision> {
     const { model, customerIdsOf } = this.#parts;
     const { keepsTimes } = this.streams;
     const isFirstLogIn = isAccount && statement.registeredAtMs === undefined && !read.state?.registeredAtMs;
-    const mayBeKnown = !!statement.profile.address && hasMissingPart(statement.profile.address);
+    const { address } = statement.profile;
+    const mayBeKnown = !!address && (hasMissingPart(address) || (!!isImported && hasEmptyPart(address)));
     const ids =
       keepsTimes && (isFirstLogIn || mayBeKnown || !statement.isDated)
         ? await customerIdsOf(customerId, context)
@@ -145,7 +146,7 @@ export class ProfileWriter {
       : statement.profile;
     const { profile, unsupported } = withStorableAddress(
       staged,
-      [read, ...linked],
+      { own: read, linked: mayBeKnown ? linked : [] },
       this.streams.keepsPartialAddresses,
     );
     const isTraced = keepsTimes && statement.version && needsEvents(read, profile);
@@ -193,16 +194,20 @@ export class ProfileWriter {
   }
 }
 
-/** A source that knows only a person's city or country must not erase the rest of the same address. */
+/**
+ * A source that knows only a person's city or country must not erase the rest of the same address. An import has compared
+ * its row with the customer's own address, but does not see those of linked customers.
+ */
 function withStorableAddress(
   profile: StatedProfile,
-  person: readonly StoredProfile[],
+  { own, linked }: { own: StoredProfile; linked: readonly StoredProfile[] },
   keepsPartialAddresses: boolean,
 ): { profile: StatedProfile; unsupported: string[] } {
   const { address: stated, ...rest } = profile;
   if (!stated) return { profile, unsupported: [] };
-  const known = person.map((one) => storedFact(one, { kind: 'contact', name: 'address' })).sort(compareFacts);
-  if (hasMissingPart(stated) && isPartOf(stated, known.at(-1)!.value))
+  const known = [own, ...linked].map((one) => storedFact(one, { kind: 'contact', name: 'address' }));
+  const latest = known.toSorted(compareFacts).at(-1)!;
+  if ((hasMissingPart(stated) || latest !== known[0]) && isPartOf(stated, latest.value))
     return { profile: rest, unsupported: [] };
   const address = withEmptyParts(stated);
   return hasEmptyPart(address) && !keepsPartialAddresses

@@ -118,6 +118,32 @@ describe('an address without a street', () => {
     expect(await addressOf(email)).toEqual({ street: '', city: '', country: '', postalCode: '9008' });
   });
 
+  it("leaves a linked customer's street, if it comes in a dated list", async () => {
+    const email = newEmail();
+    await shop.client.report({ source: 'app', customerId: 'ida', asOf: day(1), profile: { address: WHOLE } });
+    await shop.import(`Email,Total Orders\n${email},0\n`);
+    await shop.client.link('ida', email);
+    await shop.import(list(email), '--as-of', day(2).toISOString());
+    expect(await addressOf(email)).toEqual(WHOLE);
+  });
+
+  it("leaves the same list's street, if the file has no column for it", async () => {
+    const email = newEmail();
+    await shop.import(list(email, WHOLE.street));
+    await shop.import(`Email,Total Orders,Country Code\n${email},0,NO\n`);
+    expect(await addressOf(email)).toEqual(WHOLE);
+  });
+
+  it("leaves another list's address elsewhere, if it is the first of an undated list", async () => {
+    const email = newEmail();
+    const hubspot = (city: string) =>
+      `Record ID,Email,First Name,Create Date,City\n${count},${email},,2025-01-02,${city}\n`;
+    await shop.import(hubspot(''));
+    await shop.import(list(email, WHOLE.street));
+    expect((await shop.import(hubspot('Oslo'))).output).toContain('stored-value-stands');
+    expect(await addressOf(email)).toEqual(WHOLE);
+  });
+
   it('waits for the upgrade, and is added by the next import', async () => {
     const upgrade = stayAtFeatureLevel(8);
     const old = await TrackedShop.start({ partitions: 1 });

@@ -45,6 +45,8 @@ export interface ListRow {
   readonly blanks: readonly ('phone' | 'address')[];
   /** Parts of the profile with a cell beyond the end of the row. They change no stored value. */
   readonly truncated: readonly string[];
+  /** Whether the file has a column for the street. Without one, it cannot say that the street is gone. */
+  readonly hasStreetColumn: boolean;
   /** Whether the row names all tags that the list gives the customer. */
   readonly hasAllTags: boolean;
   /** By trait: the text of a cell that was read as a number or a date. */

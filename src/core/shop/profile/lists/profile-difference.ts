@@ -38,15 +38,17 @@ export function compareProfile(compared: ComparedRow, difference: RowDifference)
   if (!isChanged) difference.repeated.push(registration);
 }
 
-/** Leaves out a row's partial address if another source has stored more of the same address. */
-export function withoutKnownAddress(event: RowEvent, history: ListHistory): RowEvent {
+/** Leaves out a row's partial address if another source, or an export with more columns, has stored more of the same address. */
+export function withoutKnownAddress(event: RowEvent, row: ListRow, history: ListHistory): RowEvent {
   const { address, ...data } = Object(event.data);
   if (!hasEmptyPart(address)) return event;
   const stored = deciding(
     history.events.filter((other) => isAboutProfile(other) && fieldOf(other, 'address') !== undefined),
   );
   const isKnown =
-    stored !== undefined && !history.isOwn(stored) && isPartOf(address, fieldOf(stored, 'address'));
+    stored !== undefined &&
+    !(row.hasStreetColumn && history.isOwn(stored)) &&
+    isPartOf(address, fieldOf(stored, 'address'));
   return isKnown ? { ...event, data } : event;
 }
 
@@ -82,7 +84,9 @@ export function verdictOnChange(
     isOthers && (!isFromTable(stored) || (listDateOf(stored) ?? history.latestDateMs) !== undefined);
   if (isOthers && (value === null || (isProtected && isSame(value, valueIn(stored))))) return 'same';
   if (onChange === 'skip') return 'kept';
-  return isProtected && onChange !== 'correct' ? 'stands' : 'change';
+  // Earlier releases left partial addresses out, so a list's first one proves no change either.
+  const isFirstPart = own === undefined && isOthers && hasEmptyPart(value) && !isSame(value, valueIn(stored));
+  return (isProtected || isFirstPart) && onChange !== 'correct' ? 'stands' : 'change';
 }
 
 /** A shop's customer list has the current email address, while its orders have the address used at the time. */

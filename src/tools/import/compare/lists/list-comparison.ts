@@ -82,7 +82,7 @@ export class ListComparison implements Comparison {
       const replaced = redacted.get(append) ?? [];
       const standing = replaced.filter(({ isSuperseded }) => !isSuperseded);
       const stated = withStoredValues(rowEventsOf(append), standing).map((event) =>
-        withoutKnownAddress(event, history),
+        withoutKnownAddress(event, row, history),
       );
       const withheld = erased.has(append) ? stated.filter((event) => mayBeErased(event, history)) : [];
       const compared = {
