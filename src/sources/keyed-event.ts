@@ -12,6 +12,8 @@ export interface KeyedEvent {
   readonly formerData?: () => unknown;
   /** The shop's internal id of an order. Only the ledger stores it, so that the line itself stays as earlier releases sent it. */
   readonly internalId?: string;
+  /** When the record was true, if it is an entry of a log. A file's date cannot make it later. */
+  readonly statedAtMs?: number;
   /** The event types that the record says nothing about. A dated record denies the others that it lacks. */
   readonly silentOn?: readonly string[];
 }

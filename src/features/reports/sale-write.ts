@@ -5,15 +5,9 @@ import { isRuleError } from '../../core/model/rule-errors.js';
 import { canStore } from '../../core/shop/event-levels.js';
 import { decide } from '../../core/shop/sales/decide.js';
 import { asOneAppend, type Decision, type Refusal } from '../../core/shop/sales/decision.js';
-import {
-  hasOrderOf,
-  isFormerBuyer,
-  isOvertaken,
-  type Placement,
-  placementOf,
-  type Step,
-  withdrawalsOf,
-} from '../../core/shop/sales/placement.js';
+import { type Buyer, hasOrderOf, hasSaleOf, isFormerBuyer } from '../../core/shop/sales/holders.js';
+import { isOvertaken, type Move, type Step, withdrawalsOf } from '../../core/shop/sales/moves.js';
+import { type Placement, placementOf } from '../../core/shop/sales/placement.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import type { RemovalGuarded } from '../../core/stream/removal-guard.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
@@ -185,12 +179,14 @@ export class SaleWrite {
       linkedIds.add(buyer.customerId);
     }
     if (await isRemoved?.()) return 'removed';
+    const buyers = await this.#buyersAmong(streams.filter(({ customerId }) => !linkedIds.has(customerId)));
     const [own, ...others] = streams.map(({ customerId, ledger }) => ({
       customerId,
       ledger,
       isLinked: linkedIds.has(customerId),
+      buyer: buyers.get(customerId),
     }));
-    const placement = placementOf(report, { ...own!, takesOver: true }, others, this.#parts.clock.nowMs());
+    const placement = placementOf(report, own!, others, this.#parts.clock.nowMs());
     if (placement.isOutdated) return { placement };
     const holder = streams.find(({ customerId }) => customerId === placement.customerId)!;
     const truncated = streams.find(
@@ -211,6 +207,22 @@ export class SaleWrite {
     return streams.filter((stream) => hasOrderOf(report, stream));
   }
 
+  /** Describes the unlinked holders of the report's sale and, if there are any, the report's customer. */
+  async #buyersAmong(unlinked: readonly StreamLedger[]): Promise<Map<string, Buyer>> {
+    const { report, customerId } = this.#request;
+    const { members, ownAddresses } = this.#parts.people.parts;
+    const holderIds = unlinked.filter((stream) => hasSaleOf(report, stream)).map((one) => one.customerId);
+    const buyers = new Map<string, Buyer>();
+    for (const id of holderIds.length === 0 ? [] : [customerId, ...holderIds]) {
+      const person = await members.walkKnown(await members.read(id, this.#context), this.#context);
+      buyers.set(id, {
+        addresses: await ownAddresses.everOf(person, this.#context),
+        hasCallerId: person.some(({ kind }) => kind === 'account'),
+      });
+    }
+    return buyers;
+  }
+
   /** The request's customer comes first. */
   async #linkedIds(): Promise<Set<string>> {
     const { members } = this.#parts.people.parts;
@@ -219,7 +231,7 @@ export class SaleWrite {
     return new Set(person.map(({ customerId }) => customerId));
   }
 
-  async #move({ gift, withdrawal }: Placement['moves'][number]): Promise<MoveResult> {
+  async #move({ gift, withdrawal }: Move): Promise<MoveResult> {
     for (const { customerId, report } of [gift, withdrawal]) {
       const stream = await this.#read(customerId);
       const { refusal, warnings } = asOneAppend(this.#decide(stream, report));

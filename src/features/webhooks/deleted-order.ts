@@ -2,13 +2,17 @@
 import type { CallContext } from '../../core/customer-store.js';
 import type { NodeReportResult } from '../../core/reports.js';
 import { type Claim, isAffirming } from '../../core/shop/sales/claim.js';
+import { claimsOf } from '../../core/shop/sales/draft.js';
 import { internalIdIn, paymentKeys } from '../../core/shop/sales/evidence.js';
+import { isTwin } from '../../core/shop/sales/holders.js';
+import { best } from '../../core/shop/sales/rank.js';
+import type { Report } from '../../core/shop/sales/report.js';
 import { internalIdNameOf } from '../../core/shop/sales/sale-names.js';
 import { deletedOrderOf, reportOf } from '../../core/shop/sales/sale-report.js';
 import { isHead } from '../../core/shop/sales/same-order.js';
 import { storedReportOf } from '../../core/shop/sales/stored-report.js';
 import { vendorOf } from '../../core/shop/vendors.js';
-import { searchSale } from '../holder-search.js';
+import { searchHolders, searchSale } from '../holder-search.js';
 import { claimsHeldBy, suppressSale } from '../identity/held-sales.js';
 import type { SalesParts } from '../reports/parts.js';
 import type { Reporter } from '../reports/reporter.js';
@@ -31,48 +35,74 @@ interface StoredOrder {
   readonly others: readonly Claim[];
 }
 
+type Parts = SalesParts & { readonly reporter: Reporter };
+
 export async function cancelDeletedOrder(
-  parts: SalesParts & { readonly reporter: Reporter },
-  deletion: Deletion,
+  parts: Parts,
+  { origin, reference }: Deletion,
   context: CallContext,
 ): Promise<NodeReportResult> {
-  const { origin, reference } = deletion;
-  const isFinal = !vendorOf(origin.source).webhooks!.restoresOrders;
-  const order = await storedOrderOf(parts, deletion, context);
-  if (order === undefined) {
-    // The order's own webhooks may be late.
-    if (isFinal) await suppressSale(parts.people.parts, internalIdNameOf(origin, reference), context);
-    return unchanged('', 'order-unknown');
-  }
-  const { customerId } = order.head;
-  const facts = order.others.filter(isAffirming).map(({ fact }) => fact);
+  const keys = { orders: [], payments: paymentKeys([], [reference], undefined) };
+  const { customerIds } = await searchSale(parts, keys, context);
+  const hasId = ({ line }: Claim) => internalIdIn(line.metadata) === reference;
+  const order = await storedOrderOf(parts, customerIds, origin, hasId, context);
+  if (order !== undefined) return await cancel(parts, order, context);
+  // The order's own webhooks may be late.
+  if (isFinal(origin)) await suppressSale(parts.people.parts, internalIdNameOf(origin, reference), context);
+  return unchanged('', 'order-unknown');
+}
+
+/** A late webhook shows which order a deletion meant. Cancels that order, if it is stored without its id. */
+export async function cancelIfDeleted(parts: Parts, report: Report, context: CallContext): Promise<void> {
+  const reference = internalIdIn(report.lines[0]!.metadata);
+  if (
+    reference === undefined ||
+    !(await parts.people.isRecordRemoved([internalIdNameOf(report, reference)], context))
+  )
+    return;
+  const [fresh] = claimsOf(report, { customerId: '', nowMs: 0 });
+  const { customerIds } = await searchHolders(parts, report, context);
+  const order = await storedOrderOf(parts, customerIds, report, (claim) => isTwin(claim, fresh!), context);
+  if (order !== undefined) await cancel(parts, order, context);
+}
+
+async function cancel(parts: Parts, order: StoredOrder, context: CallContext): Promise<NodeReportResult> {
+  const { head, others } = order;
+  const { customerId, source, shop } = head;
+  const facts = others.filter(isAffirming).map(({ fact }) => fact);
   if (facts.length === 1 && facts[0] === 'cancellation') return unchanged(customerId);
-  if (!isFinal && wasJustRestored(order)) return unchanged(customerId, 'deletion-undated');
+  if (!isFinal(head) && wasJustRestored(order)) return unchanged(customerId, 'deletion-undated');
   const nowMs = parts.clock.nowMs();
   // An undated file may be as new as its import.
-  const dates = [order.head, ...order.others].map(({ asOfMs, changed }) => asOfMs ?? changed.recordedAtMs);
-  const asOfMs = Math.max(Math.max(...dates) + DELETED_AFTER_MS, isFinal ? nowMs : 0);
-  const report = reportOf({ ...origin, asOfMs, order: deletedOrderOf(order.head, nowMs) }, parts.digest);
+  const dates = [head, ...others].map(({ asOfMs, changed }) => asOfMs ?? changed.recordedAtMs);
+  const asOfMs = Math.max(Math.max(...dates) + DELETED_AFTER_MS, isFinal(head) ? nowMs : 0);
+  const report = reportOf({ source, shop, asOfMs, order: deletedOrderOf(head, nowMs) }, parts.digest);
+  const lines = report.lines.map((line) => ({ ...line, metadata: { deletedByMs: nowMs } }));
   const customer = { customerId, identifiers: [], isPassive: true };
-  return await parts.reporter.reportSale(report, customer, { keepsAddress: false }, context);
+  return await parts.reporter.reportSale({ ...report, lines }, customer, { keepsAddress: false }, context);
+}
+
+function isFinal({ source }: Deletion['origin']): boolean {
+  return !vendorOf(source).webhooks!.restoresOrders;
 }
 
 async function storedOrderOf(
   parts: SalesParts,
-  { origin: { source, shop }, reference }: Deletion,
+  customerIds: readonly string[],
+  { source, shop }: Deletion['origin'],
+  isWanted: (head: Claim) => boolean,
   context: CallContext,
 ): Promise<StoredOrder | undefined> {
-  const keys = { orders: [], payments: paymentKeys([], [reference], undefined) };
   const found: StoredOrder[] = [];
-  for (const customerId of new Set((await searchSale(parts, keys, context)).customerIds)) {
+  for (const customerId of new Set(customerIds)) {
     const claims = (await claimsHeldBy(parts.people.parts, customerId, context)).filter(
       (claim) => claim.source === source && claim.shop === shop && claim.move !== 'out',
     );
-    const head = claims.find((claim) => isHead(claim) && internalIdIn(claim.line.metadata) === reference);
+    const head = claims.find((claim) => isHead(claim) && isWanted(claim));
     if (head)
       found.push({ head, others: claims.filter((claim) => claim !== head && claim.key === head.key) });
   }
-  return found.sort((one, other) => (other.head.asOfMs ?? 0) - (one.head.asOfMs ?? 0))[0];
+  return best(found, ({ head }) => [head.asOfMs ?? 0]);
 }
 
 /** Whether the order's latest statement is a restoration, or has reopened it. */

@@ -21,7 +21,7 @@ import type { Reporter } from '../reports/reporter.js';
 import { proposed } from '../reports/sale-write.js';
 import { asRejection } from '../tracking/message-writer.js';
 import { Rejection } from '../tracking/rejections.js';
-import { cancelDeletedOrder } from './deleted-order.js';
+import { cancelDeletedOrder, cancelIfDeleted } from './deleted-order.js';
 import type { DeletionRequests } from './deletion-requests.js';
 import type { DeliveryResult } from './delivery-counts.js';
 import { claimImportedAccount, isAccountRemoved } from './imported-account.js';
@@ -139,7 +139,9 @@ export class DeliveryWriter {
       const { status } = await people.identify({ ...customer, customerId: importedId }, this.#context);
       if (status === 'suppressed') return SUPPRESSED;
     }
-    return await reporter.reportSale(report, customer, { keepsAddress: true }, this.#context);
+    const result = await reporter.reportSale(report, customer, { keepsAddress: true }, this.#context);
+    if (result.status === 'suppressed') await cancelIfDeleted(this.#parts, report, this.#context);
+    return result;
   }
 
   async #hasExisted(customerId: string): Promise<boolean> {

@@ -43,6 +43,8 @@ export interface ShopOrder {
   readonly total: Money;
   /** What earlier versions read from the same record. */
   readonly formerTotal?: Money;
+  /** The total may include items that were removed, and the record cannot show that. */
+  readonly hidesEdits?: boolean;
   readonly items: readonly ShopItem[];
   /** Default: the sum of the items' quantities. */
   readonly itemCount?: Big;
@@ -85,6 +87,7 @@ export function orderEvents(
       {
         ...event('order-placed', 'order', placedAt, { itemCount, total, ...(items.length > 0 && { items }) }),
         internalId: INTERNAL_ID.exec(record.text('internalId'))?.[1],
+        ...(order.hidesEdits && { silentOn: ['order-corrected'] }),
         ...(createdAt && { metadata: { createdAtMs: createdAt.getTime() } }),
       },
       order.formerTotal,

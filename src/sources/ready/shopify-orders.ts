@@ -186,6 +186,7 @@ function orderOf(record: MappedRecord): ShopOrder {
     createdAt: record.date('storedAt'),
     total,
     formerTotal: gross,
+    hidesEdits: record.json('number') !== undefined && record.text('currentTotal') === '',
     items: edited.items,
     payment: paid && { amount: paid, at: record.date('paidAt'), formerAmount },
     refund: refunded && { amount: refunded, at: record.date('refundedAt'), formerAmount: stated ?? gross },

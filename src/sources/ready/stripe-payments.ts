@@ -163,6 +163,7 @@ function eventsOf(record: MappedRecord): KeyedEvent[] {
     data,
     metadata,
     ...(at && { occurredAt: at }),
+    statedAtMs: record.date('statedAt')?.getTime(),
   });
   const payment = event('payment-received', 'payment', paidAt, {
     amount: paid,

@@ -28,6 +28,8 @@ export interface ImportedAppend extends Pick<AppendItem, 'customerId' | 'expecte
   formerData?: () => unknown;
   /** The shop's internal id of the order. */
   internalId?: string;
+  /** The record's own date, if it is an entry of a log. */
+  statedAtMs?: number;
   /** The types of all events that its record produced. */
   recordTypes?: readonly string[];
   /** An estimate, used to size batches. */

@@ -270,7 +270,7 @@ it("moves a payer's refund to a linked customer who has its charge", () => {
   ];
   const { moves } = placementOf(
     reportOf(paid, sha256Digest),
-    { ...holderOf('guest', true, paid), takesOver: true },
+    holderOf('guest', true, paid),
     others,
     day(100),
   );

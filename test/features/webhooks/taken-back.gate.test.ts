@@ -49,6 +49,10 @@ async function eventsOf(number: number) {
   return await store.shop.events((await store.idOf({ email: emailOf(number) }))!);
 }
 
+async function append(number: number, type: string, data: object) {
+  await store.shop.client.append((await store.idOf({ email: emailOf(number) }))!, [{ type, data }]);
+}
+
 async function warningsOf(vendor: VendorName): Promise<string[]> {
   return (await store.shop.admin.writeKeys.warnings(vendor)).map(({ reason }) => reason);
 }
@@ -164,6 +168,25 @@ describe('a failed refund', () => {
     await expectSums(numbers, { net: 0, paid: 100, refunded: 0 });
   });
 
+  it('is not subtracted again after a correction by hand', async () => {
+    const numbers = await inEveryOrder((number) => {
+      const data = { amount: { amountMinor: -6000, currency: 'EUR' } };
+      return [
+        charge(number, 2, 60),
+        () => append(number, 'refund-corrected', data),
+        failure(number, 'refund.failed', 3),
+        charge(number, 4, 0),
+      ];
+    }, 2);
+    await expectSums(numbers, { net: 0, paid: 100, refunded: 0 });
+  });
+
+  it("stays taken back if a later file has the refund's event", async () => {
+    await take(charge(++lastNumber, 2, 60), failure(lastNumber, 'refund.failed', 3));
+    await dated(9, charge(lastNumber, 2, 60)[2])();
+    await expectSums([lastNumber], { net: 0, paid: 100, refunded: 0 });
+  });
+
   it('waits for its charge, and warns of an undated sum', async () => {
     const number = ++lastNumber;
     const [, topic, event] = failure(number, 'refund.failed', 3);
@@ -222,6 +245,8 @@ describe("Stripe's charge", () => {
       1,
     );
     await expectSums(numbers, { net: 0, paid: 100, refunded: 30 });
+    await take(lostInFile(++lastNumber), charge(lastNumber, 5, 30));
+    await expectSums([lastNumber], { net: 0, paid: 100, refunded: 100 });
   });
 
   it("has its refund at the event's time", async () => {
@@ -326,6 +351,11 @@ describe("Shopify's edited order", () => {
     },
   );
 
+  it('warns of a file that cannot show the edit', async () => {
+    await take(shopify(++lastNumber, 2, swap));
+    expect((await dated(3, shopify(lastNumber, 2, asEarlier(swap))[2])()).output).toContain('edits-hidden');
+  });
+
   it('in a table loses the item that its balance proves to be removed', async () => {
     const order = { Name: `#${++lastNumber}`, Email: emailOf(lastNumber), 'Created at': PLACED };
     const money = { 'Financial Status': 'paid', Currency: 'EUR', Total: '120', 'Outstanding Balance': '60' };
@@ -412,6 +442,22 @@ describe('a deleted order', () => {
     await expectSums([number], NONE);
   });
 
+  it('is not restored by an export from before the arrival of its deletion', async () => {
+    await take(woo(++lastNumber, 1), deleted(lastNumber), dated(5, woo(lastNumber, 1)[2]));
+    await expectSums([lastNumber], NONE);
+  });
+
+  it('that was stored without its id is cancelled by its late webhook', async () => {
+    await take(shopify(++lastNumber, 0, { id: undefined }), [
+      'shopify',
+      'orders/delete',
+      { id: lastNumber + 50_000 },
+    ]);
+    expect(await warningsOf('shopify')).toContain('order-unknown');
+    await take(shopify(lastNumber, 1));
+    await expectSums([lastNumber], NONE);
+  });
+
   it('of Shopify counts nothing, in any order', async () => {
     const numbers = await inEveryOrder((number) => [
       shopify(number, 0),
@@ -441,6 +487,44 @@ describe('an order that gets another buyer', () => {
     await expectSums([...numbers, ...imported], NONE);
     await expectSums(numbers, { net: 30, paid: 40, refunded: 10 }, 'bob');
     await expectSums(imported, BOUGHT, 'bob');
+  });
+
+  const reported = (number: number, at: number, source: string, who: object) => () => {
+    const order = { id: `#${number}`, placedAt: PLACED, currency: 'EUR', totalMinor: 4000 };
+    return store.shop.client.report({ source, asOf: day(at), ...who, order });
+  };
+
+  it("stays with a caller's id that may be the same buyer, and moves to another such id", async () => {
+    const number = ++lastNumber;
+    await take(reported(number, 0, 'shopify', { customerId: `u${number}` }), shopify(number, 1));
+    expect(await store.shop.sums(`u${number}`)).toMatchObject({ placed: 40, paid: 40 });
+    await take(reported(number, 2, 'shopify', { customerId: `v${number}` }));
+    expect(await store.shop.sums(`u${number}`)).toMatchObject({ placed: 0, paid: 0 });
+    expect(await store.shop.sums(`v${number}`)).toMatchObject({ placed: 40, paid: 40 });
+  });
+
+  it('takes appended money along, and is not taken back by a source that is no shop', async () => {
+    const number = ++lastNumber;
+    const refund = { orderId: `#${number}`, amount: { amountMinor: 1000, currency: 'EUR' } };
+    const ofApp = (at: number) => reported(number, at, 'app', { email: emailOf(number) });
+    await take(shopify(number, 0), ofApp(0), () => append(number, 'payment-refunded', refund));
+    await take(shopify(number, 1, {}, 'bob'), ofApp(2));
+    await expectSums([number], NONE);
+    await expectSums([number], { net: 30, paid: 40, refunded: 10 }, 'bob');
+  });
+
+  it('warns of a correction by hand that stays behind', async () => {
+    const difference = {
+      orderId: `#${++lastNumber}`,
+      itemCount: 0,
+      total: { amountMinor: 500, currency: 'EUR' },
+    };
+    await take(
+      shopify(lastNumber, 0),
+      () => append(lastNumber, 'order-corrected', difference),
+      shopify(lastNumber, 1, {}, 'bob'),
+    );
+    expect(await warningsOf('shopify')).toContain('correction-stays');
   });
 
   it('stays with the last of two buyers whom 50 writers name in turn', async () => {

@@ -146,7 +146,12 @@ export function restated(stored: Claim, fresh: Claim): Claim {
   const isReassigned = stored.key !== undefined && fresh.key !== undefined && stored.key !== fresh.key;
   const { orderId, key } = isReassigned ? current : stored;
   const atMs = stored.atMs ?? fresh.atMs;
-  const { sumWithDispute: _, sumWithoutDispute: _without, ...lasting } = other.line.metadata ?? {};
+  const {
+    sumWithDispute: _,
+    sumWithoutDispute: _without,
+    deletedByMs: _deleted,
+    ...lasting
+  } = other.line.metadata ?? {};
   return {
     ...stored,
     entrance,

@@ -1,5 +1,14 @@
 import { amountOf, type Balance, balancesOf } from './balances.js';
-import { type Claim, countedBy, isAffirming, isLoose, isManual, statedBy } from './claim.js';
+import {
+  type Claim,
+  countedBy,
+  isAffirming,
+  isCharge,
+  isLoose,
+  isManual,
+  isReversal,
+  statedBy,
+} from './claim.js';
 import type { Decision, Target } from './decision.js';
 import { differenceEvents, withItems } from './differences.js';
 import { Draft, type Entry } from './draft.js';
@@ -10,7 +19,7 @@ import { hasOrder, partnersOf } from './overlaps.js';
 import { isMoney, isStating, type NewSaleEvent, type Report } from './report.js';
 import { salesOf } from './same-money.js';
 import { mendOf } from './stored-report.js';
-import { areEqual, isSameMoney, minorIn, minus, NOTHING, type Sums, sumsOf, total } from './sums.js';
+import { areEqual, isSameMoney, minorIn, minus, moneyIn, NOTHING, type Sums, sumsOf, total } from './sums.js';
 import { mayBeNewer } from './voices.js';
 
 /** The events that one balance lacks. */
@@ -29,7 +38,7 @@ interface Settlement {
  */
 export function decide(ledger: Ledger, report: Report, target: Target): Decision {
   const draft = new Draft(ledger, report, target);
-  const settlements = settleSupported(draft, target);
+  const settlements = settleWithCorrections(draft, ledger, target);
   const own = draft.entries.map((entry) => settlements.find((one) => one.entry === entry)!);
   const [head, ...others] = own;
   const companions = others.filter(
@@ -47,6 +56,23 @@ export function decide(ledger: Ledger, report: Report, target: Target): Decision
   );
   warn(draft, settlements, target);
   return { lines: draft.decisions, mends };
+}
+
+/** Somebody may have taken the same money back by hand. A charge has no order id, so only the amount shows that. */
+function settleWithCorrections(draft: Draft, { index }: Ledger, target: Target): Settlement[] {
+  const settlements = settleSupported(draft, target);
+  for (const { entry, events, balance } of settlements) {
+    const lowered = moneyIn(events[0]?.data);
+    if (entry === undefined || !isCharge(entry.claim) || !(lowered && lowered.amountMinor < 0)) continue;
+    if (entry.claim.move !== undefined || !(isReversal(entry.claim) || hasOtherSums(entry))) continue;
+    const isSame = (one: Claim) =>
+      isManual(one) && one.fact === balance.fact && one.key === undefined && isSameMoney(one.amount, lowered);
+    const byHand = index.all.findLast((one) => isSame(one) && index.around([one])!.every(isManual));
+    if (byHand === undefined) continue;
+    draft.join(entry, byHand);
+    return settleSupported(draft, target);
+  }
+  return settlements;
 }
 
 /** Refuses the lines whose own change the cluster cannot store, and leaves out the other corrections that it lacks. */

@@ -87,6 +87,12 @@ export class Draft {
     this.sales = salesOf([...others, ...this.entries.map(({ claim }) => claim)]);
   }
 
+  /** Makes a stored claim a part of the line's sale, for good. */
+  join(entry: Entry, other: Claim): void {
+    entry.claim = { ...entry.claim, sameAs: [...entry.claim.sameAs, other.id] };
+    this.#match();
+  }
+
   /** Takes lines out of the draft, as if the report lacked them. */
   drop(dropped: readonly Entry[], refusal?: Refusal): void {
     if (refusal !== undefined) for (const { decision } of dropped) decision.refusal = refusal;
@@ -124,11 +130,9 @@ export class Draft {
       // A refund waits for the decision about its payment.
       const waiting = this.entries.filter((one) => one === entry || one.claim.fact === 'refund');
       this.drop(waiting, { reason: 'overlap', claim, other });
-    } else if (choice === 'merge' || isNew) {
-      entry.claim =
-        choice === 'merge'
-          ? { ...claim, sameAs: [...claim.sameAs, other.id] }
-          : { ...claim, separateFrom: overlaps.map(({ id }) => id) };
+    } else if (choice === 'merge') this.join(entry, other);
+    else if (isNew) {
+      entry.claim = { ...claim, separateFrom: overlaps.map(({ id }) => id) };
       this.#match();
     }
   }
@@ -158,7 +162,15 @@ function entryOf(given: Claim, stored: Claim | undefined): Entry {
   // A retried message has another time, and still says nothing new.
   const isRetry = fresh.entrance === 'tracking';
   const isOlderGift = fresh.move === 'in' && fresh.asOfMs === undefined && isLower;
-  const stays = mayBeOlder || isRetry || isOlderGift;
+  // A deletion without a time happened before its arrival. An export from before that is older, but a webhook may be a restoration.
+  const mayPrecedeDeletion = fresh.move === undefined && asOfMs! < Number(stored.line.metadata?.deletedByMs);
+  // A charge's own record lacks the lost dispute that a file has added to its refunds.
+  const lacksDispute =
+    fresh.entrance === 'report' &&
+    stored.line.metadata?.sumWithoutDispute === fresh.amount?.amountMinor &&
+    fresh.amount !== undefined;
+  const stays =
+    mayBeOlder || isRetry || isOlderGift || lacksDispute || (mayPrecedeDeletion && fresh.entrance === 'file');
   const offered: Claim = stays ? { ...fresh, line: { ...line, role: 'repeat' } } : fresh;
   const isAccepted = replaces(offered, stored);
   const differs = !isSameMoney(fresh.amount, stored.amount) && !areEqual(statedBy(fresh), statedBy(stored));
@@ -170,6 +182,8 @@ function entryOf(given: Claim, stored: Claim | undefined): Entry {
     apartMs > SAME_ORDER_WITHIN_MS
   )
     decision.warnings.add('doubtful-order');
+  if (mayPrecedeDeletion && isAccepted && fresh.fact === 'cancellation' && !isCancelled)
+    decision.warnings.add('deletion-undated');
   if (mayBeOlder) decision.warnings.add('undated-stays');
   else if (!isAccepted && differs && offered.line.role !== 'repeat' && fresh.move !== 'out')
     decision.warnings.add('older');

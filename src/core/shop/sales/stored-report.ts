@@ -99,7 +99,7 @@ export function quoteIn(metadata: Metadata): Pick<Line, 'type' | 'data'> | undef
 /** Returns a further statement about the order or payment of `head`. Without an amount, it says that there is none. */
 export function companionOf(head: Line, id: string, type: string, amountMinor?: number): Line {
   const { orderId, itemCount } = Object(head.data);
-  const { source, paymentReference } = head.metadata ?? {};
+  const { source, paymentReference, deletedByMs } = head.metadata ?? {};
   const amount = { amountMinor: amountMinor ?? 0, currency: moneyIn(head.data)?.currency };
   const sums = isMoney(factOf(type)!)
     ? { amount }
@@ -108,7 +108,9 @@ export function companionOf(head: Line, id: string, type: string, amountMinor?: 
     id,
     type,
     data: { ...(orderId !== undefined && { orderId }), ...sums },
-    metadata: evidenceIn(factOf(head.type) === 'order' ? { source, paymentReference } : head.metadata),
+    metadata: evidenceIn(
+      factOf(head.type) === 'order' ? { source, paymentReference, deletedByMs } : head.metadata,
+    ),
     role: amountMinor === undefined ? 'none' : undefined,
   };
 }
@@ -121,6 +123,7 @@ export function evidenceIn({
   sumWithDispute,
   sumWithoutDispute,
   createdAtMs,
+  deletedByMs,
 }: Metadata = {}): Metadata {
   return withoutAbsent({
     source,
@@ -129,6 +132,7 @@ export function evidenceIn({
     sumWithDispute,
     sumWithoutDispute,
     createdAtMs,
+    deletedByMs,
   });
 }
 

@@ -18,6 +18,7 @@ import {
   AMOUNT_MISREAD,
   CANCELLATION_STAYS,
   DENIAL_IGNORED,
+  EDITS_HIDDEN,
   ITEM_COUNT_STAYS,
   PAYMENT_STAYS,
   REFUND_STAYS,
@@ -55,6 +56,8 @@ export class ChangedSales {
       Math.abs(claim.seenAtMs - (line.occurredAtMs ?? claim.seenAtMs)) > TIME_TOLERANCE_MS
     )
       record.remark(TIME_STAYS, append);
+    const isHigher = (moneyIn(line.data)?.amountMinor ?? 0) > (claim.amount?.amountMinor ?? 0);
+    if (claim.fact === 'order' && isHigher && record.hidesEdits) record.remark(EDITS_HIDDEN, append);
     if (this.#onChange !== 'skip' && claim.fact === 'order' && isMisreading(claim, line, asOfMs)) {
       record.isMisread = true;
       return 'accept';

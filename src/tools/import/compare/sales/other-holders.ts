@@ -1,13 +1,17 @@
+import type { Person } from '../../../../client/people-types.js';
 import type { CallOptions } from '../../../../client/types.js';
 import { RingfoldError } from '../../../../core/errors.js';
-import { normalOrderId } from '../../../../core/model/normal-forms.js';
+import { normalEmail, normalOrderId } from '../../../../core/model/normal-forms.js';
+import { hasStandIn } from '../../../../core/provisional-marks.js';
 import { paymentKeysOf, REFERENCING_EVENTS } from '../../../../core/shop/sales/evidence.js';
+import type { Buyer } from '../../../../core/shop/sales/holders.js';
 import { searchKeysOf } from '../../../../core/shop/sales/placement.js';
 import type { Report } from '../../../../core/shop/sales/report.js';
 import { isKnownSource } from '../../../../core/shop/vendors.js';
 import { WRITE_KEYS_STREAM } from '../../../../core/write-keys.js';
 import { mapInBatches } from '../../../../lib/batches.js';
 import type { ImportStore } from '../../import-store.js';
+import type { NumberedAppend } from '../../imported-append.js';
 import { IndexLookup } from '../../resolve/index-lookup.js';
 import { readStoredFeed } from '../stored-feed.js';
 import { saleEventOf } from './planned-stream.js';
@@ -24,11 +28,20 @@ export interface Candidate {
   readonly customerId: string;
   readonly aggregate: string;
   readonly isLinked: boolean;
+  readonly buyer?: Buyer | undefined;
+}
+
+/** The buyers are described only if the file may give a sale to another one. */
+export interface Holders {
+  /** The customer that the record names. */
+  readonly buyer: Buyer | undefined;
+  readonly candidates: readonly Candidate[];
 }
 
 interface Wanted {
   readonly customerId: string;
   readonly report: Report;
+  readonly appends: readonly NumberedAppend[];
 }
 
 /** Finds the other customers who have the order number or the payment reference of a record. */
@@ -50,8 +63,9 @@ export class OtherHolders {
   }
 
   /** Returns the candidates for each of the wanted records. */
-  async of(wanted: readonly Wanted[]): Promise<Candidate[][]> {
-    if (this.#orders.isEmpty && this.#payments.isEmpty) return wanted.map(() => []);
+  async of(wanted: readonly Wanted[], mayMove: boolean): Promise<Holders[]> {
+    if (this.#orders.isEmpty && this.#payments.isEmpty)
+      return wanted.map(() => ({ buyer: undefined, candidates: [] }));
     // An undated file of one's own may have millions of lines. Without tracking it is spared the search.
     const isSearched = ({ report }: Wanted) => report.asOfMs !== undefined || isKnownSource(report.source);
     if (!wanted.every(isSearched)) this.#hasTracking ??= this.#findWriteKeys();
@@ -68,16 +82,24 @@ export class OtherHolders {
       ];
       return [...new Set(ids)].filter((id) => id !== wanted[at]!.customerId);
     });
-    const linked = await this.#linkedTo(
-      wanted.flatMap(({ customerId }, at) => (found[at]!.length > 0 ? customerId : [])),
+    const persons = await this.#personsOf(
+      wanted.flatMap(({ customerId }, at) =>
+        found[at]!.length > 0 ? [customerId, ...(mayMove ? found[at]! : [])] : [],
+      ),
     );
-    return found.map((ids, at) =>
-      ids.map((customerId) => ({
-        customerId,
-        aggregate: 'customer',
-        isLinked: linked.get(wanted[at]!.customerId)!.includes(customerId),
-      })),
-    );
+    return found.map((ids, at) => {
+      const { customerId: ownId, appends } = wanted[at]!;
+      const own = persons.get(ownId);
+      return {
+        buyer: mayMove ? buyerOf(ownId, own, appends[0]!.person) : undefined,
+        candidates: ids.map((customerId) => ({
+          customerId,
+          aggregate: 'customer',
+          isLinked: own?.customers.some((one) => one.customerId === customerId) ?? false,
+          buyer: mayMove ? buyerOf(customerId, persons.get(customerId)) : undefined,
+        })),
+      };
+    });
   }
 
   async #findPayments(keys: readonly string[]): Promise<Map<string, readonly string[]>> {
@@ -114,13 +136,30 @@ export class OtherHolders {
       : lookup?.status === 'found';
   }
 
-  async #linkedTo(customerIds: readonly string[]): Promise<Map<string, string[]>> {
-    const membersOf = async (id: string): Promise<[string, string[]]> => {
-      const person = await this.#store.person(id, this.#callOptions).catch(unlessOlderNode);
-      return [id, person?.customers.map(({ customerId }) => customerId) ?? []];
-    };
-    return new Map(await mapInBatches([...new Set(customerIds)], PERSONS_AT_ONCE_MAX, membersOf));
+  async #personsOf(customerIds: readonly string[]): Promise<Map<string, Person | undefined>> {
+    const read = async (id: string) =>
+      [id, await this.#store.person(id, this.#callOptions).catch(unlessOlderNode)] as const;
+    return new Map(await mapInBatches([...new Set(customerIds)], PERSONS_AT_ONCE_MAX, read));
   }
+}
+
+/** @param named what the record says about a customer who may not be stored yet */
+function buyerOf(customerId: string, stored: Person | undefined, named?: NumberedAppend['person']): Buyer {
+  const { customers = [], state } = stored ?? {};
+  const claimed = customers.flatMap(({ identifiers }) => identifiers.filter(({ kind }) => kind === 'email'));
+  const addresses = [
+    ...claimed.map(({ value }) => value),
+    hasStandIn(state) ? undefined : Object(state).profile?.email,
+    named?.contact === undefined ? named?.email : named.ownEmail,
+  ];
+  return {
+    addresses: new Set(
+      addresses.flatMap((address) => (typeof address === 'string' && address ? normalEmail(address) : [])),
+    ),
+    hasCallerId: named?.isIdChosen
+      ? !customerId.includes('@')
+      : customers.some(({ kind }) => kind === 'account'),
+  };
 }
 
 /** A node of an older release lacks the call. */

@@ -1,6 +1,13 @@
 import type { Claim } from '../../../../core/shop/sales/claim.js';
 import { withInternalId } from '../../../../core/shop/sales/evidence.js';
-import { factOf, isMoney, isStating, type Line, type Report } from '../../../../core/shop/sales/report.js';
+import {
+  CORRECTING_EVENTS,
+  factOf,
+  isMoney,
+  isStating,
+  type Line,
+  type Report,
+} from '../../../../core/shop/sales/report.js';
 import { denialsOf } from '../../../../core/shop/sales/sale-report.js';
 import type { Standing } from '../../../../core/shop/sales/standing.js';
 import { moneyIn } from '../../../../core/shop/sales/sums.js';
@@ -64,6 +71,8 @@ export class SaleRecord {
   blockedBy: Fate | undefined;
   /** An earlier release has misread the order's total, and so its payment too. */
   isMisread = false;
+  /** Its total may include items that were removed. */
+  readonly hidesEdits: boolean;
   readonly report: Report;
   readonly #lines: Line[] = [];
   readonly #remarks: Remarks;
@@ -77,7 +86,15 @@ export class SaleRecord {
     const source = sourceOf(first.events[0]!);
     // For a file of events, `--source` only keeps equal lines apart.
     const isOfShop = shop !== '' && (first.recordTypes !== undefined || asOfMs !== undefined);
-    this.report = { entrance: 'file', source, shop: isOfShop ? shop : undefined, asOfMs, lines: this.#lines };
+    this.report = {
+      entrance: 'file',
+      source,
+      shop: isOfShop ? shop : undefined,
+      asOfMs: asOfMs && Math.min(asOfMs, first.statedAtMs ?? asOfMs),
+      lines: this.#lines,
+    };
+    this.hidesEdits =
+      first.recordTypes?.includes(CORRECTING_EVENTS.order) === true && first.person?.vendor !== undefined;
     this.#remarks = remarks;
   }
 

@@ -165,10 +165,13 @@ export class SalesComparison implements Comparison {
       if (policy.asOfMs !== this.#policy.asOfMs) record.remark(DATE_NOT_KEPT, appends[0]!);
       return { record, appends, report: record.report, customerId: appends[0]!.customerId };
     });
-    const candidates = await this.#holders.of(parts);
+    const holders = await this.#holders.of(
+      parts,
+      policy.asOfMs !== undefined && policy.onChange === 'correct',
+    );
     if (this.#holders.isIncomplete) this.#remarks.add(PAYMENTS_NOT_SEARCHED, sales[0]!);
     return new Map(
-      parts.map(({ record, appends }, at) => [appends[0]!, { record, appends, candidates: candidates[at]! }]),
+      parts.map(({ record, appends }, at) => [appends[0]!, { record, appends, ...holders[at]! }]),
     );
   }
 

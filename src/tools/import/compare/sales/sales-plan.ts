@@ -7,7 +7,8 @@ import {
   refusalText,
   type Target,
 } from '../../../../core/shop/sales/decision.js';
-import { type Placement, placementOf, type Step } from '../../../../core/shop/sales/placement.js';
+import type { Move, Step } from '../../../../core/shop/sales/moves.js';
+import { placementOf } from '../../../../core/shop/sales/placement.js';
 import {
   factOf,
   isMoney,
@@ -27,7 +28,7 @@ import type { ChangedSales } from './changed-sales.js';
 import { appendFor, asGiven, extraAppend } from './ledger-appends.js';
 import type { ModelProbe } from './model-probe.js';
 import { itemsLeftOut, itemsOf } from './order-items.js';
-import type { Candidate } from './other-holders.js';
+import type { Candidate, Holders } from './other-holders.js';
 import { areMasked, type PlannedStream, type Versions } from './planned-stream.js';
 import { isReadable, type KnownLine, lineOf, type SaleRecord } from './sale-record.js';
 import {
@@ -50,10 +51,9 @@ export interface SalesContext {
 }
 
 /** The lines that a batch has of one record. */
-export interface RecordPart {
+export interface RecordPart extends Holders {
   readonly record: SaleRecord;
   readonly appends: readonly NumberedAppend[];
-  readonly candidates: readonly Candidate[];
 }
 
 /** A line that goes to the ledger. */
@@ -80,21 +80,16 @@ export class SalesPlan {
     this.#streams = streams;
   }
 
-  add({ record, appends, candidates }: RecordPart): void {
+  add({ record, appends, candidates, buyer }: RecordPart): void {
     const first = appends[0]!;
-    const holderOf = ({ customerId, isLinked }: Omit<Candidate, 'aggregate'>) => ({
+    const holderOf = ({ customerId, isLinked, buyer }: Omit<Candidate, 'aggregate'>) => ({
       customerId,
       isLinked,
+      buyer,
       ledger: this.#streamOf(customerId).ledger,
     });
-    const own = holderOf({ customerId: first.customerId, isLinked: true });
-    const takesOver = this.#context.policy.onChange === 'correct' && !this.#context.isMasked;
-    const placement = placementOf(
-      record.report,
-      { ...own, takesOver },
-      candidates.map(holderOf),
-      this.#nowMs,
-    );
+    const own = holderOf({ customerId: first.customerId, isLinked: true, buyer });
+    const placement = placementOf(record.report, own, candidates.map(holderOf), this.#nowMs);
     if (placement.isOutdated) {
       for (const append of appends) this.decisions.set(append, 'repeated');
       return;
@@ -121,8 +116,8 @@ export class SalesPlan {
     if (!isRefused) for (const move of moves) this.#move(record, appends.at(-1)!, move);
     const sale = elsewhere.length === 0 ? undefined : reportedSaleOf(record.report);
     if (sale !== undefined) this.namedSales.push({ customerId: own.customerId, sale });
-    if (placement.warnings.includes('maybe-other-customer'))
-      record.remark(WARNING_REMARKS['maybe-other-customer'], first);
+    for (const code of ['maybe-other-customer', 'correction-stays'] as const)
+      if (placement.warnings.includes(code)) record.remark(WARNING_REMARKS[code], first);
     if (placement.warnings.includes('other-customer'))
       for (const append of appends)
         record.remark(PAID_BY_OTHER_ID, { ...append, customerId: placement.customerId }, append.events);
@@ -254,7 +249,7 @@ export class SalesPlan {
     );
   }
 
-  #move(record: SaleRecord, carrier: NumberedAppend, { gift, withdrawal }: Placement['moves'][number]): void {
+  #move(record: SaleRecord, carrier: NumberedAppend, { gift, withdrawal }: Move): void {
     for (const step of [gift, withdrawal]) {
       const { events, refusal } = asOneAppend(this.#decide(step));
       if (refusal !== undefined) {
@@ -277,7 +272,7 @@ export class SalesPlan {
     }
   }
 
-  #claims({ gift, withdrawal }: Placement['moves'][number]): boolean {
+  #claims({ gift, withdrawal }: Move): boolean {
     const { buyers } = this.#context;
     const name = withdrawal.report.lines[0]!.id + withdrawal.customerId;
     if (!buyers.has(name)) buyers.set(name, gift.customerId);

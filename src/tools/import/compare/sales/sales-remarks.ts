@@ -99,6 +99,13 @@ export const AMOUNT_MISREAD: Remark = {
     `An earlier import had stored ${counted(count, 'amount')} too high. This is now corrected.`,
 };
 
+export const EDITS_HIDDEN: Remark = {
+  code: 'edits-hidden',
+  text: (count) =>
+    `The file has a higher total than the store for ${counted(count, 'order')}, and no current total, so it may include ` +
+    'removed items. Fetch the orders with current_total_price or currentTotalPriceSet, and import them with --as-of and --on-change correct.',
+};
+
 export const REFUND_STAYS: Remark = {
   code: 'refund-stays',
   text: (count) =>

@@ -39,7 +39,7 @@ export function mapRecord(
   const person =
     aggregate === 'customer' ? readPerson(record, chosen, customerId, appendIds.source) : undefined;
   const recordTypes = undeniedTypesOf(keyed);
-  const appends = keyed.map(({ key, formerData, internalId, silentOn: _, ...event }) => {
+  const appends = keyed.map(({ key, formerData, internalId, statedAtMs, silentOn: _, ...event }) => {
     const appendId = appendIds.ofKey(aggregate, key);
     const sizeBytes = EVENT_BYTES + Buffer.byteLength(JSON.stringify([event.data, event.metadata]));
     return {
@@ -53,6 +53,7 @@ export function mapRecord(
       recordTypes,
       formerData,
       internalId,
+      statedAtMs,
     };
   });
   return {
