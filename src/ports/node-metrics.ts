@@ -84,7 +84,7 @@ export const NODE_METRICS = {
   webhooks: counter('ringfold_webhooks_total', 'Webhooks that vendors have sent to this node, by result.', {
     key: 'name of the write key',
     result:
-      '`stored`, `unchanged`, `suppressed`, `ignored`, `deletion-request`, `rejected`, `refused` or `postponed`',
+      '`stored`, `unchanged`, `suppressed`, `ignored`, `unread`, `deletion-request`, `rejected`, `refused` or `postponed`',
   }),
   lastWebhook: gauge(
     'ringfold_webhook_last_delivery_timestamp_seconds',

@@ -22,7 +22,7 @@ const BALANCE_REMOVED: Remark = {
 const REFUND_AFTER_EDIT: Remark = {
   code: 'refund-after-edit',
   text: (orders) =>
-    `${counted(orders, 'order')} had removed items and a refund without items. The refund was taken to be for the removed items. If it was not, the total and the net sales are too high by that refund.`,
+    `${counted(orders, 'order')} had removed items and a refund without items. The refund was taken to be for the removed items. If it was not, the total and the net sales are too high by that refund: append an order-corrected event.`,
 };
 
 /** The order as its record states it. */
@@ -33,6 +33,8 @@ export interface StatedOrder {
   readonly refundedMinor: number;
   /** Refunds that the provider has not confirmed yet. */
   readonly pendingMinor: number;
+  /** Refunds that the provider has refused. The shop still has that money. */
+  readonly failedMinor: number;
   readonly isCancelled: boolean;
 }
 
@@ -43,9 +45,11 @@ export interface EditedOrder {
   readonly items: readonly ShopItem[];
 }
 
+type RefundLine = Readonly<Record<string, unknown>>;
+
 /** An entry of the REST API's `refunds`. An edit writes one with items and without money. */
 interface RefundEntry {
-  readonly lines: readonly Record<string, unknown>[];
+  readonly lines: readonly RefundLine[];
   readonly hasMoney: boolean;
   /** What the shop has kept of the items' price, such as a restocking fee. */
   readonly kept: Big;
@@ -79,63 +83,69 @@ function byBalance(
       .flatMap((row) => itemsOfRows(row, 'quantity', currency)),
   ) as [ShopItem[], ShopItem[]];
   const value = sumOf(pending.map(({ price, quantity }) => price?.times(quantity ?? 1)));
-  const isProven = others.length > 0 && roundedMoneyOf(value, currency).amountMinor === outstandingMinor;
+  const isProven = others.length > 0 && minorOf(value, currency) === outstandingMinor;
   return { totalMinor, paidMinor: totalMinor, items: isProven ? others : items };
 }
 
 /** The current total lacks both the removed and the refunded items. */
 function byCurrentTotal(
   record: MappedRecord,
-  { gross, status, refundedMinor, pendingMinor, isCancelled }: StatedOrder,
+  order: StatedOrder,
   currentMinor: number,
   outstandingMinor: number,
 ): EditedOrder {
+  const { gross, status, refundedMinor, pendingMinor, failedMinor, isCancelled } = order;
   const { amountMinor: grossMinor, currency } = gross;
-  const minorOf = (amount: Big) => roundedMoneyOf(amount, currency).amountMinor;
   const items = itemsOfRows(record, 'quantity', currency);
-  if (status.endsWith('refunded') && refundedMinor + pendingMinor === 0)
-    return { totalMinor: grossMinor, items };
+  const isRefundUnknown = status.endsWith('refunded') && refundedMinor + pendingMinor === 0;
+  if (isRefundUnknown) return { totalMinor: grossMinor, items };
+
   const entries = refundEntriesOf(record);
   // A cancellation removes all items in a last entry, and the cancelled order keeps them.
   const isEmptied = isCancelled && currentMinor === 0;
-  const withLines = entries.filter(({ lines }) => lines.length > 0);
-  const removed = (isEmptied ? withLines.slice(0, -1) : withLines).flatMap(({ lines, hasMoney }) =>
-    hasMoney ? [] : lines,
-  );
-  const keptMinor = Math.max(0, minorOf(sumOf(entries.map(({ kept }) => kept))));
+  const removed = removedLinesOf(entries, isEmptied);
+  const keptMinor = Math.max(0, minorOf(sumOf(entries.map(({ kept }) => kept)), currency));
   const returnedMinor = refundedMinor + pendingMinor + keptMinor;
-  const taxFields = record.json('taxes_included') === true ? [] : ['total_tax'];
-  const removedMinor = minorOf(
-    sumOf(removed.flatMap((line) => ['subtotal', ...taxFields].map((field) => numberIn(line[field])))),
-  );
   const editedMinor = isEmptied
-    ? Math.max(grossMinor - removedMinor, returnedMinor)
+    ? Math.max(grossMinor - minorOf(priceOfLines(removed, record), currency), returnedMinor)
     : currentMinor + returnedMinor;
   // A refund in the buyer's currency is converted, so it may miss its items' price by a rounding.
-  const isRounded = grossMinor - editedMinor <= entries.length && record.remarks.some(isConversion);
-  const totalMinor = isRounded ? grossMinor : Math.max(0, Math.min(grossMinor, editedMinor));
-  if (
-    totalMinor < grossMinor &&
-    !isEmptied &&
-    entries.some(({ lines, hasMoney }) => hasMoney && !lines.length)
-  )
+  const roundingMinor = record.remarks.some(isConversion) ? entries.length : 0;
+  const isLowered = editedMinor < grossMinor - roundingMinor;
+  if (isLowered && !isEmptied && entries.some(({ lines, hasMoney }) => hasMoney && lines.length === 0))
     record.remark(REFUND_AFTER_EDIT);
-  // The balance is negative while the shop owes money. A cancelled order may have been paid only in part.
-  const isPaidByBalance = outstandingMinor < 0 || (isEmptied && status === 'refunded');
-  const receivedMinor = currentMinor + refundedMinor + keptMinor - Math.min(outstandingMinor, 0);
-  const isEdited = totalMinor < grossMinor || (returnedMinor === 0 && currentMinor === grossMinor);
+
+  // The balance is negative while the shop owes money.
+  const owedMinor = Math.max(-outstandingMinor, returnedMinor === 0 && isLowered ? failedMinor : 0, 0);
+  const receivedMinor = Math.min(grossMinor, currentMinor + refundedMinor + keptMinor + owedMinor);
+  const mayBePaidInPart = isEmptied && status === 'refunded';
+  // The removal of a free item lowers nothing.
+  const mayLackItems = isLowered || (returnedMinor === 0 && currentMinor === grossMinor);
   return {
-    totalMinor,
-    ...(isPaidByBalance && { paidMinor: Math.min(grossMinor, receivedMinor) }),
-    items: (isEdited && remainingItems(record, currency, removed, isEmptied)) || items,
+    totalMinor: isLowered ? Math.max(0, editedMinor) : grossMinor,
+    ...((owedMinor > 0 || mayBePaidInPart) && { paidMinor: receivedMinor }),
+    items: (mayLackItems && remainingItems(record, currency, removed, isEmptied)) || items,
   };
+}
+
+/** Returns the lines that edits have removed without returning money. */
+function removedLinesOf(entries: readonly RefundEntry[], isEmptied: boolean): RefundLine[] {
+  const withLines = entries.filter(({ lines }) => lines.length > 0);
+  return (isEmptied ? withLines.slice(0, -1) : withLines).flatMap(({ lines, hasMoney }) =>
+    hasMoney ? [] : lines,
+  );
+}
+
+function priceOfLines(lines: readonly RefundLine[], record: MappedRecord): Big {
+  const fields = record.json('taxes_included') === true ? ['subtotal'] : ['subtotal', 'total_tax'];
+  return sumOf(lines.flatMap((line) => fields.map((field) => numberIn(line[field]))));
 }
 
 /** Returns undefined if no item remains. Returned and refunded items stay, if the record tells them from the removed ones. */
 function remainingItems(
   record: MappedRecord,
   currency: string,
-  removed: readonly Record<string, unknown>[],
+  removed: readonly RefundLine[],
   isEmptied: boolean,
 ): ShopItem[] | undefined {
   const hasIds = removed.length > 0 && removed.every((line) => line.line_item_id !== undefined);
@@ -183,6 +193,10 @@ function objectsIn(list: unknown): Record<string, unknown>[] {
 
 function numberIn(value: unknown): Big | undefined {
   return /^-?\d{1,12}(?:\.\d{1,20})?$/.test(String(value)) ? new Big(String(value)) : undefined;
+}
+
+function minorOf(amount: Big, currency: string): number {
+  return roundedMoneyOf(amount, currency).amountMinor;
 }
 
 function sumOf(numbers: readonly (Big | undefined)[]): Big {

@@ -171,6 +171,7 @@ function orderOf(record: MappedRecord): ShopOrder {
     status,
     refundedMinor: stated?.amountMinor ?? 0,
     pendingMinor: transactionsOf(record, gross, 'pending')?.amountMinor ?? 0,
+    failedMinor: transactionsOf(record, gross, 'failure')?.amountMinor ?? 0,
     isCancelled: cancelledAt !== undefined,
   });
   const total = { currency, amountMinor: edited.totalMinor };
@@ -225,7 +226,7 @@ function paidOf(
 function transactionsOf(
   record: MappedRecord,
   total: Money,
-  status: 'success' | 'pending',
+  status: 'success' | 'pending' | 'failure',
 ): Money | undefined {
   const transactions = record.rows.filter(
     (row) =>

@@ -296,6 +296,7 @@ describe("Shopify's edited order", () => {
     ['a swap', swap, [60, 60, 0], ['L']],
     ['a return', { ...less, refunds: [entry(1, 30, 30)] }, [70, 100, 30], ['cap', 'coat']],
     ['a pending refund', { ...less, refunds: [entry(1, 30, 30, 'pending')] }, [100, 100, 0], ['cap', 'coat']],
+    ['a failed refund', { ...less, refunds: [entry(1, 30, 30, 'failure')] }, [70, 100, 0], ['coat']],
     [
       'a restocking fee',
       { ...less, refunds: [entry(1, 30, 25, 'success', fee)] },

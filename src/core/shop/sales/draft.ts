@@ -184,6 +184,7 @@ function entryOf(given: Claim, stored: Claim | undefined): Entry {
     decision.warnings.add('doubtful-order');
   if (mayPrecedeDeletion && isAccepted && fresh.fact === 'cancellation' && !isCancelled)
     decision.warnings.add('deletion-undated');
+  if (mayPrecedeDeletion && stays && differs) decision.warnings.add('older');
   if (mayBeOlder) decision.warnings.add('undated-stays');
   else if (!isAccepted && differs && offered.line.role !== 'repeat' && fresh.move !== 'out')
     decision.warnings.add('older');

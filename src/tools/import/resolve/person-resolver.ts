@@ -36,6 +36,7 @@ import { idOf, isAccountRow, isListRow, orderOf, standsForAddress } from './reco
 import { currentAddresses, isOtherAccount, successorOf } from './reused-addresses.js';
 
 const REMEMBERED_MAX = 200_000;
+const OTHER_BUYER_ADVICE = '; if the order has another buyer now, use --as-of and --on-change correct';
 
 /** Why no customer can be chosen. */
 interface Conflict {
@@ -218,13 +219,14 @@ export class PersonResolver {
     const isProven = this.#provesOrder(holder, record);
     if (own !== undefined || decided !== undefined) {
       if (this.#isLeftToLedger(holder, order)) return undefined;
-      if (!this.#options.identify || !isProven) return bothExist(fact, decided ?? customerId, holder);
+      if (!this.#options.identify || !isProven)
+        return bothExist(fact, decided ?? customerId, holder, OTHER_BUYER_ADVICE);
       return { ...atHolder, doubleIds: [decided ?? customerId] };
     }
     if (!isProven) {
       const reason =
         `${fact}, and nothing shows that they are one person. Keep the stored customer in the line and use the same ` +
-        '--customer-id for all files of a shop; if the file is from another shop, name that with --source';
+        `--customer-id for all files of a shop; if the file is from another shop, name that with --source${OTHER_BUYER_ADVICE}`;
       return { reason };
     }
     this.#decide(record, holder.customerId);
@@ -409,9 +411,9 @@ function areMerged(one: KnownCustomer, other: KnownCustomer): boolean {
   return one.mergedInto === other.customerId || other.mergedInto === one.customerId;
 }
 
-function bothExist(fact: string, customerId: string, other: KnownCustomer): Conflict {
+function bothExist(fact: string, customerId: string, other: KnownCustomer, advice = ''): Conflict {
   const reason =
     `${fact}, and both customers exist. If they are one person, join them with \`ringfold link\`; ` +
-    'if the file is from another shop, name that with --source';
+    `if the file is from another shop, name that with --source${advice}`;
   return { reason, rivalIds: [other.customerId, customerId] };
 }

@@ -264,11 +264,9 @@ export class SalesPlan {
           stream.plan(appendFor(line, step.customerId, stream.versionsOf(line), events, 'fail')),
         ]);
       if (step !== gift) continue;
-      const remark =
-        gift.report.source === record.report.source && record.report.asOfMs !== undefined
-          ? WARNING_REMARKS.moved
-          : PAID_BY_OTHER_ID;
-      record.remark(remark, { ...line, customerId: gift.customerId }, gift.report.lines);
+      if (gift.report.source === record.report.source && record.report.asOfMs !== undefined)
+        record.remark(WARNING_REMARKS.moved, { ...carrier, customerId: gift.customerId });
+      else record.remark(PAID_BY_OTHER_ID, { ...line, customerId: gift.customerId }, gift.report.lines);
     }
   }
 

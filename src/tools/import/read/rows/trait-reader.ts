@@ -75,6 +75,6 @@ function unreadable(name: string, text: string, problem: string): Remark {
   return {
     code: `trait-kept-as-text:${name}`,
     text: (count) =>
-      `${counted(count, 'value')} of the trait "${name}" stored as text: "${text}" ${problem}. Then import the file again.`,
+      `${counted(count, 'value')} of the trait "${name}" stored as text: "${text}" ${problem}. Correct that, and import the file again.`,
   };
 }

@@ -86,6 +86,17 @@ export function isUndated(topic: string): boolean {
   return topic === 'order.deleted';
 }
 
+/** Ringfold takes an export from before the arrival of that deletion for older, and the test's exports are all in the past. */
+export function outdatesRestoration(
+  order: Order,
+  statements: readonly { input: Input; asOfMs: number }[],
+): boolean {
+  const final = stateOf(order);
+  return (
+    !isVoid(final) && statements.some(({ input, asOfMs }) => input.kind === 'file' && asOfMs >= final.atMs)
+  );
+}
+
 /**
  * A charge follows an order to another buyer only with proof: its reference on the order, or the order's number with
  * the same amount and time. Without proof in the final state, the provider stays silent.

@@ -13,6 +13,7 @@ import {
   isUndated,
   lacksProof,
   mayMissEachOther,
+  outdatesRestoration,
 } from './exceptions.js';
 import { generateHistory } from './generate-history.js';
 import { type Sale, stateOf } from './history.js';
@@ -57,8 +58,9 @@ function trialOf(index: number): ChangesTrial {
   };
 }
 
-function plan(sale: Sale, ofShop: Statement[], ofProvider: Statement[], random: Prng): Delivery[] {
+function plan(sale: Sale, all: Statement[], ofProvider: Statement[], random: Prng): Delivery[] {
   const rounds = pickRounds(random);
+  const ofShop = all.filter((one) => !isDeletion(one) || !outdatesRestoration(sale.order!, all));
   const deletion = ofShop.find(isDeletion);
   const isAfterDeletion = ({ asOfMs }: Statement) =>
     deletion !== undefined && stateOf(sale.order!, asOfMs).atMs > deletion.asOfMs;
