@@ -1,10 +1,8 @@
 /** A vendor's last word counts, also when it takes money, an order or a buyer back: docs/reference/sales.md. */
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { RingfoldError } from '../../../src/core/errors.js';
-import { defineAggregate } from '../../../src/core/model/index.js';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { customer, defineAggregate, filter } from '../../../src/core/model/index.js';
 import { customerEvents } from '../../../src/core/shop/customer-events.js';
 import type { VendorName } from '../../../src/core/shop/vendors.js';
-import { StreamLedgers } from '../../../src/features/reports/stream-ledgers.js';
 import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { table } from '../../support/shop-exports.js';
 import { stripeEvent } from '../../support/vendor-deliveries.js';
@@ -55,6 +53,16 @@ async function append(number: number, type: string, data: object) {
 
 async function warningsOf(vendor: VendorName): Promise<string[]> {
   return (await store.shop.admin.writeKeys.warnings(vendor)).map(({ reason }) => reason);
+}
+
+async function start(...options: Parameters<typeof ConnectedShop.start>): Promise<ConnectedShop> {
+  const own = await ConnectedShop.start(...options);
+  onTestFinished(() => own.shop.close());
+  return own;
+}
+
+async function rejectionOf({ shop }: ConnectedShop): Promise<string | undefined> {
+  return (await shop.admin.writeKeys.rejected('stripe'))[0]?.detail;
 }
 
 async function take(...steps: readonly Step[]): Promise<void> {
@@ -121,8 +129,8 @@ function dated(at: number, ...objects: readonly object[]) {
 
 function shopify(number: number, at: number, more = {}, name = 'ann'): Hook {
   const email = emailOf(number, name);
-  const customer = { id: number * 1000 + name.charCodeAt(0), email };
-  return shopifyOrder(number, email, customer, { id: number + 50_000, updated_at: day(at), ...more });
+  const account = { id: number * 1000 + name.charCodeAt(0), email };
+  return shopifyOrder(number, email, account, { id: number + 50_000, updated_at: day(at), ...more });
 }
 
 function woo(number: number, at: number, more = {}, name = 'ann', topic = 'order.updated'): Hook {
@@ -258,8 +266,7 @@ describe("Stripe's charge", () => {
   it('of a connected account is rejected by name, and left out of a file', async () => {
     const hook = stripe('charge.succeeded', 0, chargeOf(++lastNumber, 0), { account: 'acct_Seller' });
     expect(await store.send(hook)).toEqual(['rejected']);
-    const [rejected] = await store.shop.admin.writeKeys.rejected('stripe');
-    expect(rejected?.detail).toContain('connected account acct_Seller');
+    expect(await rejectionOf(store)).toContain('connected account acct_Seller');
     await store.import([charge(++lastNumber, 0, 0), hook], '--identify');
     await expectSums([lastNumber - 1], NONE);
   });
@@ -542,30 +549,22 @@ describe('an order that gets another buyer', () => {
   });
 
   it('arrives whole with the retry, wherever its move has failed', async () => {
-    const { read } = StreamLedgers.prototype;
-    let readsLeft = 0;
-    const spy = vi.spyOn(StreamLedgers.prototype, 'read').mockImplementation(function (
-      this: StreamLedgers,
-      ...rest
-    ) {
-      return --readsLeft === 0
-        ? Promise.reject(new RingfoldError('UNAVAILABLE', 'stopped'))
-        : read.apply(this, rest);
-    });
-    onTestFinished(() => spy.mockRestore());
-    let failing = 0;
-    // Each write of a move follows a read.
-    while (readsLeft <= 0) {
-      const number = ++lastNumber;
-      await take(shopify(number, 0), paidBy(number));
-      readsLeft = ++failing;
-      const [result] = await store.send(shopify(number, 1, {}, 'bob'));
-      if (readsLeft <= 0) expect(result).toMatch(/^503/);
-      if (readsLeft <= 0) await take(shopify(number, 1, {}, 'bob'));
-      await expectSums([number], NONE);
-      await expectSums([number], { net: 30, paid: 40, refunded: 10 }, 'bob');
+    let eventsLeft = 0;
+    const keep = () => {
+      if (--eventsLeft === 0) throw new Error('the write stops here');
+      return true;
+    };
+    const own = await start({ intake: [filter({ name: 'stop', of: customer, keep })] });
+    let number = 0;
+    while (eventsLeft <= 0) {
+      await own.send(shopify(++number, 0), paidBy(number));
+      eventsLeft = number;
+      const results = await own.send(shopify(number, 1, {}, 'bob'), shopify(number, 1, {}, 'bob'));
+      if (eventsLeft <= 0) expect(results[0]).toMatch(/^503/);
+      expect(await sumsOf(number, 'ann', own)).toEqual(NONE);
+      expect(await sumsOf(number, 'bob', own)).toEqual({ net: 30, paid: 40, refunded: 10 });
     }
-    expect(failing).toBeGreaterThan(10);
+    expect(number).toBeGreaterThan(8);
   });
 
   it('leaves its holder for an erased buyer, and is stored for nobody', async () => {
@@ -597,19 +596,11 @@ it('a topic about money or identity that is not read gives a warning', async () 
 });
 
 describe('on a node of its own', () => {
-  async function start(...options: Parameters<typeof ConnectedShop.start>) {
-    const own = await ConnectedShop.start(...options);
-    onTestFinished(() => own.shop.close());
-    const rejection = async (vendor: VendorName) =>
-      (await own.shop.admin.writeKeys.rejected(vendor))[0]?.detail;
-    return { own, rejection };
-  }
-
   it('a failed refund asks for the upgrade below feature level 9', async () => {
     stayAtFeatureLevel(8);
-    const { own, rejection } = await start();
+    const own = await start();
     expect(await own.send(charge(1, 2, 60), failure(1, 'refund.failed', 3))).toEqual(['stored', 'rejected']);
-    expect(await rejection('stripe')).toContain('ringfold upgrade');
+    expect(await rejectionOf(own)).toContain('ringfold upgrade');
   });
 
   it('a model that lacks the corrections names them', async () => {
@@ -621,16 +612,16 @@ describe('on a node of its own', () => {
       'payment-received': paymentReceived,
       'payment-refunded': paymentRefunded,
     }).map(([type, schema]) => [type, { schema, fold: (count: number) => count + 1 }]);
-    const customer = defineAggregate({
+    const lacking = defineAggregate({
       type: 'customer',
       stateVersion: 1,
       initial: 0,
       events: Object.fromEntries(events),
     });
-    const { own, rejection } = await start({ aggregates: [customer] });
+    const own = await start({ aggregates: [lacking] });
     expect(await own.send(charge(1, 2, 60), charge(1, 4, 0))).toEqual(['stored', 'rejected']);
-    expect(await rejection('stripe')).toContain('refund-corrected');
+    expect(await rejectionOf(own)).toContain('refund-corrected');
     expect(await own.send(failure(1, 'refund.failed', 3))).toEqual(['rejected']);
-    expect(await rejection('stripe')).toContain('index `payment`');
+    expect(await rejectionOf(own)).toContain('index `payment`');
   });
 });
