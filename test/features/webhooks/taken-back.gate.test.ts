@@ -102,6 +102,10 @@ function charge(number: number, at: number, refunded: number, more = {}): Hook {
   return stripe(refunded > 0 ? 'charge.refunded' : 'charge.updated', at, chargeOf(number, refunded, more));
 }
 
+function paidBy(number: number): Hook {
+  return charge(number, 0, 10, { amount: 4000, description: `Order #${number}` });
+}
+
 function failure(number: number, topic: string, at: number, more = {}): Hook {
   const refund = {
     id: `re_${number}`,
@@ -477,8 +481,6 @@ describe('a deleted order', () => {
 });
 
 describe('an order that gets another buyer', () => {
-  const paidBy = (number: number) => charge(number, 0, 10, { amount: 4000, description: `Order #${number}` });
-
   it.for([
     ['account', shopify],
     ['guest', woo],
@@ -548,25 +550,6 @@ describe('an order that gets another buyer', () => {
     await expectSums([number], BOUGHT, 'bob');
   });
 
-  it('arrives whole with the retry, wherever its move has failed', async () => {
-    let eventsLeft = 0;
-    const keep = () => {
-      if (--eventsLeft === 0) throw new Error('the write stops here');
-      return true;
-    };
-    const own = await start({ intake: [filter({ name: 'stop', of: customer, keep })] });
-    let number = 0;
-    while (eventsLeft <= 0) {
-      await own.send(shopify(++number, 0), paidBy(number));
-      eventsLeft = number;
-      const results = await own.send(shopify(number, 1, {}, 'bob'), shopify(number, 1, {}, 'bob'));
-      if (eventsLeft <= 0) expect(results[0]).toMatch(/^503/);
-      expect(await sumsOf(number, 'ann', own)).toEqual(NONE);
-      expect(await sumsOf(number, 'bob', own)).toEqual({ net: 30, paid: 40, refunded: 10 });
-    }
-    expect(number).toBeGreaterThan(8);
-  });
-
   it('leaves its holder for an erased buyer, and is stored for nobody', async () => {
     const [number, earlier] = [++lastNumber, ++lastNumber];
     const bob = { email: emailOf(number, 'bob'), customer: { id: 1, email: emailOf(number, 'bob') } };
@@ -595,7 +578,27 @@ it('a topic about money or identity that is not read gives a warning', async () 
   expect(await warningsOf('shopify')).toContain('topic-unread');
 });
 
+// These come last, because closing a node clears the secrets of all nodes.
 describe('on a node of its own', () => {
+  it('a moved order arrives whole with the retry, wherever its move has failed', async () => {
+    let eventsLeft = 0;
+    const keep = () => {
+      if (--eventsLeft === 0) throw new Error('the write stops here');
+      return true;
+    };
+    const own = await start({ intake: [filter({ name: 'stop', of: customer, keep })] });
+    let number = 0;
+    while (eventsLeft <= 0) {
+      await own.send(shopify(++number, 0), paidBy(number));
+      eventsLeft = number;
+      const results = await own.send(shopify(number, 1, {}, 'bob'), shopify(number, 1, {}, 'bob'));
+      if (eventsLeft <= 0) expect(results[0]).toMatch(/^503/);
+      expect(await sumsOf(number, 'ann', own)).toEqual(NONE);
+      expect(await sumsOf(number, 'bob', own)).toEqual({ net: 30, paid: 40, refunded: 10 });
+    }
+    expect(number).toBeGreaterThan(8);
+  });
+
   it('a failed refund asks for the upgrade below feature level 9', async () => {
     stayAtFeatureLevel(8);
     const own = await start();

@@ -28,6 +28,8 @@ export const FAULT_KINDS = [NO_TAKE_BACK, ...COUNTED_CHANGES.map((name) => `with
 type Rows = Awaited<ReturnType<ReturnType<typeof sqlAt>['rows']>>;
 
 export async function check(shop: TrackedShop, trials: readonly ChangesTrial[]): Promise<void> {
+  for (const buyer of trials.flatMap(({ copies }) => copies.flatMap(({ buyers }) => buyers)))
+    await storePresumedLink(shop, buyer);
   const rows = await sqlAt(shop.node.address).rows(`
     select person_id, 'net sales', net_sales_minor::text from orders
     union all select person_id, 'payments', amount_minor::text from payments
@@ -43,6 +45,12 @@ export async function check(shop: TrackedShop, trials: readonly ChangesTrial[]):
       ...(takeBacks.length === 0 ? [NO_TAKE_BACK] : new Set(takeBacks.map((name) => `with ${name}`))),
     );
   }
+}
+
+/** An import and a webhook that race may each create a customer for one address. SQL joins them only after the next `identify`. */
+async function storePresumedLink({ client }: TrackedShop, { email }: Buyer): Promise<void> {
+  const person = email === undefined ? undefined : await client.person({ email });
+  if (person !== undefined && person.customers.length > 1) await client.identify({ email });
 }
 
 async function checkCopy(shop: TrackedShop, copy: Copy, rows: Rows, faults: string[]): Promise<void> {
@@ -76,12 +84,8 @@ async function checkCopy(shop: TrackedShop, copy: Copy, rows: Rows, faults: stri
       addUp(listed.map(rightSumsOf)),
     );
 
-    // SQL shows stored links only, and an import that races with a webhook leaves a presumed one.
-    const customerIds = persons.flatMap(({ customers }) => customers.map(({ customerId }) => customerId));
     const table = (name: string) =>
-      rows
-        .filter(([id, kind]) => customerIds.includes(String(id)) && kind === name)
-        .map((row) => String(row[2]));
+      rows.filter(([id, kind]) => ids.includes(String(id)) && kind === name).map((row) => String(row[2]));
     compare('SQL net sales', sum(table('net sales').map(Number)), right.netSalesMinor);
     compare('SQL payments', sum(table('payments').map(Number)), right.paidMinor - right.refundedMinor);
 
