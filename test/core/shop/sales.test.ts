@@ -6,6 +6,7 @@ import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { decide } from '../../../src/core/shop/sales/decide.js';
 import { asOneAppend, CLAIMS_PER_SALE_MAX, type Target } from '../../../src/core/shop/sales/decision.js';
 import { ledgerOf } from '../../../src/core/shop/sales/ledger.js';
+import { isOvertaken, withdrawalsOf } from '../../../src/core/shop/sales/moves.js';
 import { placementOf } from '../../../src/core/shop/sales/placement.js';
 import type { NewSaleEvent, SaleEvent } from '../../../src/core/shop/sales/report.js';
 import { type ReportedOrder, reportOf, type SaleReport } from '../../../src/core/shop/sales/sale-report.js';
@@ -255,6 +256,19 @@ describe.each([
     if (warning !== undefined) expect(warnings).toContain(warning);
     expect(reports.flatMap((report) => ana.report(report).types)).toEqual([]);
   });
+});
+
+it('a withdrawal is overtaken by a later statement for the former buyer', () => {
+  const ana = new Stream();
+  const ledger = () => ledgerOf(ana.events, sha256Digest);
+  ana.report(order(1));
+  const withdrawal = withdrawalsOf(reportOf(order(2), sha256Digest), {
+    customerId: 'ana',
+    ledger: ledger(),
+  }).at(-1)!;
+  expect(isOvertaken(withdrawal, ledger())).toBe(false);
+  ana.report(order(3));
+  expect(isOvertaken(withdrawal, ledger())).toBe(true);
 });
 
 it("moves a payer's refund to a linked customer who has its charge", () => {

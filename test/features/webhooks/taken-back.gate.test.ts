@@ -490,13 +490,12 @@ describe('an order that gets another buyer', () => {
       paidBy(number),
       order(number, 1, {}, 'bob'),
     ]);
-    const imported = await inEveryOrder((number) => [
-      dated(0, order(number, 0)[2]),
-      dated(1, order(number, 1, {}, 'bob')[2]),
-    ]);
+    const imported = await inEveryOrder(
+      (number) => [paidBy(number), dated(0, order(number, 0)[2]), dated(1, order(number, 1, {}, 'bob')[2])],
+      1,
+    );
     await expectSums([...numbers, ...imported], NONE);
-    await expectSums(numbers, { net: 30, paid: 40, refunded: 10 }, 'bob');
-    await expectSums(imported, BOUGHT, 'bob');
+    await expectSums([...numbers, ...imported], { net: 30, paid: 40, refunded: 10 }, 'bob');
   });
 
   const reported = (number: number, at: number, source: string, who: object) => () => {
@@ -519,6 +518,16 @@ describe('an order that gets another buyer', () => {
     const ofApp = (at: number) => reported(number, at, 'app', { email: emailOf(number) });
     await take(shopify(number, 0), ofApp(0), () => append(number, 'payment-refunded', refund));
     await take(shopify(number, 1, {}, 'bob'), ofApp(2));
+    await expectSums([number], NONE);
+    await expectSums([number], { net: 30, paid: 40, refunded: 10 }, 'bob');
+  });
+
+  it('takes a charge along that an import has merged with its payment', async () => {
+    const number = ++lastNumber;
+    const unnamed = charge(number, 0, 10, { amount: 4000 });
+    await take(shopify(number, 0));
+    await store.import([unnamed], '--identify', '--on-overlap', 'merge');
+    await take(shopify(number, 1, {}, 'bob'), unnamed);
     await expectSums([number], NONE);
     await expectSums([number], { net: 30, paid: 40, refunded: 10 }, 'bob');
   });

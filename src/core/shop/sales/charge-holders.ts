@@ -70,16 +70,16 @@ export function buyerOf(
       named.some(isOfShop),
       isPerson && named.some(isHead),
       named.some(isPaid),
-      holding.claims.some((claim) => isHeld(claim) && isMerged(claim, holding)),
+      ofOrders.some((claim) => charge.some((one) => areMerged(one, claim))),
       holding === latest,
     ];
   };
   return best(holdings, rankOf)!;
 }
 
-/** Whether an import has matched the charge with other money of this customer. */
-function isMerged({ id, sameAs }: Claim, { claims }: Holding): boolean {
-  return claims.some((other) => !isCharge(other) && (sameAs.includes(other.id) || other.sameAs.includes(id)));
+/** Whether an import has taken the two for the same money. */
+function areMerged(one: Claim, other: Claim): boolean {
+  return one.sameAs.includes(other.id) || other.sameAs.includes(one.id);
 }
 
 function names(charge: Claim, ofOrder: Claim): boolean {

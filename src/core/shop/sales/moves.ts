@@ -22,13 +22,8 @@ export interface Move {
   readonly withdrawal: Step;
 }
 
-export function movesOfOrder(head: Claim, from: Holding, to: Holding): Move[] {
-  const stays = from === to || (from.isLinked && to.isLinked);
-  return stays ? [] : partsOfOrder(head, from.claims).map((claim) => moveOf(claim, to));
-}
-
 /** Returns the claims of one customer that move with the order. */
-function partsOfOrder(head: Claim, claims: readonly Claim[]): Claim[] {
+export function partsOfOrder(head: Claim, claims: readonly Claim[]): Claim[] {
   const twin = claims.find((claim) => isTwin(claim, head));
   if (twin === undefined) return [];
   const order = orderOf(twin, claims)!;
@@ -62,6 +57,8 @@ export function moveOf(claim: Claim, to: Pick<Holder, 'customerId'>): Move {
   const { id, entrance, source, shop, asOfMs, scope, atMs } = claim;
   const metadata = { ...claim.line.metadata };
   for (const field of [CORRECTED_TO_FIELD, REPORTED_FIELD, SAME_AS, SEPARATE_FROM]) delete metadata[field];
+  // The claims that it was merged with may move too.
+  if (claim.sameAs.length > 0) metadata[SAME_AS] = claim.sameAs;
   const line: Line = { ...claim.line, id, scope, metadata, occurredAtMs: atMs };
   const report = { entrance, source, shop, asOfMs };
   return {

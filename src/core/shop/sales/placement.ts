@@ -5,7 +5,7 @@ import { CLAIMS_PER_SALE_MAX } from './decision.js';
 import { claimsOf } from './draft.js';
 import { paymentKeys } from './evidence.js';
 import { type Holder, type Holding, hasLeftForGood, isTwin, latestHolderOf, twinsOf } from './holders.js';
-import { leavesCorrection, type Move, moveOf, movesOfOrder, orderOf, type Step } from './moves.js';
+import { leavesCorrection, type Move, moveOf, orderOf, partsOfOrder, type Step } from './moves.js';
 import type { Report } from './report.js';
 import type { WarningCode } from './warnings.js';
 
@@ -60,19 +60,24 @@ export function placementOf(
     ? buyerOf(fresh, home, holdings, head.fact === 'payment' ? head : undefined)
     : holderOfOrder(head, holdings);
   const { customerId } = holder;
-  const moves = isCharge(head)
+  const formerHolders = isCharge(head)
     ? []
-    : twinsOf(head, holdings).flatMap((from) => movesOfOrder(head, from, holder));
+    : twinsOf(head, holdings).filter((one) => one !== holder && !(one.isLinked && holder.isLinked));
+  const leaving = formerHolders.flatMap(({ claims }) => partsOfOrder(head, claims));
+  const moves = leaving.map((claim) => moveOf(claim, holder));
   const warnings = new Set<WarningCode>();
-  if (
-    holdings.some(
-      (from) =>
-        moves.some(({ withdrawal }) => withdrawal.customerId === from.customerId) &&
-        leavesCorrection(head, from),
-    )
-  )
-    warnings.add('correction-stays');
-  const after = holdings.map((one) => (one === holder ? { ...one, claims: [...one.claims, ...fresh] } : one));
+  if (formerHolders.some((from) => leavesCorrection(head, from))) warnings.add('correction-stays');
+  // The charges follow the order, so they are placed as if it had already moved.
+  const after = holdings.map((one) => ({
+    ...one,
+    claims:
+      one === holder
+        ? [...one.claims, ...leaving, ...fresh]
+        : one.claims.filter(
+            (claim) =>
+              !leaving.some(({ id, customerId }) => id === claim.id && customerId === claim.customerId),
+          ),
+  }));
   for (const from of holdings) {
     for (const charge of chargesIn(from)) {
       const isReported = isCharge(head) && charge.some((claim) => isSameCharge(claim, head));
