@@ -164,8 +164,10 @@ function generateStatement(
     country: 'DE',
   }));
   const isWebhook = entrance === 'shopify-webhook';
-  // Without a number, nothing shows that the rows of two addresses are about the same tags.
-  const hasTags = entrance === 'account-list' || resident.number !== undefined || emails.length < 2;
+  // Without a number, nothing shows that the rows of two customers are about the same tags. An account's address is a
+  // customer of its own until they are linked, and imports that race with the link may each choose another of the two.
+  const isOneCustomer = emails.length < 2 && resident.accountId === undefined;
+  const hasTags = entrance === 'account-list' || resident.number !== undefined || isOneCustomer;
   const tags: Tags = { kind: 'all', names: TAGS.filter(() => hasTags && random.chance(0.4)) };
   const traitNames = isWebhook
     ? []
