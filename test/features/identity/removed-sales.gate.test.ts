@@ -283,5 +283,9 @@ describe('on a node of its own', () => {
     await root.persons.remove((await root.person('mia@example.com'))!);
     expect((await importOrder('other@example.com')).stdout).toContain('removed-person');
     expect(await root.person('other@example.com')).toBeUndefined();
+    const trashed = JSON.stringify([{ ...wooOrder(2, 'mia@example.com')[2], status: 'trash' }]);
+    expect((await command(token, ['import', '-', '--as-of', '2025-04-01'], trashed)).stderr).toContain(
+      '--unmasked',
+    );
   });
 });

@@ -387,6 +387,21 @@ describe("Shopify's edited order", () => {
   });
 });
 
+it("warns that an undated file's refund stays, however the report spells the order's id", async () => {
+  const number = ++lastNumber;
+  const refunds = [{ transactions: [{ kind: 'refund', status: 'success', amount: '10.00' }] }];
+  await store.import([shopify(number, 0, { refunds })], '--identify');
+  const order = { id: String(number), placedAt: PLACED, currency: 'EUR', totalMinor: 4000, refundedMinor: 0 };
+  const { warnings } = await store.shop.client.report({
+    source: 'shopify',
+    email: emailOf(number),
+    asOf: day(1),
+    order,
+  });
+  expect(warnings.map(({ code }) => code)).toContain('undated-stays');
+  await expectSums([number], { net: 30, paid: 40, refunded: 10 });
+});
+
 describe('a migrated order', () => {
   const migrated = { processed_at: day(-400) };
 

@@ -226,7 +226,7 @@ class TagHistory {
     return [this.eventOf(tag, holder !== undefined, atMs, metadata)];
   }
 
-  /** The event follows those that it overrides, or the fold would ignore it. */
+  /** The new event is dated after the events that it overrides, or the fold would ignore it. */
   eventOf(tag: string, isSet: boolean, atMs: number, metadata: Metadata): ProfileEvent {
     const rival = this.eventsOf(tag).findLast((event) => event.isSet !== isSet);
     const occurredAtMs = Math.max(atMs, (rival?.occurredAtMs ?? NEVER) + 1);

@@ -69,7 +69,7 @@ export function storedVersionMs(
 /** Positive if the record follows the one that has stated `known`, and 0 if nothing orders the two. */
 export function compareVersions(version: RecordVersion, known: StoredFact, knownAtMs: number): number {
   if (version.atMs !== knownAtMs || version.previous === undefined) return version.atMs - knownAtMs;
-  // Of two changes in one second, the later one names the value of the earlier one.
+  // If a second has two changes, the later one names the value of the earlier one.
   return isSameValue(Object(version.previous)[known.name] ?? null, known.value) ? 1 : -1;
 }
 

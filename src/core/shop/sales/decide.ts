@@ -139,6 +139,8 @@ function asMend(event: NewSaleEvent, owner: Claim): NewSaleEvent {
 /** Records how a line relates to the other claims of its balance. */
 function describe(entry: Entry, { balance, events }: Settlement, draft: Draft): void {
   const { claim, stored, decision } = entry;
+  if (isMoney(claim.fact) && balance.claims.some((other) => staysAbove(other, claim)))
+    decision.warnings.add('undated-stays');
   if (!isAffirming(claim)) return;
   const sale = draft.saleOf(entry);
   const others = balance.claims.filter((other) => other !== claim && isAffirming(other));
@@ -155,6 +157,18 @@ function describe(entry: Entry, { balance, events }: Settlement, draft: Draft): 
   const before = orderValueOf({ heads: earlier, claims: earlier, isDoubtful: false }).winner;
   if (before !== undefined && mayBeNewer(before, claim) && !isSameMoney(before.amount, claim.amount))
     decision.warnings.add('undated-replaced');
+}
+
+/** Whether the same source's undated file has a higher sum under another spelling of the order's id, and may be newer. */
+function staysAbove(file: Claim, dated: Claim): boolean {
+  const isSameSum =
+    file.source === dated.source &&
+    file.scope === 'order' &&
+    dated.scope === 'order' &&
+    file.key === dated.key;
+  if (!isSameSum || dated.asOfMs === undefined || dated.move === 'out' || !mayBeNewer(file, dated))
+    return false;
+  return minus(statedBy(file), statedBy(dated)).amounts.some(({ amountMinor }) => amountMinor > 0);
 }
 
 function warn(draft: Draft, settlements: readonly Settlement[], { isPartial }: Target): void {

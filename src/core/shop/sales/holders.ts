@@ -21,11 +21,11 @@ export interface Buyer {
 /** A customer who may have the order or payment of a report. */
 export interface Holder {
   readonly customerId: string;
-  /** Of this customer's stream alone. */
+  /** The ledger of this customer's stream alone. */
   readonly ledger: Ledger;
   /** Whether it is the report's customer, or the same person. */
   readonly isLinked: boolean;
-  /** Who it is. A sale passes only between two holders that have this. */
+  /** A sale moves to another buyer only if both holders have this description. */
   readonly buyer?: Buyer | undefined;
 }
 

@@ -8,7 +8,7 @@ export interface RowStatement {
   readonly append: NumberedAppend;
   readonly statement: ProfileStatement;
   readonly metadata: Readonly<Record<string, unknown>>;
-  /** The changes of tags that the stored events suggest. The node leaves out those that a later statement overrides. */
+  /** The changes of tags that the stored events suggest. The node skips a change that a later statement overrides. */
   readonly tagChanges: readonly RowEvent[];
   /** The appends that were sent for the row. */
   readonly sent: readonly NumberedAppend[];

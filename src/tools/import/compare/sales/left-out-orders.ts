@@ -2,6 +2,7 @@ import type { CallOptions, Client } from '../../../../client/types.js';
 import { normalOrderId } from '../../../../core/model/normal-forms.js';
 import { type Claim, isAffirming } from '../../../../core/shop/sales/claim.js';
 import type { Ledger } from '../../../../core/shop/sales/ledger.js';
+import { STATING_EVENTS } from '../../../../core/shop/sales/report.js';
 import { deletedOrderOf } from '../../../../core/shop/sales/sale-report.js';
 import { type Standing, standingOf } from '../../../../core/shop/sales/standing.js';
 import { isShop } from '../../../../core/shop/vendors.js';
@@ -14,8 +15,9 @@ import type { Remarks } from '../../report/remarks.js';
 import { IndexLookup } from '../../resolve/index-lookup.js';
 import type { WritePolicy } from '../comparison.js';
 import type { StoredStreams } from '../stored-streams.js';
+import { unlessOlderNode } from './other-holders.js';
 import { PlannedStream } from './planned-stream.js';
-import { BUYER_ERASED, ORDER_CANCELLED, ORDER_STAYS } from './sales-remarks.js';
+import { BUYER_ERASED, cannotCompareDates, ORDER_CANCELLED, ORDER_STAYS } from './sales-remarks.js';
 
 const BATCH_ORDERS_MAX = 500;
 
@@ -54,6 +56,11 @@ export class LeftOutOrders {
   async flush(): Promise<void> {
     const orders = this.#waiting;
     this.#waiting = [];
+    const { store, callOptions, policy } = this.#parts;
+    if (orders.length > 0 && policy.asOfMs !== undefined) {
+      const model = await store.readableModel(callOptions).catch(unlessOlderNode);
+      if (model?.masked === true) throw cannotCompareDates();
+    }
     const customerIds = await this.#orders.find(orders.map(({ orderId }) => orderId));
     const candidates = orders.flatMap((order) =>
       (customerIds.get(order.orderId) ?? []).map((customerId) => ({
@@ -101,6 +108,7 @@ export class LeftOutOrders {
     );
     for (const { code, message } of result?.warnings ?? [])
       remarks.add({ code, text: (count) => `For ${counted(count, 'order')}: ${message}` }, order);
-    return isOpen ? ORDER_CANCELLED : undefined;
+    const isCancelled = result?.events.some(({ type }) => type === STATING_EVENTS.cancellation) ?? true;
+    return isOpen && isCancelled ? ORDER_CANCELLED : undefined;
   }
 }

@@ -1,6 +1,5 @@
 import { LRUCache } from 'lru-cache';
 import type { CallOptions } from '../../../../client/types.js';
-import { RingfoldError } from '../../../../core/errors.js';
 import { NOTE_EVENT } from '../../../../core/shop/sales/report.js';
 import { sourceOf, vendorOf } from '../../../../core/shop/vendors.js';
 import { groupBy } from '../../../../lib/group-by.js';
@@ -19,6 +18,7 @@ import { RemovedOrders } from './removed-orders.js';
 import { isSale, SaleRecord } from './sale-record.js';
 import { type RecordPart, type SalesContext, SalesPlan } from './sales-plan.js';
 import {
+  cannotCompareDates,
   DATE_NOT_KEPT,
   GUESTS_AS_CUSTOMER,
   NOT_COMPARED,
@@ -216,11 +216,7 @@ export class SalesComparison implements Comparison {
   }
 
   #cannotCompare(line: NumberedAppend): void {
-    if (this.#policy.asOfMs !== undefined) {
-      const message =
-        '--as-of compares the file with the stored dates, so it needs an account with --read customer and --unmasked';
-      throw new RingfoldError('PERMISSION_DENIED', message);
-    }
+    if (this.#policy.asOfMs !== undefined) throw cannotCompareDates();
     this.#remarks.add(NOT_COMPARED, line);
   }
 

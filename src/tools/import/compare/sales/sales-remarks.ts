@@ -1,3 +1,4 @@
+import { RingfoldError } from '../../../../core/errors.js';
 import { ORDER_ITEMS_MAX } from '../../../../core/shop/customer-events.js';
 import type { LineDecision } from '../../../../core/shop/sales/decision.js';
 import { WARNINGS, type WarningCode } from '../../../../core/shop/sales/warnings.js';
@@ -156,6 +157,12 @@ export const NOT_COMPARED: Remark = {
     'unmasked. A change may be missing, and a payment that two sources report may count twice. To correct ' +
     'that, import the file again with an account that can.',
 };
+
+export function cannotCompareDates(): RingfoldError {
+  const message =
+    '--as-of compares the file with the stored dates, so it needs an account with --read customer and --unmasked';
+  return new RingfoldError('PERMISSION_DENIED', message);
+}
 
 function paymentsOrRefunds(count: number): string {
   return `${counted(count, 'payment')} or ${count === 1 ? 'refund' : 'refunds'}`;

@@ -16,7 +16,7 @@ import {
 const SHOWN_MAX = 40;
 const KIND_WORDS = { number: 'numbers', date: 'dates', text: 'text' } as const;
 
-/** Reads the cells of one trait, and notices those that differ from the rest. */
+/** Reads the cells of one trait, and reports cells of another kind than the rest. */
 export class TraitReader {
   /** What the column's own cells prove. */
   order: DateOrder | undefined;
