@@ -1,7 +1,7 @@
 import { RingfoldError } from '../../core/errors.js';
 import { joinTriggers, type Trigger } from '../../core/segment-trigger.js';
 import { isDataFailure } from '../../features/segments/person-facts.js';
-import type { ReconcileParts } from '../../features/segments/reconcile.js';
+import type { Home, ReconcileParts } from '../../features/segments/reconcile.js';
 import { sleep } from '../../ports/clock.js';
 import type { HomeRouter } from './home-router.js';
 
@@ -19,11 +19,13 @@ export interface EvaluationParts extends ReconcileParts {
 export class Evaluations {
   private readonly parts: EvaluationParts;
   private readonly signal: AbortSignal;
+  private readonly home: Home;
   private readonly waiting = new Map<string, { trigger: Trigger; done?: Promise<void> }>();
   /** By customer: when its next evaluation may begin. */
   private readonly busy = new Map<string, Promise<void>>();
 
-  constructor(parts: EvaluationParts, signal: AbortSignal) {
+  constructor(parts: EvaluationParts, signal: AbortSignal, home: Home) {
+    this.home = home;
     this.parts = parts;
     this.signal = signal;
   }
@@ -65,7 +67,7 @@ export class Evaluations {
     await earlier;
     for (;;) {
       try {
-        return await parts.router.evaluate(customerId, () => {
+        return await parts.router.evaluate(customerId, this.home, () => {
           signal.throwIfAborted();
           if (this.waiting.get(customerId) === entry) this.waiting.delete(customerId);
           const context = { principal: '', deadlineMs: clock.monotonicMs() + EVALUATION_MS_MAX, signal };

@@ -45,20 +45,24 @@ export class HomeRouter {
 
   /**
    * Returns the number of events that the evaluation has read.
+   * @param asking the partition that needs the evaluation. It stands in for another node's home while the cluster cannot
+   * send evaluations. The customer need not be its own: a removal or an unlink also concerns the former partners.
    * @param begin is called when the evaluation gets its turn
    */
   async evaluate(
     customerId: string,
+    asking: Home,
     begin: () => { trigger: Trigger; context: CallContext },
   ): Promise<number> {
     const { readEvents, homeId, trigger, context } = await this.#pace.run(async () => {
       const begun = begin();
-      return { ...begun, ...(await this.#evaluateHere(customerId, begun.trigger, begun.context)) };
+      const standIn = this.#canSend ? undefined : asking;
+      return { ...begun, ...(await this.#evaluateHere(customerId, begun.trigger, begun.context, standIn)) };
     });
     if (homeId === undefined) return readEvents;
     const { nodeId, ownership, peers } = this.#engine;
     const ownerId = ownership.ownerOf(this.#partitionOf(homeId));
-    if (ownerId === undefined || ownerId === nodeId || !this.#canSend) throw noHome();
+    if (ownerId === undefined || ownerId === nodeId) throw noHome();
     const request = evaluationCodec.request.encode({ customerId, trigger });
     const sent = this.#sent.get(ownerId) ?? new Semaphore(SENT_MAX);
     this.#sent.set(ownerId, sent);
@@ -71,9 +75,8 @@ export class HomeRouter {
     return this.#engine.catalog.featureLevel >= FEATURE_LEVELS.segmentModels;
   }
 
-  #evaluateHere(customerId: string, trigger: Trigger, context: CallContext) {
-    const runOf = (id: string) => this.#homes.get(this.#partitionOf(id));
-    const homeOf = (homeId: string) => runOf(homeId) ?? (this.#canSend ? undefined : runOf(customerId));
+  #evaluateHere(customerId: string, trigger: Trigger, context: CallContext, standIn?: Home) {
+    const homeOf = (homeId: string) => this.#homes.get(this.#partitionOf(homeId)) ?? standIn;
     return reconcile({ ...this.#parts, homeOf }, customerId, trigger, context);
   }
 
