@@ -1,5 +1,6 @@
 import type { CancelSignal } from '../lib/cancellation.js';
 import type { RequestTrace } from '../lib/request-trace.js';
+import type { Budgeted } from './attempts.js';
 import type { Redaction } from './redaction.js';
 import type { RemovalGuarded } from './stream/removal-guard.js';
 /**
@@ -62,7 +63,7 @@ export type ExpectedRevision =
   | { kind: 'exact'; revision: number };
 
 /** The caller's identity, deadline and cancellation. */
-export interface CallContext {
+export interface CallContext extends Budgeted {
   principal: string;
   /** On the node's clock; Infinity for none. */
   deadlineMs: number;

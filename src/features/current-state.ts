@@ -1,7 +1,5 @@
 import type { CallContext, CustomerStore, ExpectedRevision } from '../core/customer-store.js';
-import { RingfoldError } from '../core/errors.js';
 import { parseJsonBytes } from '../lib/bytes.js';
-import { untilDecided } from './own-streams.js';
 
 export const LINEARIZABLE = { consistency: 'linearizable', sessionToken: '' } as const;
 
@@ -20,14 +18,4 @@ export async function currentState<State>(
   const found = await store.get({ ...stream, ...LINEARIZABLE }, context);
   if (found.status !== 'found') return { state: undefined, expected: { kind: 'no_stream' } };
   return { state: parseJsonBytes(found.state), expected: { kind: 'exact', revision: found.revision } };
-}
-
-/** Repeats a read and its conditional append while other writers are faster. @throws UNAVAILABLE in the end */
-export function untilUnchanged<Result>(attempt: () => Promise<Result>): Promise<Result> {
-  return untilDecided('the stream', () =>
-    attempt().catch((thrown) => {
-      if (RingfoldError.from(thrown).code !== 'REVISION_CONFLICT') throw thrown;
-      return undefined;
-    }),
-  );
 }

@@ -1,4 +1,5 @@
 import type { Calls } from '../api/calls.js';
+import { AttemptBudget, unlessConflict } from '../core/attempts.js';
 import type { FindRequest, FoundCustomer } from '../core/customer-queries.js';
 import type {
   AppendRequest,
@@ -7,7 +8,6 @@ import type {
   GetRequest,
   GetResult,
 } from '../core/customer-store.js';
-import { RingfoldError } from '../core/errors.js';
 import { LIMITS } from '../core/limits.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { EventOf, StateOf } from '../core/model/definition.js';
@@ -187,10 +187,6 @@ export async function* findAll(
   } while (pageToken !== '');
 }
 
-function unlessConflict(thrown: unknown): undefined {
-  if (RingfoldError.from(thrown).code !== 'REVISION_CONFLICT') throw thrown;
-}
-
 export const ANY: ExpectedRevision = { kind: 'any' };
 export const STREAM_EXISTS: ExpectedRevision = { kind: 'stream_exists' };
 
@@ -199,34 +195,20 @@ export function unchanged(read: { revision: number | undefined } | undefined): E
   return read?.revision === undefined ? { kind: 'no_stream' } : { kind: 'exact', revision: read.revision };
 }
 
-/** A decision starts over when another call has changed its streams, up to this many attempts. */
-const ATTEMPTS_MAX = 32;
-
-/** Repeats `attempt` until it returns a result. @throws UNAVAILABLE */
-export async function untilDecided<Result>(
-  what: string,
-  attempt: () => Promise<Result | undefined>,
-  attemptsMax = ATTEMPTS_MAX,
-): Promise<Result> {
-  for (let count = 0; count < attemptsMax; count++) {
-    const result = await attempt();
-    if (result !== undefined) return result;
-  }
-  throw new RingfoldError('UNAVAILABLE', `other calls keep changing ${what}; try again`);
-}
-
 /**
  * The context for the calls that a feature makes on a caller's behalf. They must be forwarded even if the caller routes
- * its own calls, and their answers do not count against its memory.
+ * its own calls, and their answers do not count against its memory. They share one budget of attempts.
  */
 export class InnerContext implements CallContext {
   readonly principal: string;
   readonly deadlineMs: number;
+  readonly attempts: AttemptBudget;
   private readonly outer: CallContext;
 
   constructor(outer: CallContext) {
     this.principal = outer.principal;
     this.deadlineMs = outer.deadlineMs;
+    this.attempts = outer.attempts ?? new AttemptBudget();
     this.outer = outer;
   }
 

@@ -1,9 +1,10 @@
+import { untilDecided } from '../../core/attempts.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Identifier } from '../../core/people.js';
 import { uuidBytes, uuidText } from '../../lib/uuid.js';
 import type { Random } from '../../ports/random.js';
-import { ANY, type OwnStreams, STREAM_EXISTS, unchanged, untilDecided } from '../own-streams.js';
+import { ANY, type OwnStreams, STREAM_EXISTS, unchanged } from '../own-streams.js';
 import {
   type Beginning,
   type Claim,
@@ -74,7 +75,7 @@ export class Claims {
     context: CallContext,
     lookup = this.lookUp(identifier, context),
   ): Promise<Member> {
-    return untilDecided('the identifier', async () => {
+    return untilDecided('the identifier', context, async () => {
       const earlier = await lookup.claim();
       const current = await lookup.holder();
       if (current !== undefined) return current;

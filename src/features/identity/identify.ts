@@ -1,3 +1,4 @@
+import { untilDecided } from '../../core/attempts.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -15,7 +16,7 @@ import { isSaleName } from '../../core/shop/sales/sale-names.js';
 import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
 import { asBuffer } from '../../lib/bytes.js';
 import { shorten } from '../../lib/shorten.js';
-import { unchanged, untilDecided } from '../own-streams.js';
+import { unchanged } from '../own-streams.js';
 import { type Beginning, type Claim, identity } from './aggregates.js';
 import type { ClaimLookup } from './claim-lookup.js';
 import type { CheckedRule, Claimant } from './claims.js';
@@ -497,7 +498,7 @@ export class Identification {
     const unlisted = (member: Member) => this.refusals.filter((refusal) => needsListing(refusal, member));
     if (unlisted(subject).length === 0) return;
     this.refusedId = subject.customerId;
-    await untilDecided('the customer', async () => {
+    await untilDecided('the customer', this.context, async () => {
       const member = await members.read(subject.customerId, this.context);
       const events = unlisted(member).map((data) => ({ type: 'refused' as const, data }));
       if (events.length === 0 || member.revision === undefined) return true;

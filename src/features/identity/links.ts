@@ -1,11 +1,12 @@
 import { isActor } from '../../core/access/actor.js';
+import { untilDecided } from '../../core/attempts.js';
 import type { CallContext, ExpectedRevision } from '../../core/customer-store.js';
-import { RingfoldError } from '../../core/errors.js';
 import type { EventOf } from '../../core/model/definition.js';
 import type { RefusalReason } from '../../core/people.js';
+import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { type Clock, sleep } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
-import { type OwnStreams, STREAM_EXISTS, unchanged, untilDecided } from '../own-streams.js';
+import { type OwnStreams, STREAM_EXISTS, unchanged } from '../own-streams.js';
 import { identity, type LinkHalf } from './aggregates.js';
 import { PHONE } from './identifiers.js';
 import { CONFIRMED_EVIDENCE, confirms, isByBrowser } from './link-marks.js';
@@ -36,8 +37,8 @@ export class Links {
   private readonly members: Members;
   private readonly clock: Clock;
   private readonly random: Random;
-  /** By customer: the end of its last join on this node. Joins of one customer would only make each other start over. */
-  private readonly queues = new Map<string, Promise<unknown>>();
+  /** Joins of one customer would only make each other start over. */
+  readonly #joins = new KeyedQueue();
 
   constructor(streams: OwnStreams, members: Members, clock: Clock, random: Random) {
     this.streams = streams;
@@ -51,20 +52,8 @@ export class Links {
    * must be the second.
    * @throws CUSTOMER_REMOVED
    */
-  async join(
-    firstId: string,
-    secondId: string,
-    grounds: Grounds,
-    context: CallContext,
-  ): Promise<JoinOutcome> {
-    const run = () => this.joinNow(firstId, secondId, grounds, context);
-    const joined = (this.queues.get(firstId) ?? Promise.resolve()).then(run, run);
-    this.queues.set(firstId, joined);
-    try {
-      return await joined;
-    } finally {
-      if (this.queues.get(firstId) === joined) this.queues.delete(firstId);
-    }
+  join(firstId: string, secondId: string, grounds: Grounds, context: CallContext): Promise<JoinOutcome> {
+    return this.#joins.run(firstId, () => this.joinNow(firstId, secondId, grounds, context));
   }
 
   /** Returns whether they were linked. `identify` does not join them again. */
@@ -85,14 +74,14 @@ export class Links {
 
   /**
    * Ends a link as it was read. The first write ends it, so a failure leaves only a half that nobody follows.
-   * @throws REVISION_CONFLICT if the customer that goes first has changed
+   * Returns false if the customer that goes first has changed.
    */
-  async end(one: Member, other: Member, context: CallContext): Promise<void> {
+  async end(one: Member, other: Member, context: CallContext): Promise<boolean> {
     // A half that is left counts against a limit, so the customer with more links goes first.
     const [first, second] = one.links.length > other.links.length ? [one, other] : [other, one];
-    if ((await this.drop(first, second.customerId, unchanged(first), context)) === undefined)
-      throw new RingfoldError('REVISION_CONFLICT', 'the customer has changed since its link was read');
+    if ((await this.drop(first, second.customerId, unchanged(first), context)) === undefined) return false;
     await this.dropHalves({ ...first, links: [halfOf(first, second.customerId)!] }, context);
+    return true;
   }
 
   /** Drops the halves that lead to a removed customer or a lost device, so that they no longer count against a limit. */
@@ -126,7 +115,7 @@ export class Links {
     context: CallContext,
   ): Promise<JoinOutcome> {
     let offeredAt: number | undefined;
-    return untilDecided('these customers', async () => {
+    return untilDecided('these customers', context, async () => {
       const [first, second] = await Promise.all([
         this.existing(firstId, context),
         this.existing(secondId, context),

@@ -1,10 +1,11 @@
+import { untilDecided } from '../../core/attempts.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import type { CustomerKind } from '../../core/people.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import type { Clock } from '../../ports/clock.js';
-import { ANY, type OwnStreams, untilDecided } from '../own-streams.js';
+import { ANY, type OwnStreams } from '../own-streams.js';
 import { type Beginning, type IdentityState, identity, type LinkHalf } from './aggregates.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import type { RemovalGuards } from './removal-guards.js';
@@ -103,7 +104,7 @@ export class Members {
   async adopt(member: Member, guards: RemovalGuards, context: CallContext): Promise<Member> {
     if (member.revision !== undefined) return member;
     const beginning = { kind: member.kind, removedAtMs: 0, isIdentified: false };
-    const adopted = await untilDecided('the customer', async () => {
+    const adopted = await untilDecided('the customer', context, async () => {
       const begun = await this.begin(member, beginning, guards, context);
       if (begun === undefined && (await this.presence(member, context)) !== 'found')
         throw wasRemoved(member.customerId);

@@ -1,3 +1,4 @@
+import { untilDecided } from '../../core/attempts.js';
 import type {
   CallContext,
   ExplainRequest,
@@ -27,7 +28,7 @@ import type {
 import { checkOrdinary } from '../../core/reserved.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
-import { InnerContext, untilDecided } from '../own-streams.js';
+import { InnerContext } from '../own-streams.js';
 import { ProfileWriter } from '../profiles/profile-writer.js';
 import type { IdentityState } from './aggregates.js';
 import { CachedWalks, type Walk } from './cached-walks.js';
@@ -93,7 +94,7 @@ export class NodePeople implements People {
   async identify(request: IdentifyRequest, caller: CallContext): Promise<IdentifyResult> {
     const context = await this.writing(caller);
     const guards = this.newGuards();
-    return await untilDecided('the customer', async () => {
+    return await untilDecided('the customer', context, async () => {
       const identification = new Identification(this.parts, request, guards, context);
       const result = await identification.run();
       for (const id of identification.joinedIds) await this.profiles.restate(id, context, request.isImported);

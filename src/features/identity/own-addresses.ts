@@ -1,4 +1,5 @@
 import { CUSTOMER } from '../../core/access/caller.js';
+import { unlessConflict, untilDecided } from '../../core/attempts.js';
 import type { AppendRequest, CallContext } from '../../core/customer-store.js';
 import { isJunkEmail } from '../../core/email-address.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -12,7 +13,6 @@ import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import { type CustomerParts, currentCustomer } from '../current-customer.js';
-import { untilUnchanged } from '../current-state.js';
 import type { OwnStreams } from '../own-streams.js';
 import { EMAIL, isAddressId } from './identifiers.js';
 import type { Member } from './members.js';
@@ -110,17 +110,18 @@ export class OwnAddresses {
     if (!isUsable || !hasBuiltInFields(model.aggregate(CUSTOMER))) return false;
     const data = utf8Bytes(JSON.stringify({ email }));
     const events = [{ type: 'email-changed', data, metadata: NO_BYTES, occurredAtMs: UNDATED_AT_MS }];
-    return await untilUnchanged(async () => {
+    return await untilDecided('the customer', context, async () => {
       // The expected revision also keeps the address out of a stream that is removed meanwhile.
       const { state, expected } = await currentCustomer(this.#parts, customerId, context);
       const stored = state?.profile?.email === RETRACTED_ADDRESS ? undefined : state?.profile?.email;
       const lacksAddress = stored === undefined ? email !== customerId : replaced?.has(normalEmail(stored));
       if ((state === undefined && firstWrite === undefined) || !lacksAddress) return false;
-      await streams.calls.append(
-        { customerId, aggregateType: CUSTOMER, appendId: NO_BYTES, expected, events, ...firstWrite },
-        context,
-      );
-      return true;
+      return await streams.calls
+        .append(
+          { customerId, aggregateType: CUSTOMER, appendId: NO_BYTES, expected, events, ...firstWrite },
+          context,
+        )
+        .then(() => true, unlessConflict);
     }).catch((thrown) => {
       // A stage may remove addresses, and a rule may refuse them. That must not fail a sale which is already stored.
       if (!['INVALID_EVENT', 'RULE_REFUSED'].includes(RingfoldError.from(thrown).code)) throw thrown;

@@ -1,8 +1,9 @@
 /** Links that Ringfold has inferred from a contact or a device. They end when the own addresses disprove them. */
+
+import { untilDecided } from '../../core/attempts.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { isByContact, isProvisional } from '../../core/provisional-marks.js';
 import { haveDifferentAddresses } from '../../core/shop/buyer-names.js';
-import { untilUnchanged } from '../current-state.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { verdictOf } from './links.js';
 import { areLinked, halfOf, type Member } from './members.js';
@@ -104,31 +105,36 @@ async function endEach(
       customerIds.map(async (id) => members.walkKnown(await members.read(id, context), context)),
     );
     const [pair] = await choose(persons);
-    if (pair !== undefined)
-      await endLink(parts, pair, persons.find((person) => person.includes(pair[0]))!, context);
-    return pair !== undefined;
+    if (pair === undefined) return false;
+    const person = persons.find((one) => one.includes(pair[0]))!;
+    return (await endLink(parts, pair, person, context)) || undefined;
   };
   let endedCount = 0;
-  while (endedCount < IDENTITY_LIMITS.knownCustomersMax && (await untilUnchanged(endOne))) endedCount++;
+  while (
+    endedCount < IDENTITY_LIMITS.knownCustomersMax &&
+    (await untilDecided('the person', context, endOne))
+  )
+    endedCount++;
   return endedCount > 0;
 }
 
-/** Unlike `unlink`, it lets later evidence link the two again. */
+/** Unlike `unlink`, it lets later evidence link the two again. Returns false if a customer has changed. */
 async function endLink(
   parts: IdentityParts,
   [one, other]: Pair,
   person: readonly Member[],
   context: CallContext,
-): Promise<void> {
+): Promise<boolean> {
   const retractContacts = async () => {
     await retractContact(parts, sideOf(one, person), other, context);
     await retractContact(parts, sideOf(other, person), one, context);
   };
   // The link leads a retry to a contact in a profile, and a concurrent sale may add one while it still sees the link.
   await retractContacts();
-  await parts.links.end(one, other, context);
+  if (!(await parts.links.end(one, other, context))) return false;
   await retractContacts();
   for (const { customerId } of [one, other]) await forgetIfErased(parts, customerId, context);
+  return true;
 }
 
 /** Call it before a link is cut or a customer is forgotten: no reader could tell a contact in a profile afterwards. */

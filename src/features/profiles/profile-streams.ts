@@ -1,4 +1,5 @@
 import { CUSTOMER } from '../../core/access/caller.js';
+import { unlessConflict, untilDecided } from '../../core/attempts.js';
 import type { CallContext, ExpectedRevision, StreamEvents } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -21,7 +22,7 @@ import {
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
 import { currentCustomer } from '../current-customer.js';
-import { currentState, LINEARIZABLE, untilUnchanged } from '../current-state.js';
+import { currentState, LINEARIZABLE } from '../current-state.js';
 import { ANY, type FeatureCalls } from '../own-streams.js';
 import { canRestate } from './staged-values.js';
 import { statedTimes } from './stated-times.js';
@@ -177,7 +178,7 @@ export class ProfileStreams {
     if (customerIds.length < 2 || !this.keepsTimes) return;
     // A restated event can pass another one that was written meanwhile, so only a round without writes is the last.
     const written = new Set<string>();
-    await untilUnchanged(async () => {
+    const round = async () => {
       // Most persons are one customer and its devices, and a single profile has no rival.
       const others = await this.readAll(customerIds.slice(1), context);
       if (others.every(({ state, times }) => state === undefined && Object.keys(times).length === 0))
@@ -206,7 +207,8 @@ export class ProfileStreams {
         written.add(key);
       }
       return written.size === countBefore || undefined;
-    });
+    };
+    await untilDecided('the profile', context, () => round().catch(unlessConflict));
   }
 }
 

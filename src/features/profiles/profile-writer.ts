@@ -1,3 +1,4 @@
+import { unlessConflict, untilDecided } from '../../core/attempts.js';
 import type { CallContext, StreamEvents, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import {
@@ -19,7 +20,6 @@ import { needsEvents } from '../../core/shop/profile/versions.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
-import { untilUnchanged } from '../current-state.js';
 import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
 import { canRestate, withStagedTraits } from './staged-values.js';
 
@@ -69,7 +69,7 @@ export class ProfileWriter {
   async write(request: ProfileRequest, context: CallContext): Promise<ProfileOutcome> {
     const { customerId, isDryRun, isImported } = request;
     const outcome = await this.#writes.run(customerId, () =>
-      untilUnchanged(() => this.#attempt(request, context)),
+      untilDecided('the profile', context, () => this.#attempt(request, context).catch(unlessConflict)),
     );
     // Also after a repeat, because the first attempt may have failed here.
     if (!isDryRun) await this.restate(customerId, context, isImported);

@@ -1,5 +1,6 @@
 /** An `identify` message is stored in `activity` and in `customer`. The redaction of a trait reaches both. */
 import { CUSTOMER } from '../../core/access/caller.js';
+import { unlessConflict, untilDecided } from '../../core/attempts.js';
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
@@ -15,7 +16,7 @@ import { readTraits } from '../../core/shop/profile/fields.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { spliceJson } from '../../lib/splice-json.js';
-import { LINEARIZABLE, untilUnchanged } from '../current-state.js';
+import { LINEARIZABLE } from '../current-state.js';
 import { type FeatureCalls, InnerContext } from '../own-streams.js';
 import type { ProfileStreams } from './profile-streams.js';
 
@@ -173,7 +174,7 @@ async function outdateStatements(
   erased: readonly Fact[],
   context: CallContext,
 ): Promise<void> {
-  await untilUnchanged(async () => {
+  await untilDecided('the profile', context, async () => {
     for (const read of await profiles.readAll([customerId], context)) {
       const facts = erased.flatMap(({ statedAtMs, ...field }) => {
         const fact = storedFact(read, field);
@@ -183,7 +184,9 @@ async function outdateStatements(
       });
       const streams = profiles.streamsOf(read, { events: [], times: timesOf(facts) }, {});
       if (streams.length > 0)
-        await calls.write({ customerId, appendId: NO_BYTES, streams, values: [] }, context);
+        return await calls
+          .write({ customerId, appendId: NO_BYTES, streams, values: [] }, context)
+          .catch(unlessConflict);
     }
     return true;
   });

@@ -1,10 +1,11 @@
 import { LRUCache } from 'lru-cache';
+import { untilDecided } from '../../core/attempts.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { OrdersPage, OrdersRequest } from '../../core/reports.js';
 import { Ledger } from '../../core/shop/sales/ledger.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
-import { InnerContext, untilDecided } from '../own-streams.js';
+import { InnerContext } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
 import type { ReadMark, Version } from '../stream-growth.js';
 import { type OrderList, orderListOf, pageOf } from './order-list.js';
@@ -41,7 +42,7 @@ export class PersonOrders {
 
   list(request: OrdersRequest, caller: CallContext): Promise<OrdersPage> {
     const context = new InnerContext(caller);
-    return untilDecided('the person', () => this.#page(request, context).catch(unlessOvertaken));
+    return untilDecided('the person', context, () => this.#page(request, context).catch(unlessOvertaken));
   }
 
   async #page(request: OrdersRequest, context: CallContext): Promise<OrdersPage> {

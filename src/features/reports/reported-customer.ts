@@ -1,8 +1,9 @@
 /** How a report finds its customer, and stays out if that person is removed. */
+
+import { untilDecided } from '../../core/attempts.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { IdentifyRequest, IdentifyResult } from '../../core/people.js';
 import type { NodeReportResult } from '../../core/reports.js';
-import { untilDecided } from '../own-streams.js';
 import type { SalesParts } from './parts.js';
 import { CUSTOMER } from './sale-stream.js';
 
@@ -21,7 +22,7 @@ export async function withCustomer(
   write: (identified: IdentifyResult, notRemovedAfter: number | undefined) => Promise<NodeReportResult>,
 ): Promise<NodeReportResult> {
   const guards = people.newGuards();
-  return await untilDecided('the customer', async () => {
+  return await untilDecided('the customer', context, async () => {
     const identified = await people.identify(customer, context);
     if (identified.status === 'suppressed') return SUPPRESSED;
     try {

@@ -1,3 +1,4 @@
+import { unlessConflict, untilDecided } from '../../core/attempts.js';
 import type { AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { writingModel } from '../../core/model/rollout.js';
@@ -14,17 +15,12 @@ import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import type { KeyedQueue } from '../../lib/keyed-queue.js';
 import { type HolderSearch, NO_SEARCH, searchHolders } from '../holder-search.js';
 import type { RemovalGuards } from '../identity/removal-guards.js';
-import { unchanged, untilDecided } from '../own-streams.js';
+import { unchanged } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
 import type { SalesParts } from './parts.js';
 import { CUSTOMER, SaleStream } from './sale-stream.js';
 import type { StreamLedger, StreamLedgers } from './stream-ledgers.js';
 import type { SaleWarning } from './warnings.js';
-
-/** @limit write Attempts of a report while other nodes or imports append to its customer. `UNAVAILABLE`, which clients retry. */
-const ATTEMPTS_MAX = 200;
-/** @limit write Times that a report places its sale while other reports move it. `UNAVAILABLE`, which clients retry. */
-const PASSES_MAX = 32;
 
 export interface SaleRequest extends RemovalGuarded {
   /** The customer that `identify` has named. */
@@ -96,15 +92,14 @@ export class SaleWrite {
   async run(): Promise<SaleOutcome> {
     let search = await this.#search();
     let outcome: SaleOutcome | undefined;
-    for (let pass = 1; pass <= PASSES_MAX; pass++) {
+    return await untilDecided('the holder of the sale', this.#context, async () => {
       const { hasMoved, hasPlaced, ...next } = await this.#pass(search);
       outcome = outcome === undefined ? next : joined(outcome, next);
       if (!hasMoved && !hasPlaced) return outcome;
       const knownIds = [...search.customerIds, next.customerId];
       search = await this.#search();
-      if (!hasMoved && search.customerIds.every((id) => knownIds.includes(id))) return outcome;
-    }
-    throw new RingfoldError('UNAVAILABLE', 'other reports keep giving the sale to other customers');
+      return !hasMoved && search.customerIds.every((id) => knownIds.includes(id)) ? outcome : undefined;
+    });
   }
 
   /**
@@ -161,10 +156,8 @@ export class SaleWrite {
   }
 
   #untilStored<Result>(attempt: () => Promise<Result | undefined>): Promise<Result> {
-    return untilDecided(
-      'the orders of the customer',
-      () => this.#parts.writes.run(this.#holderId, attempt),
-      ATTEMPTS_MAX,
+    return untilDecided('the orders of the customer', this.#context, () =>
+      this.#parts.writes.run(this.#holderId, attempt),
     );
   }
 
@@ -313,8 +306,7 @@ export class SaleWrite {
     } catch (thrown) {
       // The next attempt chooses another customer only if it still has the sale after its removal.
       if (!isOwn && this.#guards.record(customerId, thrown)) return undefined;
-      if (RingfoldError.from(thrown).code === 'REVISION_CONFLICT') return undefined;
-      throw thrown;
+      return unlessConflict(thrown);
     }
   }
 

@@ -1,4 +1,5 @@
 import { LRUCache } from 'lru-cache';
+import { untilDecided } from '../../core/attempts.js';
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import { Ledger } from '../../core/shop/sales/ledger.js';
 import { compareBytes } from '../../lib/bytes.js';
@@ -6,7 +7,6 @@ import { HEAP_SHARE_BYTES } from '../../lib/heap-share.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
-import { untilDecided } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
 import type { ReadMark } from '../stream-growth.js';
 import type { SalesParts } from './parts.js';
@@ -48,7 +48,7 @@ export class StreamLedgers {
   read(customerId: string, context: CallContext): Promise<StreamLedger> {
     const stream = new SaleStream(this.#parts, customerId, context);
     return this.#reads.run(customerId, () =>
-      untilDecided('the customer', () => this.#read(stream, context).catch(unlessOvertaken)),
+      untilDecided('the customer', context, () => this.#read(stream, context).catch(unlessOvertaken)),
     );
   }
 

@@ -1,3 +1,4 @@
+import { AttemptBudget, untilDecided } from '../../core/attempts.js';
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -10,7 +11,7 @@ import { shorten } from '../../lib/shorten.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import { MERGE_RULES_VERSION } from '../identity/merge-events.js';
-import { type OwnStreams, unchanged, untilDecided } from '../own-streams.js';
+import { type OwnStreams, unchanged } from '../own-streams.js';
 import { DEFINITIONS_ID, type StoredDefinition, segmentDefinitions } from './aggregates.js';
 import { evaluate, type Facts } from './evaluate.js';
 import { SEGMENT_LIMITS } from './limits.js';
@@ -85,6 +86,7 @@ export class DefinitionStore {
     if (this.upgradesOf(definitions).length === 0) return definitions;
     this.upgrading ??= untilDecided(
       'the segments',
+      { attempts: new AttemptBudget(UPGRADE_ATTEMPTS_MAX) },
       async () => {
         const current = await this.current();
         const [upgrade] = this.upgradesOf(current);
@@ -92,7 +94,6 @@ export class DefinitionStore {
         await this.append(upgrade, current, this.ownContext());
         return undefined;
       },
-      UPGRADE_ATTEMPTS_MAX,
     ).finally(() => {
       this.upgrading = undefined;
     });
@@ -116,7 +117,7 @@ export class DefinitionStore {
     context: CallContext,
   ) {
     checkName(name);
-    return untilDecided('the segments', async () => {
+    return untilDecided('the segments', context, async () => {
       const current = await this.current();
       const { segments } = current;
       const earlier = segments.find((segment) => segment.name === name);

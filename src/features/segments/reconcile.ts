@@ -1,3 +1,4 @@
+import { untilDecided } from '../../core/attempts.js';
 import type { CallContext, ExpectedRevision, StreamGuard } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { EventOf } from '../../core/model/definition.js';
@@ -12,7 +13,7 @@ import { eventOf } from '../../core/model/stored-json.js';
 import type { Backfill, Trigger } from '../../core/segment-trigger.js';
 import { identity } from '../identity/aggregates.js';
 import type { Member } from '../identity/members.js';
-import { STREAM_EXISTS, unchanged, untilDecided } from '../own-streams.js';
+import { STREAM_EXISTS, unchanged } from '../own-streams.js';
 import { causeOf } from './causes.js';
 import type { Definition, DefinitionStore, Definitions } from './definitions.js';
 import { evaluate } from './evaluate.js';
@@ -77,7 +78,7 @@ export interface Reconciled {
  * several nodes at once.
  */
 export function reconcile(parts: RoutedParts, customerId: string, trigger: Trigger, context: CallContext) {
-  return untilDecided('the segments of a person', async () => {
+  return untilDecided('the segments of a person', context, async () => {
     const facts = new PersonFacts(parts, await membersOf(parts, customerId, context), context);
     return await new Reconciliation(parts, facts, trigger, context).run();
   });

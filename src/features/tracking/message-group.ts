@@ -1,3 +1,4 @@
+import { untilDecided } from '../../core/attempts.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -9,7 +10,6 @@ import { LINEARIZABLE } from '../current-state.js';
 import { identity } from '../identity/aggregates.js';
 import { ANONYMOUS, EMAIL, normalized } from '../identity/identifiers.js';
 import type { RemovalGuards } from '../identity/removal-guards.js';
-import { untilDecided } from '../own-streams.js';
 import { BatchTimes } from './batch-times.js';
 import { anonymousAppendIds } from './device-history.js';
 import { type Envelope, readMessage } from './message.js';
@@ -111,7 +111,7 @@ export class MessageGroup {
         (same) => this.#findRetries(same),
       );
     }
-    await untilDecided('a customer', async () => {
+    await untilDecided('a customer', this.#context, async () => {
       this.#overtaken = new PostponedMessages();
       await this.#identifyAndWrite(items.filter((item) => this.#isOpen(item)));
       const left = items.filter((item) => this.#isOpen(item));

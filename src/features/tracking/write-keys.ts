@@ -1,3 +1,4 @@
+import { unlessConflict, untilDecided } from '../../core/attempts.js';
 import type { CallContext, CustomerStore, ExpectedRevision } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -16,7 +17,7 @@ import { shorten } from '../../lib/shorten.js';
 import { isWriteKey, writeKeyPrefix } from '../../lib/write-key-text.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
-import { currentState, untilUnchanged } from '../current-state.js';
+import { currentState } from '../current-state.js';
 import type { NodePeople } from '../identity/node-people.js';
 import { InnerContext, type ReadCopies, type Revised } from '../own-streams.js';
 import { DeliveryCounts } from '../webhooks/delivery-counts.js';
@@ -100,7 +101,7 @@ export class WriteKeys implements WriteKeyAdmin {
       : this.#digestOf(key);
     // Otherwise the first message would create the key of the digests, and depend on its partition.
     await this.#options.people.parts.hiddenIds.loadOrCreate(new InnerContext(context));
-    return await untilUnchanged(async () => {
+    return await untilDecided('the write keys', context, async () => {
       const { keys, expected } = await this.#read(context);
       const other = keys.find((one) => one.name === name || one.digest === digest);
       if (other?.name === name && other.digest === digest) return shown(other);
@@ -111,7 +112,7 @@ export class WriteKeys implements WriteKeyAdmin {
       if (webhook) checkOwnVariable(name, keys);
       const created = { name, isBrowser, key: isBrowser ? key : '', rate, ...(webhook && { webhook }) };
       const createdAtMs = await this.#append('created', { ...created, digest }, expected, context);
-      return { ...created, createdAtMs };
+      return createdAtMs === undefined ? undefined : { ...created, createdAtMs };
     });
   }
 
@@ -123,10 +124,10 @@ export class WriteKeys implements WriteKeyAdmin {
   }
 
   revokeWriteKey({ name }: { name: string }, context: CallContext): Promise<{ isChanged: boolean }> {
-    return untilUnchanged(async () => {
+    return untilDecided('the write keys', context, async () => {
       const { keys, expected } = await this.#read(context);
       if (!keys.some((key) => key.name === name)) return { isChanged: false };
-      await this.#append('revoked', { name }, expected, context);
+      if ((await this.#append('revoked', { name }, expected, context)) === undefined) return undefined;
       this.#readAtMs = Number.NEGATIVE_INFINITY;
       return { isChanged: true };
     });
@@ -202,19 +203,19 @@ export class WriteKeys implements WriteKeyAdmin {
     }
   }
 
-  /** Returns the time of the event. */
+  /** Returns the time of the event, or undefined if the keys have changed. */
   async #append(
     type: string,
     data: object,
     expected: ExpectedRevision,
     context: CallContext,
-  ): Promise<number> {
+  ): Promise<number | undefined> {
     const occurredAtMs = this.#options.clock.nowMs();
     const events = [{ type, data: utf8Bytes(JSON.stringify(data)), metadata: NO_BYTES, occurredAtMs }];
-    await this.#options
+    return await this.#options
       .store()
-      .append({ ...WRITE_KEYS_STREAM, appendId: NO_BYTES, expected, events }, context);
-    return occurredAtMs;
+      .append({ ...WRITE_KEYS_STREAM, appendId: NO_BYTES, expected, events }, context)
+      .then(() => occurredAtMs, unlessConflict);
   }
 
   #checkNew(request: NewWriteKey): void {

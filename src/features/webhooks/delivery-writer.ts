@@ -13,7 +13,7 @@ import { uuidBytes } from '../../lib/uuid.js';
 import { searchPayers } from '../holder-search.js';
 import { holdersOfOrder, suppressSale } from '../identity/held-sales.js';
 import { byStrength, CUSTOMER_ID } from '../identity/identifiers.js';
-import { ANY } from '../own-streams.js';
+import { ANY, InnerContext } from '../own-streams.js';
 import type { SalesParts } from '../reports/parts.js';
 import { reportProfile } from '../reports/report-profile.js';
 import { SUPPRESSED, withCustomer } from '../reports/reported-customer.js';
@@ -56,7 +56,7 @@ export class DeliveryWriter {
   constructor(parts: DeliveryParts, keyName: string, context: CallContext) {
     this.#parts = parts;
     this.#keyName = keyName;
-    this.#context = context;
+    this.#context = new InnerContext(context);
   }
 
   /** @throws a failure after which the vendor should send the webhook again */

@@ -1,15 +1,18 @@
 /** Reports on a second node, whose calls a test can count and delay. */
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
+import { REPEATS_MAX } from '../../../src/core/attempts.js';
+import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
+import { removalConflict } from '../../../src/core/stream/removal-guard.js';
 import { NodePeople } from '../../../src/features/identity/node-people.js';
 import { PersonOrders } from '../../../src/features/reports/person-orders.js';
 import { Reporter } from '../../../src/features/reports/reporter.js';
 import { SaleWriter } from '../../../src/features/reports/sale-writer.js';
 import { onceBuilt } from '../../support/once-built.js';
 import { anyCall } from '../../support/open-node.js';
-import { orderOnDay } from '../../support/people.js';
+import { anIdentify, orderOnDay } from '../../support/people.js';
 import { day, orderReport, paymentReport } from '../../support/reports.js';
 import { eventsOf } from '../../support/store-requests.js';
 import { openFeatureNode } from '../feature-node.js';
@@ -54,6 +57,33 @@ it('stores the payments that 50 nodes report for one order', async () => {
     ),
   );
   expect((await page()).orders).toMatchObject([{ paidMinor: 400 }]);
+});
+
+it.each([
+  ['an order', orderReport()],
+  ['a profile', { source: 'crm', customerId: 'ana', profile: { name: 'Ana' } }],
+])('gives %s one budget for conflicts and removals together', async (_, sent) => {
+  const { node, calls, people, newReporter } = await open();
+  await people.identify(anIdentify({ customerId: 'ana' }), anyCall);
+  // This report waits for the indexes, so that the next one is sent only once.
+  await newReporter()(orderReport({ id: 'first' }, { customerId: 'ben' }));
+  let [writeCount, getCount] = [0, 0];
+  calls.get = (request, context) => {
+    getCount++;
+    return node.ownCalls.get(request, context);
+  };
+  // Each removal starts the loop for conflicts again, before a limit of its own could end it.
+  calls.append = calls.write = async () => {
+    throw ++writeCount % 20 === 0
+      ? removalConflict('ana', writeCount)
+      : new RingfoldError('REVISION_CONFLICT', 'another call was faster');
+  };
+  await expect(newReporter()(sent)).rejects.toMatchObject({
+    code: 'UNAVAILABLE',
+    message: expect.stringContaining('other calls keep changing'),
+  });
+  expect(writeCount).toBe(1 + REPEATS_MAX);
+  expect(getCount).toBeLessThan(10 * REPEATS_MAX);
 });
 
 it('reads a long history once for all reports, and once for all pages', async () => {
