@@ -25,7 +25,7 @@ export interface Segment {
   count: number;
   /** The count and the list of members have every change up to this time. */
   asOf: Date;
-  /** Why the segment has failed or may be wrong, or which persons could not be evaluated. */
+  /** Why the segment has failed, how far it lags, or which persons could not be evaluated. */
   problem?: string;
 }
 

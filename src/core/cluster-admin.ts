@@ -115,6 +115,18 @@ export interface NodeView {
   readonly database?: DatabaseStatus;
   /** Absent if the node is too old to report it. */
   readonly modelStatus?: ModelStatus;
+  /** Absent if there are none, or the node is too old to report them. */
+  readonly stalledJobs?: readonly StalledJob[];
+}
+
+/** Background work on one partition that keeps failing. The node goes on trying. */
+export interface StalledJob {
+  /** Such as `segments`, `erasure` or `consumer mail`. */
+  readonly job: string;
+  readonly partition: number;
+  readonly failingMs: number;
+  /** What is left undone, and the last error. */
+  readonly message: string;
 }
 
 export interface ModelStatus {

@@ -78,7 +78,7 @@ export interface Segment {
   readonly count: number;
   /** The count and the list of members have every change up to this time. */
   readonly asOfMs: number;
-  /** Why the segment has failed or may be wrong, or which persons could not be evaluated. Empty if all is well. */
+  /** Why the segment has failed, how far it lags, or which persons could not be evaluated. Empty if all is well. */
   readonly problem: string;
 }
 

@@ -1,10 +1,11 @@
 import { setMaxListeners } from 'node:events';
+import type { StalledJob } from '../core/cluster-admin.js';
 import { RingfoldError } from '../core/errors.js';
-import { messageForLog } from '../core/model/failure-for-log.js';
 import { WakeUp } from '../lib/wake-up.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import type { PartitionCopy } from './copy.js';
+import { JobFailures } from './job-failures.js';
 import { PartitionScope, type ScopeOperation } from './scope.js';
 
 /** Every job, with the words that log its failure. Each needs a case in test/partition/jobs. */
@@ -59,8 +60,6 @@ const RETRY_MS = 500;
 const CLOSED_POLL_MS = 100;
 /** Time that jobs get to settle when the node stops. */
 const SETTLE_MS_MAX = 1000;
-/** A failure that keeps happening is logged once in this time. */
-const WARNING_INTERVAL_MS = 600_000;
 
 /** Runs the jobs of all partitions on a node. Nothing else starts, aborts or retries them, or logs their errors. */
 export class JobRunner {
@@ -77,6 +76,10 @@ export class JobRunner {
     this.supervisors.add(supervisor);
     void supervisor.done.then(() => this.supervisors.delete(supervisor));
     return supervisor;
+  }
+
+  get stalled(): StalledJob[] {
+    return [...this.supervisors].flatMap(({ failures }) => failures.stall ?? []);
   }
 
   start(): void {
@@ -110,6 +113,7 @@ interface JobNode {
 /** Keeps one job running on one copy. */
 class Supervisor implements JobHandle {
   readonly done: Promise<void>;
+  readonly failures: JobFailures;
   private readonly node: JobNode;
   private readonly copy: PartitionCopy;
   private readonly job: Job;
@@ -118,13 +122,15 @@ class Supervisor implements JobHandle {
   private current:
     | { ending: AbortController; copySignal: AbortSignal; tenure: number | undefined }
     | undefined;
-  private lastWarning: { code: string; atMs: number } | undefined;
   private isStopped = false;
 
   constructor(node: JobNode, copy: PartitionCopy, job: Job) {
     this.node = node;
     this.copy = copy;
     this.job = job;
+    const { name, logFields } = job;
+    const described = { name, partition: copy.number, consequence: JOBS[name], logFields };
+    this.failures = new JobFailures(described, node.clock, node.logger);
     this.done = this.supervise().finally(copy.followState(() => this.review()));
   }
 
@@ -196,7 +202,7 @@ class Supervisor implements JobHandle {
       // Damage has ended the scope, and is logged with the quarantine.
       if (scope.signal.aborted) return;
       this.current?.ending.abort(error);
-      this.log(error);
+      this.failures.failRun(error);
       return await this.pause(this.job.retryMs ?? RETRY_MS);
     }
     while (!scope.signal.aborted) await this.pause();
@@ -212,6 +218,7 @@ class Supervisor implements JobHandle {
       signal: ending.signal,
       ignoresRestore: job.on === 'replica',
       nextRound: (intervalMs) => rounds.next(intervalMs),
+      attempts: () => this.failures.attempts(),
       observe: observer && ((operation) => observer.observe(job.name, copy.number, operation)),
     });
   }
@@ -223,20 +230,6 @@ class Supervisor implements JobHandle {
     const cancel = delayMs === undefined ? undefined : node.clock.schedule(delayMs, () => changed.ring());
     await changed.rung();
     cancel?.();
-  }
-
-  private log(error: RingfoldError): void {
-    const { clock, logger } = this.node;
-    const { code } = error;
-    const nowMs = clock.monotonicMs();
-    const isRepeated = this.lastWarning?.code === code && nowMs < this.lastWarning.atMs + WARNING_INTERVAL_MS;
-    // An election or a full disk is reported where it happens.
-    const level = error.retryable || isRepeated ? 'debug' : 'warn';
-    if (level === 'warn') this.lastWarning = { code, atMs: nowMs };
-    logger[level](
-      { ...this.job.logFields, partition: this.copy.number, code },
-      `${JOBS[this.job.name]}: ${messageForLog(error)}`,
-    );
   }
 }
 

@@ -17,6 +17,7 @@ import type { RemoteRows, RowHold } from '../ports/remote-rows.js';
 import type { ByteRange, Row, RowBatch, RowScan, ScanOptions } from '../ports/storage.js';
 import type { PartitionCopy } from './copy.js';
 import type { Tail } from './feed/tail.js';
+import type { Attempts } from './job-failures.js';
 import { beingRestored } from './restore/restoration.js';
 import type { CacheUse } from './rows/customer-rows.js';
 import {
@@ -44,10 +45,12 @@ export interface JobRun {
   readonly ignoresRestore: boolean;
   /** Resolves within `intervalMs`, together for all jobs on the node that wait with this interval. */
   nextRound(intervalMs: number): Promise<void>;
+  attempts(): Attempts;
   /** Called before each operation, and after each awaited one. An awaited operation waits for the result. */
   observe?(operation: ScopeOperation): Promise<void> | undefined;
 }
 
+const UNWATCHED: Attempts = { fail: () => undefined, end: () => undefined };
 const SAME_HASH_PAGE_ROWS = 16;
 const STREAM_ROW_CODES = new Set<number>(kindsWhere('removal', 'stream').map((kind) => ROW_KINDS[kind]));
 
@@ -348,6 +351,11 @@ export class PartitionScope implements RowReader {
   nextRound(intervalMs: number, wakeUp?: WakeUp): Promise<void> {
     if (this.job === undefined) return this.sleep(intervalMs, wakeUp);
     return this.doze(this.job.nextRound(intervalMs), wakeUp);
+  }
+
+  /** A loop that retries within a job reports its failures here, so that the operator learns when it has stalled. */
+  attempts(): Attempts {
+    return this.job?.attempts() ?? UNWATCHED;
   }
 
   private async doze(elapsed: Promise<void>, wakeUp: WakeUp | undefined): Promise<void> {

@@ -37,6 +37,7 @@ export interface NodeAdminOptions {
   backups: BackupAdmin;
   views: ViewStatus;
   consumers: { readonly progress: NodeView['consumers'] };
+  jobs: { readonly stalled: NodeView['stalledJobs'] };
   softwareVersion: string;
   model: ModelSummary;
   modelReport: ModelReport;
@@ -134,7 +135,7 @@ export class NodeAdmin implements ClusterAdmin {
   }
 
   describeThisNode(): NodeView {
-    const { softwareVersion, model, modelReport, views, consumers } = this.options;
+    const { softwareVersion, model, modelReport, views, consumers, jobs } = this.options;
     const { nodeId, catalog, admin } = this.engine;
     return {
       nodeId,
@@ -146,6 +147,7 @@ export class NodeAdmin implements ClusterAdmin {
       modelStatus: modelReport.status,
       derived: views.status(),
       consumers: consumers.progress,
+      stalledJobs: jobs.stalled,
       ...this.exposure(),
       ...(admin.database && { database: admin.database }),
     };

@@ -294,6 +294,7 @@ export class RingfoldNode {
       backups: new NodeBackups({ engine, moments, model, clock, random }),
       views: new ViewStatus(local, viewProblems, clashes),
       consumers: this.consumers,
+      jobs: this.jobs,
       softwareVersion: parts.softwareVersion,
       publicPorts: parts.publicPorts,
     });

@@ -245,6 +245,7 @@ onEmbeddedEngine(() => {
         signal: partition.copy.signal,
         ignoresRestore: true,
         nextRound: async () => undefined,
+        attempts: () => ({ fail() {}, end() {} }),
         observe: (operation) =>
           operation === 'scan' && ++scans > 20 ? Promise.reject(new Error('stopped')) : undefined,
       });

@@ -21,6 +21,7 @@ export type FindingKind =
   | 'member_silent'
   | 'replica_problem'
   | 'being_restored'
+  | 'job_stalled'
   | 'model_lacks'
   | 'models_differ'
   | 'model_rollout'

@@ -24,6 +24,7 @@ export function findingsOf(status: ClusterStatus, idOf: (nodeId: string) => stri
     ...restoring(status),
     ...members(status, idOf),
     ...damaged(status, idOf),
+    ...stalledJobs(status, idOf),
     ...modelFindings(status, idOf),
     ...derived(status),
     ...consumerFindings(status),
@@ -113,6 +114,19 @@ function damaged({ members }: ClusterStatus, idOf: (nodeId: string) => string): 
       return { severity: 'problem', kind: 'replica_problem', message };
     });
   });
+}
+
+function stalledJobs({ members }: ClusterStatus, idOf: (nodeId: string) => string): Finding[] {
+  return members.flatMap(({ member, node }) =>
+    [...groupBy(node?.stalledJobs ?? [], ({ job }) => job)].map(([job, stalls]): Finding => {
+      const oldest = stalls.reduce((one, other) => (other.failingMs > one.failingMs ? other : one));
+      const numbers = numberRanges(stalls.map(({ partition }) => partition).sort((a, b) => a - b));
+      const message =
+        `the job '${job}' on node ${idOf(member.nodeId)} has made no progress for ${ageText(oldest.failingMs)} ` +
+        `in ${counted(stalls.length, 'partition')} (${numbers}): ${printable(oldest.message)}`;
+      return { severity: 'problem', kind: 'job_stalled', message };
+    }),
+  );
 }
 
 function voters({ members, partitions, replicationFactor }: ClusterStatus): Finding[] {

@@ -5,6 +5,7 @@ import type {
   ModelStatus,
   NodeView,
   ReplicaStatus,
+  StalledJob,
 } from '../../core/cluster-admin.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
@@ -35,6 +36,7 @@ function nodeViewToWire(view: NodeView): ringfold.v1.IDescribeNodeResponse {
     modelStatus: view.modelStatus && modelStatusToWire(view.modelStatus),
     portsLack: view.portsLack?.slice(),
     consumers: view.consumers?.slice(),
+    stalledJobs: view.stalledJobs?.slice(),
     database: view.database && { ...view.database, warnings: view.database.warnings.slice() },
   };
 }
@@ -52,6 +54,7 @@ function nodeViewFromWire(message: ringfold.v1.DescribeNodeResponse): NodeView {
     derived: message.derived.map(derivedStatusFromWire),
     ...(message.portsLack.length > 0 && { portsLack: message.portsLack }),
     ...(message.consumers.length > 0 && { consumers: message.consumers.map(consumerProgressFromWire) }),
+    ...(message.stalledJobs.length > 0 && { stalledJobs: message.stalledJobs.map(stalledJobFromWire) }),
     ...(message.modelStatus && { modelStatus: modelStatusFromWire(message.modelStatus) }),
     ...(message.database && { database: databaseStatusFromWire(message.database) }),
   };
@@ -107,6 +110,11 @@ function consumerProgressFromWire(message: ringfold.v1.IConsumerProgress): Consu
   const { name, processes, appendsBehind, behindMs, waitingCount, parkedCount } =
     message as ringfold.v1.ConsumerProgress;
   return { name, processes, appendsBehind, behindMs, waitingCount, parkedCount };
+}
+
+function stalledJobFromWire(stalled: ringfold.v1.IStalledJob): StalledJob {
+  const { job, partition, failingMs, message } = stalled as ringfold.v1.StalledJob;
+  return { job, partition, failingMs, message };
 }
 
 function derivedStatusFromWire(message: ringfold.v1.IDerivedStatus): DerivedStatus {

@@ -22,6 +22,8 @@ export const SEGMENT_LIMITS = {
   listedEventsMax: 20,
   /** @limit segments Size of the traits in one page of members. The page has fewer members. */
   pageTraitsBytesMax: 2 * 1024 * 1024,
+  /** @limit segments Time by which the count and the list of members can lag. The segment's `problem` then says so. */
+  behindMsMax: 60_000,
   /** @limit segments Customers in the sample of a preview. The count is then an estimate. */
   sampledCustomersMax: 2000,
   /** @limit segments Time for the sample of a preview. The sample is smaller. */

@@ -21,6 +21,7 @@ import type {
   Viewed,
 } from '../../core/segments.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
+import { ageText } from '../../lib/duration.js';
 import { shorten } from '../../lib/shorten.js';
 import type { Catalog } from '../../ports/engine.js';
 import { isAddressId } from '../identity/identifiers.js';
@@ -85,6 +86,7 @@ export class NodeSegments implements Segments {
       context,
     );
     const asOfMs = Math.min(...parts.map((part) => part.asOfMs));
+    const lag = lagText(this.parts.parts.clock.nowMs() - asOfMs);
     const listed = segments.map(
       async ({ name, version, condition, definedAtMs, revision, rule }, at): Promise<Segment> => {
         const { members, failed, failure } = counts[at]!;
@@ -97,6 +99,8 @@ export class NodeSegments implements Segments {
         const problem = rule instanceof RingfoldError ? rule.message : failure;
         const lost = rule instanceof RingfoldError ? undefined : lostValueOf(rule);
         const doubt = lost && `its members may be wrong under this model, so define it again. ${lost}`;
+        const doubts = async () =>
+          [lag, await this.failureText(name, failed, context)].filter(Boolean).join('. ');
         return {
           name,
           version,
@@ -107,7 +111,7 @@ export class NodeSegments implements Segments {
           status: problem ? 'failed' : unbuilt.length > 0 ? 'building' : 'live',
           builtPercent:
             unbuilt.length === 0 ? 100 : Math.min(99, Math.floor(100 - (100 * hashesLeft) / HASH_SPACE_SIZE)),
-          problem: problem || doubt || (await this.failureText(name, failed, context)),
+          problem: problem || doubt || (await doubts()),
         };
       },
     );
@@ -304,6 +308,15 @@ export class NodeSegments implements Segments {
       `For the reason, run: ringfold segments why ${name} ${JSON.stringify(customers[0]!.customerId)}`
     );
   }
+}
+
+/** It rests on `asOf` alone, so it also covers a node of an earlier release, which does not report a stalled job. */
+function lagText(behindMs: number): string {
+  if (behindMs <= SEGMENT_LIMITS.behindMsMax) return '';
+  return (
+    `its count and its list of members are ${ageText(behindMs)} behind: the nodes are overloaded, or their work has stalled. ` +
+    'See `ringfold status`'
+  );
 }
 
 async function contactOf(rule: Rule, state: CustomerState, facts: PersonFacts): Promise<Contact> {

@@ -2,6 +2,7 @@ import type { WriteRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { RULE_CODES, withoutRuleReason } from '../../core/model/rule-errors.js';
 import { asBuffer } from '../../lib/bytes.js';
+import type { Attempts } from '../job-failures.js';
 import type { ConsumerContext } from './consumer-context.js';
 import type { FailedEvents, HeldFailure } from './failed-events.js';
 import type { Ledger } from './ledger.js';
@@ -46,11 +47,16 @@ export class Outbox {
     for (;;) {
       const [first] = this.ledger.get(name).writes;
       if (first === undefined) return;
-      await this.send(name, first);
+      const retries = this.context.scope.attempts();
+      try {
+        await this.send(name, first, retries);
+      } finally {
+        retries.end();
+      }
     }
   }
 
-  private async send(name: StreamName, write: WriteRequest): Promise<void> {
+  private async send(name: StreamName, write: WriteRequest, retries: Attempts): Promise<void> {
     const { ledger, failures } = this;
     const { scope, holds, pacer } = this.context;
     let isSkipped = false;
@@ -79,8 +85,11 @@ export class Outbox {
       // A stage may throw for one event every time, and then only an operator can end the waiting.
       if (error.retryable && error.code !== 'STAGE_UNAVAILABLE') {
         failure = undefined;
+        retries.fail(error);
         await scope.sleep(delayMs);
       } else {
+        // A held failure is reported as an event that blocks the consumer.
+        retries.end();
         const { revision, timer } = originOfWrites(stream);
         failure = { ...name, revision, timer: timer?.name ?? '', attempts, message };
         isSkipped = (await failures.hold(failure, delayMs)) === 'skip';

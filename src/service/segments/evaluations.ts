@@ -2,6 +2,8 @@ import { RingfoldError } from '../../core/errors.js';
 import { joinTriggers, type Trigger } from '../../core/segment-trigger.js';
 import { isDataFailure } from '../../features/segments/person-facts.js';
 import type { Home, ReconcileParts } from '../../features/segments/reconcile.js';
+import type { Attempts } from '../../partition/job-failures.js';
+import type { PartitionScope } from '../../partition/scope.js';
 import { sleep } from '../../ports/clock.js';
 import type { HomeRouter } from './home-router.js';
 
@@ -18,16 +20,16 @@ export interface EvaluationParts extends ReconcileParts {
 /** The evaluations that one partition has asked for. A customer has one at a time, and its waiting ones are joined. */
 export class Evaluations {
   private readonly parts: EvaluationParts;
-  private readonly signal: AbortSignal;
+  private readonly scope: PartitionScope;
   private readonly home: Home;
   private readonly waiting = new Map<string, { trigger: Trigger; done?: Promise<void> }>();
   /** By customer: when its next evaluation may begin. */
   private readonly busy = new Map<string, Promise<void>>();
 
-  constructor(parts: EvaluationParts, signal: AbortSignal, home: Home) {
-    this.home = home;
+  constructor(parts: EvaluationParts, scope: PartitionScope, home: Home) {
     this.parts = parts;
-    this.signal = signal;
+    this.scope = scope;
+    this.home = home;
   }
 
   get size(): number {
@@ -47,7 +49,10 @@ export class Evaluations {
     }
     const entry: { trigger: Trigger; done?: Promise<void> } = { trigger };
     this.waiting.set(customerId, entry);
-    const evaluated = this.evaluate(customerId, entry, this.busy.get(customerId));
+    const attempts = this.scope.attempts();
+    const evaluated = this.evaluate(customerId, entry, this.busy.get(customerId), attempts).finally(
+      attempts.end,
+    );
     const free = () => {
       if (this.busy.get(customerId) === rested) this.busy.delete(customerId);
     };
@@ -61,8 +66,10 @@ export class Evaluations {
     customerId: string,
     entry: { trigger: Trigger },
     earlier: Promise<void> | undefined,
+    attempts: Attempts,
   ): Promise<number> {
-    const { parts, signal } = this;
+    const { parts } = this;
+    const { signal } = this.scope;
     const { clock } = parts.parts;
     await earlier;
     for (;;) {
@@ -79,8 +86,10 @@ export class Evaluations {
         if (isDataFailure(thrown)) return 0;
         // No partition evaluates anybody once the last segment is deleted.
         if (parts.definitions.latest.segments.length === 0) return 0;
-        const { code, retryable } = RingfoldError.from(thrown);
+        const error = RingfoldError.from(thrown);
+        const { code, retryable } = error;
         if (!retryable && code !== 'CUSTOMER_REMOVED' && code !== 'DEADLINE_EXCEEDED') throw failed(thrown);
+        attempts.fail(error);
         await sleep(clock, RETRY_MS, signal);
       }
     }
@@ -88,7 +97,7 @@ export class Evaluations {
 
   private rest(readEvents: number): Promise<void> | undefined {
     if (readEvents <= LIGHT_EVENTS_MAX) return undefined;
-    return sleep(this.parts.parts.clock, readEvents * REST_MS_PER_EVENT, this.signal);
+    return sleep(this.parts.parts.clock, readEvents * REST_MS_PER_EVENT, this.scope.signal);
   }
 }
 

@@ -93,7 +93,7 @@ export class PartitionSegments implements Home {
     this.scope = scope;
     this.views = views;
     this.pacer = new Pacer(scope);
-    this.evaluations = new Evaluations(environment, scope.signal, this);
+    this.evaluations = new Evaluations(environment, scope, this);
     this.scanned = new ScannedBuild(environment, scope, this, this.evaluations);
     const saved = loadCheckpoint(scope, clusterId);
     // The build covers the events before the first position.
@@ -349,13 +349,20 @@ export class PartitionSegments implements Home {
   private async patiently<Result>(
     ask: (context: { principal: string; deadlineMs: number }) => Promise<Result>,
   ): Promise<Result> {
-    for (;;) {
-      try {
-        return await this.scope.wait(ask({ principal: '', deadlineMs: NEVER }));
-      } catch (thrown) {
-        if (!RingfoldError.from(thrown).retryable) throw thrown;
-        await this.scope.sleep(RETRY_MS);
+    const attempts = this.scope.attempts();
+    try {
+      for (;;) {
+        try {
+          return await this.scope.wait(ask({ principal: '', deadlineMs: NEVER }));
+        } catch (thrown) {
+          const error = RingfoldError.from(thrown);
+          if (!error.retryable) throw thrown;
+          attempts.fail(error);
+          await this.scope.sleep(RETRY_MS);
+        }
       }
+    } finally {
+      attempts.end();
     }
   }
 }
