@@ -14,7 +14,7 @@ import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { peopleOf } from '../support/people.js';
 import { aScore, atLeast, scoreModel } from '../support/score-model.js';
 import { DAY_MS, listsOf, movableClock, segmentsOf } from '../support/segments.js';
-import { anEvent, aRemove, eventsOf } from '../support/store-requests.js';
+import { anAppend, anEvent, aRemove, eventsOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 import { type Database, newDatabase, onEmbeddedEngine, openNode } from './engine.js';
 
@@ -107,16 +107,56 @@ describe('a segment whose path is lost', () => {
   });
 });
 
-it('a segment reports a problem if an event has lost the field that it compares', async () => {
-  await built('big', { did: 'scored', aggregate: 'game', where: { amount: { gte: 5 } } });
-  expect(await get('big')).toMatchObject({ problem: '' });
-  const events = { scored: { schema: z.strictObject({ points: z.number() }), fold: () => 0 } };
-  await restart(
-    createModel([customer, defineAggregate({ type: 'game', stateVersion: 2, initial: 0, events })]),
-  );
-  expect(await settled('big')).toMatchObject({
-    status: 'live',
-    problem: expect.stringMatching(/members may be wrong.*'amount'/),
+describe('a segment that compares a value which the model has lost', () => {
+  const mailModel = (version: number, field: string, last: object | string) => {
+    const opened = { schema: z.object({ [field]: z.string() }), fold: () => ({ last }) };
+    const mail = defineAggregate({
+      type: 'mail',
+      stateVersion: version,
+      initial: { last },
+      events: { opened },
+    });
+    return createModel([customer, mail]);
+  };
+  const open = (id: string, data: object) =>
+    node.store.append(anAppend(id, [anEvent('opened', data)], { aggregateType: 'mail' }), anyCall);
+
+  it.each([
+    {
+      value: 'a field of an event',
+      complained: { did: 'opened', aggregate: 'mail', where: { topic: 'complaint' } },
+      model: mailModel(2, 'subject', 'complaint'),
+      data: { subject: 'complaint' },
+      reason: "the event 'opened' has no 'topic'",
+    },
+    {
+      value: 'a text that has become an object',
+      complained: { state: 'last', aggregate: 'mail', eq: 'complaint' },
+      model: mailModel(2, 'topic', { topic: 'complaint' }),
+      data: { topic: 'complaint' },
+      reason: "'last' is an object",
+    },
+  ])('fails, and takes nobody in: $value', async ({ complained, model, data, reason }) => {
+    await restart(mailModel(1, 'topic', 'complaint'));
+    await open('ana', { topic: 'complaint' });
+    await built('content', { not: complained });
+
+    await restart(model);
+    await open('ben', data);
+    await built('other', { did: 'tagged' });
+    expect(await get('content')).toMatchObject({
+      status: 'failed',
+      count: 0,
+      problem: expect.stringContaining(reason),
+    });
+    await expect(members('content')).rejects.toMatchObject({ code: 'MODEL_OUTDATED' });
+    expect(await changesOf('ana', 'ben')).toEqual([[], []]);
+  });
+
+  it('is refused if it would fail at once', async () => {
+    await restart(mailModel(1, 'topic', {}));
+    const condition = { state: 'last', aggregate: 'mail', ne: 'complaint' };
+    await expect(define('content', condition)).rejects.toThrow("'last' is an object");
   });
 });
 

@@ -5,6 +5,7 @@ import type { Model } from '../../core/model/model.js';
 import { pathText } from '../../core/model/path-text.js';
 import { shorten } from '../../lib/shorten.js';
 import { type Filter, isBound, matcherByMeaning } from './comparison.js';
+import { checkComparedValues } from './model-fit.js';
 import { invalid, type LeafRule, leavesOf, type Rule } from './rule.js';
 import { checkEventRule, checkSalesRule, checkStateRule, type SampleOf } from './shapes.js';
 import { isRelative, parseTime } from './times.js';
@@ -34,6 +35,7 @@ export async function checkRule(rule: Rule, model: Model, sampleOf: SampleOf): P
       );
     else if (leaf.kind === 'state')
       newForms.push(...checkTexts(leaf, leaf.place), ...(await checkStateRule(leaf, sampleOf)));
+    checkComparedValues(leaf);
   }
   return newForms;
 }

@@ -38,24 +38,24 @@ export function fitOf(
     const error = unfit(name, RingfoldError.from(thrown).message);
     return { rule: error, parsed: error };
   }
-  const lost = (initialPaths ?? initialPathsOf(parsed, earlier)).find(
-    ({ aggregate, path }) => partInInitial(model, aggregate, path).length < path.length,
-  );
-  if (lost === undefined) return { rule: parsed, parsed };
-  const reason = `the state of '${lost.aggregate}' no longer has '${shorten(pathText(lost.path), 200)}'`;
-  return { rule: unfit(name, reason), parsed };
+  const reason = lostPathOf(initialPaths ?? initialPathsOf(parsed, earlier), model) ?? lostValueOf(parsed);
+  return { rule: reason === undefined ? parsed : unfit(name, reason), parsed };
 }
 
-/** Why the segment would fail under the model, or would compare a value that is gone. Undefined if it would not. */
+/** Why the segment would fail under the model. Undefined if it would not. */
 export function failureUnder(definition: Defined, model: Model, earlier?: InitialStates): string | undefined {
   const { rule } = fitOf(definition, model, earlier);
-  if (rule instanceof RingfoldError) return String(rule.details.reason);
-  const lost = lostValueOf(rule);
-  return lost && `it would stay live with wrong members. ${lost}`;
+  return rule instanceof RingfoldError ? String(rule.details.reason) : undefined;
 }
 
-/** Names a value that the rule compares and the model no longer has. */
-export function lostValueOf(rule: Rule): string | undefined {
+function lostPathOf(paths: readonly InitialPath[], model: Model): string | undefined {
+  const lost = paths.find(
+    ({ aggregate, path }) => partInInitial(model, aggregate, path).length < path.length,
+  );
+  return lost && `the state of '${lost.aggregate}' no longer has '${shorten(pathText(lost.path), 200)}'`;
+}
+
+function lostValueOf(rule: Rule): string | undefined {
   try {
     for (const leaf of leavesOf(rule)) checkComparedValues(leaf);
     return undefined;
@@ -64,8 +64,8 @@ export function lostValueOf(rule: Rule): string | undefined {
   }
 }
 
-/** Nodes do not fail a segment for these, because an earlier release has kept such a definition running. */
-function checkComparedValues(leaf: LeafRule): void {
+/** @throws INVALID_ARGUMENT if the leaf compares a value that no event or state of its model can have */
+export function checkComparedValues(leaf: LeafRule): void {
   if (leaf.kind === 'did') checkEventPaths(leaf);
   if (leaf.kind !== 'state' || leaf.comparison.exists !== undefined) return;
   if (valuesAt(leaf.aggregate.initial, leaf.path).some(isJsonObject))

@@ -32,7 +32,6 @@ import { checkRule } from './check-rule.js';
 import { type Contact, consentedContact, contactIn, purposesBehind } from './consented-contact.js';
 import { type Definition, isInEffect } from './definitions.js';
 import { SEGMENT_LIMITS } from './limits.js';
-import { lostValueOf } from './model-fit.js';
 import { isDataFailure, membersOf, PersonFacts } from './person-facts.js';
 import type { ReconcileParts } from './reconcile.js';
 import { readsAggregatesOf, refusalOf } from './rights.js';
@@ -97,8 +96,6 @@ export class NodeSegments implements Segments {
           0,
         );
         const problem = rule instanceof RingfoldError ? rule.message : failure;
-        const lost = rule instanceof RingfoldError ? undefined : lostValueOf(rule);
-        const doubt = lost && `its members may be wrong under this model, so define it again. ${lost}`;
         const doubts = async () =>
           [lag, await this.failureText(name, failed, context)].filter(Boolean).join('. ');
         return {
@@ -111,7 +108,7 @@ export class NodeSegments implements Segments {
           status: problem ? 'failed' : unbuilt.length > 0 ? 'building' : 'live',
           builtPercent:
             unbuilt.length === 0 ? 100 : Math.min(99, Math.floor(100 - (100 * hashesLeft) / HASH_SPACE_SIZE)),
-          problem: problem || doubt || (await doubts()),
+          problem: problem || (await doubts()),
         };
       },
     );
