@@ -73,3 +73,11 @@ export interface OrdersPage {
   /** The customers that were read. It stays on the node, for the read log. */
   readonly customerIds?: readonly string[];
 }
+
+/** The result of a report about a removed person. */
+export const SUPPRESSED: NodeReportResult = {
+  status: 'suppressed',
+  customerId: '',
+  events: [],
+  warnings: [],
+};

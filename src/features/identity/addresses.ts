@@ -1,22 +1,19 @@
 import type { CallContext } from '../../core/customer-store.js';
 import type { Identifier } from '../../core/people.js';
 import type { OwnStreams } from '../own-streams.js';
+import { type AdoptionParts, adopt } from './adopt.js';
 import { identity } from './aggregates.js';
-import type { Claims } from './claims.js';
 import { CUSTOMER_ID, EMAIL, isAddressId } from './identifiers.js';
 import type { Links } from './links.js';
-import { areLinked, halfOf, type Member, type Members } from './members.js';
+import { areLinked, halfOf, type Member } from './members.js';
 import type { OwnAddresses } from './own-addresses.js';
-import type { RemovalGuards } from './removal-guards.js';
 
 /** The link only records what stored data already implies, so segments take it for a backfill. */
 export const SAME_ADDRESS = { by: EMAIL, evidence: '', isImported: true } as const;
 
-interface Parts {
+interface Parts extends AdoptionParts {
   readonly ownAddresses: OwnAddresses;
   readonly streams: OwnStreams;
-  readonly members: Members;
-  readonly claims: Claims;
   readonly links: Links;
 }
 
@@ -63,7 +60,6 @@ export class Addresses {
    */
   async settle(
     { kind, value }: Identifier,
-    guards: RemovalGuards,
     context: CallContext,
     lookup = this.#parts.claims.lookUp({ kind, value }, context),
   ): Promise<string[]> {
@@ -78,7 +74,7 @@ export class Addresses {
     const rule = await claims.ruleOf(address, context);
     if (rule.isBlocked || rule.removedAtMs > named.removedAtMs) return [];
     lookup.invalidate();
-    await members.adopt(named, guards, context);
+    await adopt(this.#parts, named, context);
     const { customerId } = claimant ?? (await claims.take(address, rule, { customerId: value }, context));
     if (customerId === value) return [];
     return (await links.join(customerId, value, SAME_ADDRESS, context)) === 'linked'
@@ -87,14 +83,10 @@ export class Addresses {
   }
 
   /** As `Claims.release`. Only a claim leaves a record of its release, so a holder without one gets it first. */
-  async release(
-    identifier: Identifier,
-    guards: RemovalGuards,
-    context: CallContext,
-  ): Promise<string | undefined> {
+  async release(identifier: Identifier, context: CallContext): Promise<string | undefined> {
     const { claims } = this.#parts;
     const claimantId = await claims.release(identifier, context);
-    await this.settle(identifier, guards, context);
+    await this.settle(identifier, context);
     const namedId = await claims.release(identifier, context);
     return claimantId ?? namedId;
   }

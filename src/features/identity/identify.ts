@@ -2,6 +2,7 @@ import { untilDecided } from '../../core/attempts.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import type { RemovalGuards } from '../../core/guarded-write.js';
 import { checkCustomerId } from '../../core/names.js';
 import type {
   Identifier,
@@ -41,7 +42,7 @@ import type { IdentityParts } from './parts.js';
 import { isKnown } from './person-graph.js';
 import { endDisprovedLinks, endLinksInTheWay, sideOf } from './provisional-links.js';
 import { recordNamedSale } from './related-customers.js';
-import type { RemovalGuards } from './removal-guards.js';
+import { TakeBack } from './take-back.js';
 
 /** An identifier that no guard has refused, with its rule. */
 type Usable = Identifier & CheckedRule;
@@ -56,10 +57,8 @@ export class Identification {
   private readonly context: CallContext;
   private readonly refusals: Refusal[] = [];
   private readonly linked: string[] = [];
-  /** The customers whose identities this call has begun. */
-  private readonly begunIds: string[] = [];
-  /** The customer in whose stream this attempt has listed refusals. */
-  private refusedId: string | undefined;
+  /** A removal does not reach a customer that is not linked to the person yet, so no guard protects its writes. */
+  readonly #takeBack = new TakeBack<ReadonlySet<string>>();
   private usable: readonly Usable[] = [];
   /** Undefined beside an own address. */
   private contact: Usable | undefined;
@@ -84,40 +83,36 @@ export class Identification {
   }
 
   /** Returns undefined if a removal has overtaken the attempt. The next attempt then sees its suppression. */
-  async run(): Promise<IdentifyResult | undefined> {
+  run(): Promise<IdentifyResult | undefined> {
     const attempt = this.attempt().catch((thrown) => {
       if (RingfoldError.from(thrown).code !== 'CUSTOMER_REMOVED') throw thrown;
       return undefined;
     });
-    await attempt.catch(() => undefined);
-    // A removal does not reach a customer that is not linked to the person yet, so no guard protects these writes.
-    if (this.begunIds.length === 0 && this.refusedId === undefined) return await attempt;
-    const suppressed = await this.suppressedSince();
-    if (suppressed.size === 0) return await attempt;
-    // As in `attempt`, a removed person's device says nothing about a customer that has another name.
-    const isOnlyDevice = this.checkedNames.every(
-      (one, at) => !suppressed.has(nameOf(one)) || (at > 0 && one.kind === ANONYMOUS),
-    );
-    for (const customerId of this.begunIds) await this.takeBack(customerId, isOnlyDevice);
-    if (this.refusedId !== undefined)
-      await redactMentions(this.parts, this.refusedId, suppressed, this.context);
-    return undefined;
+    return this.#takeBack.after(attempt, () => this.suppressedSince());
   }
 
-  /** Returns the names that were suppressed after this attempt had checked them. */
-  private async suppressedSince(): Promise<Set<string>> {
+  /** Returns the names that were suppressed after this attempt had checked them, if there are any. */
+  private async suppressedSince(): Promise<Set<string> | false> {
     const names = this.checkedNames;
     const rules = await Promise.all(names.map((one) => this.parts.claims.ruleOf(one, this.context)));
-    return new Set(names.filter((one, at) => rules[at]!.removedAtMs > one.removedAtMs).map(nameOf));
+    const suppressed = names.filter((one, at) => rules[at]!.removedAtMs > one.removedAtMs);
+    return suppressed.length > 0 && new Set(suppressed.map(nameOf));
   }
 
   private get checkedNames(): readonly Usable[] {
     return this.contact === undefined ? this.usable : [...this.usable, this.contact];
   }
 
-  private async takeBack(customerId: string, isOnlyDevice: boolean): Promise<void> {
-    const member = await this.parts.members.read(customerId, this.context);
-    if (!isOnlyDevice || !isKnown(member)) await this.parts.claims.takeBack(member, this.context);
+  /** Call it for each customer whose identity this attempt has begun. */
+  private markBegun(customerId: string): void {
+    this.#takeBack.add(async (suppressed) => {
+      // As in `attempt`, a removed person's device says nothing about a customer that has another name.
+      const isOnlyDevice = this.checkedNames.every(
+        (one, at) => !suppressed.has(nameOf(one)) || (at > 0 && one.kind === ANONYMOUS),
+      );
+      const member = await this.parts.members.read(customerId, this.context);
+      if (!isOnlyDevice || !isKnown(member)) await this.parts.claims.takeBack(member, this.context);
+    });
   }
 
   private async attempt(): Promise<IdentifyResult | undefined> {
@@ -205,11 +200,11 @@ export class Identification {
     const beginning = this.beginningOf(this.request.isGuest ? 'guest' : 'account', 0);
     let subject = await createCustomer(parts, { customerId, beginning, links }, context);
     if (subject === undefined) {
-      // If the attempt ends early, `takeBack` finds only a finished claim.
+      // If the attempt ends early, `Claims.takeBack` finds only a finished claim.
       if (device !== undefined) await this.holderOrNew(others[0]!);
       return undefined;
     }
-    this.begunIds.push(customerId);
+    this.markBegun(customerId);
     const half = { customerId, isAnonymous: false, ...record };
     if (device && (await parts.claims.completeLinked(others[0]!, device, half, context))) {
       this.linked.push(device.customerId);
@@ -235,7 +230,7 @@ export class Identification {
       this.newClaimant(identifier),
       this.context,
     );
-    if (staked !== undefined) this.begunIds.push(staked.state.customerId);
+    if (staked !== undefined) this.markBegun(staked.state.customerId);
     return staked?.state;
   }
 
@@ -298,7 +293,7 @@ export class Identification {
       this.guards,
       this.context,
     );
-    if (subject !== undefined && found.revision === undefined) this.begunIds.push(found.customerId);
+    if (subject !== undefined && found.revision === undefined) this.markBegun(found.customerId);
     return { subject, isCreated: true };
   }
 
@@ -308,7 +303,7 @@ export class Identification {
     const claimant = this.newClaimant(identifier);
     const subject = await this.take(identifier, claimant);
     const isCreated = subject.customerId === claimant.customerId;
-    if (isCreated) this.begunIds.push(subject.customerId);
+    if (isCreated) this.markBegun(subject.customerId);
     return { subject, isCreated };
   }
 
@@ -375,7 +370,7 @@ export class Identification {
   /** The contact belongs to a guest of its own, so that there is a link to end. */
   private async attachContact(subject: Member, contact: Usable): Promise<void> {
     if (!this.isAfter(contact.removedAtMs) || (await this.hasOwnAddress(subject.customerId))) return;
-    await this.parts.addresses.settle(contact, this.guards, this.context, this.lookUp(contact));
+    await this.parts.addresses.settle(contact, this.context, this.lookUp(contact));
     const { subject: guest, isCreated } = await this.holderOrNew(contact);
     // A guard would have to read the whole person for each further account.
     const isFull =
@@ -395,7 +390,7 @@ export class Identification {
     const { customerId } = subject;
     const address = this.usable.find(({ kind }) => kind === EMAIL);
     if (address === undefined || !this.isAfter(address.removedAtMs)) return;
-    const pair = await this.parts.addresses.settle(address, this.guards, this.context, this.lookUp(address));
+    const pair = await this.parts.addresses.settle(address, this.context, this.lookUp(address));
     if (pair.length > 0) this.joinedIds.add(pair[0]!);
     else if (halfOf(subject, address.value) !== undefined) this.joinedIds.add(customerId);
     this.hasNewNames ||= pair.length > 0;
@@ -497,7 +492,7 @@ export class Identification {
     const { members, streams } = this.parts;
     const unlisted = (member: Member) => this.refusals.filter((refusal) => needsListing(refusal, member));
     if (unlisted(subject).length === 0) return;
-    this.refusedId = subject.customerId;
+    this.#takeBack.add((names) => redactMentions(this.parts, subject.customerId, names, this.context));
     await untilDecided('the customer', this.context, async () => {
       const member = await members.read(subject.customerId, this.context);
       const events = unlisted(member).map((data) => ({ type: 'refused' as const, data }));

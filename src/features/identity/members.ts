@@ -1,6 +1,6 @@
-import { untilDecided } from '../../core/attempts.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { RemovalGuards } from '../../core/guarded-write.js';
 import type { Model } from '../../core/model/model.js';
 import type { CustomerKind } from '../../core/people.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
@@ -8,7 +8,6 @@ import type { Clock } from '../../ports/clock.js';
 import { ANY, type OwnStreams } from '../own-streams.js';
 import { type Beginning, type IdentityState, identity, type LinkHalf } from './aggregates.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import type { RemovalGuards } from './removal-guards.js';
 
 /** A customer with its `$identity` state. */
 export interface Member extends IdentityState {
@@ -94,26 +93,6 @@ export class Members {
       throw thrown;
     }
     return await this.read(customerId, context);
-  }
-
-  /**
-   * Gives a customer with events an identity, whose revision then protects a link or a claim against a removal. A removal
-   * that came just before must not be undone by the new stream. A cluster without guards relies on the check afterwards.
-   * @throws CUSTOMER_REMOVED
-   */
-  async adopt(member: Member, guards: RemovalGuards, context: CallContext): Promise<Member> {
-    if (member.revision !== undefined) return member;
-    const beginning = { kind: member.kind, removedAtMs: 0, isIdentified: false };
-    const adopted = await untilDecided('the customer', context, async () => {
-      const begun = await this.begin(member, beginning, guards, context);
-      if (begun === undefined && (await this.presence(member, context)) !== 'found')
-        throw wasRemoved(member.customerId);
-      return begun;
-    });
-    if ((await this.presence(adopted, context)) === 'found') return adopted;
-    if (adopted.revision !== undefined)
-      await this.streams.remove(member.customerId, identity, adopted.revision, context);
-    throw wasRemoved(member.customerId);
   }
 
   private async follow(

@@ -1,4 +1,3 @@
-import { untilDecided } from '../../core/attempts.js';
 import type {
   CallContext,
   ExplainRequest,
@@ -8,6 +7,7 @@ import type {
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { hasGuards, type RemovalGuards, writeGuarded } from '../../core/guarded-write.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { checkCustomerId } from '../../core/names.js';
 import type {
@@ -30,6 +30,7 @@ import { NO_BYTES } from '../../lib/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
 import { InnerContext } from '../own-streams.js';
 import { ProfileWriter } from '../profiles/profile-writer.js';
+import { adopt } from './adopt.js';
 import type { IdentityState } from './aggregates.js';
 import { CachedWalks, type Walk } from './cached-walks.js';
 import type { Withdrawal } from './claims.js';
@@ -55,7 +56,6 @@ import {
 } from './presumed-links.js';
 import { endDisprovedLinks, provisionalLinksOf, retractContactOf } from './provisional-links.js';
 import { relatedCustomers } from './related-customers.js';
-import { RemovalGuards } from './removal-guards.js';
 import { unfinishedRemovalOf } from './removal-record.js';
 import { removePerson } from './remove-person.js';
 import { listRefusals } from './review.js';
@@ -84,7 +84,7 @@ export class NodePeople implements People {
     };
     const settleLinks = async (id: string, context: CallContext) => {
       const person = await presumedPerson(this.parts, (await this.find(id, context))!, context);
-      await storePresumedLinks(this.parts, person, this.newGuards(), context).catch((thrown) => {
+      await storePresumedLinks(this.parts, person, context).catch((thrown) => {
         if (RingfoldError.from(thrown).code !== 'CUSTOMER_REMOVED') throw thrown;
       });
     };
@@ -93,8 +93,7 @@ export class NodePeople implements People {
 
   async identify(request: IdentifyRequest, caller: CallContext): Promise<IdentifyResult> {
     const context = await this.writing(caller);
-    const guards = this.newGuards();
-    return await untilDecided('the customer', context, async () => {
+    return await writeGuarded(hasGuards(this.catalog), context, async (guards) => {
       const identification = new Identification(this.parts, request, guards, context);
       const result = await identification.run();
       for (const id of identification.joinedIds) await this.profiles.restate(id, context, request.isImported);
@@ -184,8 +183,8 @@ export class NodePeople implements People {
     if (!pair.some(isKnown))
       throw invalid('both customers are anonymous: link each of them to a known customer');
     for (const member of pair) await this.checkPresent(member, context);
-    const one = await members.adopt(pair[0], this.newGuards(), context);
-    const other = await members.adopt(pair[1], this.newGuards(), context);
+    const one = await adopt(this.parts, pair[0], context);
+    const other = await adopt(this.parts, pair[1], context);
     const [ofOne, ofOther] = await Promise.all([
       members.walkKnown(one, context),
       members.walkKnown(other, context),
@@ -222,7 +221,7 @@ export class NodePeople implements People {
   async unlink(request: LinkRequest, caller: CallContext): Promise<LinkResult> {
     const context = await this.writing(caller);
     // Only a stored link can be cut.
-    await storePresumedLinkOf(this.parts, await this.pairOf(request, context), this.newGuards(), context);
+    await storePresumedLinkOf(this.parts, await this.pairOf(request, context), context);
     const pair = await this.pairOf(request, context);
     for (const [at, member] of pair.entries()) {
       const links = member.links.filter(({ customerId }) => customerId === pair[1 - at]!.customerId);
@@ -338,9 +337,7 @@ export class NodePeople implements People {
       for (const customerId of await findMentions(this.parts, [identifier], context))
         await redactMentions(this.parts, customerId, new Set([nameOf(identifier)]), context);
     return {
-      releasedFrom:
-        (action === 'unblock' ? undefined : await addresses.release(identifier, this.newGuards(), context)) ??
-        '',
+      releasedFrom: (action === 'unblock' ? undefined : await addresses.release(identifier, context)) ?? '',
     };
   }
 
@@ -351,7 +348,7 @@ export class NodePeople implements People {
   async removePerson(request: RemovePersonRequest, caller: CallContext): Promise<RemovePersonResult> {
     checkOrdinary(request.customerId);
     const isRecorded = this.catalog.featureLevel >= FEATURE_LEVELS.removalRecords;
-    return await removePerson(this.parts, request, isRecorded, this.newGuards(), await this.writing(caller));
+    return await removePerson(this.parts, request, isRecorded, await this.writing(caller));
   }
 
   /** Returns the ids of a person's customers, the person's own id first. It is empty if there is nobody. */
@@ -369,11 +366,6 @@ export class NodePeople implements People {
     const holder = await this.find(who, context);
     const exists = holder !== undefined && (await this.customersOf(holder.customerId, context)).length > 0;
     return exists ? holder.customerId : undefined;
-  }
-
-  /** Returns the guards for the writes of one call. */
-  newGuards(): RemovalGuards {
-    return new RemovalGuards(this.catalog.featureLevel >= FEATURE_LEVELS.removalGuards);
   }
 
   /** Whether the name has belonged to a removed person, or is the id of a removed customer. */

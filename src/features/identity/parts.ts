@@ -43,6 +43,6 @@ export function identityParts(
     claims,
     links,
     ownAddresses,
-    addresses: new Addresses({ ownAddresses, streams, members, claims, links }),
+    addresses: new Addresses({ ownAddresses, streams, members, claims, links, catalog }),
   };
 }

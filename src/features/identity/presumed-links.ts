@@ -11,7 +11,6 @@ import type { Member } from './members.js';
 import type { IdentityParts } from './parts.js';
 import { isKnown, reachableFrom } from './person-graph.js';
 import { disprovedLinksOf, endDisprovedLinks, type Pair } from './provisional-links.js';
-import type { RemovalGuards } from './removal-guards.js';
 
 export interface PresumedPerson {
   /** They have the halves of the presumed links too. */
@@ -80,24 +79,22 @@ function withoutLinks(person: readonly Member[], pairs: readonly Pair[]): Member
 export async function storePresumedLinks(
   parts: IdentityParts,
   { addresses, disproved }: PresumedPerson,
-  guards: RemovalGuards,
   context: CallContext,
 ): Promise<void> {
   for (const [{ customerId }] of disproved) await endDisprovedLinks(parts, customerId, context);
-  for (const value of addresses) await parts.addresses.settle({ kind: EMAIL, value }, guards, context);
+  for (const value of addresses) await parts.addresses.settle({ kind: EMAIL, value }, context);
 }
 
 /** As `storePresumedLinks`, for the link between two customers. */
 export async function storePresumedLinkOf(
   parts: IdentityParts,
   pair: readonly Member[],
-  guards: RemovalGuards,
   context: CallContext,
 ): Promise<void> {
   await parts.hiddenIds.load(context);
   for (const identifier of pair.flatMap(({ identifiers }) => identifiers))
     if (pair.some(({ customerId }) => customerId === identifier.value))
-      await parts.addresses.settle(identifier, guards, context);
+      await parts.addresses.settle(identifier, context);
 }
 
 /** Returns the addresses that the customers have either as an id or as a claim, but not as both. */

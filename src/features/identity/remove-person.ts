@@ -15,7 +15,6 @@ import { customersOfNumber, identifierOf, numbersOf } from './numbered-customers
 import type { IdentityParts } from './parts.js';
 import { conflictsOf, inOrder, isKnown, linksOf } from './person-graph.js';
 import { presumedPerson, storePresumedLinks } from './presumed-links.js';
-import type { RemovalGuards } from './removal-guards.js';
 import { RemovalRecord } from './removal-record.js';
 
 const STEPS_AT_ONCE_MAX = 64;
@@ -30,7 +29,6 @@ export async function removePerson(
   parts: IdentityParts,
   request: RemovePersonRequest,
   isRecorded: boolean,
-  guards: RemovalGuards,
   context: CallContext,
 ): Promise<RemovePersonResult> {
   const { claims, members, hiddenIds, clock } = parts;
@@ -43,7 +41,7 @@ export async function removePerson(
   const isRepeat = await record.load();
   checkExpected(listed, request, isRepeat);
   // Suppression ends a presumed link, and a repeat must still find every customer.
-  await storePresumedLinks(parts, presumed, guards, context);
+  await storePresumedLinks(parts, presumed, context);
 
   const names = (await forEach(listed, (member) => namesOf(parts, member, listed, context))).flat();
   const suppression = { atMs: clock.nowMs(), recordId: record.id };

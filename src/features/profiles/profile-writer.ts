@@ -1,6 +1,7 @@
 import { unlessConflict, untilDecided } from '../../core/attempts.js';
 import type { CallContext, StreamEvents, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { Recipient } from '../../core/guarded-write.js';
 import {
   decideProfile,
   type ProfileDecision,
@@ -23,7 +24,7 @@ import { UNDATED_AT_MS } from '../../lib/undated.js';
 import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
 import { canRestate, withStagedTraits } from './staged-values.js';
 
-export interface ProfileRequest extends Pick<WriteRequest, 'customerId' | 'notRemovedAfter' | 'isImported'> {
+export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImported'> {
   readonly statement: ProfileStatement;
   /** An account is registered by its first statement, even if that has no `registeredAtMs`. */
   readonly isAccount: boolean;
@@ -36,15 +37,13 @@ export interface ProfileRequest extends Pick<WriteRequest, 'customerId' | 'notRe
 export interface ProfileOutcome extends ProfileDecision {
   /** The message was stored before, and nothing was written. */
   readonly isRepeat: boolean;
-  /** The aggregates whose streams this write has begun. */
-  readonly began: readonly string[];
-  /** One of those streams had been removed. */
+  /** The write has begun a stream that had been removed. */
   readonly wasRemoved: boolean;
   /** A stage has dropped events. */
   readonly isFiltered: boolean;
 }
 
-const NOT_WRITTEN = { isRepeat: false, began: [], wasRemoved: false, isFiltered: false };
+const NOT_WRITTEN = { isRepeat: false, wasRemoved: false, isFiltered: false };
 
 export interface WriterParts extends ProfileParts {
   /** Returns the ids of all customers of a customer's person. */
@@ -105,12 +104,12 @@ export class ProfileWriter {
     };
     try {
       const result = await this.#parts.calls.write(write, context);
+      for (const [at, { aggregateType }] of streams.entries())
+        if (result.streams[at]?.beganStream && !result.repeated)
+          request.onStreamBegun?.(customerId, aggregateType);
       return {
         ...decision,
         isRepeat: result.repeated,
-        began: streams
-          .filter((_, at) => result.streams[at]?.beganStream)
-          .map(({ aggregateType }) => aggregateType),
         // Revisions go on after a removal.
         wasRemoved: result.streams.some(({ beganStream, firstRevision }) => beganStream && firstRevision > 0),
         isFiltered: result.streams.some(({ filteredEvents }) => filteredEvents),

@@ -3,14 +3,14 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isRuleError, withOutcome } from '../../core/model/rule-errors.js';
 import type { Identifier, IdentifyRequest } from '../../core/people.js';
-import type { NodeReportResult } from '../../core/reports.js';
+import { type NodeReportResult, SUPPRESSED } from '../../core/reports.js';
 import { type ProfileStatement, withdrawalsOf } from '../../core/shop/profile/decide.js';
 import { searchProfiles } from '../holder-search.js';
+import { forCustomer } from '../identity/for-customer.js';
 import type { ProfileOutcome } from '../profiles/profile-writer.js';
 import { fieldWarning, unstoredWarnings } from '../profiles/warnings.js';
 import type { CheckedProfile } from './check-report.js';
 import type { SalesParts } from './parts.js';
-import { SUPPRESSED, takeBack, withCustomer } from './reported-customer.js';
 import { SALE_WARNINGS, type SaleWarning } from './warnings.js';
 
 interface Addressed extends Pick<CheckedProfile, 'source' | 'statement'> {
@@ -110,20 +110,19 @@ async function withdrawAtAddress(
   return otherIds.length > 0 ? ['shared-address'] : [];
 }
 
-function store(
-  parts: SalesParts,
+async function store(
+  { people }: SalesParts,
   { source, statement, customer, isNamed }: Addressed,
   context: CallContext,
 ): Promise<NodeReportResult> {
-  const { people } = parts;
-  return withCustomer(parts, customer, context, async (identified, notRemovedAfter) => {
+  const result = await forCustomer(people, customer, context, async (recipient, identified) => {
     const { customerId, removedAtMs } = identified;
     const identifiers = furtherIdentifiers(statement, customer);
     const further =
       identifiers.length === 0
         ? identified
         : await people.identify({ ...customer, customerId, identifiers, isPassive: true }, context);
-    if (further.status === 'suppressed') return SUPPRESSED;
+    if (further.status === 'suppressed') return further.status;
     const isAccount =
       isNamed &&
       customerId === customer.customerId &&
@@ -132,17 +131,9 @@ function store(
       ({ isGiven, atMs = statement.asOfMs }) => !isGiven || removedAtMs === 0 || atMs > removedAtMs,
     );
     const outcome = await people.profiles.write(
-      {
-        customerId,
-        notRemovedAfter,
-        statement: { ...statement, consents },
-        isAccount,
-        metadata: { source },
-      },
+      { ...recipient, statement: { ...statement, consents }, isAccount, metadata: { source } },
       context,
     );
-    const isUnguarded = notRemovedAfter === undefined && outcome.began.length > 0;
-    if (isUnguarded && (await takeBack(parts, customer, customerId, context))) return SUPPRESSED;
     if (consents.some(({ isGiven }) => isGiven) && identified.refusals.length === 0)
       await people.completeProfile(customer, identified, context);
     const codes: SaleWarning[] = [];
@@ -151,6 +142,7 @@ function store(
     if (identified.refusals.length + further.refusals.length > 0) codes.push('identifier-refused');
     return profileResult(customerId, outcome, codes);
   });
+  return result === 'suppressed' ? SUPPRESSED : result;
 }
 
 function withWarnings(result: NodeReportResult, codes: readonly SaleWarning[]): NodeReportResult {

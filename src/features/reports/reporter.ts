@@ -5,18 +5,19 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { writingModel } from '../../core/model/rollout.js';
 import type { IdentifyRequest, IdentifyResult } from '../../core/people.js';
-import type { NodeReportResult, ReportRequest } from '../../core/reports.js';
+import type { ReportRequest } from '../../core/reports.js';
+import { type NodeReportResult, SUPPRESSED } from '../../core/reports.js';
 import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
 import { factOf, isMoney, type Report, STATING_EVENTS } from '../../core/shop/sales/report.js';
 import { namesOfPaidOrders, namesToCheck, reportedSaleOf } from '../../core/shop/sales/sale-names.js';
 import { reportOf } from '../../core/shop/sales/sale-report.js';
+import { forCustomer } from '../identity/for-customer.js';
 import { recordNamedSale } from '../identity/related-customers.js';
 import { InnerContext } from '../own-streams.js';
 import { fieldWarning } from '../profiles/warnings.js';
 import { checkReport } from './check-report.js';
 import type { SalesParts } from './parts.js';
 import { reportProfile } from './report-profile.js';
-import { SUPPRESSED, takeBack, withCustomer } from './reported-customer.js';
 import { CUSTOMER } from './sale-stream.js';
 import type { SaleOutcome } from './sale-write.js';
 import type { SaleWriter } from './sale-writer.js';
@@ -66,10 +67,10 @@ export class Reporter {
         ? report.lines[0]!.type === STATING_EVENTS.payment
         : await people.isRecordRemoved(namesOfPaidOrders(report), context);
     const customer = paysRemovedOrder ? { ...named, isPassive: true } : named;
-    const result = await withCustomer(this.#parts, customer, context, async (identified, notRemovedAfter) => {
+    const result = await forCustomer(people, customer, context, async (recipient, identified) => {
       const { customerId } = identified;
-      const outcome = await this.#writer.write({ customerId, report, notRemovedAfter, isRemoved }, context);
-      if (outcome.isRemoved) return SUPPRESSED;
+      const outcome = await this.#writer.write({ ...recipient, report, isRemoved }, context);
+      if (outcome.isRemoved) return 'suppressed';
       const sale = outcome.customerId === customerId ? undefined : reportedSaleOf(report);
       if (sale !== undefined)
         await recordNamedSale(
@@ -78,16 +79,13 @@ export class Reporter {
           sale,
           context,
         );
-      const isUnguarded = notRemovedAfter === undefined && outcome.appended?.beganStream;
-      if (isUnguarded && (await takeBack(this.#parts, customer, outcome.customerId, context)))
-        return SUPPRESSED;
       if (keepsAddress && outcome.refusal === undefined && identified.refusals.length === 0)
         await people.completeProfile(customer, identified, context);
       return resultOf(outcome, identified);
     });
-    if (result.status === 'suppressed' && report.lines[0]!.type === STATING_EVENTS.order)
-      await this.#writer.withdraw(report, context);
-    return result;
+    if (result !== 'suppressed') return result;
+    if (report.lines[0]!.type === STATING_EVENTS.order) await this.#writer.withdraw(report, context);
+    return SUPPRESSED;
   }
 }
 

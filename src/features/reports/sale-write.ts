@@ -1,6 +1,7 @@
 import { unlessConflict, untilDecided } from '../../core/attempts.js';
 import type { AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { hasGuards, type Recipient, type RemovalGuards, writeGuarded } from '../../core/guarded-write.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { isRuleError } from '../../core/model/rule-errors.js';
 import { canStore } from '../../core/shop/event-levels.js';
@@ -10,11 +11,9 @@ import { type Buyer, hasOrderOf, hasSaleOf, isFormerBuyer } from '../../core/sho
 import { isOvertaken, type Move, type Step, withdrawalsOf } from '../../core/shop/sales/moves.js';
 import { type Placement, placementOf } from '../../core/shop/sales/placement.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
-import type { RemovalGuarded } from '../../core/stream/removal-guard.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import type { KeyedQueue } from '../../lib/keyed-queue.js';
 import { type HolderSearch, NO_SEARCH, searchHolders } from '../holder-search.js';
-import type { RemovalGuards } from '../identity/removal-guards.js';
 import { unchanged } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
 import type { SalesParts } from './parts.js';
@@ -22,9 +21,8 @@ import { CUSTOMER, SaleStream } from './sale-stream.js';
 import type { StreamLedger, StreamLedgers } from './stream-ledgers.js';
 import type { SaleWarning } from './warnings.js';
 
-export interface SaleRequest extends RemovalGuarded {
-  /** The customer that `identify` has named. */
-  readonly customerId: string;
+/** Its customer is the one that `identify` has named. */
+export interface SaleRequest extends Recipient {
   readonly report: Report;
   /** Default: a new one. */
   readonly appendId?: Uint8Array | undefined;
@@ -70,8 +68,6 @@ export class SaleWrite {
   readonly #parts: WriteParts;
   readonly #request: SaleRequest;
   readonly #context: CallContext;
-  /** For customers other than the request's. */
-  readonly #guards: RemovalGuards;
   readonly #isTracked: boolean;
   /** The customer in whose queue the next attempt runs. */
   #holderId: string;
@@ -80,7 +76,6 @@ export class SaleWrite {
     this.#parts = parts;
     this.#request = request;
     this.#context = context;
-    this.#guards = parts.people.newGuards();
     this.#isTracked = request.report.entrance === 'tracking';
     this.#holderId = request.customerId;
   }
@@ -125,7 +120,7 @@ export class SaleWrite {
 
   async #pass(search: HolderSearch): Promise<SaleOutcome & { hasMoved?: boolean; hasPlaced?: boolean }> {
     const { report } = this.#request;
-    const attempted = await this.#untilStored(() => this.#attempt(search.customerIds));
+    const attempted = await this.#untilStored((guards) => this.#attempt(search.customerIds, guards));
     if (attempted === 'removed') return { ...NOTHING_STORED, customerId: '', isRemoved: true };
     const { placement, stored } = attempted;
     const { customerId } = placement;
@@ -155,14 +150,17 @@ export class SaleWrite {
     };
   }
 
-  #untilStored<Result>(attempt: () => Promise<Result | undefined>): Promise<Result> {
-    return untilDecided('the orders of the customer', this.#context, () =>
-      this.#parts.writes.run(this.#holderId, attempt),
+  /** The guards are for other customers than the request's. An attempt writes to one only if it still has the sale. */
+  #untilStored<Result>(attempt: (guards: RemovalGuards) => Promise<Result | undefined>): Promise<Result> {
+    const { catalog, writes } = this.#parts;
+    return writeGuarded(hasGuards(catalog), this.#context, (guards) =>
+      writes.run(this.#holderId, () => attempt(guards)),
     );
   }
 
   async #attempt(
     foundIds: readonly string[],
+    guards: RemovalGuards,
   ): Promise<{ placement: Placement; stored?: Stored } | 'removed' | undefined> {
     const { report, appendId, isRemoved } = this.#request;
     const linkedIds = await this.#linkedIds();
@@ -187,7 +185,7 @@ export class SaleWrite {
     );
     if (truncated !== undefined && !this.#isTracked) throw notRetained(truncated);
     this.#holderId = holder.customerId;
-    const stored = await this.#store(holder, placement.report, appendId);
+    const stored = await this.#store(holder, placement.report, guards, appendId);
     return stored && { placement, stored };
   }
 
@@ -243,10 +241,10 @@ export class SaleWrite {
   #step(step: Step): Promise<StepResult> {
     const { customerId, report } = step;
     this.#holderId = customerId;
-    return this.#untilStored<StepResult>(async () => {
+    return this.#untilStored<StepResult>(async (guards) => {
       const stream = await this.#read(customerId);
       if (isOvertaken(step, stream.ledger)) return 'overtaken';
-      return stream.revision === undefined ? 'blocked' : await this.#store(stream, report, undefined);
+      return stream.revision === undefined ? 'blocked' : await this.#store(stream, report, guards);
     }).catch((thrown) => {
       // The report itself is stored already.
       if (isRuleError(thrown) && thrown.code === 'RULE_REFUSED') return 'blocked';
@@ -272,13 +270,14 @@ export class SaleWrite {
   async #store(
     stream: StreamLedger,
     report: Report,
-    appendId: Uint8Array | undefined,
+    guards: RemovalGuards,
+    appendId?: Uint8Array,
   ): Promise<Stored | undefined> {
     const decision = this.#decide(stream, report);
     const { refusal, events, warnings } = asOneAppend(decision);
     if (refusal !== undefined || events.length === 0)
       return { decision, refusal, warnings, events: [], appended: undefined };
-    const appended = await this.#append(stream, events, appendId);
+    const appended = await this.#append(stream, events, guards, appendId);
     if (appended === undefined) return undefined;
     if (appended.repeated || !appended.filteredEvents)
       return { decision, refusal, warnings, events: appended.repeated ? [] : events, appended };
@@ -289,6 +288,7 @@ export class SaleWrite {
   async #append(
     stream: StreamLedger,
     events: readonly NewSaleEvent[],
+    guards: RemovalGuards,
     appendId: Uint8Array = NO_BYTES,
   ): Promise<AppendResult | undefined> {
     const { customerId } = stream;
@@ -299,13 +299,14 @@ export class SaleWrite {
       expected: unchanged(stream),
       events: events.map(proposed),
       appendId,
-      notRemovedAfter: isOwn ? this.#request.notRemovedAfter : this.#guards.of(customerId),
+      notRemovedAfter: isOwn ? this.#request.notRemovedAfter : guards.of(customerId),
     };
     try {
-      return await this.#parts.calls.append(request, this.#context);
+      const appended = await this.#parts.calls.append(request, this.#context);
+      if (appended.beganStream && !appended.repeated) this.#request.onStreamBegun?.(customerId, CUSTOMER);
+      return appended;
     } catch (thrown) {
-      // The next attempt chooses another customer only if it still has the sale after its removal.
-      if (!isOwn && this.#guards.record(customerId, thrown)) return undefined;
+      if (!isOwn && guards.record(customerId, thrown)) return undefined;
       return unlessConflict(thrown);
     }
   }

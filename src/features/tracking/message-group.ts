@@ -1,19 +1,18 @@
-import { untilDecided } from '../../core/attempts.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import type { Recipient } from '../../core/guarded-write.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import type { IdentifyRequest } from '../../core/people.js';
 import { hexText } from '../../lib/bytes.js';
 import { groupBy } from '../../lib/group-by.js';
-import { LINEARIZABLE } from '../current-state.js';
-import { identity } from '../identity/aggregates.js';
+import { forCustomers, type GuardedRound } from '../identity/for-customer.js';
 import { ANONYMOUS, EMAIL, normalized } from '../identity/identifiers.js';
-import type { RemovalGuards } from '../identity/removal-guards.js';
+import { InnerContext } from '../own-streams.js';
 import { BatchTimes } from './batch-times.js';
 import { anonymousAppendIds } from './device-history.js';
 import { type Envelope, readMessage } from './message.js';
-import { asRejection, MessageWriter, type Recipient, type WriterParts } from './message-writer.js';
+import { asRejection, MessageWriter, type WriterParts } from './message-writer.js';
 import { canKeepMessages } from './order-writer.js';
 import { PostponedMessages } from './postponed-messages.js';
 import type { RecentSenders } from './recent-senders.js';
@@ -52,6 +51,9 @@ interface Item {
   readonly index: number;
   /** Equal for messages with the same ids and identifiers. */
   readonly sender: string;
+  /** Each message has its own budget of attempts, so that a large batch is not refused for their sum. */
+  readonly context: CallContext;
+  readonly writer: MessageWriter;
   /** Undefined until it is identified. */
   recipient: Recipient | undefined;
   /** The recipient comes from `RecentSenders`. */
@@ -68,8 +70,6 @@ export class MessageGroup {
   readonly #isBrowser: boolean;
   readonly #envelope: Envelope;
   readonly #context: CallContext;
-  readonly #writer: MessageWriter;
-  readonly #guards: RemovalGuards;
   readonly #times = new BatchTimes();
   readonly #outcomes: Outcome[] = [];
   readonly #warnings: [number, Warning][] = [];
@@ -86,8 +86,6 @@ export class MessageGroup {
     this.#isBrowser = isBrowser;
     this.#envelope = envelope;
     this.#context = context;
-    this.#writer = new MessageWriter(parts, isBrowser, context);
-    this.#guards = parts.people.newGuards();
   }
 
   result(): GroupResult {
@@ -111,9 +109,12 @@ export class MessageGroup {
         (same) => this.#findRetries(same),
       );
     }
-    await untilDecided('a customer', this.#context, async () => {
+    await forCustomers(this.#parts.people, this.#context, async (round) => {
       this.#overtaken = new PostponedMessages();
-      await this.#identifyAndWrite(items.filter((item) => this.#isOpen(item)));
+      await this.#identifyAndWrite(
+        round,
+        items.filter((item) => this.#isOpen(item)),
+      );
       const left = items.filter((item) => this.#isOpen(item));
       for (const item of left) {
         this.#parts.senders.delete(item.sender);
@@ -144,7 +145,17 @@ export class MessageGroup {
         const recipient = isActivity(tracked)
           ? this.#parts.senders.recipientOf(sender, tracked.earliestAtMs, this.#envelope.receivedAtMs)
           : undefined;
-        items.push({ tracked, index, sender, recipient, isPresumed: recipient !== undefined });
+        const context = new InnerContext(this.#context);
+        const writer = new MessageWriter(this.#parts, this.#isBrowser, context);
+        items.push({
+          tracked,
+          index,
+          sender,
+          context,
+          writer,
+          recipient,
+          isPresumed: recipient !== undefined,
+        });
       } catch (thrown) {
         if (!(thrown instanceof Rejection)) throw thrown;
         this.#outcomes[index] = thrown;
@@ -154,19 +165,19 @@ export class MessageGroup {
   }
 
   /** Leaves a message without an outcome if its customer was removed, or was presumed and has no activity. */
-  async #identifyAndWrite(items: readonly Item[]): Promise<void> {
+  async #identifyAndWrite(round: GuardedRound, items: readonly Item[]): Promise<void> {
     const unknown = items.filter((item) => !item.isPresumed);
     const byDevice = groupBy(unknown, ({ tracked }) => tracked.message.anonymousId);
     byDevice.delete(undefined);
     const contested = [...byDevice.values()].filter(hasGuestAndUser);
-    await Promise.all(contested.map((same) => this.#identifyInTurn(same)));
+    await Promise.all(contested.map((same) => this.#identifyInTurn(round, same)));
     const done = new Set(contested.flat());
     // An order may begin a removed person anew, and the passive messages then belong to the new customer.
     for (const isPassive of [false, true]) {
       const some = unknown.filter((item) => !done.has(item) && item.tracked.isPassive === isPassive);
       await this.#forEach(
         groupBy(some, ({ sender }) => sender),
-        (same) => this.#identify(same),
+        (same) => this.#identify(round, same),
       );
     }
     const identified = items.filter(({ recipient }) => recipient !== undefined);
@@ -175,7 +186,7 @@ export class MessageGroup {
       const some = identified.filter(({ tracked }) => followsOrders(tracked) === isFollowUp);
       await this.#forEach(
         groupBy(some, ({ recipient }) => recipient!.customerId),
-        (own) => this.#write(own),
+        (own) => this.#write(round, own),
       );
     }
   }
@@ -187,7 +198,7 @@ export class MessageGroup {
   /** Marks the messages of one device that were stored before its user logged in. */
   async #findRetries(items: readonly Item[]): Promise<void> {
     const sinceMs = Math.min(...items.map(({ tracked }) => tracked.earliestAtMs));
-    const ids = items.map(({ tracked }) => hexText(this.#writer.appendIdOf(tracked.message)));
+    const ids = items.map(({ tracked, writer }) => hexText(writer.appendIdOf(tracked.message)));
     try {
       const stored = await anonymousAppendIds(
         this.#parts,
@@ -206,9 +217,9 @@ export class MessageGroup {
   }
 
   /** It matters whether a guest or a user was the first on a device. */
-  async #identifyInTurn(items: readonly Item[]): Promise<void> {
+  async #identifyInTurn(round: GuardedRound, items: readonly Item[]): Promise<void> {
     for (const same of groupBy(items, ({ sender, tracked }) => `${tracked.isPassive} ${sender}`).values())
-      if (same.some((item) => this.#isOpen(item))) await this.#identify(same);
+      if (same.some((item) => this.#isOpen(item))) await this.#identify(round, same);
   }
 
   /**
@@ -231,86 +242,68 @@ export class MessageGroup {
     return items.filter(({ index }) => this.#outcomes[index] === undefined);
   }
 
-  async #identify(sent: readonly Item[]): Promise<void> {
+  async #identify(round: GuardedRound, sent: readonly Item[]): Promise<void> {
     try {
       const items = await this.#screenByDevice(sent);
       if (items.length === 0) return;
       const isFromBrowser =
         this.#isBrowser && this.#parts.catalog.featureLevel >= FEATURE_LEVELS.unconfirmedLinks;
-      const { status, customerId, removedAtMs, refusals } = await this.#parts.people.identify(
-        { ...requestOf(items), isFromBrowser },
-        this.#context,
-      );
-      // No write runs meanwhile, so the guard's position is older than this check for suppression.
-      const recipient = { customerId, notRemovedAfter: this.#guards.of(customerId) };
+      const { sender, context } = items[0]!;
+      const admitted = await round.admit({ ...requestOf(items), isFromBrowser }, context);
+      if (admitted === 'suppressed') {
+        for (const { index } of items) this.#outcomes[index] = admitted;
+        return;
+      }
+      const { removedAtMs, refusals } = admitted.identified;
       for (const item of items) {
-        const wasRemoved =
-          status === 'suppressed' || (removedAtMs > 0 && item.tracked.earliestAtMs <= removedAtMs);
-        if (wasRemoved) this.#outcomes[item.index] = 'suppressed';
-        else item.recipient = recipient;
+        if (removedAtMs > 0 && item.tracked.earliestAtMs <= removedAtMs)
+          this.#outcomes[item.index] = 'suppressed';
+        else item.recipient = admitted.recipient;
         item.isAddressRefused = refusals.some(({ kind }) => kind === EMAIL);
       }
-      if (status !== 'suppressed')
-        this.#parts.senders.add(
-          items[0]!.sender,
-          recipient,
-          Math.max(this.#envelope.receivedAtMs, removedAtMs + 1),
-        );
+      this.#parts.senders.add(
+        sender,
+        admitted.recipient,
+        Math.max(this.#envelope.receivedAtMs, removedAtMs + 1),
+      );
     } catch (thrown) {
       for (const item of sent) this.#fail(item, asRejection(thrown, 'no-identity'));
     }
   }
 
   /** Writes one customer's messages in their order. Only a message that reads first makes the next one wait. */
-  async #write(items: readonly Item[]): Promise<void> {
+  async #write(round: GuardedRound, items: readonly Item[]): Promise<void> {
     const writes: Promise<void>[] = [];
     for (const item of items) {
       if (!this.#isOpen(item) || this.#overtaken.holdsBack(item.tracked)) continue;
-      const write = this.#writeOne(item, item.recipient!);
+      const write = this.#writeOne(round, item, item.recipient!);
       if (isActivity(item.tracked)) writes.push(write);
       else await write;
     }
     await Promise.all(writes);
   }
 
-  async #writeOne(item: Item, recipient: Recipient): Promise<void> {
-    const { tracked, index, isPresumed } = item;
+  async #writeOne(round: GuardedRound, item: Item, recipient: Recipient): Promise<void> {
+    const { tracked, index, context, writer, isPresumed } = item;
+    const sender = requestOf([item]);
     try {
-      const { written, warnings } = await this.#writer.write(recipient, tracked, isPresumed);
-      if (written === 'no-stream') return;
-      if (typeof written === 'string') this.#outcomes[index] = written;
-      else if (recipient.notRemovedAfter !== undefined) this.#outcomes[index] = 'stored';
-      else this.#outcomes[index] = await this.#confirm(item, recipient, written.began);
+      const receipt = await round.write(sender, recipient, context, (to) =>
+        writer.write(to, tracked, isPresumed),
+      );
+      if (receipt === undefined) return this.#overtaken.add(tracked);
+      if (receipt === 'suppressed') {
+        this.#outcomes[index] = receipt;
+        return;
+      }
+      if (receipt.written === 'no-stream') return;
+      this.#outcomes[index] = receipt.written;
       if (tracked.order?.action === 'completed' && !item.isAddressRefused)
-        await this.#parts.people.completeProfile(requestOf([item]), recipient, this.#context);
-      for (const warning of [...tracked.message.warnings, ...warnings]) this.#warnings.push([index, warning]);
+        await this.#parts.people.completeProfile(sender, recipient, context);
+      for (const warning of [...tracked.message.warnings, ...receipt.warnings])
+        this.#warnings.push([index, warning]);
     } catch (thrown) {
-      if (this.#guards.record(recipient.customerId, thrown)) this.#overtaken.add(tracked);
-      else this.#fail(item, thrown);
+      this.#fail(item, thrown);
     }
-  }
-
-  /**
-   * For a cluster without guards. A removal may come between `identify` and the write. The write then begins a stream, and
-   * the person is suppressed by then, because a removal suppresses first.
-   */
-  async #confirm(item: Item, { customerId }: Recipient, began: readonly string[]): Promise<Outcome> {
-    const { people, store } = this.#parts;
-    // `identify` has given the customer an identity, which any removal takes along.
-    const { status } = await store.get(
-      { customerId, aggregateType: identity.type, ...LINEARIZABLE },
-      this.#context,
-    );
-    if (status === 'found') return 'stored';
-    const now = await people
-      .identify({ ...requestOf([item]), isDryRun: true }, this.#context)
-      .catch((thrown) => {
-        // Its id may have been blocked since.
-        if (!(asRejection(thrown, 'no-identity') instanceof Rejection)) throw thrown;
-      });
-    if (now?.status !== 'suppressed') return 'stored';
-    for (const aggregateType of began) await store.remove({ customerId, aggregateType }, this.#context);
-    return 'suppressed';
   }
 
   #fail({ tracked, index }: Item, thrown: unknown): void {

@@ -1,14 +1,14 @@
 import type { AppendResult, CallContext, CustomerStore, ProposedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import type { Recipient } from '../../core/guarded-write.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
 import { isModelFault } from '../../core/model/model-fault.js';
-import { type RemovalGuarded, removalPositionOf } from '../../core/stream/removal-guard.js';
+import { removalPositionOf } from '../../core/stream/removal-guard.js';
 import { type RejectionReason, TRACKING_SOURCE } from '../../core/write-keys.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import type { Digest } from '../../ports/digest.js';
 import { ANY, STREAM_EXISTS } from '../own-streams.js';
 import { fieldWarning, unstoredWarnings } from '../profiles/warnings.js';
-import { CUSTOMER } from '../reports/sale-stream.js';
 import { linkAlias } from './alias.js';
 import type { Message } from './message.js';
 import type { OrderMessage } from './order-message.js';
@@ -29,26 +29,20 @@ const LASTING_FAILURES: ReadonlySet<ErrorCode> = new Set([
   'CUSTOMER_REMOVED',
 ] as const);
 
-/** With `began`, the message was stored as the first event of these aggregates' streams. */
-export type Written = 'stored' | 'repeated' | 'no-stream' | { readonly began: readonly string[] };
+export type Written = 'stored' | 'repeated' | 'no-stream';
 
 export interface Receipt {
   readonly written: Written;
   readonly warnings: readonly Warning[];
 }
 
-/** The customer that a message is stored under. */
-export interface Recipient extends RemovalGuarded {
-  readonly customerId: string;
-}
-
 export interface WriterParts extends OrderParts {
   /** Calls without checks of rights, which cannot change reserved aggregates. */
-  readonly store: Pick<CustomerStore, 'append' | 'get' | 'read' | 'remove'>;
+  readonly store: Pick<CustomerStore, 'append' | 'get' | 'read'>;
   readonly digest: Digest;
 }
 
-/** Stores the messages of one request. The append id of each write comes from its `messageId`. */
+/** Stores one message. The append id of each write comes from its `messageId`. */
 export class MessageWriter {
   readonly #parts: WriterParts;
   readonly #isBrowser: boolean;
@@ -80,7 +74,7 @@ export class MessageWriter {
   }
 
   async #writeActivity(
-    { customerId, notRemovedAfter }: Recipient,
+    { customerId, notRemovedAfter, onStreamBegun }: Recipient,
     message: Message,
     needsStream: boolean,
   ): Promise<Written> {
@@ -93,7 +87,9 @@ export class MessageWriter {
       notRemovedAfter,
     };
     try {
-      return writtenBy(await this.#parts.store.append(request, this.#context), ACTIVITY);
+      const appended = await this.#parts.store.append(request, this.#context);
+      if (appended.beganStream && !appended.repeated) onStreamBegun?.(customerId, ACTIVITY);
+      return writtenBy(appended);
     } catch (thrown) {
       return needsStream && Object(thrown).code === 'REVISION_CONFLICT' ? 'no-stream' : asRepeat(thrown);
     }
@@ -121,9 +117,8 @@ export class MessageWriter {
       throw asRejection(thrown, 'refused-by-model');
     });
     if (outcome.isRepeat) return { written: 'repeated', warnings: [] };
-    const { began } = outcome;
     const warnings = [...fieldWarning('left-out', traits.leftOut), ...unstoredWarnings(outcome)];
-    return { written: began.length > 0 ? { began } : 'stored', warnings: warnings.map(profileWarning) };
+    return { written: 'stored', warnings: warnings.map(profileWarning) };
   }
 
   async #writeOrder(recipient: Recipient, message: Message, order: OrderMessage): Promise<Receipt> {
@@ -138,7 +133,7 @@ export class MessageWriter {
       );
       const warnings = outcome.warnings.map(ledgerWarning);
       if (order.productsFault !== undefined) warnings.push(badProducts(order.productsFault));
-      return { written: writtenBy(outcome.appended, CUSTOMER), warnings };
+      return { written: writtenBy(outcome.appended), warnings };
     } catch (thrown) {
       return { written: asRepeat(thrown), warnings: [] };
     }
@@ -187,9 +182,8 @@ export class MessageWriter {
   }
 }
 
-function writtenBy(appended: AppendResult | undefined, aggregateType: string): Written {
-  if (appended === undefined || appended.repeated) return 'repeated';
-  return appended.beganStream ? { began: [aggregateType] } : 'stored';
+function writtenBy(appended: AppendResult | undefined): Written {
+  return appended === undefined || appended.repeated ? 'repeated' : 'stored';
 }
 
 /** Returns the result of a write that has failed only because its append id is stored. @throws any other failure */

@@ -1,6 +1,6 @@
 import { LRUCache } from 'lru-cache';
+import type { Recipient } from '../../core/guarded-write.js';
 import { TRACKING_LIMITS } from './limits.js';
-import type { Recipient } from './message-writer.js';
 
 /** The entry, its place in the cache's lists, and a customer id. */
 const ENTRY_BYTES = 300;

@@ -3,7 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import type { Identifier, IdentifyRequest } from '../../core/people.js';
-import type { NodeReportResult } from '../../core/reports.js';
+import { type NodeReportResult, SUPPRESSED } from '../../core/reports.js';
 import { checkOrdinary } from '../../core/reserved.js';
 import { withdrawalsOf } from '../../core/shop/profile/decide.js';
 import type { Report } from '../../core/shop/sales/report.js';
@@ -11,12 +11,12 @@ import { namesToCheck, reportedSaleOf } from '../../core/shop/sales/sale-names.j
 import type { RejectionReason } from '../../core/write-keys.js';
 import { uuidBytes } from '../../lib/uuid.js';
 import { searchPayers } from '../holder-search.js';
+import { forCustomer } from '../identity/for-customer.js';
 import { holdersOfOrder, suppressSale } from '../identity/held-sales.js';
 import { byStrength, CUSTOMER_ID } from '../identity/identifiers.js';
 import { ANY, InnerContext } from '../own-streams.js';
 import type { SalesParts } from '../reports/parts.js';
 import { reportProfile } from '../reports/report-profile.js';
-import { SUPPRESSED, withCustomer } from '../reports/reported-customer.js';
 import type { Reporter } from '../reports/reporter.js';
 import { proposed } from '../reports/sale-write.js';
 import { asRejection } from '../tracking/message-writer.js';
@@ -182,7 +182,7 @@ export class DeliveryWriter {
     return await reporter.reportSale(report, customer, { keepsAddress: false }, this.#context);
   }
 
-  #writeEvent({
+  async #writeEvent({
     customer,
     aggregate,
     appendId,
@@ -196,21 +196,26 @@ export class DeliveryWriter {
       expected: ANY,
       events: [proposed(event)],
     };
-    return withCustomer(this.#parts, customer, this.#context, async ({ customerId }, notRemovedAfter) => {
-      try {
-        const { repeated } = await this.#parts.calls.append(
-          { ...append, customerId, notRemovedAfter },
-          this.#context,
-        );
-        return { status: repeated ? 'unchanged' : 'stored', customerId, events: [], warnings: [] };
-      } catch (thrown) {
-        if (Object(thrown).code !== 'APPEND_ID_REUSED') throw thrown;
-        throw new Rejection(
-          'invalid-message',
-          "another event is stored under this event's key; make the key in the mapping unique",
-        );
-      }
-    });
+    const { people, calls } = this.#parts;
+    // Webhooks need a feature level that has guards, so no stream is ever taken back.
+    const result = await forCustomer(
+      people,
+      customer,
+      this.#context,
+      async ({ customerId, notRemovedAfter }) => {
+        try {
+          const { repeated } = await calls.append({ ...append, customerId, notRemovedAfter }, this.#context);
+          return { status: repeated ? 'unchanged' : 'stored', customerId } as const;
+        } catch (thrown) {
+          if (Object(thrown).code !== 'APPEND_ID_REUSED') throw thrown;
+          throw new Rejection(
+            'invalid-message',
+            "another event is stored under this event's key; make the key in the mapping unique",
+          );
+        }
+      },
+    );
+    return result === 'suppressed' ? SUPPRESSED : { ...result, events: [], warnings: [] };
   }
 
   /** A request links nobody. If nobody is found, it is listed under a customer whose id says so. */

@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
+import { REPEATS_MAX } from '../../../src/core/attempts.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
+import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { createModel, customer } from '../../../src/core/model/index.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import { TRACKING_LIMITS } from '../../../src/features/tracking/limits.js';
@@ -25,7 +26,7 @@ const aKey = (name: string, isBrowser = false) => ({ name, isBrowser, key: newWr
 
 /** The tracker uses `store` and `people`, whose calls a test may replace. */
 async function openTracker(isBrowser = false) {
-  const { node, people, fail } = await openFeatureNode(createModel([customer, activity]));
+  const { node, people, fail, removePerson } = await openFeatureNode(createModel([customer, activity]));
   const request = aKey('shop', isBrowser);
   await node.store.createWriteKey(request, anyCall);
   const key = (await node.writeKeys.find(request.key))!;
@@ -37,6 +38,7 @@ async function openTracker(isBrowser = false) {
     store,
     clock,
     fail,
+    removePerson,
     /** Returns the rejections. */
     send: async (...batch: object[]) => [...(await tracker.track(key, undefined, { batch })).values()],
     sendBody: (body: Record<string, unknown>) => tracker.track(key, undefined, body),
@@ -184,6 +186,38 @@ it('searches for retries only on a device with recent activity', async () => {
   await send({ ...PAGE, anonymousId: 'old', messageId: '2' });
   expect(get).toHaveBeenCalledOnce();
   expect(read).not.toHaveBeenCalled();
+});
+
+describe.each([FEATURE_LEVELS.removalGuards - 1, FEATURE_LEVEL])('at level %i, a removal', (level) => {
+  it.each([
+    ['a page view', PAGE],
+    ['an order', PLACED],
+  ])('that overtakes %s leaves nothing of the person', async (_, message) => {
+    const { node, store, send, stored, removePerson } = await openTracker();
+    stayAtFeatureLevel(level, node);
+    const append = vi.spyOn(store, 'append').mockImplementationOnce(async (request, context) => {
+      await removePerson('ana');
+      return await node.store.append(request, context);
+    });
+    expect(await send(message)).toEqual([]);
+    expect(append).toHaveBeenCalledOnce();
+    expect([...(await stored('customer')), ...(await stored())]).toEqual([]);
+  });
+});
+
+it('stores a batch whose messages together start over more often than one may', async () => {
+  const { node, store, send } = await openTracker();
+  const conflictsLeft = new Map(['ana', 'ben'].map((id) => [id, REPEATS_MAX]));
+  store.append = (request, context) => {
+    const left = conflictsLeft.get(request.customerId)!;
+    conflictsLeft.set(request.customerId, left - 1);
+    if (left > 0) throw new RingfoldError('REVISION_CONFLICT', 'another call was faster');
+    return node.store.append(request, context);
+  };
+  expect(await send(PLACED, { ...order('Completed', { order_id: 'B', total: 1 }), userId: 'ben' })).toEqual(
+    [],
+  );
+  for (const id of conflictsLeft.keys()) expect(await eventsOf(node.store, id)).toHaveLength(1);
 });
 
 describe('a message that a removal of its customer overtakes before the upgrade', () => {

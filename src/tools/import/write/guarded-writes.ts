@@ -1,7 +1,7 @@
 import type { AppendItem, AppendOutcome, CallOptions, RestoreOutcome } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { writeGuarded } from '../../../core/guarded-write.js';
 import type { ReportResult } from '../../../core/reports.js';
-import { NEVER_REMOVED, removalPositionOf } from '../../../core/stream/removal-guard.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { type RowStatement, reportOf } from '../compare/lists/row-statement.js';
 import type { ImportStore } from '../import-store.js';
@@ -44,7 +44,7 @@ export class GuardedWrites {
     return this.#send(
       appends,
       (attempts) => this.#store.appendMany(attempts.map(guarded), this.#callOptions),
-      (outcome) => (outcome.ok ? undefined : removalPositionOf(outcome.error)),
+      (outcome) => (outcome.ok ? undefined : outcome.error),
     );
   }
 
@@ -54,11 +54,7 @@ export class GuardedWrites {
       const history = lines[at]!.stored!;
       return history.customerId === '' ? history : { notRemovedAfter, ...history };
     };
-    return this.#send(
-      lines,
-      (attempts) => this.#store.restore(attempts.map(guarded), this.#callOptions),
-      removalPositionOf,
-    );
+    return this.#send(lines, (attempts) => this.#store.restore(attempts.map(guarded), this.#callOptions));
   }
 
   async report({
@@ -70,37 +66,31 @@ export class GuardedWrites {
       this.#store
         .report(reportOf(append.customerId, statement, { metadata, notRemovedAfter }), this.#callOptions)
         .catch(RingfoldError.from);
-    const [outcome] = await this.#send(
-      [append],
-      (attempts) => Promise.all(attempts.map(send)),
-      removalPositionOf,
-    );
+    const [outcome] = await this.#send([append], (attempts) => Promise.all(attempts.map(send)));
     return outcome!;
   }
 
-  /** Each further round takes another removal of the customer. */
+  /** The stages have checked the records for the first attempt. @param failureIn default: the outcome is the failure */
   async #send<Outcome>(
     appends: readonly NumberedAppend[],
     send: (attempts: readonly Attempt[]) => Promise<Outcome[]>,
-    positionIn: (outcome: Outcome) => number | undefined,
+    failureIn: (outcome: Outcome) => unknown = (outcome) => outcome,
   ): Promise<Outcome[]> {
     this.#hasGuards ??= this.#people?.identities.hasGuards();
-    const notRemovedAfter = (await this.#hasGuards) ? NEVER_REMOVED : undefined;
     const outcomes = new Array<Outcome>(appends.length);
-    let attempts: Attempt[] = appends.map((_, at) => ({ at, notRemovedAfter }));
-    while (attempts.length > 0) {
-      const refused: Attempt[] = [];
-      for (const [index, outcome] of (await send(attempts)).entries()) {
-        const { at } = attempts[index]!;
-        const position = positionIn(outcome);
-        outcomes[at] = outcome;
-        if (position !== undefined) refused.push({ at, notRemovedAfter: position });
-      }
-      if (refused.length === 0) break;
-      const dropped = await this.#droppedAmong(refused.map(({ at }) => appends[at]!));
-      attempts = refused.filter(({ at }) => !dropped.has(appends[at]!));
-    }
-    return outcomes;
+    let open = appends.map((_, at) => at);
+    if (open.length === 0) return outcomes;
+    return await writeGuarded((await this.#hasGuards) ?? false, {}, async (guards) => {
+      const sent = await send(
+        open.map((at) => ({ at, notRemovedAfter: guards.of(appends[at]!.customerId) })),
+      );
+      for (const [index, at] of open.entries()) outcomes[at] = sent[index]!;
+      const refused = open.filter((at) => guards.record(appends[at]!.customerId, failureIn(outcomes[at]!)));
+      if (refused.length === 0) return outcomes;
+      const dropped = await this.#droppedAmong(refused.map((at) => appends[at]!));
+      open = refused.filter((at) => !dropped.has(appends[at]!));
+      return open.length === 0 ? outcomes : undefined;
+    });
   }
 
   async #droppedAmong(appends: readonly NumberedAppend[]): Promise<Set<NumberedAppend>> {

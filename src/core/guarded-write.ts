@@ -1,0 +1,48 @@
+/**
+ * The loop of every writer that must not bring a removed person back, on a node and in an import:
+ * docs/internals/decisions/0064-one-guarded-write.md.
+ */
+import { type Budgeted, untilDecided } from './attempts.js';
+import { FEATURE_LEVELS } from './feature-levels.js';
+import { NEVER_REMOVED, type RemovalGuarded, removalPositionOf } from './stream/removal-guard.js';
+
+/** The customer that a write is for, with its guard. */
+export interface Recipient extends RemovalGuarded {
+  readonly customerId: string;
+  /** Set if the cluster has no guards. The writer calls it for each stream that it has begun. */
+  readonly onStreamBegun?: ((customerId: string, aggregateType: string) => void) | undefined;
+}
+
+/** The guards for the writes of one attempt. */
+export interface RemovalGuards {
+  /** Returns `notRemovedAfter` for a write, or undefined if the cluster has no guards yet. */
+  of(customerId: string): number | undefined;
+  /** Returns whether a write has failed because of its guard. The next attempt's guard then lets that removal pass. */
+  record(customerId: string, failure: unknown): boolean;
+}
+
+export function hasGuards({ featureLevel }: { readonly featureLevel: number }): boolean {
+  return featureLevel >= FEATURE_LEVELS.removalGuards;
+}
+
+/**
+ * Repeats `attempt` until it returns a result. An attempt checks for suppression, and then writes with its guards. They
+ * let only those removals pass that an earlier attempt has met. A removal suppresses first, so the check cannot miss them.
+ * @throws as `untilDecided`
+ */
+export function writeGuarded<Result>(
+  isSupported: boolean,
+  context: Budgeted,
+  attempt: (guards: RemovalGuards) => Promise<Result | undefined>,
+): Promise<Result> {
+  const positions = new Map<string, number>();
+  const record = (customerId: string, failure: unknown) => {
+    const position = removalPositionOf(failure);
+    if (position !== undefined) positions.set(customerId, Math.max(position, positions.get(customerId) ?? 0));
+    return position !== undefined;
+  };
+  return untilDecided('the customer', context, () => {
+    const earlier = new Map(positions);
+    return attempt({ of: (id) => (isSupported ? (earlier.get(id) ?? NEVER_REMOVED) : undefined), record });
+  });
+}

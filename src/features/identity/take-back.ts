@@ -1,0 +1,28 @@
+/**
+ * Protects writes that no guard covers: it checks for a removal after them, and then takes them back. A crash before
+ * that check leaves them, so a writer uses a guard wherever it can: docs/internals/decisions/0053-removal-guards.md.
+ */
+export class TakeBack<Removal> {
+  readonly #steps: ((removal: Removal) => Promise<unknown>)[] = [];
+
+  /** Call it after each such write. @param step takes that write back */
+  add(step: (removal: Removal) => Promise<unknown>): void {
+    this.#steps.push(step);
+  }
+
+  /**
+   * Settles as `writing` does, or returns undefined if its writes were taken back. It checks after a failure too, because
+   * the retry would be suppressed before it could take anything back.
+   * @param findRemoval is called only if a step was added
+   */
+  async after<Result>(
+    writing: Promise<Result>,
+    findRemoval: () => Promise<Removal | false>,
+  ): Promise<Result | undefined> {
+    await writing.catch(() => undefined);
+    const removal = this.#steps.length > 0 && (await findRemoval());
+    if (removal === false) return await writing;
+    for (const step of this.#steps) await step(removal);
+    return undefined;
+  }
+}
