@@ -301,3 +301,32 @@ describe("other customers' identities", () => {
     expect(await eventsWith(email)).toEqual([]);
   });
 });
+
+describe('a removal that needs an index which is being built', () => {
+  const details = { isBeingBuilt: true };
+  const BEING_BUILT = new RingfoldError('UNAVAILABLE', 'it is still being built', {
+    details,
+    retryAfterMs: 10,
+  });
+  const ANA = { customerId: 'ana', expectedCustomerIds: ['ana'], expectedIdentifiers: 1 };
+  const peopleWith = (find: Calls['find']) => intercepted(async () => undefined, { find }).people;
+
+  beforeEach(() => identify({ customerId: 'ana', email: 'ana@example.com' }).then(() => undefined));
+
+  it('waits for it', async () => {
+    const askedIndexes = new Set<string | undefined>();
+    const people = peopleWith(async (request, context) => {
+      if (askedIndexes.has(request.index)) return await node.ownCalls.find(request, context);
+      askedIndexes.add(request.index);
+      throw BEING_BUILT;
+    });
+    expect(await people.removePerson(ANA, anyCall)).toMatchObject({ customerIds: ['ana'] });
+    expect(await eventsWith('ana@example.com')).toEqual([]);
+  });
+
+  it('gives up at its deadline, and says why', async () => {
+    const context = { ...anyCall, deadlineMs: systemClock.monotonicMs() + 1000 };
+    const later = new RingfoldError('UNAVAILABLE', BEING_BUILT.message, { details, retryAfterMs: 2000 });
+    await expect(peopleWith(() => Promise.reject(later)).removePerson(ANA, context)).rejects.toBe(later);
+  });
+});

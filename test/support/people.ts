@@ -3,7 +3,6 @@ import type { ProposedEvent } from '../../src/core/customer-store.js';
 import type { CustomerState } from '../../src/core/model/index.js';
 import type { Identifier, IdentifyRequest } from '../../src/core/people.js';
 import { utf8Text } from '../../src/lib/bytes.js';
-import { onceBuilt } from './once-built.js';
 import { anyCall } from './open-node.js';
 import { anAppend, anEvent } from './store-requests.js';
 
@@ -52,9 +51,7 @@ export function peopleOf(store: () => Calls) {
     async removePerson(customerId: string) {
       const { ids: expectedCustomerIds, customers } = await person(customerId);
       const expectedIdentifiers = customers.flatMap(({ identifiers }) => identifiers).length;
-      return await onceBuilt(() =>
-        store().removePerson({ customerId, expectedCustomerIds, expectedIdentifiers }, anyCall),
-      );
+      return await store().removePerson({ customerId, expectedCustomerIds, expectedIdentifiers }, anyCall);
     },
     async review() {
       const listed = [];

@@ -6,6 +6,8 @@ import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
 import { customer } from '../../core/shop/customer.js';
 import { accountNameOf } from '../../core/shop/imported-numbers.js';
 import { Semaphore } from '../../lib/semaphore.js';
+import { OwnStreams } from '../own-streams.js';
+import { withPatientFind } from '../patient-find.js';
 import { identity } from './aggregates.js';
 import { recordIdentifier, salesToSuppress, withCustomerEvents } from './held-sales.js';
 import { CUSTOMER_ID, isJunk, nameOf, normalized } from './identifiers.js';
@@ -26,11 +28,14 @@ const PROFILE_EVENTS = ['registered', 'email-changed', 'phone-changed'];
  * @param isRecorded whether the cluster can store a `RemovalRecord`
  */
 export async function removePerson(
-  parts: IdentityParts,
+  shared: IdentityParts,
   request: RemovePersonRequest,
   isRecorded: boolean,
   context: CallContext,
 ): Promise<RemovePersonResult> {
+  // Clients do not repeat a removal by themselves, so it must not fail for an index that lags.
+  const streams = new OwnStreams(withPatientFind(shared.streams.calls, shared.clock), shared.random);
+  const parts = { ...shared, streams };
   const { claims, members, hiddenIds, clock } = parts;
   const list = async (customerId: string) => members.walk(await members.read(customerId, context), context);
   await hiddenIds.loadOrCreate(context);
