@@ -32,6 +32,8 @@ const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
  */
 export class Consumption {
   readonly failures: FailedEvents;
+  /** Until then, `failures` may lack events that earlier runs have left. */
+  isResumed = false;
   private readonly context: ConsumerContext;
   private readonly saved: SavedPosition;
   private readonly streams: ConsumedStreams;
@@ -246,6 +248,7 @@ export class Consumption {
       resuming = [];
     }
     await Promise.all(resuming);
+    this.isResumed = true;
     pacer.wake();
   }
 

@@ -115,6 +115,11 @@ export class ConsumerGroup implements Consumer {
     return this.sessions.size + this.served.size === 0;
   }
 
+  /** Whether each of its partitions has loaded the failed events. */
+  get isResumed(): boolean {
+    return [...this.served.values()].every(({ job }) => job.consumption?.isResumed);
+  }
+
   get sessionCount(): number {
     return this.sessions.size;
   }

@@ -97,12 +97,20 @@ export class Consumers implements EventConsumers {
     const { nodeId } = request;
     if (nodeId === undefined) {
       // An inventory must be complete, because operators decide by it whether to forget a consumer.
-      const views = await this.askAll('listConsumers', request, context, request.withInventory === true);
+      const views = await this.askAll(
+        'listConsumers',
+        request,
+        context,
+        () => request.withInventory === true,
+      );
       return mergeViews(views.flat(), request.limit);
     }
     if (this.isElsewhere({ nodeId })) return await this.forward(nodeId, 'listConsumers', request, context);
+    const { consumer } = request;
+    if (consumer !== undefined && !this.groups.has(consumer) && !(await this.catchUp()))
+      throw notCaughtUp(consumer);
     const groups = [...this.groups.values()].filter(
-      ({ settings }) => request.consumer === undefined || settings.name === request.consumer,
+      ({ settings }) => consumer === undefined || settings.name === consumer,
     );
     const views = await Promise.all(groups.map((group) => group.view(request.limit)));
     return request.withInventory ? await Promise.all(views.map((view) => this.withInventory(view))) : views;
@@ -113,18 +121,29 @@ export class Consumers implements EventConsumers {
     if (nodeId === undefined) {
       // A consumer must not be forgotten in part, so a missing leader stops the call before it changes anything.
       const isForget = action === 'forget';
-      const views = await this.askAll('listConsumers', { nodeId, consumer, limit: 1 }, context, isForget);
+      // Only all partitions together can say that there is no consumer, or no failed event.
+      const views = await this.askAll(
+        'listConsumers',
+        { nodeId, consumer, limit: 1 },
+        context,
+        (found) => isForget || found.flat().length === 0,
+      );
       const known = mergeViews(views.flat(), 1);
       if (known.length === 0)
         throw new RingfoldError('INVALID_ARGUMENT', `there is no consumer '${consumer}'`, {
           details: { consumer },
         });
       if (isForget) checkUnused(consumer, known[0]!.sessions);
-      const counts = await this.askAll('changeConsumer', request, context, isForget);
+      const counts = await this.askAll(
+        'changeConsumer',
+        request,
+        context,
+        (found) => isForget || found.every((count) => count === 0),
+      );
       return counts.reduce((sum, count) => sum + count, 0);
     }
     if (this.isElsewhere({ nodeId })) return await this.forward(nodeId, 'changeConsumer', request, context);
-    if (action !== 'forget') return (await this.groups.get(consumer)?.resolve(action, customerId)) ?? 0;
+    if (action !== 'forget') return await this.resolve(consumer, action, customerId);
     checkUnused(consumer, this.groups.get(consumer)?.sessionCount ?? 0);
     const forgotten =
       this.forgetting.get(consumer) ?? this.forget(consumer).finally(() => this.forgetting.delete(consumer));
@@ -162,6 +181,35 @@ export class Consumers implements EventConsumers {
     this.isClosed = true;
     for (const group of this.groups.values()) void group.close();
     this.groups.clear();
+  }
+
+  private async resolve(
+    name: string,
+    action: 'retry' | 'skip',
+    customerId: string | undefined,
+  ): Promise<number> {
+    const isCaughtUp = await this.catchUp();
+    const group = this.groups.get(name);
+    const knowsAllFailures = isCaughtUp && (group?.isResumed ?? true);
+    const count = (await group?.resolve(action, customerId)) ?? 0;
+    if (count === 0 && !knowsAllFailures) throw notCaughtUp(name);
+    return count;
+  }
+
+  /** Starts the consumers that this node's partitions have. Returns false if it may still be taking a partition over. */
+  private async catchUp(): Promise<boolean> {
+    const { nodeId, ownership } = this.engine;
+    const owned = this.options.partitions.owned();
+    const barriers = await Promise.allSettled(owned.map(async (partition) => partition.scope().readIndex()));
+    this.poll();
+    const read = new Set(
+      owned.flatMap(({ number }, at) => (barriers[at]!.status === 'fulfilled' ? number : [])),
+    );
+    const isElsewhere = (number: number) => (ownership.ownerOf(number) ?? nodeId) !== nodeId;
+    return (
+      !ownership.map.isEmpty &&
+      ownership.map.inOrder.every((number) => read.has(number) || isElsewhere(number))
+    );
   }
 
   private async withInventory(view: ConsumerView): Promise<ConsumerView> {
@@ -237,29 +285,31 @@ export class Consumers implements EventConsumers {
 
   /**
    * Leaves out nodes that do not answer, because others soon lead their partitions.
-   * @param needsAllPartitions fails instead if such a node may still lead one
+   * @param needsAllPartitions gets the answers. If it returns true, the call fails unless each partition's owner has answered
    */
   private async askAll<Name extends 'listConsumers' | 'changeConsumer'>(
     name: Name,
     request: Parameters<Consumers[Name]>[0],
     context: CallContext,
-    needsAllPartitions: boolean,
+    needsAllPartitions: (answers: Awaited<ReturnType<Consumers[Name]>>[]) => boolean,
   ): Promise<Awaited<ReturnType<Consumers[Name]>>[]> {
     const ask = this[name] as (request: unknown, context: CallContext) => ReturnType<Consumers[Name]>;
     const { nodeId, peers, ownership } = this.engine;
     const nodeIds = [nodeId, ...peers.otherNodeIds()];
     // Read before the calls: a successor may answer before it takes over.
-    const leaderIds = new Set(
-      needsAllPartitions ? ownership.map.inOrder.map((number) => ownership.ownerOf(number)) : [],
-    );
+    const leaderIds = new Set(ownership.map.inOrder.map((number) => ownership.ownerOf(number)));
     const asked = nodeIds.map((nodeId) => ask.call(this, { ...request, nodeId }, context));
-    const answers = await Promise.allSettled(asked);
-    return answers.flatMap((answer, at) => {
-      if (answer.status === 'fulfilled') return [answer.value];
-      const error = RingfoldError.from(answer.reason);
-      if (!error.retryable || leaderIds.has(nodeIds[at]) || leaderIds.has(undefined)) throw error;
-      return [];
-    });
+    const outcomes = await Promise.allSettled(asked);
+    const answers = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : []));
+    const needsAll = needsAllPartitions(answers);
+    for (const [at, outcome] of outcomes.entries()) {
+      if (outcome.status === 'fulfilled') continue;
+      const error = RingfoldError.from(outcome.reason);
+      if (!error.retryable || (needsAll && leaderIds.has(nodeIds[at]))) throw error;
+    }
+    if (needsAll && (leaderIds.size === 0 || leaderIds.has(undefined)))
+      throw new RingfoldError('UNAVAILABLE', 'a partition has no owner at the moment; try again');
+    return answers;
   }
 
   private async forward<Name extends MethodName>(
@@ -277,6 +327,13 @@ export class Consumers implements EventConsumers {
     );
     return method.responseDeserialize(answer) as Awaited<ReturnType<Consumers[Name]>>;
   }
+}
+
+function notCaughtUp(consumer: string): RingfoldError {
+  return new RingfoldError(
+    'UNAVAILABLE',
+    `a partition has not loaded the consumer '${consumer}' yet; try again`,
+  );
 }
 
 function checkUnused(consumer: string, processes: number): void {
