@@ -61,6 +61,8 @@ export interface FaultProfile {
   askerCount: number;
   /** No seed draws them: the world `people` has them. */
   peopleClientCount?: number;
+  /** Clients that read persons while others change them. No seed draws them: the world `personReadings` has them. */
+  personReaderCount?: number;
   /** Processes that run the consumer. */
   consumerCount: number;
   keyCount: number;

@@ -1,5 +1,6 @@
 import { FAULT_KINDS, type FaultCounts, type FaultKind, totalOf } from './fault-kinds.js';
 import { noPeopleSteps, PEOPLE_STEPS } from './people-history.js';
+import { noReadings, READING_COUNTS, whyTooFewReadings } from './readings/counts.js';
 import type { SimulationResult } from './simulation-result.js';
 import { noSnapshots, SNAPSHOT_COUNTS, SNAPSHOT_HITS } from './snapshots-under-way.js';
 
@@ -24,6 +25,7 @@ export class SeedTotals {
   simulatedMs = 0;
   readonly snapshots = noSnapshots();
   readonly people = noPeopleSteps();
+  readonly readings = noReadings();
   readonly faults = Object.fromEntries(FAULT_KINDS.map((kind) => [kind, 0])) as Record<FaultKind, number>;
   /** Seeds that were below a floor of their own, in words. */
   readonly poor: string[] = [];
@@ -44,6 +46,7 @@ export class SeedTotals {
     for (const kind of SNAPSHOT_COUNTS) this.snapshots[kind] += result.snapshots[kind];
     for (const kind of FAULT_KINDS) this.faults[kind] += result.faults[kind];
     for (const step of PEOPLE_STEPS) this.people[step] += result.people[step];
+    for (const kind of READING_COUNTS) this.readings[kind] += result.readings[kind];
     if (result.failure === undefined) this.judge(result.seed, result.faults, result.operations);
   }
 
@@ -56,7 +59,7 @@ export class SeedTotals {
       return `${operationsUnderFaults} operations that began under faults in ${seeds} seeds`;
     if (this.#needsAllFaults && seeds >= SEEDS_WITH_ALL && this.missing.length > 0)
       return `in ${seeds} seeds there was never: ${this.missing.join('; ')}`;
-    return undefined;
+    return whyTooFewReadings(this.readings);
   }
 
   /** Kinds of faults that never happened, and of what happens to snapshots. */
@@ -66,10 +69,12 @@ export class SeedTotals {
     return [...faults, ...hits.map((kind) => `${kind} while a snapshot is sent`)];
   }
 
-  /** The steps of the world `people`, each with its count. Empty for other worlds. */
+  /** The steps of the worlds `people` and `personReadings`, each with its count. Empty for other worlds. */
   get peopleSteps(): [string, number][] {
-    const steps = Object.entries(this.people);
-    return steps.some(([, count]) => count > 0) ? steps : [];
+    return [this.people, this.readings]
+      .map((counts) => Object.entries(counts))
+      .filter((steps) => steps.some(([, count]) => count > 0))
+      .flat();
   }
 
   text(): string {

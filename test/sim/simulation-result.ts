@@ -3,6 +3,7 @@ import { Violation } from './checkers/violation.js';
 import type { FaultCounts } from './fault-kinds.js';
 import { worldNamed } from './named-worlds.js';
 import type { PeopleCounts } from './people-history.js';
+import type { ReadingCounts } from './readings/counts.js';
 import type { SnapshotCounts } from './snapshots-under-way.js';
 
 /** The subject of `npm run sim`. */
@@ -29,6 +30,8 @@ export interface SimulationResult {
   eventsTold: number;
   /** All zero outside the world `people`. */
   people: PeopleCounts;
+  /** All zero outside the world `personReadings`. */
+  readings: ReadingCounts;
   simulatedMs: number;
   eventCount: number;
   /** Of everything that happened. The same seed gives the same. */

@@ -29,6 +29,9 @@ import { CALM_NETWORK } from './network-options.js';
 import { Pace } from './pace.js';
 import type { SimPeopleClient } from './people-client.js';
 import { noPeopleSteps } from './people-history.js';
+import type { RepeatingClient } from './readings/client.js';
+import { noReadings } from './readings/counts.js';
+import { SimReadings } from './readings/sim-readings.js';
 import { SimTime } from './sim-clock.js';
 import { CALM_GOSSIP, SimGossip } from './sim-gossip.js';
 import { SimMachine, type SimWorld } from './sim-machine.js';
@@ -111,6 +114,7 @@ class Simulation {
   private readonly valueHistory = new ValueHistory();
   private readonly valueClients: readonly SimValueClient[];
   private readonly people: SimPeople | undefined;
+  private readonly readings: SimReadings | undefined;
   private readonly askers: readonly SimAsker[];
   private readonly consumerHistory: ConsumerHistory;
   private readonly consumers: readonly SimConsumer[];
@@ -164,6 +168,7 @@ class Simulation {
     this.subscribers = this.makeSubscribers(world.nodeIds);
     this.valueClients = this.makeValueClients(world.nodeIds);
     this.people = this.makePeople(world.nodeIds);
+    this.readings = this.makeReadings(world.nodeIds);
     this.askers = this.makeAskers(world.nodeIds);
     this.consumers = this.makeConsumers(world.nodeIds);
   }
@@ -179,6 +184,7 @@ class Simulation {
 
   async run(): Promise<SimulationFailure | undefined> {
     const { safetyMs = SAFETY_MS, livenessMs = LIVENESS_MS } = this.options;
+    const stopWatching = this.readings?.watchWrites();
     try {
       for (const machine of this.machines) machine.start();
       if (this.options.subject.comesTogether === true && this.profile.beginsWhole) await this.untilWhole();
@@ -196,6 +202,8 @@ class Simulation {
       return undefined;
     } catch (thrown) {
       return failureOf(thrown);
+    } finally {
+      stopWatching?.();
     }
   }
 
@@ -216,6 +224,7 @@ class Simulation {
       readsAnswered: history.reads.filter(({ outcome }) => outcome === 'ok').length,
       eventsTold: history.subscribers.reduce((sum, { told }) => sum + told.length, 0),
       people: this.people?.counts ?? noPeopleSteps(),
+      readings: this.readings?.counts ?? noReadings(),
       simulatedMs: time.nowMs,
       eventCount: time.eventCount,
       traceHash: trace.hash,
@@ -346,8 +355,15 @@ class Simulation {
     });
   }
 
-  private get peopleClients(): readonly SimPeopleClient[] {
-    return this.people?.clients ?? [];
+  private makeReadings(nodeIds: readonly string[]): SimReadings | undefined {
+    const { seed, profile, network, pace, hasLoneReplicas } = this;
+    if (profile.personReaderCount === undefined) return undefined;
+    const run = { nodeIds, network, pace, hasLoneReplicas, tally: this.history };
+    return new SimReadings(seed, profile.personReaderCount, run);
+  }
+
+  private get peopleClients(): readonly (SimPeopleClient | RepeatingClient)[] {
+    return [...(this.people?.clients ?? []), ...(this.readings?.clients ?? [])];
   }
 
   private makeAskers(nodeIds: readonly string[]): SimAsker[] {
@@ -421,7 +437,7 @@ class Simulation {
     return this.waiting.length === 0 && unequalGroups(this.machines).length === 0;
   }
 
-  private get writers(): (SimClient | SimValueClient | SimPeopleClient)[] {
+  private get writers(): (SimClient | SimValueClient | SimPeopleClient | RepeatingClient)[] {
     return [...this.clients, ...this.valueClients, ...this.peopleClients];
   }
 

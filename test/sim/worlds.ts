@@ -455,3 +455,43 @@ export function people(profile: FaultProfile): FaultProfile {
     tuning: { ...tuning, retainedEvents: 0, hasBuiltInModel: true },
   };
 }
+
+/**
+ * Clients read three customers as persons, while others change, link and erase them. Faults are rare enough that most
+ * calls are answered, because only an answer can be wrong.
+ */
+export function personReadings(profile: FaultProfile): FaultProfile {
+  return {
+    ...profile,
+    ...THREE_NODES,
+    personReaderCount: 3,
+    clientCount: 1,
+    clientThinkMsMean: 200,
+    operationsBegunMin: 300,
+    featureLevel: FEATURE_LEVEL,
+    upgradeAfterMs: 0,
+    network: { ...CALM_NETWORK, delayMsMean: Math.min(profile.network.delayMsMean, 1) },
+    disk: CALM_DISK,
+    intervals: {
+      ...NO_FAULTS,
+      disturbMs: 100,
+      crashMs: 3000,
+      isolateMs: 3000,
+      pauseMs: 1500,
+      divideMs: 1500,
+    },
+    falseSuspicionProbability: 0,
+    huntProbability: 0,
+    snapshotHuntProbability: 0,
+    outageMsMean: 50,
+    tuning: {
+      ...profile.tuning,
+      logEntriesMax: 1000,
+      inFlightMessagesMax: 64,
+      appendBytesMax: 64 * 1024,
+      snapshotBytesPerSecond: 64 * 1024 * 1024,
+      retainedEvents: 0,
+      hasBuiltInModel: true,
+    },
+  };
+}

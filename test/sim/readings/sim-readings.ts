@@ -1,0 +1,77 @@
+import { Prng } from '../../../src/lib/prng.js';
+import type { Cancel } from '../../../src/ports/clock.js';
+import { CallPort } from '../call-port.js';
+import { checkClientError } from '../checkers/client-errors.js';
+import { watchAppliedWrites } from './applied-writes.js';
+import { type ReadingsRun, RepeatingClient, type Role } from './client.js';
+import { noReadings } from './counts.js';
+import { SEGMENT_NAMES, SEGMENTS, type SegmentName } from './naive-segments.js';
+import { Reader } from './reader.js';
+import { Timeline } from './timeline.js';
+import { Writer } from './writer.js';
+
+const NAMES = ['al', 'bo', 'cy'];
+const WRITER_COUNT = 2;
+const DEFINITION_TIMEOUTS_MS = [1000];
+const DEFINITION_PAUSE_MS = 20;
+
+/** The clients of the world `personReadings`, and the timeline that their answers are checked against. */
+export class SimReadings {
+  readonly clients: readonly RepeatingClient[];
+  readonly counts = noReadings();
+  readonly #timeline: Timeline;
+  readonly #run: ReadingsRun;
+  readonly #port: CallPort;
+  #definitions: Promise<unknown> | undefined;
+
+  constructor(seed: number, readerCount: number, run: ReadingsRun) {
+    // Each seed has other ids, and so puts the customers into other partitions.
+    this.#timeline = new Timeline(NAMES.map((name) => `${name}-${seed}`));
+    this.#run = run;
+    this.#port = new CallPort('segments', run, Prng.seeded(seed, 12), DEFINITION_TIMEOUTS_MS);
+    const surroundings = { ...run, timeline: this.#timeline, counts: this.counts };
+    const progress = { writes: 0, events: 0 };
+    const clients = (
+      kind: string,
+      length: number,
+      key: number,
+      roleOf: (name: string, random: Prng) => Role,
+    ) =>
+      Array.from({ length }, (_, at) => {
+        const [name, random] = [`${kind}${at + 1}`, Prng.seeded(seed, key, at)];
+        return new RepeatingClient(name, roleOf(name, random), run, random, () => this.#defineAll());
+      });
+    this.clients = [
+      ...clients(
+        'writer',
+        WRITER_COUNT,
+        13,
+        (name, random) => new Writer(name, surroundings, progress, random),
+      ),
+      ...clients('reader', readerCount, 14, (name, random) => new Reader(name, surroundings, random)),
+    ];
+  }
+
+  /** Call it before the nodes start, and cancel it when the run is over. */
+  watchWrites(): Cancel {
+    return watchAppliedWrites(this.#timeline);
+  }
+
+  #defineAll(): Promise<unknown> {
+    this.#definitions ??= Promise.all(SEGMENT_NAMES.map((name) => this.#define(name)));
+    return this.#definitions;
+  }
+
+  async #define(name: SegmentName): Promise<void> {
+    const condition = JSON.stringify(SEGMENTS[name].condition);
+    for (;;) {
+      try {
+        await this.#port.call('defineSegment', { name, condition });
+        return;
+      } catch (thrown) {
+        checkClientError(thrown, `the definition of ${name}`, this.#run);
+      }
+      await this.#run.network.time.sleep(DEFINITION_PAUSE_MS);
+    }
+  }
+}
