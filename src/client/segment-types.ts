@@ -27,6 +27,8 @@ export interface Segment {
   asOf: Date;
   /** Why the segment has failed, how far it lags, or which persons could not be evaluated. */
   problem?: string;
+  /** Why the condition may not mean what it says, such as an event that no sampled customer has. Only `define` returns them. */
+  warnings?: readonly string[];
 }
 
 export interface SegmentMember {

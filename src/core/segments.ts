@@ -80,6 +80,8 @@ export interface Segment {
   readonly asOfMs: number;
   /** Why the segment has failed, how far it lags, or which persons could not be evaluated. Empty if all is well. */
   readonly problem: string;
+  /** As in a preview. Only `defineSegment` returns them. */
+  readonly warnings?: readonly string[];
 }
 
 export interface SegmentMember {
@@ -133,6 +135,8 @@ export interface SegmentPreview {
   readonly isExact: boolean;
   /** The customers in the sample whose person could not be evaluated. They count as not matching. */
   readonly failed: number;
+  /** Why the condition may not mean what it says, such as an event that no sampled customer has. Absent if there are none. */
+  readonly warnings?: readonly string[];
 }
 
 /** What a caller may ask depends on a segment's condition, so the check of rights adds the caller to the request. */

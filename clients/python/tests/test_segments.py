@@ -88,6 +88,13 @@ class Segments(IsolatedAsyncioTestCase):
         self.assertEqual(preview, SegmentPreview(count, 1, count, 1, is_exact=True, failed=0))
         self.assertEqual(list(await self.segments.all()), names)
 
+    async def test_an_event_that_nobody_has_is_a_warning(self) -> None:
+        condition = {"did": "Never Tracked", "aggregate": "activity"}
+        preview = await self.segments.preview(condition)
+        self.assertIn("'Never Tracked'", preview.warnings[0])
+        self.assertEqual((await self.segments.define("never", condition)).warnings, preview.warnings)
+        await self.segments.delete("never")
+
     async def test_bad_arguments_are_refused(self) -> None:
         text: Any = "vip"
         for call in (

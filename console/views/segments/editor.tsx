@@ -155,11 +155,18 @@ function Preview({ draft }: { draft: GroupDraft }) {
             ` Left out: ${counted(result.failed, 'customer')} that could not be evaluated.`}
         </small>
       )}
-      {problem && (
-        <p class={missing ? 'muted' : 'danger'}>{sentence(problem.replace(/^condition\S*: /, ''))}</p>
-      )}
+      {result?.warnings?.map((warning) => (
+        <p key={warning} class="warning">
+          {withoutPlace(warning)}
+        </p>
+      ))}
+      {problem && <p class={missing ? 'muted' : 'danger'}>{withoutPlace(problem)}</p>}
     </div>
   );
+}
+
+function withoutPlace(message: string): string {
+  return sentence(message.replace(/^condition\S*: /, ''));
 }
 
 function countText({ isExact, estimate, matching }: SegmentPreview): string {

@@ -92,6 +92,7 @@ async function define(session: Session, _: object, name: string, file: string): 
       : `defined ${name}, version ${segment.version}: ${outcome}`,
   );
   await reportProblem(session, segment);
+  await reportWarnings(session, segment);
   return EXIT.ok;
 }
 
@@ -223,6 +224,7 @@ async function preview(session: Session, _: object, file: string): Promise<ExitC
       `Left out: ${counted(failed, 'customer')} that could not be evaluated, ` +
         'for example because the condition reads too many events. Try a shorter window.',
     );
+  await reportWarnings(session, found);
   return EXIT.ok;
 }
 
@@ -240,6 +242,13 @@ async function nobody({ settings, notes }: Session, customerId: string): Promise
 
 async function reportProblem({ notes }: Session, { name, problem }: Segment): Promise<void> {
   if (problem !== undefined) await notes.prose(printable(`${name}: ${problem}`));
+}
+
+async function reportWarnings(
+  { notes }: Session,
+  { warnings = [] }: Pick<Segment, 'warnings'>,
+): Promise<void> {
+  for (const warning of warnings) await notes.prose(printable(`warning: ${warning}`));
 }
 
 function freshness({ asOf }: Segment): string {

@@ -32,11 +32,11 @@ const NAME = coding(
 );
 
 function segmentToWire(segment: Segment): ringfold.v1.ISegment {
-  return { ...segment, status: STATUSES.toWire(segment.status) };
+  return { ...segment, status: STATUSES.toWire(segment.status), warnings: segment.warnings?.slice() };
 }
 
 function segmentFromWire(message: ringfold.v1.ISegment): Segment {
-  const { name, version, condition, definedAtMs, status, builtPercent, count, asOfMs, problem } =
+  const { name, version, condition, definedAtMs, status, builtPercent, count, asOfMs, problem, warnings } =
     message as ringfold.v1.Segment;
   return {
     name,
@@ -48,6 +48,7 @@ function segmentFromWire(message: ringfold.v1.ISegment): Segment {
     count,
     asOfMs,
     problem,
+    ...(warnings.length > 0 && { warnings }),
   };
 }
 
@@ -195,14 +196,15 @@ export const previewSegmentCodec = {
   ),
   response: coding(
     v1.PreviewSegmentResponse,
-    (preview: SegmentPreview) => preview,
-    ({ sampled, matching, customers, estimate, isExact, failed }) => ({
+    (preview: SegmentPreview) => ({ ...preview, warnings: preview.warnings?.slice() }),
+    ({ sampled, matching, customers, estimate, isExact, failed, warnings }): SegmentPreview => ({
       sampled,
       matching,
       customers,
       estimate,
       isExact,
       failed,
+      ...(warnings.length > 0 && { warnings }),
     }),
   ),
 };

@@ -36,7 +36,8 @@ import { isDataFailure, membersOf, PersonFacts } from './person-facts.js';
 import type { ReconcileParts } from './reconcile.js';
 import { readsAggregatesOf, refusalOf } from './rights.js';
 import { nearest, parseRule, type Rule } from './rule.js';
-import { inTurns, preview, sampledStates } from './sample.js';
+import { inTurns, preview, sampledStatePages, sampledStates } from './sample.js';
+import { unseenEventWarnings } from './unseen-events.js';
 import { confirmedVerdict, confirmedVerdicts } from './verdicts.js';
 
 export interface SegmentsParts extends ReconcileParts {
@@ -67,7 +68,9 @@ export class NodeSegments implements Segments {
       const check = (segment: Definition) => allow(request, ruleForRights(request, segment));
       await this.parts.definitions.change(name, { condition, rule }, check, context);
     }
-    return (await this.listSegments({ name, viewer }, caller))[0]!;
+    // The list checks the caller's rights, so it comes before the sample.
+    const [segment] = await this.listSegments({ name, viewer }, caller);
+    return { ...segment!, ...(await this.#warningsOf(rule, context)) };
   }
 
   async deleteSegment(request: SegmentName, caller: CallContext): Promise<{ isChanged: boolean }> {
@@ -188,7 +191,19 @@ export class NodeSegments implements Segments {
 
   async previewSegment(request: ConditionRequest, caller: CallContext): Promise<SegmentPreview> {
     const context = await this.contextOf(caller);
-    return await preview(this.parts, await this.checkedRule(request, context), context);
+    const rule = await this.checkedRule(request, context);
+    const [counts, warnings] = await Promise.all([
+      preview(this.parts, rule, context),
+      this.#warningsOf(rule, context),
+    ]);
+    return { ...counts, ...warnings };
+  }
+
+  async #warningsOf(rule: Rule, context: CallContext): Promise<{ warnings?: string[] }> {
+    const warnings = await unseenEventWarnings(rule, (aggregate) =>
+      sampledStatePages(this.parts, aggregate, context),
+    );
+    return warnings.length === 0 ? {} : { warnings };
   }
 
   private async contextOf(caller: CallContext): Promise<CallContext> {

@@ -55,9 +55,19 @@ export async function preview(
 
 export async function sampledStates(
   sources: FactSources,
-  { type }: Aggregate,
+  aggregate: Aggregate,
   context: CallContext,
 ): Promise<unknown[]> {
+  const states: unknown[] = [];
+  for await (const page of sampledStatePages(sources, aggregate, context)) states.push(...page);
+  return states;
+}
+
+export async function* sampledStatePages(
+  sources: FactSources,
+  { type }: Aggregate,
+  context: CallContext,
+): AsyncIterable<unknown[]> {
   const stateOf = async (customerId: string) => {
     // During a rollout, an owner's state may still have a path that this node's model has lost.
     const found = await sources.parts.streams.calls.get(
@@ -66,12 +76,8 @@ export async function sampledStates(
     );
     return found.status === 'found' ? parseJsonBytes(found.state) : undefined;
   };
-  const states: unknown[] = [];
   for await (const { customerIds } of samplePages(sources, context))
-    states.push(
-      ...(await inTurns(sources, customerIds, (id) => stateOf(id).catch(unlessDataFailure), context)),
-    );
-  return states;
+    yield await inTurns(sources, customerIds, (id) => stateOf(id).catch(unlessDataFailure), context);
 }
 
 async function* samplePages({ parts: { streams, clock } }: FactSources, context: CallContext) {

@@ -5,6 +5,9 @@ import { AnyJson, count, listOf, named, names, nextPageToken, time } from './sch
 
 export const name = z.string().min(1).describe("The segment's name.");
 const condition = AnyJson.describe('A condition, such as `{"consent":"newsletter"}`.');
+const warnings = names
+  .optional()
+  .describe('Why the condition may not mean what it says, such as an event that no sampled customer has.');
 
 export const Segment = named(
   'Segment',
@@ -17,7 +20,11 @@ export const Segment = named(
     builtPercent: z.int(),
     count: count.describe('Persons. It is too low while the segment is `building`.'),
     asOf: time.describe('The count and the members have every change up to this time.'),
-    problem: z.string().optional().describe('Why it has failed, or which persons could not be evaluated.'),
+    problem: z
+      .string()
+      .optional()
+      .describe('Why it has failed, how far it lags, or which persons could not be evaluated.'),
+    warnings: warnings.describe('As in a preview. Only the answer to a definition has them.'),
   }),
 );
 export const SegmentList = named('SegmentList', z.object({ segments: z.array(Segment) }));
@@ -74,6 +81,7 @@ export const SegmentPreview = named(
     estimate: count.describe('All matching persons.'),
     isExact: z.boolean().describe('The sample has all customers.'),
     failed: count.describe('The customers in the sample whose person could not be evaluated.'),
+    warnings,
   }),
 );
 

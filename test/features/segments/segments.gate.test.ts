@@ -61,6 +61,37 @@ it('HTTP defines, lists, explains and deletes a segment', async () => {
   );
 });
 
+it('define and preview warn of an event that nobody has, and name the closest one', async () => {
+  const { root, rootToken, node } = guarded;
+  await root.append('ana', { type: 'Feature Used', data: {} }, { aggregate: 'activity' });
+  const never = (did: string): Condition => ({ not: { did, aggregate: 'activity' } });
+  const condition = never('Feature used');
+  const warning =
+    "condition.not: no sampled customer has the event 'Feature used'. Did you mean 'Feature Used'?";
+  const headers = { authorization: `Bearer ${rootToken}` };
+  const ask = async (line: string) =>
+    (await askHttp(node.httpUrl!, line, { headers, json: { condition } })).json;
+  for (const answer of [
+    await root.segments.preview(condition),
+    await root.segments.define('idle', condition),
+    await ask('POST /v1/segment-previews'),
+    await ask('PUT /v1/segments/idle'),
+  ])
+    expect(answer.warnings).toEqual([warning]);
+  for (const words of [['preview'], ['define', 'idle']])
+    expect(await command(...words, JSON.stringify(condition))).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringContaining("Did you mean 'Feature Used'?"),
+    });
+
+  const counted = { state: 'types.Signed Up.events', aggregate: 'activity', eq: 0 };
+  expect((await root.segments.preview({ all: [never('Feature Used'), counted] })).warnings).toEqual([
+    "condition.all[1]: no sampled customer has the event 'Signed Up'. Check its name",
+  ]);
+  expect(await root.segments.define('idle', never('Feature Used'))).not.toHaveProperty('warnings');
+  await root.segments.delete('idle');
+});
+
 it('a masked account cannot probe a masked field by any call', async () => {
   const masked = guarded.clientWith(
     await guarded.grant('support', { read: ['*'], append: ['customer'], masked: true }),

@@ -905,7 +905,8 @@ class Segment(_Message):
     count: int
     as_of_ms: int
     problem: str
-    def __init__(self, *, name: str | None = ..., version: int | None = ..., condition: str | None = ..., defined_at_ms: int | None = ..., status: int | None = ..., built_percent: int | None = ..., count: int | None = ..., as_of_ms: int | None = ..., problem: str | None = ...) -> None: ...
+    warnings: Sequence[str]
+    def __init__(self, *, name: str | None = ..., version: int | None = ..., condition: str | None = ..., defined_at_ms: int | None = ..., status: int | None = ..., built_percent: int | None = ..., count: int | None = ..., as_of_ms: int | None = ..., problem: str | None = ..., warnings: Sequence[str] | None = ...) -> None: ...
 
 class SegmentName(_Message):
     name: str
@@ -983,7 +984,8 @@ class PreviewSegmentResponse(_Message):
     estimate: int
     is_exact: bool
     failed: int
-    def __init__(self, *, sampled: int | None = ..., matching: int | None = ..., customers: int | None = ..., estimate: int | None = ..., is_exact: bool | None = ..., failed: int | None = ...) -> None: ...
+    warnings: Sequence[str]
+    def __init__(self, *, sampled: int | None = ..., matching: int | None = ..., customers: int | None = ..., estimate: int | None = ..., is_exact: bool | None = ..., failed: int | None = ..., warnings: Sequence[str] | None = ...) -> None: ...
 
 class ListPersonsRequest(_Message):
     SORT_UNSPECIFIED: int

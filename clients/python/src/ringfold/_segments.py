@@ -42,7 +42,9 @@ class Segment:
     as_of: datetime
     """The count and the list of members have every change up to this time."""
     problem: str | None
-    """Why the segment has failed, or which persons could not be evaluated."""
+    """Why the segment has failed, how far it lags, or which persons could not be evaluated."""
+    warnings: tuple[str, ...] = ()
+    """As in a preview. Only `define` returns them."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,6 +109,8 @@ class SegmentPreview:
     estimate: int
     is_exact: bool
     failed: int
+    warnings: tuple[str, ...] = ()
+    """Why the condition may not mean what it says, such as an event that no sampled customer has."""
 
 
 class Segments:
@@ -137,6 +141,7 @@ class Segments:
             estimate=answer.estimate,
             is_exact=answer.is_exact,
             failed=answer.failed,
+            warnings=tuple(answer.warnings),
         )
 
     async def get(self, name: str, *, timeout: float | None = None) -> Segment:
@@ -220,6 +225,7 @@ def _segment(message: pb.Segment) -> Segment:
         count=message.count,
         as_of=moment(message.as_of_ms),
         problem=message.problem or None,
+        warnings=tuple(message.warnings),
     )
 
 
