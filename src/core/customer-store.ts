@@ -234,6 +234,8 @@ export type GetResult =
       stateVersion: number;
       recordedAtMs: number;
       sessionToken: string;
+      /** This node has folded the owner's events, and has ignored `notModifiedSince`. No codec carries it. */
+      isRefolded?: boolean;
     };
 
 export interface ReadRequest {

@@ -97,6 +97,8 @@ export const FEATURE_LEVELS = {
   statedTags: 9,
   /** The ledger keeps failed refunds and won disputes. Older software would count their money again. */
   reversals: 9,
+  /** An owner returns the heads of all streams of a customer in one call. */
+  readings: 9,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

@@ -16,10 +16,21 @@ import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../lib/bytes.js';
 import type { Random } from '../ports/random.js';
 
 /** The calls that features are written against. They are routed to the owner, and check no rights. */
-export type FeatureCalls = ReturnType<typeof featureCalls>;
+export type FeatureCalls = { -readonly [Name in FeatureCallName]: Calls[Name] };
+
+type FeatureCallName =
+  | 'get'
+  | 'append'
+  | 'write'
+  | 'remove'
+  | 'redact'
+  | 'read'
+  | 'explain'
+  | 'subscribe'
+  | 'find';
 
 /** @param calls is asked at each call */
-export function featureCalls(calls: () => Calls) {
+export function featureCalls(calls: () => FeatureCalls): FeatureCalls {
   return {
     get: (request, context) => calls().get(request, context),
     append: (request, context) => calls().append(request, context),
@@ -30,7 +41,7 @@ export function featureCalls(calls: () => Calls) {
     explain: (request, context) => calls().explain(request, context),
     subscribe: (request, context) => calls().subscribe(request, context),
     find: (request, context) => calls().find(request, context),
-  } satisfies Partial<Calls>;
+  };
 }
 
 /** A state, and the revision that a change of it must expect. */
@@ -62,7 +73,7 @@ export class OwnStreams {
     customerId: string,
     { type }: Defined,
     context: CallContext,
-  ): Promise<(Revised<StateOf<Defined>> & { readonly json: Uint8Array }) | undefined> {
+  ): Promise<Revised<StateOf<Defined>> | undefined> {
     const found = await this.lookUp(customerId, type, context);
     if (found.status !== 'found') return undefined;
     let state = this.parsed.get(found.state);
@@ -70,7 +81,7 @@ export class OwnStreams {
       state = parseJsonBytes(found.state);
       this.parsed.set(found.state, state);
     }
-    return { state: state as StateOf<Defined>, revision: found.revision, json: found.state };
+    return { state: state as StateOf<Defined>, revision: found.revision };
   }
 
   lookUp(

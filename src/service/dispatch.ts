@@ -1,6 +1,7 @@
 import {
   type Access,
   type AnyCall,
+  type Call,
   type Handler,
   rowsOf,
   type Submit,
@@ -100,6 +101,15 @@ function forEachCall<Value>(
   make: (name: CallName, call: AnyCall) => Value,
 ): Record<CallName, Value> {
   return Object.fromEntries(rows.map(([name, call]) => [name, make(name, call)])) as Record<CallName, Value>;
+}
+
+/** Routes a call that is not in the table. */
+export function routedHandler<Request, Response>(
+  call: Call<'lookup', Request, Response>,
+  local: Handler<Request, Promise<Response>>,
+  router: Router,
+): Handler<Request, Response | Promise<Response>> {
+  return handlerOf(router.route(call as AnyCall, submitOf(local as Handler))) as Handler<Request, Response>;
 }
 
 function handlerOf(submit: Submit): Handler {

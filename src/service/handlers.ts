@@ -24,7 +24,6 @@ import { forgettingRemoval } from '../features/identity/forgetting-removal.js';
 import type { NodePeople } from '../features/identity/node-people.js';
 import { modelNames } from '../features/model-names.js';
 import { redactWithCopies } from '../features/profiles/redact-copies.js';
-import type { PersonOrders } from '../features/reports/person-orders.js';
 import type { Reporter } from '../features/reports/reporter.js';
 import type { DeletionRequests } from '../features/webhooks/deletion-requests.js';
 import type { Handlers } from './dispatch.js';
@@ -43,7 +42,7 @@ export interface Services {
   readonly consumers: EventConsumers;
   readonly people: NodePeople;
   readonly reporter: Reporter;
-  readonly orders: PersonOrders;
+  readonly listOrders: Calls['listOrders'];
   readonly segments: Segments;
   readonly directory: Directory;
   readonly accessReports: AccessReports;
@@ -65,7 +64,7 @@ export function handlersOf({
   consumers,
   people,
   reporter,
-  orders,
+  listOrders,
   segments,
   directory,
   accessReports,
@@ -108,7 +107,7 @@ export function handlersOf({
     listRefusals: (request, context) => people.listRefusals(request, context),
     removePerson: (request, context) => people.removePerson(request, context),
     report: (request, context) => reporter.report(request, context),
-    listOrders: (request, context) => orders.list(request, context),
+    listOrders,
     defineSegment: (request, context) => segments.defineSegment(request, context),
     deleteSegment: (request, context) => segments.deleteSegment(request, context),
     listSegments: (request, context) => segments.listSegments(request, context),
@@ -117,7 +116,7 @@ export function handlersOf({
     explainSegment: (request, context) => segments.explainSegment(request, context),
     previewSegment: (request, context) => segments.previewSegment(request, context),
     listPersons: directory.listPersons,
-    getPersonOverview: { compose: personOverview },
+    getPersonOverview: personOverview(people.parts.readings),
     search: directory.search,
     getAccessReport: accessReports,
     async getConsumerStates(request, context) {

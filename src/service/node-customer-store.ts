@@ -1,6 +1,7 @@
 import type { Submitter } from '../api/call.js';
 import { decodeSessionToken, type SessionToken } from '../codec/session-token.js';
 import type { ConsumerState, CustomerRequest } from '../core/access-report.js';
+import type { CustomerReading, WantedCustomer } from '../core/customer-reading.js';
 import type {
   AppendRequest,
   AppendResult,
@@ -144,6 +145,11 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
       this.checkWanted(context);
       yield batch;
     }
+  }
+
+  readCustomer(wanted: WantedCustomer, context: CallContext): Promise<CustomerReading> {
+    const { partition, hash } = this.partitions.placeOf(wanted.customerId);
+    return partition.reads.customer(wanted, hash, context);
   }
 
   async *storedStream(request: GetRequest, context: CallContext): AsyncIterable<StoredStreamPart> {

@@ -1,8 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import type { Calls } from '../api/calls.js';
+import { PEER_CALLS } from '../api/peer-calls.js';
 import type { AccessAdmin } from '../core/access/access-admin.js';
 import type { ClusterRecord } from '../core/cluster/record.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
+import type { CustomerReader } from '../core/customer-reading.js';
 import { FEATURE_LEVEL } from '../core/feature-levels.js';
 import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
@@ -12,7 +14,7 @@ import { Directory } from '../features/directory/directory.js';
 import { DIRECTORY_LIMITS } from '../features/directory/limits.js';
 import { NodePeople } from '../features/identity/node-people.js';
 import { featureCalls } from '../features/own-streams.js';
-import { PersonOrders } from '../features/reports/person-orders.js';
+import { listOrders } from '../features/reports/person-orders.js';
 import { Reporter } from '../features/reports/reporter.js';
 import { SaleWriter } from '../features/reports/sale-writer.js';
 import { withReservedAggregates } from '../features/reserved-aggregates.js';
@@ -42,7 +44,7 @@ import { NodeSessions } from './access/node-sessions.js';
 import { LocalMoments } from './backup/local-moments.js';
 import { NodeBackups } from './backup/node-backups.js';
 import { Consumers } from './consumers/consumers.js';
-import { Dispatcher, type Handlers, type Steps } from './dispatch.js';
+import { Dispatcher, type Handlers, routedHandler, type Steps } from './dispatch.js';
 import { ErasureReports } from './erasure/erasure-reports.js';
 import { handlersOf, withoutReserved } from './handlers.js';
 import { ModelReport } from './model-report.js';
@@ -114,6 +116,8 @@ export class RingfoldNode {
   readonly store: Calls;
   /** As `store`, for features: these calls may also change reserved aggregates and hidden customers. */
   readonly ownCalls: Calls;
+  /** Reads a customer at its owner. Other nodes know the call from feature level 9 on. */
+  readonly readCustomer: CustomerReader['read'];
   /** Queries across all customers. */
   readonly queries: CustomerQueries;
   readonly consumers: Consumers;
@@ -251,14 +255,28 @@ export class RingfoldNode {
     // ---- features
 
     // The dispatcher needs the features' handlers, so it does not exist yet.
-    const calls = featureCalls(() => this.ownCalls);
     const readCopies = survivingCopies(this.localStore, peers, clock);
-    this.people = new NodePeople({ calls, readCopies, model: parts.model, clock, random }, catalog);
+    const readCustomer = this.localStore.readCustomer.bind(this.localStore);
+    this.readCustomer = routedHandler(PEER_CALLS.readCustomer, readCustomer, this.router);
+    this.people = new NodePeople(
+      {
+        calls: featureCalls(() => this.ownCalls),
+        readCustomer: (wanted, context) => this.readCustomer(wanted, context),
+        readCopies,
+        model: parts.model,
+        clock,
+        random,
+      },
+      catalog,
+    );
+    const { readings } = this.people.parts;
+    const { calls } = readings;
     const salesParts = { calls, people: this.people, model: parts.model, catalog, clock, digest };
     this.sales = new SaleWriter(salesParts);
     const segments = new SegmentService(engine, local, this.people);
     this.directory = new Directory({
       uncheckedCalls: () => this.store,
+      readings,
       model: given.model,
       catalog,
       clock,
@@ -320,10 +338,10 @@ export class RingfoldNode {
       consumers: this.consumers,
       people: this.people,
       reporter,
-      orders: new PersonOrders(salesParts),
+      listOrders: (request, context) => listOrders(salesParts, request, context),
       segments: segments.calls,
       directory: this.directory,
-      accessReports: new AccessReports({ catalog, clock }),
+      accessReports: new AccessReports({ readings, model: parts.model, catalog, clock }),
       restores: this.restores,
       erasure: new ErasureReports({ engine, partitions: local, clock, stopping }),
       admin: this.admin,
@@ -338,7 +356,7 @@ export class RingfoldNode {
       router: undefined,
     });
     this.slowRequests = new SlowRequests(clock, parts.logger, settings.slowMs ?? Number.POSITIVE_INFINITY);
-    serveForwardedCalls(peers, this.slowRequests.forPeers(unrouted), clock);
+    serveForwardedCalls(peers, { ...this.slowRequests.forPeers(unrouted), readCustomer }, clock);
     this.ownCalls = new Dispatcher(ownHandlers, {
       access: undefined,
       meters: undefined,

@@ -1,5 +1,5 @@
 /** A segment's build and the list of persons come from a scan, and agree with the calls about one person. */
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Condition } from '../../src/core/segments.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { comparePlaces, figuresOf, placeOf } from '../../src/features/directory/order.js';
@@ -55,13 +55,17 @@ it('looks up and reads no customer without links', async () => {
   await addBuyers();
   await identify({ customerId: 'buyer-200', phone: '+4915112345678' });
   const asked: string[] = [];
-  for (const name of ['get', 'read'] as const) {
-    const call = node.ownCalls[name] as (...all: unknown[]) => unknown;
+  for (const [calls, name] of [
+    [node.ownCalls, 'get'],
+    [node.ownCalls, 'read'],
+    [node, 'readCustomer'],
+  ] as const) {
+    const call = Reflect.get(calls, name) as (...all: unknown[]) => unknown;
     const counting = (request: { customerId: string }, context: unknown) => {
       if (request.customerId.startsWith('buyer')) asked.push(request.customerId);
       return call(request, context);
     };
-    Object.assign(node.ownCalls, { [name]: counting });
+    Object.assign(calls, { [name]: counting });
   }
   expect((await built('big', { all: [BIG, { did: 'order-placed', within: '9d' }] })).count).toBe(200);
   expect((await built('untagged', { not: { did: 'tagged' } })).count).toBe(300);
@@ -120,18 +124,16 @@ it('merges a linked person once, if no order is in the window', async () => {
   for (const id of ['ana', 'guest']) await append(id, { ...anOrder(id, 600), occurredAtMs }, payment);
   await link('ana', 'guest');
   await person('ana');
-  const { read } = node.ownCalls;
-  let mergedStreams = 0;
-  const counting: typeof read = (request, context) => {
-    if (request.aggregateType === 'customer' && request.direction === 'forwards') mergedStreams++;
-    return read(request, context);
-  };
-  Object.assign(node.ownCalls, { read: counting });
+  const merge = vi.spyOn(node.people.histories, 'counted');
   const lapsed = (within: string): Condition => ({ all: [BIG, { not: { did: 'order-placed', within } }] });
   expect((await built('lapsed', lapsed('9d'))).count).toBe(1);
   await settled('lapsed');
-  expect([mergedStreams, await changes('ana')]).toEqual([0, ['backfill-entered lapsed: definition']]);
+  expect([merge.mock.calls.length, await changes('ana')]).toEqual([
+    0,
+    ['backfill-entered lapsed: definition'],
+  ]);
   expect((await built('longer', lapsed('11d'))).count).toBe(0);
+  expect(merge).toHaveBeenCalled();
 });
 
 it('keeps the pages of two orders apart', async () => {

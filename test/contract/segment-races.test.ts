@@ -1,6 +1,7 @@
 /** Evaluations of one person that overlap with each other, or with a link. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Calls } from '../../src/api/calls.js';
+import type { WantedCustomer } from '../../src/core/customer-reading.js';
+import type { AppendRequest, CallContext } from '../../src/core/customer-store.js';
 import { createModel, customer } from '../../src/core/model/index.js';
 import type { Condition } from '../../src/core/segments.js';
 import { activity } from '../../src/core/shop/activity.js';
@@ -30,16 +31,13 @@ const importTo = (id: string, event: ReturnType<typeof anOrder>) =>
 const BIG: Condition = { state: 'spend.USD.placedMinor', gte: 1000 };
 const GOOD: Condition = { all: [BIG, { not: { state: 'tags', contains: 'bad' } }] };
 
-/** Holds the node's next own call that matches. */
-function holdCall<Name extends 'get' | 'append'>(
-  name: Name,
-  matches: (request: Parameters<Calls[Name]>[0]) => boolean,
-) {
-  const call = node.ownCalls[name].bind(node.ownCalls) as (...all: unknown[]) => unknown;
+/** Holds the next call that matches, before it is made. */
+function holdCall<Request>(calls: object, name: string, matches: (request: Request) => boolean) {
+  const call = Reflect.get(calls, name) as (...all: unknown[]) => unknown;
   let release: (() => void) | undefined;
   let answer: Promise<unknown> | undefined;
-  Object.assign(node.ownCalls, {
-    [name](...all: Parameters<Calls[Name]>) {
+  Object.assign(calls, {
+    [name](...all: [Request, CallContext]) {
       if (answer !== undefined || !matches(all[0])) return call(...all);
       answer = new Promise<void>((resolve) => {
         release = resolve;
@@ -57,11 +55,17 @@ function holdCall<Name extends 'get' | 'append'>(
   };
 }
 
+const holdAppend = (matches: (request: AppendRequest) => boolean) =>
+  holdCall(node.ownCalls, 'append', matches);
+
+const holdReading = (id: string) =>
+  holdCall<WantedCustomer>(node, 'readCustomer', ({ customerId }) => customerId === id);
+
 const holdEntered = (id: string) =>
-  holdCall('append', ({ customerId, events }) => customerId === id && events.at(-1)!.type === 'entered');
+  holdAppend(({ customerId, events }) => customerId === id && events.at(-1)!.type === 'entered');
 
 const holdLinkHalf = (id: string) =>
-  holdCall('append', ({ customerId, events }) => customerId === id && events[0]!.type === 'linked');
+  holdAppend(({ customerId, events }) => customerId === id && events[0]!.type === 'linked');
 
 /** Lets the partitions pass the appends that prepare a held change. */
 async function othersEnter(): Promise<void> {
@@ -94,7 +98,7 @@ describe('linked customers', () => {
     const linking = link('ana', 'ben');
     await secondHalf.caught();
     await settled('big');
-    const reading = holdCall('get', ({ aggregateType }) => aggregateType === '$segments');
+    const reading = holdReading('ana');
     await append('ben', anOrder('2', 1000));
     await reading.caught();
     const entering = holdEntered('ana');
@@ -112,10 +116,7 @@ describe('linked customers', () => {
     await link('ana', 'guest');
     await built('tagged', { state: 'tags', contains: 'ana' });
     await settled('tagged');
-    const reading = holdCall(
-      'get',
-      ({ customerId, aggregateType }) => customerId === 'ana' && aggregateType === '$segments',
-    );
+    const reading = holdReading('ana');
     await append('guest', anOrder('1', 1));
     await reading.caught();
     await append('ana', anEvent('untagged', { tag: 'ana' }));
@@ -135,7 +136,7 @@ describe('linked customers', () => {
     await link('ana', 'guest');
     await built('big', BIG);
     await built('vip', { state: 'tags', contains: 'vip' });
-    const reading = holdCall('get', ({ aggregateType }) => aggregateType === '$segments');
+    const reading = holdReading('ana');
     const entering = holdEntered('ana');
     await importTo('ana', anOrder('2', 1000));
     await reading.caught();
@@ -154,7 +155,7 @@ describe('linked customers', () => {
     await built('big', BIG);
     await built('vip', { state: 'tags', contains: 'vip' });
     await settled('vip');
-    const leaving = holdCall('append', ({ events }) => events.at(-1)!.type === 'backfill-left');
+    const leaving = holdAppend(({ events }) => events.at(-1)!.type === 'backfill-left');
     const tag = { customerId: 'ana', aggregateType: 'customer', revision: 0, path: ['tag'] };
     await node.store.redact({ ...tag, replacement: utf8Bytes('"other"') }, anyCall);
     await leaving.caught();
@@ -168,7 +169,7 @@ describe('linked customers', () => {
     for (const id of ['ana', 'guest']) await append(id, anOrder(id, 1));
     await link('ana', 'guest');
     await built('big', BIG);
-    const reading = holdCall('get', ({ aggregateType }) => aggregateType === '$segments');
+    const reading = holdReading('ana');
     await importTo('ana', anOrder('2', 1000));
     await reading.caught();
     await append('guest', anOrder('3', 1));
@@ -199,7 +200,7 @@ describe('linked customers', () => {
     for (const id of ['ana', 'guest']) await append(id, anEvent('tagged', { tag: id }));
     await link('ana', 'guest');
     await settled('lapsed');
-    const reading = holdCall('get', ({ aggregateType }) => aggregateType === '$segments');
+    const reading = holdReading('ana');
     await importTo('ana', { ...anOrder('old', 1000), occurredAtMs: clock.nowMs() - 200 * DAY_MS });
     await reading.caught();
     await append('ana', anOrder('new', 1));
@@ -217,8 +218,7 @@ describe('linked customers', () => {
     await built('good', GOOD);
     await importTo('ana', anOrder('old', 1000));
     await settled('good');
-    const secondHalf = holdCall(
-      'append',
+    const secondHalf = holdAppend(
       ({ customerId, events }) => customerId === 'ana' && events[0]!.type === 'unlinked',
     );
     const unlinking = unlink('zed', 'ana');
@@ -234,7 +234,7 @@ describe('linked customers', () => {
     await built('good', GOOD);
     await built('big', BIG);
     await settled('big');
-    const preparing = holdCall('append', ({ events }) => events[0]!.type === 'unshared');
+    const preparing = holdAppend(({ events }) => events[0]!.type === 'unshared');
     await append('zed', anEvent('tagged', { tag: 'bad' }));
     await preparing.caught();
     await unlink('ana', 'zed');
@@ -251,18 +251,24 @@ describe('a condition that reads two streams', () => {
   const VISITED: Condition = { state: 'types.page-viewed.events', aggregate: 'activity', gte: 1 };
   const CONSENT: Condition = { consent: 'mail' };
 
+  async function consentWithPhone(condition: Condition): Promise<void> {
+    await append('ana', anEvent('consent-given', { purpose: 'mail' }));
+    await append('phone', anEvent('tagged', { tag: 'phone' }));
+    await link('ana', 'phone');
+    await built('mail', condition);
+    await settled('mail');
+  }
+
   async function withdrawAndVisit(): Promise<void> {
     await append('ana', anEvent('consent-withdrawn', { purpose: 'mail' }));
-    const visit = anAppend('ana', [anEvent('page-viewed', { path: '/' })], { aggregateType: 'activity' });
+    const visit = anAppend('phone', [anEvent('page-viewed', { path: '/' })], { aggregateType: 'activity' });
     await node.store.append(visit, anyCall);
   }
 
   /** The evaluation reads the consent before its withdrawal, and the activity after the visit that follows it. */
   async function changesAfterOvertaking(condition: Condition): Promise<string[]> {
-    await append('ana', anEvent('consent-given', { purpose: 'mail' }));
-    await built('mail', condition);
-    await settled('mail');
-    const reading = holdCall('get', ({ aggregateType }) => aggregateType === 'activity');
+    await consentWithPhone(condition);
+    const reading = holdReading('phone');
     await append('ana', anOrder('1', 1));
     await reading.caught();
     await withdrawAndVisit();
@@ -290,13 +296,10 @@ describe('a condition that reads two streams', () => {
     },
   };
 
-  /** The withdrawal and the visit come just before the call reads the activity for the nth time. */
-  async function overtaken<Answer>(condition: Condition, nth: number, ask: () => Promise<Answer>) {
-    await append('ana', anEvent('consent-given', { purpose: 'mail' }));
-    await built('mail', condition);
-    await settled('mail');
-    let reads = 0;
-    const reading = holdCall('get', ({ aggregateType }) => aggregateType === 'activity' && ++reads === nth);
+  /** The withdrawal and the visit come after the call has read the consent, and before it reads the activity. */
+  async function overtaken<Answer>(condition: Condition, ask: () => Promise<Answer>) {
+    await consentWithPhone(condition);
+    const reading = holdReading('phone');
     const answer = ask();
     await reading.caught();
     await withdrawAndVisit();
@@ -309,7 +312,7 @@ describe('a condition that reads two streams', () => {
     await append('ben', anEvent('consent-withdrawn', { purpose: 'mail' }));
     await built('mail', { all: [CONSENT, BIG] });
     await settled('mail');
-    const reading = holdCall('get', ({ aggregateType }) => aggregateType === 'customer');
+    const reading = holdReading('ana');
     const answer = of('ana');
     await reading.caught();
     await link('ana', 'ben');
@@ -318,14 +321,14 @@ describe('a condition that reads two streams', () => {
     expect(await answer).toEqual([]);
   });
 
-  describe.each([1, 2])('with writes during evaluation %i', (nth) => {
+  describe('with writes during the call', () => {
     it.each(Object.entries(isMemberBy))('is false in %s if its parts never held together', async (_, ask) => {
-      expect(await overtaken({ all: [CONSENT, VISITED] }, nth, ask)).toBe(false);
+      expect(await overtaken({ all: [CONSENT, VISITED] }, ask)).toBe(false);
     });
 
     it('lists a member for whom one of its parts always held', async () => {
       const condition = { any: [{ not: CONSENT }, { not: VISITED }] };
-      expect(await overtaken(condition, nth, () => members('mail'))).toEqual(['ana']);
+      expect(await overtaken(condition, () => members('mail'))).toEqual(['ana+phone']);
     });
   });
 });

@@ -12,7 +12,8 @@ import { movableClock } from '../support/segments.js';
 
 /**
  * Opens a node until the test ends. `people` acts as a second node, which reaches the data through `calls`. A test may
- * replace these. The short calls of `peopleOf` go to the first node.
+ * replace these. The short calls of `peopleOf` go to the first node. `people` builds its readings from those calls, as a
+ * node does before an upgrade. `reader` is a third node, which reads whole customers through `owner`.
  */
 export async function openFeatureNode(model: Model = customerModel, secondModel = model) {
   const clock = movableClock();
@@ -21,6 +22,10 @@ export async function openFeatureNode(model: Model = customerModel, secondModel 
   const calls: FeatureCalls = featureCalls(() => node.ownCalls);
   const environment = { calls, model: withReservedAggregates(secondModel), clock, random: seededRandom };
   const people = new NodePeople(environment, node.engine.catalog);
+
+  const owner = { readCustomer: node.readCustomer };
+  const readCustomer: typeof node.readCustomer = (wanted, context) => owner.readCustomer(wanted, context);
+  const reader = new NodePeople({ ...environment, readCustomer }, node.engine.catalog);
 
   /** Makes the matching requests of the second node fail. */
   function fail<Name extends 'get' | 'find' | 'redact' | 'explain'>(
@@ -36,5 +41,5 @@ export async function openFeatureNode(model: Model = customerModel, secondModel 
       },
     });
   }
-  return { node, clock, calls, environment, people, fail, ...peopleOf(() => node.store) };
+  return { node, clock, calls, environment, people, reader, owner, fail, ...peopleOf(() => node.store) };
 }

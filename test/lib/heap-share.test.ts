@@ -1,6 +1,4 @@
-import { getHeapStatistics } from 'node:v8';
 import { expect, it } from 'vitest';
-import { checkedCache } from '../../src/features/checked-cache.js';
 import { ledgerBytesMax } from '../../src/lib/heap-share.js';
 
 const MIB = 1024 * 1024;
@@ -19,10 +17,3 @@ it.each([
     expect(usedMib).toBeGreaterThan(0.6 * oldMib);
   },
 );
-
-it('shrinks a cache that is too large for the heap', () => {
-  const heapBytes = getHeapStatistics().heap_size_limit;
-  const cache = checkedCache(heapBytes, () => Math.floor(heapBytes / 120));
-  for (const key of 'abc') cache.set(key, {});
-  expect([...cache.keys()]).toEqual(['c', 'b']);
-});

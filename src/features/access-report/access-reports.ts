@@ -3,6 +3,7 @@ import type { AccessReport, CustomerRequest } from '../../core/access-report.js'
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import type { Model } from '../../core/model/model.js';
 import { counted } from '../../lib/printable.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import type { Clock } from '../../ports/clock.js';
@@ -10,11 +11,14 @@ import type { Catalog } from '../../ports/engine.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { isByBrowser } from '../identity/link-marks.js';
 import { InnerContext } from '../own-streams.js';
+import type { Readings } from '../reading/readings.js';
 import { reportDocument } from './document.js';
 import { checkSize } from './limits.js';
 import { RecordsReader } from './person-records.js';
 
 interface AccessReportParts {
+  readonly readings: Readings;
+  readonly model: Model;
   readonly catalog: Pick<Catalog, 'featureLevel'>;
   readonly clock: Clock;
 }
@@ -44,8 +48,10 @@ export class AccessReports implements Composite<CustomerRequest, AccessReport> {
   }
 
   async #build(calls: Calls, customerId: string, context: CallContext): Promise<AccessReport> {
-    const { clock } = this.#parts;
-    const records = await new RecordsReader(calls, context).read(customerId);
+    const { readings, model, clock } = this.#parts;
+    const records = await readings.run(context, (reading) =>
+      new RecordsReader(calls, model, reading).read(customerId),
+    );
     if (records === undefined) return { html: '', warnings: [] };
     const slice = new TimeSlice(clock, context);
     const lines: string[] = [];

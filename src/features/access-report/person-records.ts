@@ -1,13 +1,15 @@
 import type { Calls } from '../../api/calls.js';
 import type { ConsumerState } from '../../core/access-report.js';
-import type { CallContext, CustomerValue, RecordedEvent } from '../../core/customer-store.js';
+import type { CustomerValue, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
+import type { Model } from '../../core/model/model.js';
 import type { Person } from '../../core/people.js';
 import type { ListedOrder } from '../../core/reports.js';
 import { IDENTITY_AGGREGATE, isReserved } from '../../core/reserved.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { counted } from '../../lib/printable.js';
+import type { Reading } from '../reading/reading.js';
 import { checkSize, REPORT_EVENTS_MAX, tooLarge } from './limits.js';
 
 type OfCustomer<Item> = Item & { readonly customerId: string };
@@ -39,22 +41,24 @@ const LASTING_FAILURES = [
   'INVALID_ARGUMENT',
 ];
 
-/** Reads the records for one report, through the caller's own calls. */
+/** Reads the records for one report, through the caller's own calls. Its events, states, orders and segments are of one moment. */
 export class RecordsReader {
   readonly #calls: Calls;
-  readonly #context: CallContext;
+  readonly #model: Model;
+  readonly #reading: Reading;
   readonly #failures = new Map<string, string>();
   #sizeBytes = 0;
 
-  constructor(calls: Calls, context: CallContext) {
+  constructor(calls: Calls, model: Model, reading: Reading) {
     this.#calls = calls;
-    this.#context = context;
+    this.#model = model;
+    this.#reading = reading;
   }
 
   /** Returns undefined if there is no such person. @throws REQUEST_TOO_LARGE */
   async read(who: string): Promise<PersonRecords | undefined> {
     const lookUp = async (aggregateType: string) =>
-      await this.#calls.getPerson({ who, aggregateType }, this.#context);
+      await this.#calls.getPerson({ who, aggregateType }, this.#reading);
     // This lists the customers without folding their events, which may fail or be too many.
     const person = await lookUp(IDENTITY_AGGREGATE);
     if (person.personId === '') return undefined;
@@ -72,7 +76,7 @@ export class RecordsReader {
       states,
       orders: await this.#attempt('the list of orders', () => this.#orders(who)),
       segments: await this.#attempt('the current segments', () =>
-        this.#calls.getPersonSegments({ customerId: who }, this.#context),
+        this.#calls.getPersonSegments({ customerId: who }, this.#reading),
       ),
       consumers: await this.#attempt('the data of automated processes', () => this.#consumers(person)),
       failures: this.#failures,
@@ -82,9 +86,11 @@ export class RecordsReader {
   /** An export also has the streams of aggregates that the model no longer knows. */
   async #stored({ customers }: Person): Promise<StoredRecords> {
     const stored: StoredRecords = { events: [], values: [] };
-    for (const { customerId } of customers)
-      for await (const chunk of this.#calls.export({ customerId, after: NO_BYTES }, this.#context))
-        for (const { events, values = [] } of chunk.customers) {
+    for (const { customerId } of customers) {
+      const isPinned = await this.#pinnedEventsOf(customerId);
+      for await (const chunk of this.#calls.export({ customerId, after: NO_BYTES }, this.#reading))
+        for (const { events: exported, values = [] } of chunk.customers) {
+          const events = exported.filter(isPinned);
           if (stored.events.length + events.length > REPORT_EVENTS_MAX)
             throw tooLarge(counted(REPORT_EVENTS_MAX, 'event'));
           this.#count(events.flatMap((one) => [one.data, one.metadata, one.stateBefore?.state ?? NO_BYTES]));
@@ -92,8 +98,17 @@ export class RecordsReader {
           stored.events.push(...events);
           stored.values.push(...values.map((value) => ({ ...value, customerId })));
         }
+    }
     stored.events.sort((one, other) => one.occurredAtMs - other.occurredAtMs);
     return stored;
+  }
+
+  /** Returns a test that leaves out the events which the states and orders do not have yet. */
+  async #pinnedEventsOf(customerId: string): Promise<(event: RecordedEvent) => boolean> {
+    const types = [IDENTITY_AGGREGATE, ...this.#model.aggregates.map(({ type }) => type)];
+    const heads = await Promise.all(types.map((type) => this.#reading.headToRead(customerId, type)));
+    return ({ aggregateType, revision }) =>
+      !types.includes(aggregateType) || revision <= (heads[types.indexOf(aggregateType)]?.lastRevision ?? -1);
   }
 
   async #orders(who: string): Promise<ListedOrder[]> {
@@ -102,7 +117,7 @@ export class RecordsReader {
     do {
       const page = await this.#calls.listOrders(
         { who, limit: LIMITS.pageItemsMax, pageToken },
-        this.#context,
+        this.#reading,
       );
       orders.push(...page.orders);
       pageToken = page.nextPageToken;
@@ -113,7 +128,7 @@ export class RecordsReader {
   async #consumers({ customers }: Person): Promise<OfCustomer<ConsumerState>[]> {
     const all: OfCustomer<ConsumerState>[] = [];
     for (const { customerId } of customers)
-      for (const kept of await this.#calls.getConsumerStates({ customerId }, this.#context)) {
+      for (const kept of await this.#calls.getConsumerStates({ customerId }, this.#reading)) {
         this.#count([kept.state, ...kept.timers.map(({ data }) => data)]);
         all.push({ ...kept, customerId });
       }

@@ -2,6 +2,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { presumedKind } from '../identity/members.js';
+import type { Reading } from '../reading/reading.js';
 import { parseRule, type Rule } from '../segments/rule.js';
 import type { CallerParts, DirectoryParts, IdSource } from './parts.js';
 import { readRow } from './person-row.js';
@@ -14,7 +15,7 @@ export interface Audience {
   /** The segment's condition, whose consents decide which addresses are listed. */
   readonly rule?: Rule | undefined;
   /** Whether a person of the count still belongs to it. */
-  has(personId: string): boolean | Promise<boolean>;
+  has(personId: string, reading: Reading): boolean | Promise<boolean>;
 }
 
 export function everybody({ uncheckedCalls, scan }: DirectoryParts): Audience {
@@ -40,8 +41,8 @@ export async function membersOf(
       `segment '${name}' is still being built (${builtPercent} %); try again`,
       { details: { isBeingBuilt: true } },
     );
-  const isMember = async (customerId: string) =>
-    (await calls.explainSegment({ name, customerId }, caller)).reason?.holds ?? false;
+  const isMember = async (customerId: string, reading: Reading) =>
+    (await calls.explainSegment({ name, customerId }, reading)).reason?.holds ?? false;
   return {
     // A segment that is deleted and defined again may have the same version.
     key: `${name} ${version} ${definedAtMs}`,
@@ -53,12 +54,12 @@ export async function membersOf(
       return { ids: members.map(({ personId }) => personId), nextPageToken };
     },
     // Nobody who has just withdrawn consent may be on an export.
-    async has(personId) {
-      if (await isMember(personId)) return true;
+    async has(personId, reading) {
+      if (await isMember(personId, reading)) return true;
       // The list follows presumed links and segments do not, so the member may be another of the person's customers.
-      const row = await readRow({ calls: uncheckedCalls(), catalog }, personId, caller);
+      const row = await readRow({ calls: uncheckedCalls(), catalog }, personId, reading);
       for (const id of row?.customerIds ?? [])
-        if (id !== personId && presumedKind(id) !== 'anonymous' && (await isMember(id))) return true;
+        if (id !== personId && presumedKind(id) !== 'anonymous' && (await isMember(id, reading))) return true;
       return false;
     },
   };

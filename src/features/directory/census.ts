@@ -149,11 +149,13 @@ export class Census {
   }
 
   private async addPersonsOf(ids: readonly string[]): Promise<void> {
-    const { uncheckedCalls, catalog } = this.parts;
+    const { uncheckedCalls, readings, catalog } = this.parts;
     const calls = uncheckedCalls();
     const { seen } = this;
     const read = async (id: string) => {
-      const row = await this.retried((context) => readRow({ calls, catalog }, id, context));
+      const row = await this.retried((context) =>
+        readings.glance(context, (reading) => readRow({ calls, catalog }, id, reading)),
+      );
       return (
         row && withNetSales(row, (request) => this.retried((context) => calls.listOrders(request, context)))
       );

@@ -10,6 +10,7 @@ import { RingfoldError } from '../../core/errors.js';
 import type { OrdersRequest } from '../../core/reports.js';
 import { within } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
+import type { Reading } from '../reading/reading.js';
 import { type Audience, everybody, membersOf } from './audience.js';
 import type { Censuses } from './censuses.js';
 import { withNetSales } from './net-sales.js';
@@ -86,12 +87,15 @@ async function readRows(
   const slice = new TimeSlice(parts.clock, context);
   const rows = new Map<string, ListedPerson>();
   // The row is already in the read log, and no mask covers net sales.
-  const listOrders = (request: OrdersRequest) =>
-    within(parts.clock, ORDERS_MS_MAX, parts.uncheckedCalls().listOrders(request, context));
-  const read = async ({ id }: Place) => {
-    const row = (await audience.has(id)) ? await readRow(parts, id, context, audience.rule) : undefined;
-    return row && withNetSales(row, listOrders);
-  };
+  const listOrders = (request: OrdersRequest, reading: Reading) =>
+    within(parts.clock, ORDERS_MS_MAX, parts.uncheckedCalls().listOrders(request, reading));
+  const read = ({ id }: Place) =>
+    parts.readings.run(context, async (reading) => {
+      const row = (await audience.has(id, reading))
+        ? await readRow(parts, id, reading, audience.rule)
+        : undefined;
+      return row && withNetSales(row, (request) => listOrders(request, reading));
+    });
   let [readCount, sizeBytes] = [0, 0];
   while (readCount < places.length && sizeBytes < parts.limits.personPageBytesMax) {
     const wave = places.slice(readCount, readCount + READS_AT_ONCE);

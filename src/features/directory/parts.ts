@@ -5,6 +5,7 @@ import type { Model } from '../../core/model/model.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
+import type { Readings } from '../reading/readings.js';
 import type { DirectoryLimits } from './limits.js';
 import type { Figures } from './order.js';
 
@@ -23,6 +24,7 @@ interface IdPage {
 export interface DirectoryParts {
   /** Returns calls without rights, masks and the read log, for the counts and figures that all callers share. */
   readonly uncheckedCalls: () => Calls;
+  readonly readings: Readings;
   /** Without the reserved indexes, because the search asks every index. */
   readonly model: Model;
   readonly catalog: Pick<Catalog, 'featureLevel'>;

@@ -1,25 +1,35 @@
-import type { Calls } from '../../api/calls.js';
-import type { CallContext } from '../../core/customer-store.js';
+import type { Calls, Composite } from '../../api/calls.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Person } from '../../core/people.js';
 import type { IncludedAggregate, OverviewRequest, PersonOverview } from '../../core/person-overview.js';
+import type { Reading } from '../reading/reading.js';
+import type { Readings } from '../reading/readings.js';
+import { DEFINITIONS_ID, segmentDefinitions } from '../segments/aggregates.js';
 
 /** @limit people Further aggregates that one `person` call includes. `INVALID_ARGUMENT`. */
 const INCLUDED_AGGREGATES_MAX = 16;
 
-/** Reads each part through its own call, so the right, the mask and the read log of that call apply. */
-export async function personOverview(
-  calls: Calls,
-  request: OverviewRequest,
-  context: CallContext,
-): Promise<PersonOverview> {
+/** Reads each part through its own call, so the right, the mask and the read log of that call apply. All share a reading. */
+export function personOverview(readings: Readings): Composite<OverviewRequest, PersonOverview> {
+  return {
+    async compose(calls, request, context) {
+      checkCount(request.aggregateTypes.length, INCLUDED_AGGREGATES_MAX, 'further aggregates');
+      checkCount(request.orderLimit ?? 0, LIMITS.pageItemsMax, 'orders');
+      const overview = await readings.run(context, (reading) => overviewIn(calls, request, reading));
+      const parts = [overview.person, ...overview.aggregates].flatMap((one) => [one, ...one.customers]);
+      context.room?.claim(parts.reduce((sum, { state }) => sum + state.length, 0));
+      return overview;
+    },
+  };
+}
+
+async function overviewIn(calls: Calls, request: OverviewRequest, context: Reading): Promise<PersonOverview> {
   const { aggregateTypes, withSegments, orderLimit } = request;
-  checkCount(aggregateTypes.length, INCLUDED_AGGREGATES_MAX, 'further aggregates');
-  checkCount(orderLimit ?? 0, LIMITS.pageItemsMax, 'orders');
+  if (withSegments) context.expect(DEFINITIONS_ID, segmentDefinitions.type);
   const person = await calls.getPerson(request.person, context);
   if (person.personId === '') return { person, aggregates: [], segments: [], orders: undefined };
-  // After a concurrent unlink, the person's id may name somebody other than the requested customer.
+  // Segments follow only stored links, so the person's id may name another member than the requested customer.
   const who = typeof request.person.who === 'string' ? request.person.who : person.personId;
   // These functions are async because a call may throw at once, which would leave the other promises unhandled.
   const readAggregate = async (aggregateType: string) =>

@@ -1,5 +1,5 @@
 import type { Calls } from '../../api/calls.js';
-import type { CallContext } from '../../core/customer-store.js';
+import type { CallContext, GetRequest } from '../../core/customer-store.js';
 import type { ListedPerson } from '../../core/directory.js';
 import { RingfoldError } from '../../core/errors.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
@@ -8,6 +8,7 @@ import type { CustomerState } from '../../core/shop/customer-state.js';
 import { NO_BYTES, parseJsonBytes } from '../../lib/bytes.js';
 import { momentText } from '../../lib/moment.js';
 import { RETRACTED_ADDRESS } from '../identity/own-addresses.js';
+import type { Reading } from '../reading/reading.js';
 import { consentedContact, purposesBehind } from '../segments/consented-contact.js';
 import type { Rule } from '../segments/rule.js';
 import { netSalesInState } from './net-sales.js';
@@ -24,7 +25,7 @@ const CONTACT_LENGTH_MAX = 320;
 export async function readRow(
   { calls, catalog }: Pick<CallerParts, 'calls' | 'catalog'>,
   customerId: string,
-  context: CallContext,
+  context: Reading,
   rule?: Rule,
 ): Promise<ListedPerson | undefined> {
   try {
@@ -37,7 +38,7 @@ export async function readRow(
     if (purposes.length === 0) return row;
     const customers = person.customers.map(async (customer) => ({
       ...customer,
-      state: stateOf(await readAlone(calls, customer.customerId, context)),
+      state: await ownStateOf(calls, customer.customerId, context),
     }));
     const linked = { ...person, customers: await Promise.all(customers) };
     return { ...row, ...consentedContact(row, linked, purposes) };
@@ -50,14 +51,24 @@ export async function readRow(
 
 type ReadPerson = Pick<Person, 'personId' | 'customers' | 'links' | 'state' | 'stateVersion'>;
 
+/** The lookup is the caller's, so that its mask applies. */
+async function ownStateOf(calls: Pick<Calls, 'get'>, customerId: string, reading: Reading): Promise<unknown> {
+  const head = await reading.headToRead(customerId, 'customer');
+  if (head === undefined) return undefined;
+  return stateOf(
+    await readAlone(calls, customerId, reading, { kind: 'revision', revision: head.lastRevision }),
+  );
+}
+
 /** Reads a customer as a person of its own. */
 async function readAlone(
   calls: Pick<Calls, 'get'>,
   customerId: string,
   context: CallContext,
+  asOf?: GetRequest['asOf'],
 ): Promise<ReadPerson> {
   const found = await calls.get(
-    { customerId, aggregateType: 'customer', consistency: 'linearizable', sessionToken: '' },
+    { customerId, aggregateType: 'customer', asOf, consistency: 'linearizable', sessionToken: '' },
     context,
   );
   return {

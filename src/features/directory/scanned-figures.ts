@@ -4,7 +4,7 @@ import type { ScannedCustomer } from '../../core/scanned-customer.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { headOf } from '../../core/stream/records.js';
 import type { IdentityParts } from '../identity/parts.js';
-import { presumedPerson } from '../identity/presumed-links.js';
+import { withPresumedLinks } from '../identity/presumed-links.js';
 import { unlinkedMember } from '../identity/unlinked-member.js';
 import { lacksNetSales } from './net-sales.js';
 import { type Figures, figuresOf } from './order.js';
@@ -27,6 +27,6 @@ export async function scannedFigures(
   const row = { id, customerIds: [id], ...(hasFigures && figuresInState(folded.state as CustomerState)) };
   if (lacksNetSales(row)) return undefined;
   // This makes calls only for a customer with an email address as its id or identifier.
-  const person = await presumedPerson(parts, member, context).catch(() => undefined);
+  const person = await withPresumedLinks(parts, [member], context).catch(() => undefined);
   return person?.members.length === 1 ? figuresOf(row) : undefined;
 }

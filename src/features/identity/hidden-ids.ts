@@ -4,7 +4,7 @@ import type { Identifier } from '../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
-import { type OwnStreams, type ReadCopies, unchanged } from '../own-streams.js';
+import { InnerContext, type OwnStreams, type ReadCopies, unchanged } from '../own-streams.js';
 import { digestKeys } from './aggregates.js';
 
 const KEYS_ID = `${HIDDEN_ID_PREFIX}digest-keys`;
@@ -50,6 +50,10 @@ export class HiddenIds {
     await this.read(context);
   }
 
+  get keyCount(): number {
+    return this.keys.length;
+  }
+
   /** One id for each key. New claims and rules go to the first. */
   of({ kind, value }: Identifier): string[] {
     return this.keys.map((key) => {
@@ -69,11 +73,14 @@ export class HiddenIds {
   }
 
   private async read(context: CallContext): Promise<void> {
-    const found = await this.streams.get(KEYS_ID, digestKeys, context).catch(async (thrown) => {
-      const copy = this.keys.length === 0 ? await this.readCopies?.(KEYS_ID, digestKeys) : undefined;
-      if (copy === undefined) throw thrown;
-      return copy;
-    });
+    // The keys are no part of a reading, or each cached person would depend on their partition.
+    const found = await this.streams
+      .get(KEYS_ID, digestKeys, new InnerContext(context))
+      .catch(async (thrown) => {
+        const copy = this.keys.length === 0 ? await this.readCopies?.(KEYS_ID, digestKeys) : undefined;
+        if (copy === undefined) throw thrown;
+        return copy;
+      });
     if (found === undefined) return;
     this.keys = found.state.keys;
     this.refreshAtMs = this.clock.monotonicMs() + REFRESH_MS;

@@ -6,6 +6,8 @@ import type { CustomerKind } from '../../core/people.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import type { Clock } from '../../ports/clock.js';
 import { ANY, type OwnStreams } from '../own-streams.js';
+import type { Presence } from '../reading/reading.js';
+import type { Readings } from '../reading/readings.js';
 import { type Beginning, type IdentityState, identity, type LinkHalf } from './aggregates.js';
 import { IDENTITY_LIMITS } from './limits.js';
 
@@ -14,17 +16,17 @@ export interface Member extends IdentityState {
   readonly customerId: string;
   /** Undefined if the customer has no such stream. */
   readonly revision: number | undefined;
-  /** The state as it was looked up, if it was. */
-  readonly json?: Uint8Array | undefined;
 }
 
 /** Reads customers' identities, and follows their links. */
 export class Members {
   private readonly streams: OwnStreams;
+  readonly #readings: Readings;
   private readonly model: Model;
   private readonly clock: Clock;
 
-  constructor(streams: OwnStreams, model: Model, clock: Clock) {
+  constructor(streams: OwnStreams, readings: Readings, model: Model, clock: Clock) {
+    this.#readings = readings;
     this.streams = streams;
     this.model = model;
     this.clock = clock;
@@ -37,7 +39,6 @@ export class Members {
     return {
       customerId,
       revision: found?.revision,
-      json: found?.json,
       kind: found === undefined ? presumedKind(customerId) : kind,
       sinceMs,
       removedAtMs,
@@ -60,15 +61,13 @@ export class Members {
   }
 
   /** Whether the customer has events or was identified. */
-  async presence(member: Member, context: CallContext): Promise<'found' | 'removed' | 'not_found'> {
-    if (member.isIdentified) return 'found';
-    const lookups = await Promise.all(
-      [...this.model.aggregates, identity].map(async ({ type }) => {
-        const status = await this.statusOf(member.customerId, type, context);
-        return type === identity.type && status === 'found' ? 'not_found' : status;
-      }),
+  async presence({ customerId, isIdentified }: Member, context: CallContext): Promise<Presence> {
+    if (isIdentified) return 'found';
+    const [ofIdentity, ...others] = await this.#readings.glance(context, (reading) =>
+      Promise.all([identity, ...this.model.aggregates].map(({ type }) => reading.presence(customerId, type))),
     );
-    return lookups.includes('found') ? 'found' : lookups.includes('removed') ? 'removed' : 'not_found';
+    if (others.includes('found')) return 'found';
+    return ofIdentity === 'removed' || others.includes('removed') ? 'removed' : 'not_found';
   }
 
   /**
@@ -114,14 +113,8 @@ export class Members {
     return [...members.values()];
   }
 
-  /** A customer whose fold fails still exists, and must stay removable. */
-  async statusOf(customerId: string, aggregateType: string, context: CallContext): Promise<string> {
-    try {
-      return (await this.streams.lookUp(customerId, aggregateType, context)).status;
-    } catch (thrown) {
-      if (['FOLD_FAILED', 'MODEL_OUTDATED'].includes(RingfoldError.from(thrown).code)) return 'found';
-      throw thrown;
-    }
+  statusOf(customerId: string, aggregateType: string, context: CallContext): Promise<Presence> {
+    return this.#readings.glance(context, (reading) => reading.presence(customerId, aggregateType));
   }
 
   async firstSeenMs(customerId: string, context: CallContext): Promise<number> {

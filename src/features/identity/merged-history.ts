@@ -1,11 +1,11 @@
-import type { CallContext, ReadRequest, RecordedEvent } from '../../core/customer-store.js';
+import type { ReadRequest, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { newestShape } from '../../core/model/newest-shape.js';
 import { Semaphore } from '../../lib/semaphore.js';
+import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
+import type { Reading } from '../reading/reading.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { mergedOrder } from './merge-events.js';
-import type { IdentityParts } from './parts.js';
 
 /**
  * @limit people Events of a person that one call holds in memory. A longer history is read in pages, and a node merges
@@ -37,7 +37,7 @@ interface Stream extends StreamRange {
 }
 
 /**
- * The streams of several customers as one history. A first reading finds the order, which takes two bytes for each event.
+ * The streams of several customers as one history. A first pass finds the order, which takes two bytes for each event.
  * Unless the events fit one page, they are read again whenever they are needed.
  */
 export class MergedHistory {
@@ -45,17 +45,15 @@ export class MergedHistory {
   readonly slices: TimeSlice;
   eventCount = 0;
   sizeBytes = 0;
-  readonly #parts: IdentityParts;
   readonly #request: HistoryRequest;
-  readonly #context: CallContext;
+  readonly #reading: Reading;
   /** For each event of each page: the index of its stream. */
   readonly #pages: Uint16Array[] = [];
 
-  private constructor(parts: IdentityParts, request: HistoryRequest, context: CallContext) {
-    this.#parts = parts;
+  private constructor(clock: Clock, request: HistoryRequest, reading: Reading) {
     this.#request = request;
-    this.#context = context;
-    this.slices = new TimeSlice(parts.clock, context);
+    this.#reading = reading;
+    this.slices = new TimeSlice(clock, reading);
     this.streams = request.customers
       .map(({ customerId, fromRevision, toRevision }) => ({
         customerId,
@@ -68,16 +66,16 @@ export class MergedHistory {
   }
 
   /** Returns undefined if the events do not fit one page. */
-  static async ifShort(parts: IdentityParts, request: HistoryRequest, context: CallContext) {
-    const history = new MergedHistory(parts, request, context);
+  static async ifShort(clock: Clock, request: HistoryRequest, reading: Reading) {
+    const history = new MergedHistory(clock, request, reading);
     for (const stream of history.streams) stream.kept = [];
     return (await history.#findOrder(PAGE_EVENTS_MAX, PAGE_BYTES_MAX)) ? history : undefined;
   }
 
   /** @throws REQUEST_TOO_LARGE */
-  static async paged(parts: IdentityParts, request: HistoryRequest, context: CallContext) {
+  static async paged(clock: Clock, request: HistoryRequest, reading: Reading) {
     const { mergedEventsMax, mergedBytesMax } = IDENTITY_LIMITS;
-    const history = new MergedHistory(parts, request, context);
+    const history = new MergedHistory(clock, request, reading);
     // The caller may have gone while this call waited for its turn.
     await history.slices.next();
     if (await history.#findOrder(mergedEventsMax, mergedBytesMax)) return history;
@@ -87,7 +85,7 @@ export class MergedHistory {
     throw new RingfoldError('REQUEST_TOO_LARGE', message);
   }
 
-  /** @throws CUSTOMER_REMOVED if a stream was removed since the first reading */
+  /** @throws CUSTOMER_REMOVED if a stream was removed since the first pass */
   async *pages(direction: ReadRequest['direction']): AsyncGenerator<RecordedEvent[]> {
     const isForwards = direction === 'forwards';
     const readCounts = this.streams.map(() => 0);
@@ -153,30 +151,12 @@ export class MergedHistory {
     const all: RecordedEvent[] = [];
     for await (const { events } of this.#read(stream, fromRevision, fromRevision + count - 1))
       all.push(...events);
-    if (all.length === count) return all;
-    const name = `the ${this.#request.aggregateType} stream of customer ${JSON.stringify(stream.customerId)}`;
-    throw new RingfoldError('CUSTOMER_REMOVED', `${name} was removed while it was being read`);
+    return all;
   }
 
-  /** This node upcasts the events, because the owner's newest shape may be one that its model cannot fold. */
-  async *#read({ customerId }: Stream, fromRevision: number | undefined, toRevision: number | undefined) {
+  #read({ customerId }: Stream, fromRevision: number | undefined, toRevision: number | undefined) {
     const { aggregateType, asStored } = this.#request;
-    const newest = newestShape(this.#parts.model);
-    const batches = this.#parts.streams.calls.read(
-      {
-        customerId,
-        aggregateType,
-        asStored: true,
-        fromRevision,
-        toRevision,
-        limit: Number.POSITIVE_INFINITY,
-        direction: 'forwards',
-        consistency: 'linearizable',
-        sessionToken: '',
-      },
-      this.#context,
-    );
-    for await (const { events } of batches) yield { events: asStored ? events : events.map(newest) };
+    return this.#reading.events({ customerId, aggregateType, asStored, fromRevision, toRevision });
   }
 
   #forEachStream<Result>(read: (stream: Stream, at: number) => Promise<Result>): Promise<Result[]> {

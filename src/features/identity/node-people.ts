@@ -8,7 +8,6 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { hasGuards, type RemovalGuards, writeGuarded } from '../../core/guarded-write.js';
-import type { Aggregate } from '../../core/model/aggregate.js';
 import { checkCustomerId } from '../../core/names.js';
 import type {
   Identifier,
@@ -30,9 +29,9 @@ import { NO_BYTES } from '../../lib/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
 import { InnerContext } from '../own-streams.js';
 import { ProfileWriter } from '../profiles/profile-writer.js';
+import type { Reading } from '../reading/reading.js';
 import { adopt } from './adopt.js';
 import type { IdentityState } from './aggregates.js';
-import { CachedWalks, type Walk } from './cached-walks.js';
 import type { Withdrawal } from './claims.js';
 import { doubtfulJoins } from './doubtful-joins.js';
 import { recordIdentifier } from './held-sales.js';
@@ -45,15 +44,10 @@ import { type Member, wasRemoved } from './members.js';
 import { findMentions, redactMentions } from './mentions.js';
 import type { FirstWrite } from './own-addresses.js';
 import { type IdentityEnvironment, type IdentityParts, identityParts } from './parts.js';
-import { inOrder, isKnown, linksOf, outlineOf, type PersonOutline, pathBetween } from './person-graph.js';
+import { isKnown, linksOf, type PersonOutline, pathBetween } from './person-graph.js';
 import { PersonHistories, type PersonState } from './person-histories.js';
-import {
-  isAsStored,
-  presumedPerson,
-  storePresumedLinkOf,
-  storePresumedLinks,
-  withPresumedLinks,
-} from './presumed-links.js';
+import { customerIdOf, type PersonMembers, readPerson } from './person-reading.js';
+import { storePresumedLinkOf, storePresumedLinks } from './presumed-links.js';
 import { endDisprovedLinks, provisionalLinksOf, retractContactOf } from './provisional-links.js';
 import { relatedCustomers } from './related-customers.js';
 import { unfinishedRemovalOf } from './removal-record.js';
@@ -70,12 +64,10 @@ export class NodePeople implements People {
   readonly histories: PersonHistories;
   readonly profiles: ProfileWriter;
   private readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
-  readonly #walks: CachedWalks;
 
   constructor(environment: IdentityEnvironment, catalog: NodePeople['catalog']) {
     this.parts = identityParts(environment, catalog);
     this.catalog = catalog;
-    this.#walks = new CachedWalks(this.parts.streams);
     this.histories = new PersonHistories(this.parts);
     const customerIdsOf = async (id: string, context: CallContext) => {
       const person = await this.membersOf(id, context);
@@ -83,12 +75,18 @@ export class NodePeople implements People {
       return person.map(({ customerId }) => customerId).filter((one) => !unconfirmedIds.has(one));
     };
     const settleLinks = async (id: string, context: CallContext) => {
-      const person = await presumedPerson(this.parts, (await this.find(id, context))!, context);
+      const person = await readPerson(this.parts, id, context);
       await storePresumedLinks(this.parts, person, context).catch((thrown) => {
         if (RingfoldError.from(thrown).code !== 'CUSTOMER_REMOVED') throw thrown;
       });
     };
-    this.profiles = new ProfileWriter({ ...environment, catalog, customerIdsOf, settleLinks });
+    this.profiles = new ProfileWriter({
+      ...environment,
+      calls: this.parts.readings.calls,
+      catalog,
+      customerIdsOf,
+      settleLinks,
+    });
   }
 
   async identify(request: IdentifyRequest, caller: CallContext): Promise<IdentifyResult> {
@@ -239,69 +237,51 @@ export class NodePeople implements People {
 
   /** A person whose removal is not finished is found by all its names, so that the same command can finish it. */
   async person(request: PersonRequest, caller: CallContext): Promise<Person> {
-    const person = await this.lookUp(request, caller);
-    if (person !== NOBODY && request.withRelated) {
-      const context = new InnerContext(caller);
-      const members = await this.membersOf(person.personId, context);
-      return { ...person, relatedIds: await relatedCustomers(this.parts, members, context) };
-    }
-    if (person !== NOBODY) return person;
-    const { who, aggregateType } = request;
-    const name = typeof who === 'string' ? { kind: CUSTOMER_ID, value: who } : normalized(who);
-    const personId = await unfinishedRemovalOf(this.parts, name, new InnerContext(caller));
-    if (personId === undefined) return NOBODY;
-    const rest = await this.lookUp({ who: personId, aggregateType }, caller);
-    const last = { customerId: personId, kind: 'account', identifiers: [], state: NO_BYTES } as const;
-    return rest === NOBODY ? { ...NOBODY, personId, customers: [last] } : rest;
-  }
-
-  private async lookUp({ who, aggregateType }: PersonRequest, caller: CallContext): Promise<Person> {
-    const context = new InnerContext(caller);
-    const aggregate = this.parts.model.aggregate(aggregateType);
-    const walk = typeof who === 'string' ? this.#walks.get(who) : undefined;
-    const person =
-      (walk && (await this.#fromCachedWalk(walk, aggregate, context))) ??
-      (await this.#fromNewWalk(who, aggregate, context));
+    const person = await this.parts.readings.run(caller, (reading) => this.#personIn(request, reading));
     caller.room?.claim(person.customers.reduce((sum, { state }) => sum + state.length, person.state.length));
-    return person;
+    if (person === NOBODY || !request.withRelated) return person;
+    const context = new InnerContext(caller);
+    const members = await this.membersOf(person.personId, context);
+    return { ...person, relatedIds: await relatedCustomers(this.parts, members, context) };
   }
 
-  /** Undefined if the walk no longer gives the person. */
-  async #fromCachedWalk(walk: Walk, aggregate: Aggregate, context: CallContext): Promise<Person | undefined> {
-    const readState = () => this.histories.state(walk.ordered, aggregate, context);
-    // Identities that prove unchanged were so when this call began. So the state need not wait for the proof.
-    const early = this.histories.isCached(walk.ordered, aggregate) ? readState() : undefined;
-    early?.catch(() => undefined);
-    const isWhole =
-      (await this.#walks.isCurrent(walk, context)) &&
-      isAsStored(await withPresumedLinks(this.parts, walk.members, context));
-    if (isWhole) return withState(walk.outline, await (early ?? readState()));
-    this.#walks.drop(walk);
-    return undefined;
+  async #personIn({ who, aggregateType }: PersonRequest, reading: Reading): Promise<Person> {
+    const aggregate = this.parts.model.aggregate(aggregateType);
+    reading.want({ aggregateType, withState: true });
+    const withStateOf = async (person: PersonMembers) =>
+      withState(person.outline, await this.histories.state(person, aggregate, reading));
+    const person = await this.find(who, reading, aggregateType);
+    if (person !== undefined) return await withStateOf(person);
+    const name = typeof who === 'string' ? { kind: CUSTOMER_ID, value: who } : normalized(who);
+    const personId = await unfinishedRemovalOf(this.parts, name, reading);
+    if (personId === undefined) return NOBODY;
+    const rest = await this.find(personId, reading, aggregateType);
+    const last = { customerId: personId, kind: 'account', identifiers: [], state: NO_BYTES } as const;
+    return rest === undefined ? { ...NOBODY, personId, customers: [last] } : await withStateOf(rest);
   }
 
-  async #fromNewWalk(who: PersonRequest['who'], aggregate: Aggregate, context: CallContext): Promise<Person> {
-    const start = await this.find(who, context);
-    if (start === undefined) return NOBODY;
-    const presumed = await presumedPerson(this.parts, start, context);
-    const { members } = presumed;
-    const ordered = inOrder(members);
-    const outline = outlineOf(ordered);
-    if (typeof who === 'string' && isAsStored(presumed)) this.#walks.keep({ members, ordered, outline });
-    const found = await this.histories.state(ordered, aggregate, context);
-    const isEmpty = members.length === 1 && found.state.length === 0;
-    if (isEmpty && (await this.parts.members.presence(start, context)) !== 'found') return NOBODY;
-    return withState(outline, found);
+  /**
+   * Returns the person that has this id or identifier, with its presumed links. Undefined if there is nobody.
+   * @param aggregateType a customer that has only this stream exists too, even if the aggregate is reserved
+   */
+  async find(
+    who: PersonRequest['who'],
+    reading: Reading,
+    aggregateType?: string,
+  ): Promise<PersonMembers | undefined> {
+    if (!this.hasLevel) await this.writing(reading);
+    const customerId = await customerIdOf(this.parts, who, reading);
+    if (customerId === undefined) return undefined;
+    const { person, exists } = await readPerson(this.parts, customerId, reading);
+    return exists || (aggregateType && (await reading.head(customerId, aggregateType))) ? person : undefined;
   }
 
   async *readPerson(request: ReadRequest, caller: CallContext): AsyncIterable<ReadBatch> {
     const { customerId, aggregateType, asStored, direction, limit } = request;
     if (request.fromRevision !== undefined || request.toRevision !== undefined) throw noRevisions();
-    const context = new InnerContext(caller);
-    const history = await this.histories.events(
-      await this.membersOf(customerId, context),
-      { aggregateType, asStored },
-      context,
+    this.parts.model.aggregate(aggregateType);
+    const history = await this.parts.readings.run(caller, async (reading) =>
+      this.histories.events(await this.membersOf(customerId, reading), { aggregateType, asStored }, reading),
     );
     let left = limit;
     for await (const page of history.pages(direction)) {
@@ -318,8 +298,9 @@ export class NodePeople implements People {
 
   async explainPerson(request: ExplainRequest, caller: CallContext): Promise<Explanation> {
     if (request.atRevision !== undefined) throw noRevisions();
-    const context = new InnerContext(caller);
-    return await this.histories.explain(await this.membersOf(request.customerId, context), request, context);
+    return await this.parts.readings.run(caller, async (reading) =>
+      this.histories.explain(await this.membersOf(request.customerId, reading), request, reading),
+    );
   }
 
   async changeIdentifier(
@@ -353,19 +334,17 @@ export class NodePeople implements People {
 
   /** Returns the ids of a person's customers, the person's own id first. It is empty if there is nobody. */
   async customersOf(who: PersonRequest['who'], context: CallContext): Promise<string[]> {
-    const { members } = this.parts;
-    const start = await this.find(who, context);
-    if (start === undefined) return [];
-    const person = await this.personOf(start, context);
-    if (person.length === 1 && (await members.presence(start, context)) !== 'found') return [];
-    return person.map(({ customerId }) => customerId);
+    const person = await this.parts.readings.run(context, (reading) => this.find(who, reading));
+    return person?.members.map(({ customerId }) => customerId) ?? [];
   }
 
   /** Returns the id of the one customer that has this id or identifier, whatever it is linked to. */
-  async holderOf(who: PersonRequest['who'], context: CallContext): Promise<string | undefined> {
-    const holder = await this.find(who, context);
-    const exists = holder !== undefined && (await this.customersOf(holder.customerId, context)).length > 0;
-    return exists ? holder.customerId : undefined;
+  holderOf(who: PersonRequest['who'], context: CallContext): Promise<string | undefined> {
+    return this.parts.readings.run(context, async (reading) =>
+      (await this.find(who, reading)) === undefined
+        ? undefined
+        : await customerIdOf(this.parts, who, reading),
+    );
   }
 
   /** Whether the name has belonged to a removed person, or is the id of a removed customer. */
@@ -401,23 +380,9 @@ export class NodePeople implements People {
     return new InnerContext(caller);
   }
 
-  private async find(who: PersonRequest['who'], context: CallContext): Promise<Member | undefined> {
-    const { members, hiddenIds, addresses } = this.parts;
+  private async membersOf(customerId: string, context: CallContext): Promise<readonly Member[]> {
     if (!this.hasLevel) await this.writing(context);
-    if (typeof who === 'string') return await members.read(who, context);
-    const identifier = normalized(who);
-    if (identifier.kind === CUSTOMER_ID)
-      throw invalid("a customer's id is given by itself, not as an identifier");
-    await hiddenIds.load(context);
-    return await addresses.holder(identifier, context);
-  }
-
-  private async membersOf(customerId: string, context: CallContext): Promise<Member[]> {
-    return await this.personOf((await this.find(customerId, context))!, context);
-  }
-
-  private async personOf(start: Member, context: CallContext): Promise<Member[]> {
-    return inOrder((await presumedPerson(this.parts, start, context)).members);
+    return (await readPerson(this.parts, customerId, context)).person.members;
   }
 
   private pairOf(

@@ -1,8 +1,8 @@
-import type { Model } from '../../core/model/model.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Random } from '../../ports/random.js';
-import { type FeatureCalls, OwnStreams, type ReadCopies } from '../own-streams.js';
+import { OwnStreams, type ReadCopies } from '../own-streams.js';
+import { Readings, type ReadingsEnvironment } from '../reading/readings.js';
 import { Addresses } from './addresses.js';
 import { Claims } from './claims.js';
 import { HiddenIds } from './hidden-ids.js';
@@ -10,11 +10,9 @@ import { Links } from './links.js';
 import { Members } from './members.js';
 import { OwnAddresses } from './own-addresses.js';
 
-export interface IdentityEnvironment {
-  readonly calls: FeatureCalls;
+export interface IdentityEnvironment extends ReadingsEnvironment {
   /** Absent: the keys of the digests can be read only from their owner. */
   readonly readCopies?: ReadCopies;
-  readonly model: Model;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -22,13 +20,13 @@ export interface IdentityEnvironment {
 /** What the calls about people share on one node. */
 export type IdentityParts = ReturnType<typeof identityParts>;
 
-export function identityParts(
-  { calls, readCopies, model, clock, random }: IdentityEnvironment,
-  catalog: Pick<Catalog, 'featureLevel'>,
-) {
+export function identityParts(environment: IdentityEnvironment, catalog: Pick<Catalog, 'featureLevel'>) {
+  const { readCopies, model, clock, random } = environment;
+  const readings = new Readings(environment, catalog);
+  const { calls } = readings;
   const streams = new OwnStreams(calls, random);
   const hiddenIds = new HiddenIds(streams, clock, random, readCopies);
-  const members = new Members(streams, model, clock);
+  const members = new Members(streams, readings, model, clock);
   const claims = new Claims(streams, hiddenIds, members, random);
   const links = new Links(streams, members, clock, random);
   const ownAddresses = new OwnAddresses({ calls, model, streams });
@@ -37,6 +35,7 @@ export function identityParts(
     catalog,
     clock,
     random,
+    readings,
     streams,
     hiddenIds,
     members,

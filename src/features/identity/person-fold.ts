@@ -22,7 +22,6 @@ export interface PersonFold {
 }
 
 interface FoldedStream {
-  readonly firstRevision: number;
   /** The latest time of its events, and of its counted events. */
   latestMs: number;
   latestCountedMs: number;
@@ -84,11 +83,10 @@ export async function canContinue(earlier: PersonFold, added: MergedHistory): Pr
 }
 
 function record(streams: Map<string, FoldedStream>, event: RecordedEvent): FoldedStream {
-  const { customerId, revision, occurredAtMs } = event;
+  const { customerId, occurredAtMs } = event;
   let stream = streams.get(customerId);
   if (stream === undefined) {
     stream = {
-      firstRevision: revision,
       latestMs: occurredAtMs,
       latestCountedMs: Number.NEGATIVE_INFINITY,
       topics: [],

@@ -1,3 +1,5 @@
+import { CUSTOMER } from '../../core/access/caller.js';
+import { eventCountOf, type Head } from '../../core/customer-reading.js';
 import type {
   CallContext,
   ExplainRequest,
@@ -20,8 +22,8 @@ import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import { HEAP_SHARE_BYTES } from '../../lib/heap-share.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
-import { checkedCache } from '../checked-cache.js';
-import { StreamGrowth, type Version, versionOf } from '../stream-growth.js';
+import { LedgerLoader, SHORT_READ_EVENTS_MAX } from '../ledger-loader.js';
+import type { Reading } from '../reading/reading.js';
 import { combinedActivity } from './combined-activity.js';
 import { CountedHistory } from './counted-history.js';
 import { unconfirmedDeviceIds } from './link-marks.js';
@@ -31,12 +33,11 @@ import { type HistoryRequest, MergedHistory, sizeOf } from './merged-history.js'
 import type { IdentityParts } from './parts.js';
 import { canContinue, foldPerson, type PersonFold } from './person-fold.js';
 import { isKnown } from './person-graph.js';
-import { sharedOrderIds, visitSales } from './person-sales.js';
+import type { PersonMembers } from './person-reading.js';
+import { sharedOrderIds, visitViews } from './person-sales.js';
 
-/** @limit people Cached states of persons with several customers, per node. The least recently used are folded again. */
-const CACHE_BYTES_MAX = 32 * 1024 * 1024;
 /** Roughly the memory of one customer's entry in a cached state. */
-const VERSION_BYTES = 450;
+const STREAM_BYTES = 250;
 /** @limit people Histories that fit into one page and that a node merges at the same time. Further calls wait. */
 const HISTORIES_AT_ONCE_MAX = 4;
 /** Roughly the memory that an explanation takes for each event, for each stored byte, and for each object or list. */
@@ -52,121 +53,91 @@ export interface PersonState {
   readonly ownStates?: ReadonlyMap<string, Uint8Array>;
 }
 
-interface CachedState extends PersonState, PersonFold {
-  /** For each customer: the state that it had, or undefined if it had no events. */
-  readonly versions: ReadonlyMap<string, Version | undefined>;
-  readonly closedIds: readonly string[];
-  /** From `rulesText`. */
-  readonly rules: string;
+interface CachedState extends PersonState {
+  readonly basis: string;
+  /** Present if the state was folded from a merged history, which later events can continue. */
+  readonly merge?: Merge;
 }
 
-/** Reads and folds the events of a person's customers together. The customers are given as `inOrder` sorts them. */
+interface Merge extends Omit<PersonFold, 'state'> {
+  /** By customer. */
+  readonly heads: ReadonlyMap<string, Head>;
+  readonly closedIds: readonly string[];
+}
+
+/** Reads and folds the events of a person's customers together. */
 export class PersonHistories {
-  private readonly parts: IdentityParts;
-  private readonly permits = new Semaphore(HISTORIES_AT_ONCE_MAX);
+  readonly #parts: IdentityParts;
+  readonly #permits = new Semaphore(HISTORIES_AT_ONCE_MAX);
   /** Long histories have their own queue, so that they do not delay other persons. */
-  private readonly longPermit = new Semaphore(1);
-  private readonly cache = checkedCache<CachedState>(
-    CACHE_BYTES_MAX,
-    ({ state, versions, rules }) => state.length + versions.size * VERSION_BYTES + 2 * rules.length,
-  );
+  readonly #longPermit = new Semaphore(1);
 
   constructor(parts: IdentityParts) {
-    this.parts = parts;
+    this.#parts = parts;
   }
 
-  async state(
-    members: readonly Member[],
+  state(
+    person: PersonMembers,
     aggregate: Aggregate,
-    context: CallContext,
+    reading: Reading,
     asOf?: GetRequest['asOf'],
   ): Promise<PersonState> {
-    const key = cacheKeyOf(members, aggregate);
-    const fromCache = async () => {
-      const earlier = asOf === undefined ? this.cache.get(key) : undefined;
-      if (earlier === undefined) return undefined;
-      const state = await this.continued(earlier, members, aggregate, context);
-      if (state === undefined) this.cache.delete(key);
-      else if (state !== earlier) this.cache.set(key, state);
-      return state;
-    };
-    const cached = await fromCache();
-    if (cached !== undefined) return cached;
-    const found = await this.lookUp(members, aggregate, context, asOf);
-    const [first] = found.values();
-    if (first === undefined) return { state: NO_BYTES, stateVersion: aggregate.stateVersion };
-    if (members.length === 1 || (isMerged(aggregate) && isOneHistory(members, found))) return first;
-    if (!isMerged(aggregate)) return unmerged(found);
-    const combined = combinedState(found, aggregate);
-    if (combined !== undefined) return combined;
-    const fold = async (history: MergedHistory) => {
-      const counted = await this.count(history, members, found, aggregate, context);
-      if (counted === undefined) return unmerged(found);
-      const versions = new Map<string, Version | undefined>(
-        members.map(({ customerId }) => [customerId, undefined]),
-      );
-      for (const [customerId, lookup] of found) versions.set(customerId, versionOf(lookup));
-      const closedIds = closedIdsOf(found, aggregate);
-      const folded = {
-        ...(await foldPerson(counted, aggregate)),
-        stateVersion: aggregate.stateVersion,
-        versions,
-        closedIds,
-        rules: rulesText(members, closedIds),
+    if (asOf !== undefined) return this.#fold(person, aggregate, reading, asOf);
+    const how = person.derivation(`state ${aggregate.type}`, memoryOf);
+    return reading.derive(how, async (part) => {
+      await part.heads(person.members, aggregate.type);
+      const continued = async () => {
+        const earlier = await part.earlier(how);
+        return earlier && (await this.#continued(earlier, person, aggregate, part));
       };
-      if (asOf === undefined) this.cache.set(key, folded);
-      return folded;
-    };
-    return await this.withHistory(upTo(found, aggregate), context, fold, fromCache);
-  }
-
-  /** Whether `state` can start from a cached state. */
-  isCached(members: readonly Member[], aggregate: Aggregate): boolean {
-    const cached = this.cache.get(cacheKeyOf(members, aggregate));
-    return cached !== undefined && cached.rules === rulesText(members, cached.closedIds);
+      const keep = (state: CachedState) => part.keep(how, state);
+      return (
+        (await continued()) ?? (await this.#fold(person, aggregate, part, undefined, { continued, keep }))
+      );
+    });
   }
 
   /** The events that the person's state is folded from. Undefined if the streams are not merged, or only one has events. */
   async counted(
     members: readonly Member[],
     aggregate: Aggregate,
-    context: CallContext,
+    reading: Reading,
     asOf?: GetRequest['asOf'],
   ) {
-    const found = await this.lookUp(members, aggregate, context, asOf);
-    if (found.size < 2 || !isMerged(aggregate)) return undefined;
-    return await this.withHistory(upTo(found, aggregate), context, (history) =>
-      this.count(history, members, found, aggregate, context),
+    const found = await lookUp(members, aggregate, reading, asOf);
+    if (found.size < 2 || !isMerged(aggregate) || (await isTruncated(found, aggregate, reading)))
+      return undefined;
+    return await this.#withHistory(upTo(found, aggregate), reading, (history) =>
+      countedOf(history, members, closedIdsOf(found, aggregate), aggregate),
     );
   }
 
   /** All events in order of occurrence, copies included. */
-  events(
+  async events(
     members: readonly Member[],
     stream: { aggregateType: string; asStored?: boolean },
-    context: CallContext,
+    reading: Reading,
   ) {
-    return this.withHistory({ ...stream, customers: members }, context, async (history) => history);
+    const customers = [...(await reading.heads(members, stream.aggregateType)).keys()].map((customerId) => ({
+      customerId,
+    }));
+    return await this.#withHistory({ ...stream, customers }, reading, async (history) => history);
   }
 
   /** @throws as the call `explain`; INVALID_ARGUMENT if the streams are not merged */
-  async explain(
-    members: readonly Member[],
-    request: ExplainRequest,
-    context: CallContext,
-  ): Promise<Explanation> {
-    const { streams, model, clock } = this.parts;
+  async explain(members: readonly Member[], request: ExplainRequest, reading: Reading): Promise<Explanation> {
+    const { model, clock } = this.#parts;
     const aggregate = model.aggregate(request.aggregateType);
-    const found = await this.lookUp(members, aggregate, context);
+    const found = await lookUp(members, aggregate, reading);
     if (found.size === 0 || (isOneHistory(members, found) && (members.length === 1 || isMerged(aggregate)))) {
       const [customerId = request.customerId] = found.keys();
-      return await streams.calls.explain({ ...request, customerId }, context);
+      return await reading.explain({ ...request, customerId });
     }
-    if (!isMerged(aggregate)) throw noPersonState(aggregate);
-    return await this.withHistory(upTo(found, aggregate), context, async (history) => {
-      const counted = await this.count(history, members, found, aggregate, context);
-      if (counted === undefined) throw noPersonState(aggregate);
-      const { value, places } = await new TimeSlice(clock, context).run(
+    if (!isMerged(aggregate) || (await isTruncated(found, aggregate, reading)))
+      throw noPersonState(aggregate);
+    return await this.#withHistory(upTo(found, aggregate), reading, async (history) => {
+      const counted = await countedOf(history, members, closedIdsOf(found, aggregate), aggregate);
+      const { value, places } = await new TimeSlice(clock, reading).run(
         eventsBehind(new PartialFold(aggregate, await parseAll(counted, aggregate), request.path)),
       );
       const behind = new Set(places);
@@ -190,173 +161,152 @@ export class PersonHistories {
     });
   }
 
-  /** Visits the sales of one or more customers. Returns the number of events that it has read. */
+  /** Runs work that holds these streams' sales in memory. */
+  inTurn<Result>(heads: ReadonlyMap<string, Head>, work: () => Promise<Result>): Promise<Result> {
+    return eventCountOf(heads.values()) <= SHORT_READ_EVENTS_MAX ? work() : this.#longPermit.run(work);
+  }
+
+  /** Visits the sales of one or more customers. Call it within `inTurn`. */
   async visitSales(
     members: readonly Member[],
     onView: (view: SalesView) => void,
-    context: CallContext,
+    reading: Reading,
     asOf?: GetRequest['asOf'],
-  ): Promise<number> {
-    let request: HistoryRequest = { customers: members, aggregateType: 'customer' };
-    if (asOf !== undefined) {
-      const aggregate = this.parts.model.aggregate('customer');
-      request = upTo(await this.lookUp(members, aggregate, context, asOf), aggregate);
-    }
-    return await this.withHistory(request, context, async (history) => {
-      await visitSales(history, onView);
-      return history.eventCount;
-    });
+  ): Promise<void> {
+    const { model, clock } = this.#parts;
+    const aggregate = model.aggregate(CUSTOMER);
+    const customers = asOf
+      ? upTo(await lookUp(members, aggregate, reading, asOf), aggregate).customers
+      : [...(await reading.heads(members, CUSTOMER)).keys()].map((customerId) => ({ customerId }));
+    const loader = new LedgerLoader('outlines');
+    const slice = new TimeSlice(clock, reading);
+    for (const range of customers) await loader.load(reading, range, slice);
+    await visitViews(loader, slice, onView);
   }
 
   /** The ids of the orders that both groups of customers have. */
   sharedOrders(one: readonly Member[], other: readonly Member[], context: CallContext): Promise<string[]> {
     const idsOfOne = new Set(one.map(({ customerId }) => customerId));
-    const request = { customers: [...one, ...other], aggregateType: 'customer' };
-    return this.withHistory(request, context, (history) => sharedOrderIds(history, idsOfOne));
-  }
-
-  /** Brings a cached state up to date. Undefined if that takes a fold from the start. */
-  private async continued(
-    earlier: CachedState,
-    members: readonly Member[],
-    aggregate: Aggregate,
-    context: CallContext,
-  ): Promise<CachedState | undefined> {
-    if (rulesText(members, earlier.closedIds) !== earlier.rules) return undefined;
-    const grown = await this.grownStreams(earlier, aggregate, context);
-    if (grown === undefined) return undefined;
-    if (grown.size === 0) return earlier;
-    const closedIds = [...earlier.closedIds.filter((id) => !grown.has(id)), ...closedIdsOf(grown, aggregate)];
-    if (rulesText(members, closedIds) !== earlier.rules) return undefined;
-    const versions = new Map(earlier.versions);
-    const customers = [...grown].map(([customerId, { revision }]) => {
-      const version = versions.get(customerId);
-      return { customerId, fromRevision: version && version.revision + 1, toRevision: revision };
-    });
-    for (const [customerId, lookup] of grown) versions.set(customerId, versionOf(lookup));
-    return await this.permits.run(async () => {
-      const added = await MergedHistory.ifShort(
-        this.parts,
-        { customers, aggregateType: aggregate.type },
-        context,
-      );
-      // A removal or a truncation leaves a gap.
-      const eventCount = customers.reduce(
-        (sum, one) => sum + one.toRevision + 1 - (one.fromRevision ?? 0),
-        0,
-      );
-      if (added?.eventCount !== eventCount || !(await canContinue(earlier, added))) return undefined;
-      const counted = await countedOf(added, members, closedIds, aggregate);
-      return { ...earlier, ...(await foldPerson(counted, aggregate, earlier)), versions, closedIds };
-    });
-  }
-
-  /** The states of the customers that have new events. Undefined if a stream has changed in another way. */
-  private async grownStreams(
-    { versions, streams }: CachedState,
-    { type, stateVersion }: Aggregate,
-    context: CallContext,
-  ) {
-    const { calls } = this.parts.streams;
-    const grown = new Map<string, Found>();
-    const checks = [...versions].map(async ([customerId, version]) => {
-      const now = await calls.get(
-        {
-          customerId,
-          aggregateType: type,
-          notModifiedSince: version,
-          consistency: 'linearizable',
-          sessionToken: '',
-        },
-        context,
-      );
-      if (now.status !== 'found') return version === undefined || now.status === 'not_modified';
-      if (now.stateVersion !== stateVersion) return false;
-      grown.set(customerId, now);
-      if (version === undefined) return true;
-      const mark = { version, firstRevision: streams.get(customerId)?.firstRevision };
-      const growth = new StreamGrowth(calls, customerId, type, context);
-      return now.revision > version.revision && (await growth.hasOnlyGrown(mark, versionOf(now)));
-    });
-    return (await Promise.all(checks)).every(Boolean) ? grown : undefined;
-  }
-
-  /** The states of the customers that have events. This node folds a state again if its owner has another version. */
-  private async lookUp(
-    members: readonly Member[],
-    { type }: Aggregate,
-    context: CallContext,
-    asOf?: GetRequest['asOf'],
-  ) {
-    const { streams } = this.parts;
-    const request = {
-      aggregateType: type,
-      asOf,
-      consistency: 'linearizable',
-      sessionToken: '',
-      needsOwnModel: true,
-    } as const;
-    const lookups = await Promise.all(
-      members.map(async ({ customerId }) => streams.calls.get({ customerId, ...request }, context)),
+    const request = { customers: [...one, ...other], aggregateType: CUSTOMER };
+    return this.#parts.readings.glance(context, (reading) =>
+      this.#withHistory(request, reading, (history) => sharedOrderIds(history, idsOfOne)),
     );
-    const found = new Map<string, Found>();
-    for (const [at, lookup] of lookups.entries())
-      if (lookup.status === 'found') found.set(members[at]!.customerId, lookup);
-    return found;
+  }
+
+  /** @param cache lets the calls that wait for a long merge share its result */
+  async #fold(
+    { members, basis }: PersonMembers,
+    aggregate: Aggregate,
+    reading: Reading,
+    asOf?: GetRequest['asOf'],
+    cache?: { continued(): Promise<CachedState | undefined>; keep(state: CachedState): void },
+  ): Promise<CachedState> {
+    const { type, stateVersion } = aggregate;
+    const found = await lookUp(members, aggregate, reading, asOf);
+    const [first] = found.values();
+    if (first === undefined) return { basis, state: NO_BYTES, stateVersion };
+    if (members.length === 1 || (isMerged(aggregate) && isOneHistory(members, found)))
+      return { basis, state: unshared(first.state), stateVersion: first.stateVersion };
+    const combined = isMerged(aggregate) ? combinedState(found, aggregate) : undefined;
+    if (combined !== undefined) return { basis, ...combined };
+    if (!isMerged(aggregate) || (await isTruncated(found, aggregate, reading)))
+      return { basis, ...unmerged(found) };
+    const closedIds = closedIdsOf(found, aggregate);
+    const heads = await reading.heads(members, type);
+    const fold = async (history: MergedHistory) => {
+      const { state, ...merge } = await foldPerson(
+        await countedOf(history, members, closedIds, aggregate),
+        aggregate,
+      );
+      const folded = { basis, state, stateVersion, merge: { ...merge, heads, closedIds } };
+      cache?.keep(folded);
+      return folded;
+    };
+    return await this.#withHistory<CachedState>(upTo(found, aggregate), reading, fold, cache?.continued);
+  }
+
+  /** Adds the new events to a cached state. Undefined if that takes a fold from the start. */
+  async #continued(
+    earlier: CachedState,
+    { members }: PersonMembers,
+    aggregate: Aggregate,
+    reading: Reading,
+  ): Promise<CachedState | undefined> {
+    if (earlier.merge === undefined) return undefined;
+    const fold = { ...earlier.merge, state: earlier.state };
+    const heads = await reading.heads(members, aggregate.type);
+    const customers = [...heads].flatMap(([customerId, { lastRevision }]) => {
+      const folded = fold.heads.get(customerId)?.lastRevision;
+      return folded === lastRevision
+        ? []
+        : { customerId, fromRevision: folded === undefined ? undefined : folded + 1 };
+    });
+    if (customers.length === 0) return earlier;
+    const grown = await lookUp(customers, aggregate, reading);
+    if (await isTruncated(grown, aggregate, reading)) return undefined;
+    const closedIds = [...fold.closedIds.filter((id) => !grown.has(id)), ...closedIdsOf(grown, aggregate)];
+    if (isClosed(members, closedIds) !== isClosed(members, fold.closedIds)) return undefined;
+    return await this.#permits.run(async () => {
+      const request = { customers, aggregateType: aggregate.type };
+      const added = await MergedHistory.ifShort(this.#parts.clock, request, reading);
+      if (added === undefined || !(await canContinue(fold, added))) return undefined;
+      const counted = await countedOf(added, members, closedIds, aggregate);
+      const { state, ...merge } = await foldPerson(counted, aggregate, fold);
+      return { ...earlier, state, merge: { ...merge, heads, closedIds } };
+    });
   }
 
   /** @param reuse returns the result if another call has produced it while this one waited */
-  private async withHistory<Result>(
+  async #withHistory<Result>(
     request: HistoryRequest,
-    context: CallContext,
+    reading: Reading,
     work: (history: MergedHistory) => Promise<Result>,
     reuse?: () => Promise<Result | undefined>,
   ): Promise<Result> {
-    const done = await this.permits.run(async () => {
-      const history = await MergedHistory.ifShort(this.parts, request, context);
+    const { clock } = this.#parts;
+    const done = await this.#permits.run(async () => {
+      const history = await MergedHistory.ifShort(clock, request, reading);
       return history && { result: await work(history) };
     });
     if (done !== undefined) return done.result;
-    return await this.longPermit.run(
-      async () => (await reuse?.()) ?? (await work(await MergedHistory.paged(this.parts, request, context))),
+    return await this.#longPermit.run(
+      async () => (await reuse?.()) ?? (await work(await MergedHistory.paged(clock, request, reading))),
     );
-  }
-
-  /** Decides which events count. Undefined if a stream was truncated under an earlier model. */
-  private async count(
-    history: MergedHistory,
-    members: readonly Member[],
-    found: ReadonlyMap<string, Found>,
-    aggregate: Aggregate,
-    context: CallContext,
-  ): Promise<CountedHistory | undefined> {
-    const { type } = aggregate;
-    for (const { customerId, firstRevision } of history.streams)
-      if (await this.isTruncatedAt(customerId, type, firstRevision, context)) return undefined;
-    return await countedOf(history, members, closedIdsOf(found, aggregate), aggregate);
-  }
-
-  private async isTruncatedAt(
-    customerId: string,
-    aggregateType: string,
-    revision: number,
-    context: CallContext,
-  ) {
-    if (revision === 0) return false;
-    const asOf = { kind: 'revision', revision: revision - 1 } as const;
-    const request = {
-      customerId,
-      aggregateType,
-      asOf,
-      consistency: 'linearizable',
-      sessionToken: '',
-    } as const;
-    return (await this.parts.streams.calls.get(request, context)).status === 'found';
   }
 }
 
-function cacheKeyOf(members: readonly Member[], { type }: Aggregate): string {
-  return `${type}\0${members[0]!.customerId}`;
+/** Returns the states of the customers that have events. */
+async function lookUp(
+  customers: readonly { readonly customerId: string }[],
+  { type: aggregateType }: Aggregate,
+  reading: Reading,
+  asOf?: GetRequest['asOf'],
+): Promise<Map<string, Found>> {
+  const ids = [...(await reading.heads(customers, aggregateType)).keys()];
+  const lookups = await Promise.all(ids.map((customerId) => reading.state(customerId, aggregateType, asOf)));
+  const found = new Map<string, Found>();
+  for (const [at, lookup] of lookups.entries()) if (lookup.status === 'found') found.set(ids[at]!, lookup);
+  return found;
+}
+
+/** A merged aggregate has no retention, but an earlier model may have had one. */
+async function isTruncated(found: ReadonlyMap<string, Found>, { type }: Aggregate, reading: Reading) {
+  const heads = await reading.heads(
+    Array.from(found.keys(), (customerId) => ({ customerId })),
+    type,
+  );
+  return [...heads.values()].some((head) => head.isTruncated);
+}
+
+function memoryOf({ state, ownStates, merge }: CachedState): number {
+  let sizeBytes = state.length + (merge?.heads.size ?? 0) * STREAM_BYTES;
+  for (const own of ownStates?.values() ?? []) sizeBytes += STREAM_BYTES + own.length;
+  return sizeBytes;
+}
+
+/** The bytes may be part of a message or a pool, which a cached state would keep in memory. */
+function unshared(bytes: Uint8Array): Uint8Array {
+  return bytes.byteLength === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);
 }
 
 function upTo(found: ReadonlyMap<string, Found>, { type }: Aggregate): HistoryRequest {
@@ -375,7 +325,7 @@ function combinedState(found: ReadonlyMap<string, Found>, aggregate: Aggregate):
   const lookups = [...found.values()];
   if (lookups.some((lookup) => lookup.stateVersion !== stateVersion)) return undefined;
   const combined = combinedActivity(lookups.map(({ state }) => parseJsonBytes(state) as ActivityState));
-  return combined && { state: utf8Bytes(JSON.stringify(combined)), stateVersion };
+  return combined && { state: unshared(utf8Bytes(JSON.stringify(combined))), stateVersion };
 }
 
 async function countedOf(
@@ -390,12 +340,6 @@ async function countedOf(
     isClosed: isClosed(members, closedIds),
     unconfirmedIds: new Set(unconfirmedDeviceIds(members)),
   });
-}
-
-/** Everything besides the events that a person's state depends on. */
-function rulesText(members: readonly Member[], closedIds: readonly string[]): string {
-  const customers = members.map((member) => [member.customerId, isKnown(member)]);
-  return JSON.stringify([customers, unconfirmedDeviceIds(members), isClosed(members, closedIds)]);
 }
 
 function isClosed(members: readonly Member[], closedIds: readonly string[]): boolean {
@@ -415,7 +359,7 @@ function unmerged(found: ReadonlyMap<string, Found>): PersonState {
       'MODEL_OUTDATED',
       "the nodes of the person's customers have different state versions: give all nodes the same model",
     );
-  const ownStates = new Map([...found].map(([customerId, { state }]) => [customerId, state]));
+  const ownStates = new Map([...found].map(([customerId, { state }]) => [customerId, unshared(state)]));
   return { state: NO_BYTES, stateVersion: stateVersion!, ownStates };
 }
 

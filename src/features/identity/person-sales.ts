@@ -1,52 +1,42 @@
+/** Reads the sales of a person's customers as one ledger. The events of its views are outlines. */
 import type { RecordedEvent } from '../../core/customer-store.js';
-import { RingfoldError } from '../../core/errors.js';
 import { orderKey, textOf } from '../../core/shop/sales/evidence.js';
-import { Ledger } from '../../core/shop/sales/ledger.js';
-import { itemsIn } from '../../core/shop/sales/order-value.js';
-import type { SaleEvent } from '../../core/shop/sales/report.js';
 import { type SalesView, viewsOf, type WantedSales } from '../../core/shop/sales/sales-view.js';
-import { LEDGER_BYTES_MAX } from '../../lib/heap-share.js';
-import { shortSha256 } from '../../lib/sha256.js';
-import { saleEventOf } from '../sale-event.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
+import type { TimeSlice } from '../../ports/time-slice.js';
+import { LedgerLoader } from '../ledger-loader.js';
 import type { MergedHistory } from './merged-history.js';
-import { saleOutline } from './sale-outline.js';
 
-/** Roughly the memory that a ledger of outlines takes. */
-const LEDGER_BYTES = { event: 975, item: 125, metadataByte: 3 };
+/** Lets other calls run in between. */
+export async function visitViews(
+  { ledger }: LedgerLoader,
+  slice: TimeSlice,
+  onView: (view: SalesView) => void,
+  wanted?: WantedSales,
+): Promise<void> {
+  for (const view of viewsOf(ledger, wanted)) {
+    onView(view);
+    if (slice.isOver) await slice.next();
+  }
+}
 
 /**
- * Visits the sales of a history, and lets other calls run in between. The events of a view are outlines.
+ * Visits the sales of a history, for a caller that needs its events too.
  * @param onEvent gets every event first, which saves a second reading
  * @throws REQUEST_TOO_LARGE
  */
 export async function visitSales(
   history: MergedHistory,
   onView: (view: SalesView) => void,
-  onEvent?: (event: RecordedEvent, sale: SaleEvent | undefined) => void,
+  onEvent: (event: RecordedEvent) => void,
   wanted?: WantedSales,
 ): Promise<void> {
-  const ledger = new Ledger(shortSha256);
-  let memoryBytes = 0;
-  let outline: SaleEvent | undefined;
+  const loader = new LedgerLoader('outlines');
   await history.visit((event) => {
-    const sale = saleEventOf(event);
-    onEvent?.(event, sale);
-    if (sale === undefined) return;
-    outline = saleOutline(sale, outline);
-    memoryBytes +=
-      LEDGER_BYTES.event +
-      (itemsIn(outline)?.length ?? 0) * LEDGER_BYTES.item +
-      event.metadata.length * LEDGER_BYTES.metadataByte;
-    if (memoryBytes > LEDGER_BYTES_MAX) {
-      const message = `the person's orders and payments need more than ${LEDGER_BYTES_MAX} bytes of memory: give the node more`;
-      throw new RingfoldError('REQUEST_TOO_LARGE', message);
-    }
-    ledger.add(outline);
+    onEvent(event);
+    loader.add([event]);
   });
-  for (const view of viewsOf(ledger, wanted)) {
-    onView(view);
-    if (history.slices.isOver) await history.slices.next();
-  }
+  await visitViews(loader, history.slices, onView, wanted);
 }
 
 /** Returns the ids of the orders that both these customers and others have, as these customers spell them. */
@@ -56,8 +46,8 @@ export async function sharedOrderIds(
 ): Promise<string[]> {
   const isOwn = (customerId: string) => customerIds.has(customerId);
   const spellings = new Map<string, string>();
-  const addSpelling = ({ type, customerId }: RecordedEvent, sale: SaleEvent | undefined) => {
-    const id = type === 'order-placed' && isOwn(customerId) && textOf(Object(sale?.data).orderId);
+  const addSpelling = ({ type, customerId, data }: RecordedEvent) => {
+    const id = type === 'order-placed' && isOwn(customerId) && textOf(Object(parseJsonBytes(data)).orderId);
     if (id) spellings.set(orderKey(id), id);
   };
   const shared: string[] = [];

@@ -25,17 +25,10 @@ export function isAsStored({ addresses, disproved }: PresumedPerson): boolean {
   return addresses.length + disproved.length === 0;
 }
 
-/** As `Members.walk`, and also follows presumed links. It stores nothing. */
-export async function presumedPerson(
-  parts: IdentityParts,
-  start: Member,
-  context: CallContext,
-): Promise<PresumedPerson> {
-  const stored = start.links.length === 0 ? [start] : await parts.members.walk(start, context);
-  return await withPresumedLinks(parts, stored, context);
-}
-
-/** @param walked as `Members.walk` returns them */
+/**
+ * Adds the customers behind presumed links. It stores nothing.
+ * @param walked as `Members.walk` returns them
+ */
 export async function withPresumedLinks(
   parts: IdentityParts,
   walked: Member[],
@@ -95,6 +88,11 @@ export async function storePresumedLinkOf(
   for (const identifier of pair.flatMap(({ identifiers }) => identifiers))
     if (pair.some(({ customerId }) => customerId === identifier.value))
       await parts.addresses.settle(identifier, context);
+}
+
+/** Whether the result of `withPresumedLinks` depends on the keys of `HiddenIds`. */
+export function hasUnmatchedAddress(group: readonly Member[]): boolean {
+  return unmatchedAddresses(group).length > 0;
 }
 
 /** Returns the addresses that the customers have either as an id or as a claim, but not as both. */

@@ -16,7 +16,8 @@ import { findMentions, redactMentions } from './mentions.js';
 import { customersOfNumber, identifierOf, numbersOf } from './numbered-customers.js';
 import type { IdentityParts } from './parts.js';
 import { conflictsOf, inOrder, isKnown, linksOf } from './person-graph.js';
-import { presumedPerson, storePresumedLinks } from './presumed-links.js';
+import { readPerson, storedPerson } from './person-reading.js';
+import { storePresumedLinks } from './presumed-links.js';
 import { RemovalRecord } from './removal-record.js';
 
 const STEPS_AT_ONCE_MAX = 64;
@@ -36,10 +37,10 @@ export async function removePerson(
   // Clients do not repeat a removal by themselves, so it must not fail for an index that lags.
   const streams = new OwnStreams(withPatientFind(shared.streams.calls, shared.clock), shared.random);
   const parts = { ...shared, streams };
-  const { claims, members, hiddenIds, clock } = parts;
-  const list = async (customerId: string) => members.walk(await members.read(customerId, context), context);
+  const { claims, hiddenIds, clock } = parts;
+  const list = async (customerId: string) => (await storedPerson(parts, customerId, context)).walked;
   await hiddenIds.loadOrCreate(context);
-  const presumed = await presumedPerson(parts, await members.read(request.customerId, context), context);
+  const presumed = await readPerson(parts, request.customerId, context);
   const listed = presumed.members;
   const lastId = isRecorded ? inOrder(listed)[0]!.customerId : request.customerId;
   const record = new RemovalRecord(parts, lastId, isRecorded, context);

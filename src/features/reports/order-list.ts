@@ -1,11 +1,9 @@
 /** A person's orders in the order of their pages. */
 import { z } from 'zod';
 import { RingfoldError } from '../../core/errors.js';
-import type { Steps } from '../../core/model/partial-fold.js';
 import type { ListedOrder, OrdersPage, OrdersRequest } from '../../core/reports.js';
-import type { Ledger } from '../../core/shop/sales/ledger.js';
 import type { SaleEvent } from '../../core/shop/sales/report.js';
-import { type OrderSums, viewsOf } from '../../core/shop/sales/sales-view.js';
+import type { OrderSums, SalesView } from '../../core/shop/sales/sales-view.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 
 /** @limit people Copies among a person's events that the list of orders names. It names the newest. */
@@ -17,29 +15,34 @@ export type OrderList = Pick<OrdersPage, 'orders' | 'netSales' | 'copies'>;
 const TOKEN = z.object({ placedAtMs: z.number().optional(), id: z.string(), skip: z.int().min(0) });
 type Place = Pick<ListedOrder, 'placedAtMs' | 'id'>;
 
-export function* orderListOf(ledger: Ledger): Steps<OrderList> {
-  const orders: ListedOrder[] = [];
-  const netSales = new Map<string, number>();
-  const copies = new Set<SaleEvent>();
-  for (const view of viewsOf(ledger)) {
+/** Collects the views of a ledger. */
+export class OrderListBuilder {
+  readonly #orders: ListedOrder[] = [];
+  readonly #netSales = new Map<string, number>();
+  readonly #copies = new Set<SaleEvent>();
+
+  add(view: SalesView): void {
+    const netSales = this.#netSales;
     for (const order of view.orders) {
       const { currency, netSalesMinor } = order;
-      orders.push(listed(order));
+      this.#orders.push(listed(order));
       if (currency !== undefined) netSales.set(currency, (netSales.get(currency) ?? 0) + netSalesMinor);
     }
-    for (const event of [...view.surplus, ...view.voided, ...view.correctedCopies()]) copies.add(event);
-    yield;
+    for (const event of [...view.surplus, ...view.voided, ...view.correctedCopies()]) this.#copies.add(event);
   }
-  return {
-    orders: orders.sort(newestFirst),
-    netSales: [...netSales.keys()]
-      .sort()
-      .map((currency) => ({ currency, amountMinor: netSales.get(currency)! })),
-    copies: [...copies]
-      .sort((one, other) => other.occurredAtMs - one.occurredAtMs)
-      .slice(0, COPIES_MAX)
-      .map(({ customerId, revision }) => ({ customerId, revision })),
-  };
+
+  list(): OrderList {
+    return {
+      orders: this.#orders.sort(newestFirst),
+      netSales: [...this.#netSales.keys()]
+        .sort()
+        .map((currency) => ({ currency, amountMinor: this.#netSales.get(currency)! })),
+      copies: [...this.#copies]
+        .sort((one, other) => other.occurredAtMs - one.occurredAtMs)
+        .slice(0, COPIES_MAX)
+        .map(({ customerId, revision }) => ({ customerId, revision })),
+    };
+  }
 }
 
 /** @throws INVALID_ARGUMENT for a token that no page has given */

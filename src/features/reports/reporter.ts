@@ -1,3 +1,4 @@
+import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -18,7 +19,6 @@ import { fieldWarning } from '../profiles/warnings.js';
 import { checkReport } from './check-report.js';
 import type { SalesParts } from './parts.js';
 import { reportProfile } from './report-profile.js';
-import { CUSTOMER } from './sale-stream.js';
 import type { SaleOutcome } from './sale-write.js';
 import type { SaleWriter } from './sale-writer.js';
 import { SALE_WARNINGS } from './warnings.js';

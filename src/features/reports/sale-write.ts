@@ -1,3 +1,4 @@
+import { CUSTOMER } from '../../core/access/caller.js';
 import { unlessConflict, untilDecided } from '../../core/attempts.js';
 import type { AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -14,10 +15,10 @@ import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import type { KeyedQueue } from '../../lib/keyed-queue.js';
 import { type HolderSearch, NO_SEARCH, searchHolders } from '../holder-search.js';
+import { storedPerson } from '../identity/person-reading.js';
 import { unchanged } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
 import type { SalesParts } from './parts.js';
-import { CUSTOMER, SaleStream } from './sale-stream.js';
 import type { StreamLedger, StreamLedgers } from './stream-ledgers.js';
 import type { SaleWarning } from './warnings.js';
 
@@ -216,10 +217,8 @@ export class SaleWrite {
 
   /** The request's customer comes first. */
   async #linkedIds(): Promise<Set<string>> {
-    const { members } = this.#parts.people.parts;
-    const own = await members.read(this.#request.customerId, this.#context);
-    const person = own.links.length === 0 ? [own] : await members.walk(own, this.#context);
-    return new Set(person.map(({ customerId }) => customerId));
+    const { walked } = await storedPerson(this.#parts.people.parts, this.#request.customerId, this.#context);
+    return new Set(walked.map(({ customerId }) => customerId));
   }
 
   async #move({ gift, withdrawal }: Move): Promise<MoveResult> {
@@ -316,11 +315,18 @@ export class SaleWrite {
     { firstRevision, lastRevision }: AppendResult,
   ): Promise<NewSaleEvent[]> {
     if (lastRevision < firstRevision) return [];
-    const stream = new SaleStream(this.#parts, customerId, this.#context);
-    const kept: NewSaleEvent[] = [];
-    for await (const { events } of stream.read({ fromRevision: firstRevision, toRevision: lastRevision }))
-      kept.push(...events.flatMap((event) => saleEventOf(event) ?? []));
-    return kept;
+    const range = {
+      customerId,
+      aggregateType: CUSTOMER,
+      fromRevision: firstRevision,
+      toRevision: lastRevision,
+    };
+    return await this.#parts.people.parts.readings.run(this.#context, async (reading) => {
+      const kept: NewSaleEvent[] = [];
+      for await (const { events } of reading.events(range))
+        kept.push(...events.flatMap((event) => saleEventOf(event) ?? []));
+      return kept;
+    });
   }
 }
 

@@ -12,6 +12,7 @@ import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import { MERGE_RULES_VERSION } from '../identity/merge-events.js';
 import { type OwnStreams, unchanged } from '../own-streams.js';
+import type { Derivation, Reading } from '../reading/reading.js';
 import { DEFINITIONS_ID, type StoredDefinition, segmentDefinitions } from './aggregates.js';
 import { evaluate, type Facts } from './evaluate.js';
 import { SEGMENT_LIMITS } from './limits.js';
@@ -33,16 +34,26 @@ export interface Definitions {
   readonly revision: number;
   /** Sorted by name. */
   readonly segments: readonly Definition[];
+  /** The single conditions in all segments. */
+  readonly leafCount: number;
   /** Changes when the same events and conditions may give other answers. */
   readonly modelFingerprint: string;
   /** Whether an event of an ordinary aggregate can change some membership. */
   isRelevant(event: Pick<RecordedEvent, 'aggregateType' | 'type'>): boolean;
 }
 
+const NO_DEFINITIONS: Definitions = {
+  revision: -1,
+  segments: [],
+  leafCount: 0,
+  modelFingerprint: '',
+  isRelevant: () => false,
+};
+
 /** The definitions of the cluster, and this node's copy of them. */
 export class DefinitionStore {
   /** As of the last read. */
-  latest: Definitions = { revision: -1, segments: [], modelFingerprint: '', isRelevant: () => false };
+  latest = NO_DEFINITIONS;
   private readonly streams: OwnStreams;
   private readonly model: Model;
   private readonly clock: Clock;
@@ -75,6 +86,26 @@ export class DefinitionStore {
     this.nextRead = next;
     this.lastRead = next.catch(() => undefined);
     return next;
+  }
+
+  /** Returns the definitions at the moment of a reading. */
+  in(reading: Reading): Promise<Definitions> {
+    const how: Derivation<Definitions> = {
+      key: 'segments',
+      fits: (definitions) =>
+        definitions === NO_DEFINITIONS ||
+        (definitions === this.latest && this.catalog.featureLevel <= this.featureLevel),
+      // `latest` holds them anyway.
+      bytesOf: () => 0,
+    };
+    return reading.derive(how, async (part) => {
+      const head = await part.head(DEFINITIONS_ID, segmentDefinitions.type);
+      if (head === undefined) return NO_DEFINITIONS;
+      const current = await this.current();
+      if (current.revision !== head.lastRevision)
+        await part.startOver(DEFINITIONS_ID, segmentDefinitions.type);
+      return current;
+    });
   }
 
   /**
@@ -179,7 +210,9 @@ export class DefinitionStore {
       .map((one) => ({ ...one, ...fitOf(one, model, model.previous, featureLevel) }))
       .sort((one, other) => (one.name < other.name ? -1 : 1));
     const modelFingerprint = modelFingerprintOf(model, featureLevel);
-    this.latest = { revision, segments, modelFingerprint, isRelevant: await relevanceOf(segments) };
+    const rules = segments.flatMap(({ rule }) => (rule instanceof RingfoldError ? [] : rule));
+    const leafCount = rules.flatMap(leavesOf).length;
+    this.latest = { revision, segments, leafCount, modelFingerprint, isRelevant: await relevanceOf(rules) };
     this.version = { revision, stateVersion, sessionToken };
     this.featureLevel = featureLevel;
     for (const listener of this.listeners) listener();
@@ -213,8 +246,7 @@ const NO_FACTS: Facts = {
   orders: async () => [],
 };
 
-async function relevanceOf(segments: readonly Definition[]): Promise<Definitions['isRelevant']> {
-  const rules = segments.flatMap(({ rule }) => (rule instanceof RingfoldError ? [] : rule));
+async function relevanceOf(rules: readonly Rule[]): Promise<Definitions['isRelevant']> {
   for (const rule of rules) {
     const { holds, untilMs } = await evaluate(rule, NO_FACTS);
     // Any first event makes a new person a member of such a segment, at once or in time.

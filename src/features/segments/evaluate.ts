@@ -23,11 +23,15 @@ export interface Facts {
   events(aggregate: Aggregate, afterMs: number): AsyncIterable<readonly FactEvent[]>;
   /** A cheaper way than `events`. Returns false, without any visit, if it does not serve the rule. */
   visitMatches?(rule: EventRule, onMatches: OnMatches): Promise<boolean>;
+  /** Returns an earlier verdict that still stands, or else the result of `evaluate`. Only `holds` and `untilMs` count. */
+  remembered?(rule: Leaf, evaluate: () => Promise<Verdict>): Promise<Verdict>;
   /** The orders of the person's ledger. */
   orders(): Promise<readonly FactOrder[]>;
   /** Present if the verdict must be explained. No condition is then skipped. */
   eventsBehind?(aggregate: Aggregate, path: ValuePath): Promise<readonly EventReference[]>;
 }
+
+export type Leaf = Exclude<Rule, GroupRule>;
 
 export interface FactOrder {
   readonly currency: string | undefined;
@@ -47,6 +51,10 @@ const NONE: readonly never[] = [];
 /** @throws what the facts throw */
 export function evaluate(rule: Rule, facts: Facts): Promise<Verdict> {
   if ('parts' in rule) return evaluateGroup(rule, facts);
+  return facts.remembered?.(rule, () => evaluateLeaf(rule, facts)) ?? evaluateLeaf(rule, facts);
+}
+
+function evaluateLeaf(rule: Leaf, facts: Facts): Promise<Verdict> {
   if (rule.kind === 'netSales') return evaluateSales(rule, facts);
   return rule.kind === 'did' ? evaluateEvents(rule, facts) : evaluateState(rule, facts);
 }

@@ -27,18 +27,19 @@ import type { Catalog } from '../../ports/engine.js';
 import { isAddressId } from '../identity/identifiers.js';
 import { linksOf } from '../identity/person-graph.js';
 import { InnerContext } from '../own-streams.js';
+import type { Reading } from '../reading/reading.js';
 import { failureKey, memberKey, membersIndex } from './aggregates.js';
 import { checkRule } from './check-rule.js';
 import { type Contact, consentedContact, contactIn, purposesBehind } from './consented-contact.js';
 import { type Definition, isInEffect } from './definitions.js';
+import { EvaluatedPerson } from './evaluated-person.js';
 import { SEGMENT_LIMITS } from './limits.js';
-import { isDataFailure, membersOf, PersonFacts } from './person-facts.js';
+import { isDataFailure, type PersonFacts } from './person-facts.js';
 import type { ReconcileParts } from './reconcile.js';
 import { readsAggregatesOf, refusalOf } from './rights.js';
 import { nearest, parseRule, type Rule } from './rule.js';
 import { inTurns, preview, sampledStatePages, sampledStates } from './sample.js';
 import { unseenEventWarnings } from './unseen-events.js';
-import { confirmedVerdict, confirmedVerdicts } from './verdicts.js';
 
 export interface SegmentsParts extends ReconcileParts {
   readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
@@ -161,32 +162,46 @@ export class NodeSegments implements Segments {
     };
   }
 
-  async getPersonSegments(request: PersonSegmentsRequest, caller: CallContext): Promise<readonly string[]> {
-    // A failed segment must fail the call for a restricted caller too. Omitting it would say that the person is not in it.
-    const segments = (await this.all()).filter(({ parsed, condition }) =>
-      parsed instanceof RingfoldError
-        ? readsAggregatesOf(request.viewer, JSON.parse(condition))
-        : !refusalOf(request.viewer, parsed),
-    );
-    if (segments.length === 0) return [];
-    const facts = await this.factsOf(request.customerId, new InnerContext(caller));
-    if ((await facts.firstStream()) === undefined) return [];
-    const evaluations = await withoutDetails(request, () =>
-      confirmedVerdicts(segments.map(ruleOf), request.customerId, facts),
-    );
-    return segments.filter((_, at) => evaluations[at]!.verdict?.holds).map(({ name }) => name);
+  getPersonSegments(request: PersonSegmentsRequest, caller: CallContext): Promise<readonly string[]> {
+    return this.parts.parts.readings.run(caller, async (reading) => {
+      const { segments: all, readPerson } = await this.#readWithDefinitions(request.customerId, reading);
+      // A failed segment must fail the call for a restricted caller too. Omitting it would say that the person is not in it.
+      const segments = all.filter(({ parsed, condition }) =>
+        parsed instanceof RingfoldError
+          ? readsAggregatesOf(request.viewer, JSON.parse(condition))
+          : !refusalOf(request.viewer, parsed),
+      );
+      if (segments.length === 0) return [];
+      const person = await readPerson();
+      if (!person.hasEvents) return [];
+      const rules = segments.map(ruleOf);
+      const names: string[] = [];
+      for (const [at, rule] of rules.entries())
+        if ((await withoutDetails(request, () => person.verdict(rule)))?.holds)
+          names.push(segments[at]!.name);
+      return names;
+    });
   }
 
-  async explainSegment(
+  explainSegment(
     request: SegmentName & PersonSegmentsRequest,
     caller: CallContext,
   ): Promise<SegmentExplanation> {
-    const rule = ruleOf(await this.named(request));
-    const first = await this.factsOf(request.customerId, new InnerContext(caller));
-    const { facts, verdict } = await withoutDetails(request, () =>
-      confirmedVerdict(rule, request.customerId, first, (some) => some.explained()),
-    );
-    return { personId: facts.members[0]!.customerId, reason: verdict };
+    return this.parts.parts.readings.run(caller, async (reading) => {
+      const { segments, readPerson } = await this.#readWithDefinitions(request.customerId, reading);
+      const rule = ruleOf(await this.named(request, segments));
+      const person = await readPerson();
+      const reason = await withoutDetails(request, () => person.verdict(rule, (facts) => facts.explained()));
+      return { personId: person.facts.members[0]!.customerId, reason };
+    });
+  }
+
+  /** Reads both at once, so that each owner is asked once. A cluster without segments reads no person. */
+  async #readWithDefinitions(customerId: string, reading: Reading) {
+    const read = () => EvaluatedPerson.read(this.parts, customerId, reading);
+    const early = this.parts.definitions.latest.segments.length > 0 ? read() : undefined;
+    early?.catch(() => undefined);
+    return { segments: await this.all(reading), readPerson: () => early ?? read() };
   }
 
   async previewSegment(request: ConditionRequest, caller: CallContext): Promise<SegmentPreview> {
@@ -227,10 +242,10 @@ export class NodeSegments implements Segments {
     return parseRule(request.condition, this.parts.parts.model, this.parts.catalog.featureLevel);
   }
 
-  private async all(): Promise<readonly Definition[]> {
+  private async all(reading?: Reading): Promise<readonly Definition[]> {
     const { catalog, definitions } = this.parts;
     try {
-      return (await definitions.current()).segments;
+      return (await (reading ? definitions.in(reading) : definitions.current())).segments;
     } catch (thrown) {
       // Before the upgrade there are no segments, and the stream's owner may not know their aggregate.
       const isOlder = catalog.featureLevel < FEATURE_LEVELS.segments;
@@ -245,8 +260,8 @@ export class NodeSegments implements Segments {
     );
   }
 
-  private async named(request: SegmentName): Promise<Definition> {
-    const segment = (await this.all()).find(({ name }) => name === request.name);
+  private async named(request: SegmentName, all?: readonly Definition[]): Promise<Definition> {
+    const segment = (all ?? (await this.all())).find(({ name }) => name === request.name);
     if (segment !== undefined) {
       allow(request, ruleForRights(request, segment));
       return segment;
@@ -258,37 +273,37 @@ export class NodeSegments implements Segments {
     });
   }
 
-  private async factsOf(customerId: string, context: CallContext): Promise<PersonFacts> {
-    return new PersonFacts(this.parts, await membersOf(this.parts, customerId, context), context);
-  }
-
   private find(key: string, page: { limit: number; pageToken: string }, context: CallContext) {
     const request = { index: membersIndex.name, keys: { equals: key }, isDescending: false, ...page };
     return this.parts.parts.streams.calls.find(request, context);
   }
 
   /** Undefined if the listed customer's person is no member by now, or if another of its customers is listed too. */
-  private async member(customerId: string, { name, viewer }: SegmentName, rule: Rule, context: CallContext) {
-    const { streams } = this.parts.parts;
-    const first = await this.factsOf(customerId, context);
-    // The segment's `problem` reports persons who cannot be evaluated.
-    const evaluation = await confirmedVerdict(rule, customerId, first).catch((thrown) =>
-      isDataFailure(thrown) ? undefined : Promise.reject(thrown),
-    );
-    if (!evaluation?.verdict?.holds) return undefined;
-    const { facts } = evaluation;
-    const customerIds = facts.members.map((member) => member.customerId);
-    for (const earlierId of customerIds.slice(0, customerIds.indexOf(customerId)))
-      if ((await streams.get(earlierId, segmentEvents, context))?.state.own.includes(name)) return undefined;
-    const { phone: _, ...member } = await this.#describe(facts, { viewer }, rule);
-    return member;
+  private member(customerId: string, { name, viewer }: SegmentName, rule: Rule, context: CallContext) {
+    const { readings, streams } = this.parts.parts;
+    return readings.run(context, async (reading) => {
+      const person = await EvaluatedPerson.read(this.parts, customerId, reading);
+      // The segment's `problem` reports persons who cannot be evaluated.
+      const verdict = await person
+        .verdict(rule)
+        .catch((thrown) => (isDataFailure(thrown) ? undefined : Promise.reject(thrown)));
+      if (!verdict?.holds) return undefined;
+      const customerIds = person.facts.members.map((member) => member.customerId);
+      for (const earlierId of customerIds.slice(0, customerIds.indexOf(customerId)))
+        if ((await streams.get(earlierId, segmentEvents, reading))?.state.own.includes(name))
+          return undefined;
+      const { phone: _, ...member } = await this.#describe(person.facts, { viewer }, rule);
+      return member;
+    });
   }
 
   /** Unlike a list, this fails if the person cannot be evaluated. */
-  async #personAsMember(customerId: string, request: Viewed, rule: Rule, context: CallContext) {
-    const first = await this.factsOf(customerId, context);
-    const { facts, verdict } = await withoutDetails(request, () => confirmedVerdict(rule, customerId, first));
-    return verdict?.holds ? await this.#describe(facts, request, rule) : undefined;
+  #personAsMember(customerId: string, request: Viewed, rule: Rule, context: CallContext) {
+    return this.parts.parts.readings.run(context, async (reading) => {
+      const person = await EvaluatedPerson.read(this.parts, customerId, reading);
+      const verdict = await withoutDetails(request, () => person.verdict(rule));
+      return verdict?.holds ? await this.#describe(person.facts, request, rule) : undefined;
+    });
   }
 
   async #describe(facts: PersonFacts, { viewer }: Viewed, rule: Rule) {

@@ -1,8 +1,8 @@
+import { eventCountOf, LATEST_EVENTS_MAX } from '../../core/customer-reading.js';
 import type { CallContext, GetRequest, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { ValuePath } from '../../core/model/json-value.js';
-import { newestShape } from '../../core/model/newest-shape.js';
 import { possiblyCountedAs } from '../../core/shop/sales/possibly-counted.js';
 import type { OrderSums, SalesView } from '../../core/shop/sales/sales-view.js';
 import { batchesOf } from '../../lib/batches.js';
@@ -13,12 +13,12 @@ import { TimeSlice } from '../../ports/time-slice.js';
 import { ByEvent, type CountedHistory } from '../identity/counted-history.js';
 import type { Member } from '../identity/members.js';
 import type { IdentityParts } from '../identity/parts.js';
-import { groupsOf, inOrder, linksOf } from '../identity/person-graph.js';
+import { groupsOf, linksOf } from '../identity/person-graph.js';
 import type { PersonHistories } from '../identity/person-histories.js';
-import { isAsStored, presumedPerson } from '../identity/presumed-links.js';
-import { StreamGrowth } from '../stream-growth.js';
-import { CachedMatches, type MatchedStream } from './cached-matches.js';
-import type { FactEvent, FactOrder, Facts } from './evaluate.js';
+import { firstStreamOf, PersonMembers, type StoredPerson } from '../identity/person-reading.js';
+import type { Reading } from '../reading/reading.js';
+import { type MatchedStream, visitCachedMatches } from './cached-matches.js';
+import type { FactEvent, FactOrder, Facts, Leaf, Verdict } from './evaluate.js';
 import { EventMatches, type OnMatches } from './event-matches.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import type { EventRule } from './rule.js';
@@ -26,28 +26,29 @@ import type { EventRule } from './rule.js';
 export interface FactSources {
   readonly parts: IdentityParts;
   readonly histories: PersonHistories;
+  readonly definitions: { readonly latest: { readonly leafCount: number } };
 }
 
 /** The latest events of a stream are read once for all conditions. Most streams have no more. */
-const KEPT_EVENTS_MAX = 64;
+const KEPT_EVENTS_MAX = LATEST_EVENTS_MAX;
 const ALL_EVENTS = Number.POSITIVE_INFINITY;
 
-/** One cache for each node. */
-const cachedMatches = new WeakMap<PersonHistories, CachedMatches>();
+/** Roughly the memory of a remembered verdict. */
+const VERDICT_BYTES = 150;
+const NONE: readonly never[] = [];
+
+/** The verdicts of single conditions on one aggregate. They go with their definitions. */
+interface Verdicts {
+  readonly basis: string;
+  readonly byLeaf: WeakMap<
+    Leaf,
+    { readonly holds: boolean; readonly sinceMs: number; readonly untilMs: number }
+  >;
+}
 
 /** Errors that belong to one person's data. Trying again at once does not help. */
 export function isDataFailure(thrown: unknown): boolean {
   return ['REQUEST_TOO_LARGE', 'FOLD_FAILED', 'MODEL_OUTDATED'].includes(RingfoldError.from(thrown).code);
-}
-
-/** The customers of a person, the one with the person's id first. */
-export async function membersOf(
-  { parts }: FactSources,
-  customerId: string,
-  context: CallContext,
-): Promise<Member[]> {
-  const start = await parts.members.read(customerId, context);
-  return start.links.length === 0 ? [start] : inOrder(await parts.members.walk(start, context));
 }
 
 /** Bounds the events that one person costs, and lets other calls run between their batches. */
@@ -73,66 +74,89 @@ class ReadBudget {
   }
 }
 
-/** Reads a person's states and events when a condition asks for them, and only once. They have the shapes of this node's model. */
+/** A person's states and events in a reading, each loaded when a condition asks for it. They have the shapes of this node's model. */
 export class PersonFacts implements Facts {
   readonly members: readonly Member[];
   readonly nowMs: number;
   /** The facts of earlier times share it. */
   readonly budget: ReadBudget;
   private readonly sources: FactSources;
-  private readonly context: CallContext;
+  private readonly reading: Reading;
   private readonly asOf: GetRequest['asOf'];
   private readonly loaded = new Map<string, unknown>();
-  /** The facts of the same customers that `at` was called on. */
-  readonly #later: PersonFacts | undefined;
+  readonly #person: PersonMembers;
 
   /** @param past gives the facts of an earlier time, from the events that were recorded by then */
   constructor(
     sources: FactSources,
-    members: readonly Member[],
-    context: CallContext,
-    past?: { timeMs: number; budget: ReadBudget; later?: PersonFacts },
+    person: PersonMembers,
+    reading: Reading,
+    past?: { timeMs: number; budget: ReadBudget },
   ) {
     this.sources = sources;
-    this.members = members;
-    this.context = context;
+    this.#person = person;
+    this.members = person.members;
+    this.reading = reading;
     this.nowMs = past?.timeMs ?? sources.parts.clock.nowMs();
     this.asOf = past && { kind: 'time', timeMs: past.timeMs };
-    this.#later = past?.later;
-    this.budget = past?.budget ?? new ReadBudget(sources.parts.clock, context);
+    this.budget = past?.budget ?? new ReadBudget(sources.parts.clock, reading);
   }
 
   at(timeMs: number): PersonFacts {
-    const { sources, members, context, budget } = this;
+    const { sources, reading, budget } = this;
     return this.once(
       `at ${timeMs}`,
-      () => new PersonFacts(sources, members, context, { timeMs, budget, later: this }),
+      () => new PersonFacts(sources, this.#person, reading, { timeMs, budget }),
     );
   }
 
   /** As `at`, for each of the persons that later links have joined into this one. */
   personsAt(timeMs: number): PersonFacts[] {
-    const { sources, members, context, budget } = this;
+    const { sources, members, reading, budget } = this;
     return this.once(`persons at ${timeMs}`, () => {
       const groupOf = groupsOf(linksOf(members).filter(({ atMs }) => atMs <= timeMs));
       const persons = [...groupBy(members, ({ customerId }) => groupOf(customerId)).values()];
       if (persons.length === 1) return [this.at(timeMs)];
-      return persons.map((person) => new PersonFacts(sources, person, context, { timeMs, budget }));
+      return persons.map(
+        (some) => new PersonFacts(sources, new PersonMembers(some), reading, { timeMs, budget }),
+      );
     });
   }
 
-  /** New facts of the person that the customer belongs to by now. */
-  async reread(customerId: string): Promise<PersonFacts> {
-    const { sources, context } = this;
-    return new PersonFacts(sources, await membersOf(sources, customerId, context), context);
+  async remembered(leaf: Leaf, evaluate: () => Promise<Verdict>): Promise<Verdict> {
+    if (this.asOf !== undefined || this.#person.cacheKey === undefined) return await evaluate();
+    const { nowMs } = this;
+    const { byLeaf } = await this.#verdictsOn(leaf.aggregate);
+    const known = byLeaf.get(leaf);
+    if (known === undefined || nowMs < known.sinceMs || nowMs >= known.untilMs) {
+      const verdict = await evaluate();
+      byLeaf.set(leaf, { holds: verdict.holds, sinceMs: nowMs, untilMs: verdict.untilMs });
+      return verdict;
+    }
+    const { kind, text } = leaf;
+    return {
+      kind,
+      text,
+      holds: known.holds,
+      untilMs: known.untilMs,
+      value: undefined,
+      events: NONE,
+      parts: NONE,
+    };
   }
 
-  /** The present facts with the customers behind presumed links. Undefined if there are no such links. */
-  presumed(): Promise<PersonFacts | undefined> {
-    const { sources, context } = this;
-    return this.once('presumed', async () => {
-      const person = await presumedPerson(sources.parts, this.members[0]!, context);
-      return isAsStored(person) ? undefined : new PersonFacts(sources, inOrder(person.members), context);
+  /** A condition reads only the streams of its own aggregate. */
+  #verdictsOn({ type }: Aggregate): Promise<Verdicts> {
+    return this.once(`verdicts ${type}`, () => {
+      const person = this.#person;
+      const sizeBytes = this.sources.definitions.latest.leafCount * VERDICT_BYTES;
+      return this.reading.derive(
+        person.derivation<Verdicts>(`verdicts ${type}`, () => sizeBytes),
+        async (part) => {
+          await part.heads(this.members, type);
+          return { basis: person.basis, byLeaf: new WeakMap() };
+        },
+      );
     });
   }
 
@@ -147,42 +171,42 @@ export class PersonFacts implements Facts {
     };
   }
 
-  /** The first stream of the first customer that has events. A person without one is in no segment. */
-  async firstStream(): Promise<{ customerId: string; aggregateType: string } | undefined> {
-    for (const { customerId } of this.members)
-      for (const { type: aggregateType } of this.sources.parts.model.aggregates)
-        if (await this.hasStream(customerId, aggregateType)) return { customerId, aggregateType };
-    return undefined;
+  /** The first stream of the first customer that had events at the time of these facts. */
+  async firstStream(): Promise<StoredPerson['firstStream']> {
+    const { reading, asOf } = this;
+    const hadEvents = async (customerId: string, aggregateType: string) => {
+      if ((await reading.presence(customerId, aggregateType)) !== 'found') return false;
+      if (asOf === undefined) return true;
+      const found = await reading
+        .state(customerId, aggregateType, asOf)
+        .catch((thrown) => (isDataFailure(thrown) ? undefined : Promise.reject(thrown)));
+      return found === undefined || found.status === 'found';
+    };
+    return await firstStreamOf(this.sources.parts.model, this.members, hadEvents);
   }
 
   states(aggregate: Aggregate): Promise<readonly unknown[]> {
     return this.once(`state ${aggregate.type}`, async () => {
-      const unchanged =
-        this.members.length > 1 && this.#later && (await this.#later.#statesSince(aggregate, this.nowMs));
-      if (unchanged) return unchanged;
-      const states = (await this.encodedStates(aggregate)).filter(({ length }) => length > 0);
-      return states.length === 0 ? [aggregate.initial] : states.map((state) => parseJsonBytes(state));
+      const { reading } = this;
+      const asOf = await this.#asOfFor(aggregate.type);
+      const { state, ownStates } = await this.sources.histories.state(this.#person, aggregate, reading, asOf);
+      const states = [state, ...(ownStates?.values() ?? [])].filter(({ length }) => length > 0);
+      return states.length === 0 ? [aggregate.initial] : states.map((one) => parseJsonBytes(one));
     });
   }
 
-  /** The present states, if they are loaded and no stream has changed since that time. This saves a second merge. */
-  async #statesSince(aggregate: Aggregate, timeMs: number): Promise<readonly unknown[] | undefined> {
-    if (this.asOf !== undefined || !this.loaded.has(`state ${aggregate.type}`)) return undefined;
-    const states = await this.states(aggregate).catch(() => undefined);
-    // Only a lookup that follows the merge knows all of its events.
-    const fresh = new PersonFacts(this.sources, this.members, this.context);
-    const lookups = await Promise.all(
-      this.members.map(({ customerId }) => fresh.lookUp(customerId, aggregate.type).catch(() => undefined)),
-    );
-    const isOlder = lookups.every(
-      (one) => one?.status === 'not_found' || (one?.status === 'found' && one.recordedAtMs <= timeMs),
-    );
-    return isOlder ? states : undefined;
+  /** Undefined if no stream has changed since the time of these facts. That saves a second merge. */
+  async #asOfFor(aggregateType: string): Promise<GetRequest['asOf']> {
+    if (this.asOf === undefined) return undefined;
+    const heads = await this.reading.heads(this.members, aggregateType);
+    return [...heads.values()].some(({ lastRecordedAtMs }) => lastRecordedAtMs > this.nowMs)
+      ? this.asOf
+      : undefined;
   }
 
   /** Undefined if the customer has no events of the aggregate. */
   async ownState(customerId: string, aggregateType: string): Promise<unknown> {
-    const found = await this.lookUp(customerId, aggregateType);
+    const found = await this.reading.state(customerId, aggregateType, this.asOf);
     return found.status === 'found' ? parseJsonBytes(found.state) : undefined;
   }
 
@@ -202,7 +226,7 @@ export class PersonFacts implements Facts {
       return;
     }
     let voided: ByEvent<true> | undefined;
-    for (const { customerId } of this.members)
+    for (const customerId of await this.holdersOf(aggregate))
       for await (const events of this.recordedAfter(customerId, aggregate.type, afterMs)) {
         // The newest events come first, so only a stream with a voided order pays for the ledger.
         if (aggregate.type === 'customer' && events.some(({ type }) => type === 'order-voided'))
@@ -217,15 +241,13 @@ export class PersonFacts implements Facts {
     if (this.members.length > 1 && aggregate.type === 'customer' && !(await this.#mayMatch(rule)))
       return true;
     if (this.asOf !== undefined || (await this.dependsOnOtherEvents(rule))) return false;
-    const { histories } = this.sources;
-    for (const { customerId } of this.members)
+    for (const customerId of await this.holdersOf(aggregate))
       for await (const events of this.recordedAfter(customerId, aggregate.type, nowMs - withinMs)) {
         if (onMatches(new EventMatches(rule, nowMs).add(events.map(factEvent)))) return true;
         if (events.length < KEPT_EVENTS_MAX || isEnd(events.at(-1)!, nowMs - withinMs)) continue;
         // The cache gives the rest of a long stream.
-        if (!cachedMatches.has(histories)) cachedMatches.set(histories, new CachedMatches());
         const rest = this.before(events.at(-1)!);
-        if (await cachedMatches.get(histories)!.visit(rule, nowMs, rest, onMatches)) return true;
+        if (await visitCachedMatches(rule, nowMs, rest, this.reading, onMatches)) return true;
         break;
       }
     return true;
@@ -258,6 +280,11 @@ export class PersonFacts implements Facts {
     }
   }
 
+  /** Returns the ids of the customers that have events of the aggregate. */
+  protected async holdersOf({ type }: Aggregate): Promise<Iterable<string>> {
+    return (await this.reading.heads(this.members, type)).keys();
+  }
+
   private latestEvents(customerId: string, aggregateType: string) {
     return this.once(`events ${aggregateType} ${customerId}`, async () => {
       const events: RecordedEvent[] = [];
@@ -273,7 +300,7 @@ export class PersonFacts implements Facts {
     const isInWindow = (event: RecordedEvent) => Math.min(event.occurredAtMs, event.recordedAtMs) > afterMs;
     const answers = this.members.map(async ({ customerId }) => {
       // As in a merge, a stream that cannot be folded fails the person.
-      if ((await this.lookUp(customerId, aggregate.type)).status !== 'found') return false;
+      if ((await this.reading.state(customerId, aggregate.type, this.asOf)).status !== 'found') return false;
       const latest = await this.latestEvents(customerId, aggregate.type);
       if (latest.length === KEPT_EVENTS_MAX && !isEnd(latest.at(-1)!, afterMs)) return true;
       return possiblyCountedAs(type, latest).some(isInWindow);
@@ -290,20 +317,9 @@ export class PersonFacts implements Facts {
   }
 
   private before({ customerId, aggregateType, revision }: RecordedEvent): MatchedStream {
-    const growth = new StreamGrowth(
-      this.sources.parts.streams.calls,
-      customerId,
-      aggregateType,
-      this.context,
-    );
-    // A condition on events must work although the stream's fold fails.
-    const version = () =>
-      growth.version().catch((thrown) => (isDataFailure(thrown) ? undefined : Promise.reject(thrown)));
     return {
       customerId,
-      growth,
       lastRevision: revision - 1,
-      version: () => this.once(`version ${aggregateType} ${customerId}`, version),
       readBackwards: (fromRevision, limit) =>
         this.charged(this.read(customerId, aggregateType, limit, fromRevision)),
     };
@@ -318,19 +334,13 @@ export class PersonFacts implements Facts {
 
   private async *read(customerId: string, aggregateType: string, limit: number, fromRevision?: number) {
     const request = { customerId, aggregateType, limit, fromRevision, direction: 'backwards' } as const;
-    const { calls } = this.sources.parts.streams;
-    const newest = newestShape(this.sources.parts.model);
-    for await (const { events } of calls.read(
-      { ...request, asStored: true, consistency: 'linearizable', sessionToken: '' },
-      this.context,
-    ))
-      yield events.map(newest);
+    for await (const { events } of this.reading.events(request)) yield events;
   }
 
   /** The events without the copies of orders and payments. Undefined if there can be none. */
   private counted(aggregate: Aggregate): Promise<CountedHistory | undefined> {
     return this.once('counted', async () => {
-      const counted = await this.sources.histories.counted(this.members, aggregate, this.context, this.asOf);
+      const counted = await this.sources.histories.counted(this.members, aggregate, this.reading, this.asOf);
       await this.budget.spend(counted?.history.eventCount ?? 0);
       return counted;
     });
@@ -338,58 +348,27 @@ export class PersonFacts implements Facts {
 
   private sales() {
     return this.once('sales', async () => {
-      const { sources, members, context, asOf } = this;
+      const { members, reading } = this;
+      const { histories } = this.sources;
       const orders: FactOrder[] = [];
       const voided = new ByEvent<true>();
       const add = (view: SalesView) => {
         for (const order of view.orders) orders.push(factOrder(order));
         for (const event of view.voided) voided.set(event, true);
       };
-      await this.budget.spend(await sources.histories.visitSales(members, add, context, asOf));
+      const heads = await reading.heads(members, 'customer');
+      const asOf = await this.#asOfFor('customer');
+      await this.budget.spend(eventCountOf(heads.values()));
+      await histories.inTurn(heads, () => histories.visitSales(members, add, reading, asOf));
       return { orders, voided };
     });
-  }
-
-  private async encodedStates(aggregate: Aggregate): Promise<Uint8Array[]> {
-    const { members, context, asOf } = this;
-    if (members.length > 1) {
-      const { state, ownStates } = await this.sources.histories.state(members, aggregate, context, asOf);
-      return [state, ...(ownStates?.values() ?? [])];
-    }
-    const found = await this.lookUp(members[0]!.customerId, aggregate.type);
-    return found.status === 'found' ? [found.state] : [];
-  }
-
-  private async hasStream(customerId: string, aggregateType: string): Promise<boolean> {
-    try {
-      return (await this.lookUp(customerId, aggregateType)).status === 'found';
-    } catch (thrown) {
-      if (isDataFailure(thrown)) return true;
-      throw thrown;
-    }
-  }
-
-  private lookUp(customerId: string, aggregateType: string) {
-    return this.once(`get ${aggregateType} ${customerId}`, async () =>
-      this.sources.parts.streams.calls.get(
-        {
-          customerId,
-          aggregateType,
-          asOf: this.asOf,
-          needsOwnModel: true,
-          consistency: 'linearizable',
-          sessionToken: '',
-        },
-        this.context,
-      ),
-    );
   }
 
   /** Empty if they are too many, or if the person has no single state. The value is still worth showing. */
   private async explain({ type: aggregateType }: Aggregate, path: ValuePath) {
     const request = { customerId: this.members[0]!.customerId, aggregateType, path };
     try {
-      return (await this.sources.histories.explain(this.members, request, this.context)).events;
+      return (await this.sources.histories.explain(this.members, request, this.reading)).events;
     } catch (thrown) {
       if (RingfoldError.from(thrown).retryable) throw thrown;
       return [];

@@ -13,11 +13,13 @@ import { eventOf } from '../../core/model/stored-json.js';
 import type { Backfill, Trigger } from '../../core/segment-trigger.js';
 import { identity } from '../identity/aggregates.js';
 import type { Member } from '../identity/members.js';
+import { type StoredPerson, storedPerson } from '../identity/person-reading.js';
 import { STREAM_EXISTS, unchanged } from '../own-streams.js';
+import type { Reading } from '../reading/reading.js';
 import { causeOf } from './causes.js';
 import type { Definition, DefinitionStore, Definitions } from './definitions.js';
 import { evaluate } from './evaluate.js';
-import { type FactSources, isDataFailure, membersOf, PersonFacts } from './person-facts.js';
+import { type FactSources, isDataFailure, PersonFacts } from './person-facts.js';
 import type { Rule } from './rule.js';
 import type { ScannedFacts } from './scanned-facts.js';
 
@@ -78,9 +80,26 @@ export interface Reconciled {
  * several nodes at once.
  */
 export function reconcile(parts: RoutedParts, customerId: string, trigger: Trigger, context: CallContext) {
+  const plan = () =>
+    parts.parts.readings.attempt(
+      context,
+      async (reading) => {
+        reading.want({ aggregateType: segmentEvents.type, withState: true });
+        const { person, firstStream } = await storedPerson(parts.parts, customerId, reading);
+        const planned = new Reconciliation(parts, new PersonFacts(parts, person, reading), trigger, context);
+        await planned.plan(firstStream, reading);
+        return planned;
+      },
+      // A write that the reading has missed triggers another evaluation. So only a change needs the proof.
+      (planned) => planned.hasChanges,
+    );
   return untilDecided('the segments of a person', context, async () => {
-    const facts = new PersonFacts(parts, await membersOf(parts, customerId, context), context);
-    return await new Reconciliation(parts, facts, trigger, context).run();
+    const first = await plan();
+    if (first.isOfOneMoment || !first.result.hasChanges) return await first.result.finish();
+    // Several customers keep changing, so the verdicts may never have held. A second reading must agree with them.
+    const second = await plan();
+    if (second.isOfOneMoment || !second.result.hasChanges) return await second.result.finish();
+    return first.result.agreesWith(second.result) ? await first.result.finish() : undefined;
   });
 }
 
@@ -105,7 +124,9 @@ class Reconciliation {
   private streams: Stream[] = [];
   private readonly definitions: Definitions;
   private readonly leavingBackfills: { segment: string; cause: BackfillCause }[] = [];
-  private rereadEvents = 0;
+  /** Undefined if another node must evaluate the person. */
+  #home: Home | undefined;
+  #homeId = '';
 
   constructor(parts: RoutedParts, facts: PersonFacts, trigger: Trigger, context: CallContext) {
     this.parts = parts;
@@ -115,25 +136,40 @@ class Reconciliation {
     this.definitions = parts.definitions.latest;
   }
 
-  /** Returns undefined if something that it has read has changed meanwhile. */
-  async run(): Promise<Reconciled | undefined> {
+  /** Decides what the person's streams must become. It stores nothing. */
+  async plan(first: StoredPerson['firstStream'], reading: Reading): Promise<void> {
     const { facts, parts } = this;
-    // The streams are read before the facts. An evaluation of newer facts then makes the appends of this one fail.
-    this.streams = await this.readStreams();
-    const { revision, segments } = this.definitions;
-    const first = await facts.firstStream();
-    const homeId = (first ?? facts.members[0]!).customerId;
-    const home = parts.homeOf(homeId);
-    if (home === undefined) return { readEvents: 0, homeId };
-    const buildOf = home.admit(this.definitions);
+    this.#homeId = (first ?? facts.members[0]!).customerId;
+    this.#home = parts.homeOf(this.#homeId);
+    if (this.#home === undefined) return;
+    const buildOf = this.#home.admit(this.definitions);
+    // They are of the same moment as the facts. An evaluation of newer facts then makes the appends of this one fail.
+    this.streams = await this.readStreams(reading);
     // A linked customer has an identity. Any other one must not come back if it is being removed.
     if (first !== undefined && this.streams.length === 1)
       this.streams[0]!.guards.push({ aggregateType: first.aggregateType, expected: STREAM_EXISTS });
-    for (const segment of segments) await this.plan(segment, first !== undefined, buildOf);
-    const done = { readEvents: facts.budget.spentEvents + this.rereadEvents };
-    if (this.streams.every((stream) => this.eventsOf(stream).length === 0)) return done;
-    const isCurrent = (await parts.definitions.current()).revision === revision;
-    return isCurrent && (await this.write(home)) ? done : undefined;
+    for (const segment of this.definitions.segments)
+      await this.planSegment(segment, first !== undefined, buildOf);
+  }
+
+  get hasChanges(): boolean {
+    return this.streams.some((stream) => this.eventsOf(stream).length > 0);
+  }
+
+  /** Whether both have found the same customers, and the same changes of membership. */
+  agreesWith(other: Reconciliation): boolean {
+    const outline = ({ streams }: Reconciliation) =>
+      streams.map(({ customerId, changes, wanted }) => [customerId, changes, wanted.shared]);
+    return JSON.stringify(outline(this)) === JSON.stringify(outline(other));
+  }
+
+  /** Appends what was planned. Returns undefined if something that it has read has changed meanwhile. */
+  async finish(): Promise<Reconciled | undefined> {
+    if (this.#home === undefined) return { readEvents: 0, homeId: this.#homeId };
+    const done = { readEvents: this.facts.budget.spentEvents };
+    if (!this.hasChanges) return done;
+    const isCurrent = (await this.parts.definitions.current()).revision === this.definitions.revision;
+    return isCurrent && (await this.write(this.#home)) ? done : undefined;
   }
 
   async planScanned(facts: ScannedFacts): Promise<PlannedAppend | undefined> {
@@ -143,16 +179,16 @@ class Reconciliation {
     this.streams = [stream];
     const buildOf = this.parts.homeOf(stream.customerId)!.admit(this.definitions);
     const hasEvents = (await facts.firstStream()) !== undefined;
-    for (const segment of this.definitions.segments) await this.plan(segment, hasEvents, buildOf);
+    for (const segment of this.definitions.segments) await this.planSegment(segment, hasEvents, buildOf);
     const events = this.eventsOf(stream);
     const guards = events.length === 0 ? [] : [...stream.guards, ...facts.guards()];
     return { events, expected: unchanged(found), guards };
   }
 
-  private readStreams(): Promise<Stream[]> {
+  private readStreams(reading: Reading): Promise<Stream[]> {
     return Promise.all(
       this.facts.members.map(async (member) => {
-        const found = await this.parts.parts.streams.get(member.customerId, segmentEvents, this.context);
+        const found = await this.parts.parts.streams.get(member.customerId, segmentEvents, reading);
         return this.streamOf(member, found?.state ?? segmentEvents.initial, found?.revision);
       }),
     );
@@ -173,7 +209,7 @@ class Reconciliation {
     };
   }
 
-  private async plan(segment: Definition, hasEvents: boolean, buildOf: BuildOf): Promise<void> {
+  private async planSegment(segment: Definition, hasEvents: boolean, buildOf: BuildOf): Promise<void> {
     const { name, rule } = segment;
     if (rule instanceof RingfoldError) return this.keep(name);
     try {
@@ -204,26 +240,11 @@ class Reconciliation {
         buildOf(segment, { lastChangeMs: changedMs, pendingSinceMs }) ?? (await this.missedBuild(name));
       const change = { segment, rule, isIn, lastChangeMs: changedMs, build };
       const cause = wasShared ? 'link' : await causeOf(change, this.trigger, this.facts);
-      if (cause === undefined && (await this.holdsOnNewFacts(rule)) !== isIn)
-        return await this.planChanges(segment, rule, !isIn, buildOf);
       target.changes.push(changeEvent(name, isIn, cause));
       if (!isIn && cause !== undefined) this.leavingBackfills.push({ segment: name, cause });
     }
     for (const stream of surplus) stream.changes.push(changeEvent(name, false, 'link'));
     if (isIn) for (const stream of streams) if (stream !== target) stream.wanted.shared.push(name);
-  }
-
-  /**
-   * Facts are read one after another, so an append between two reads can give a verdict that never held. A second
-   * evaluation sees that append in all facts. Guards on the streams would starve a busy customer instead.
-   */
-  private async holdsOnNewFacts(rule: Rule): Promise<boolean> {
-    const facts = new PersonFacts(this.parts, this.facts.members, this.context);
-    if ((await facts.firstStream()) === undefined) return false;
-    const { holds, untilMs } = await evaluate(rule, facts);
-    this.rereadEvents += facts.budget.spentEvents;
-    this.checkAgainAt(untilMs);
-    return holds;
   }
 
   /** A build passes a person that cannot be evaluated. Its stored membership covers the time until it first failed. */
@@ -259,7 +280,6 @@ class Reconciliation {
     const changing = this.streams.filter(({ changes }) => changes.length > 0);
     const others = this.streams.filter(({ changes }) => changes.length === 0);
     const needsFence = this.streams[0]!.changes.some(dependsOnOtherStreams);
-    if (needsFence && !(await this.hasSameMembers())) return false;
     for (const stream of changing.length === 0 ? [] : [...others, ...changing.slice(1)])
       if (!(await this.prepare(stream, needsFence))) return false;
     home.check(this.definitions);
@@ -275,16 +295,6 @@ class Reconciliation {
     stream.state = { ...state, shared: state.shared.filter((name) => !segments.includes(name)) };
     const backfills = this.leavingBackfills.filter(({ segment }) => segments.includes(segment));
     return this.append(stream, [{ type: 'unshared', data: { segments, backfills } }]);
-  }
-
-  /** A link that was made before the streams were read is found here. Without any link, the guards find it. */
-  private async hasSameMembers(): Promise<boolean> {
-    const { members } = this.facts;
-    if (members[0]!.links.length === 0) return true;
-    const now = await membersOf(this.parts, members[0]!.customerId, this.context);
-    return (
-      now.length === members.length && now.every((one, at) => one.customerId === members[at]!.customerId)
-    );
   }
 
   private eventsOf(stream: Stream): SegmentEvent[] {

@@ -7,9 +7,10 @@ import type { SegmentPreview } from '../../core/segments.js';
 import { batchesOf } from '../../lib/batches.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
 import { TimeSlice } from '../../ports/time-slice.js';
+import { PersonMembers, storedPerson } from '../identity/person-reading.js';
 import { evaluate } from './evaluate.js';
 import { SEGMENT_LIMITS } from './limits.js';
-import { type FactSources, isDataFailure, membersOf, PersonFacts } from './person-facts.js';
+import { type FactSources, isDataFailure, PersonFacts } from './person-facts.js';
 import type { Rule } from './rule.js';
 
 const PAGE_CUSTOMERS = 200;
@@ -37,10 +38,13 @@ export async function preview(
   context: CallContext,
 ): Promise<SegmentPreview> {
   // A person counts under its first customer that has events, so its chance to be sampled is that of one customer.
-  const counts = async (customerId: string) => {
-    const facts = new PersonFacts(sources, await membersOf(sources, customerId, context), context);
-    return (await facts.firstStream())?.customerId === customerId && (await evaluate(rule, facts)).holds;
-  };
+  const counts = (customerId: string) =>
+    sources.parts.readings.glance(context, async (reading) => {
+      const { person, firstStream } = await storedPerson(sources.parts, customerId, reading);
+      if (firstStream?.customerId !== customerId) return false;
+      return (await evaluate(rule, new PersonFacts(sources, new PersonMembers(person.members), reading)))
+        .holds;
+    });
   let [sampled, matching, failed, share] = [0, 0, 0, 1];
   for await (const { customerIds, isLast } of samplePages(sources, context)) {
     const results = await inTurns(sources, customerIds, (id) => counts(id).catch(unlessDataFailure), context);

@@ -1,10 +1,12 @@
-import type { CallContext, RecordedEvent, StreamGuard } from '../../core/customer-store.js';
+import type { RecordedEvent, StreamGuard } from '../../core/customer-store.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { newestShape } from '../../core/model/newest-shape.js';
 import type { ScannedCustomer } from '../../core/scanned-customer.js';
 import { headOf } from '../../core/stream/records.js';
 import type { Member } from '../identity/members.js';
+import { PersonMembers } from '../identity/person-reading.js';
 import { unchanged } from '../own-streams.js';
+import type { Reading } from '../reading/reading.js';
 import type { FactOrder } from './evaluate.js';
 import type { OnMatches } from './event-matches.js';
 import { type FactSources, PersonFacts } from './person-facts.js';
@@ -14,19 +16,19 @@ import type { EventRule } from './rule.js';
 export class ScannedFacts extends PersonFacts {
   readonly customer: ScannedCustomer;
   readonly #sources: FactSources;
-  readonly #context: CallContext;
+  readonly #reading: Reading;
 
   constructor(
     sources: FactSources,
     customer: ScannedCustomer,
     member: Member,
-    context: CallContext,
+    reading: Reading,
     past?: ConstructorParameters<typeof PersonFacts>[3],
   ) {
-    super(sources, [member], context, past);
+    super(sources, new PersonMembers([member]), reading, past);
     this.customer = customer;
     this.#sources = sources;
-    this.#context = context;
+    this.#reading = reading;
   }
 
   /** They expect every stream that a condition can read to be as the scan has found it. */
@@ -40,12 +42,16 @@ export class ScannedFacts extends PersonFacts {
   override at(timeMs: number): PersonFacts {
     const { customer, members, budget } = this;
     if (customer.streams.some(({ lastRecordedAtMs }) => lastRecordedAtMs > timeMs)) return super.at(timeMs);
-    return new ScannedFacts(this.#sources, customer, members[0]!, this.#context, { timeMs, budget });
+    return new ScannedFacts(this.#sources, customer, members[0]!, this.#reading, { timeMs, budget });
   }
 
   override async firstStream() {
     const first = this.#sources.parts.model.aggregates.find(({ type }) => headOf(this.customer, type));
     return first && { customerId: this.customer.customerId, aggregateType: first.type };
+  }
+
+  protected override async holdersOf(): Promise<Iterable<string>> {
+    return [this.customer.customerId];
   }
 
   override states(aggregate: Aggregate): Promise<readonly unknown[]> {

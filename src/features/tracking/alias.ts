@@ -1,8 +1,8 @@
+import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { ANONYMOUS } from '../identity/identifiers.js';
 import { ALIAS_EVIDENCE } from '../identity/link-marks.js';
 import type { NodePeople } from '../identity/node-people.js';
-import { CUSTOMER } from '../reports/sale-stream.js';
 import type { Message } from './message.js';
 import { Rejection } from './rejections.js';
 

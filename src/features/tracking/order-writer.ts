@@ -1,3 +1,4 @@
+import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { writingModel } from '../../core/model/rollout.js';
@@ -7,7 +8,6 @@ import { NOTE_EVENT, type Report } from '../../core/shop/sales/report.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
 import { uuidText } from '../../lib/uuid.js';
 import type { SalesParts } from '../reports/parts.js';
-import { CUSTOMER } from '../reports/sale-stream.js';
 import type { SaleOutcome, SaleRequest } from '../reports/sale-write.js';
 import type { SaleWriter } from '../reports/sale-writer.js';
 import { buyersOnDevice } from './device-buyers.js';

@@ -1,4 +1,5 @@
 import type { ConsumerState } from '../../core/access-report.js';
+import type { CustomerReading, WantedCustomer } from '../../core/customer-reading.js';
 import type {
   AnswerRoom,
   CallContext,
@@ -30,6 +31,7 @@ import { expectValues, readValues } from '../values/values.js';
 import { explainValue } from './explain-value.js';
 import type { Found, Lookups } from './lookup.js';
 import type { Positions } from './positions.js';
+import { readCustomer } from './read-customer.js';
 import { readStream } from './stream-reader.js';
 
 /** A read whose session token was decoded. */
@@ -96,6 +98,35 @@ export class CustomerReads {
       for await (const { events, lastRevision } of readStream(copy, address, head, request))
         yield { events: request.asStored ? events : events.map(newest), lastRevision };
     });
+  }
+
+  /** The heads of all the customer's streams and what is wanted of them, behind one barrier. */
+  async customer(wanted: WantedCustomer, hash: number, context: ReadContext): Promise<CustomerReading> {
+    const { copy } = this;
+    const { customerId } = wanted;
+    copy.checkServing();
+    const barrier = copy.log.readBarrier(hash);
+    if (barrier !== undefined) {
+      context.trace?.until('replicating', barrier);
+      await barrier;
+    }
+    this.checkHere(hash);
+    copy.operations++;
+    const scope = new PartitionScope(copy);
+    const lookUp = (aggregateType: string) =>
+      this.getApplied(
+        { customerId, aggregateType, consistency: 'eventual', sessionToken: '' },
+        hash,
+        context,
+      );
+    try {
+      return await readCustomer(copy, customerAddress('', customerId, hash), wanted, lookUp);
+    } catch (thrown) {
+      throw scope.report(thrown);
+    } finally {
+      // The rows of a customer who has left with a split are cleared, which looks like a removal.
+      this.checkHere(hash);
+    }
   }
 
   /** What another node needs to answer the lookup with its own model. This node's model plays no part. */

@@ -1,12 +1,13 @@
-import { type AnyCall, type Handler, rowsOf } from '../../api/call.js';
+import { type AnyCall, type Handler, type HandlersOf, rowsOf } from '../../api/call.js';
 import { CALLS, type Calls } from '../../api/calls.js';
+import { PEER_CALLS } from '../../api/peer-calls.js';
 import { type Method, orThrow } from '../../codec/method.js';
 import type { AnswerRoom, CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Clock } from '../../ports/clock.js';
 import type { NodeCallOptions, Peers } from '../../ports/engine.js';
 import type { PeerCallContext } from '../../ports/peer-transport.js';
-import { serveLookupRuns } from './lookup-runs.js';
+import { hasRuns, serveLookupRuns } from './lookup-runs.js';
 
 /** A call travels between nodes in the bytes that a client would send, under its name in the .proto. */
 export type ForwardedCall<Request, Response> = Method<Request, Request, Response> & {
@@ -42,11 +43,15 @@ export async function* forwardStream<Request, Response>(
  * Serves every call that is routed to an owner. The forwarding node has authorized and metered it. It is never forwarded
  * a second time, so it cannot go round in a circle.
  */
-export function serveForwardedCalls(peers: Peers, local: Calls, clock: Clock): void {
+export function serveForwardedCalls(
+  peers: Peers,
+  local: Calls & HandlersOf<typeof PEER_CALLS>,
+  clock: Clock,
+): void {
   const room = new ForwardedRoom(clock);
-  serveLookupRuns(peers, local.get, room, clock);
-  for (const [name, call] of rowsOf(CALLS)) {
+  for (const [name, call] of rowsOf({ ...CALLS, ...PEER_CALLS })) {
     if (call.route === 'any_node') continue;
+    if (hasRuns(call)) serveLookupRuns(peers, call, local[name] as Handler, room, clock);
     if (call.responseStream)
       serveStream(peers, call, local[name] as Handler<unknown, AsyncIterable<unknown>>);
     else serveCall(peers, call, local[name] as Handler, room);

@@ -1,7 +1,11 @@
-import { CALLS, type Calls } from '../../api/calls.js';
+import type { AnyCall, Handler } from '../../api/call.js';
+import { CALLS } from '../../api/calls.js';
+import { PEER_CALLS } from '../../api/peer-calls.js';
+import { readCustomersCodec } from '../../codec/customer-reading.js';
 import { orThrow } from '../../codec/method.js';
+import type { ListCodec } from '../../codec/wire/batch.js';
 import { batchGetCodec } from '../../codec/wire/get.js';
-import type { AnswerRoom, CallContext, GetRequest, GetResult } from '../../core/customer-store.js';
+import type { AnswerRoom, CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { Cancellation } from '../../lib/cancellation.js';
 import { onAbort } from '../../lib/on-abort.js';
@@ -9,7 +13,6 @@ import { type Clock, within } from '../../ports/clock.js';
 import type { Peers } from '../../ports/engine.js';
 import type { OwnerWatch } from './owner-watch.js';
 
-const RUN_METHOD = 'GetRun';
 /** @limit node Lookups that a node forwards in one call. Further lookups go into another call. */
 const RUN_LOOKUPS_MAX = 64;
 /** @limit node States in the answer to lookups that were forwarded together. The remaining lookups are forwarded again. */
@@ -24,15 +27,32 @@ const GATHERING = { lookupsMin: 4, turnsMax: 5, durationMsMax: 5 };
 
 const LEFT_OUT = new RingfoldError('UNAVAILABLE', 'ask for this state again');
 
+/** How the lookups of one call travel together. */
+interface RunMethod {
+  readonly name: string;
+  readonly codec: ListCodec<unknown, unknown>;
+}
+
+/** By the method's name of a single lookup. */
+const RUN_METHODS: Readonly<Record<string, RunMethod>> = {
+  [CALLS.get.methodName]: { name: 'GetRun', codec: batchGetCodec },
+  [PEER_CALLS.readCustomer.methodName]: { name: 'ReadCustomers', codec: readCustomersCodec },
+};
+
+export function hasRuns({ methodName }: AnyCall): boolean {
+  return methodName in RUN_METHODS;
+}
+
 export interface RunLookup {
-  readonly request: GetRequest;
+  readonly call: AnyCall;
+  readonly request: { readonly customerId: string };
   readonly context: CallContext;
   /** Called once. Without a result, the lookup must be made again as a call of its own. It must not throw. */
-  settle(result: GetResult | undefined): void;
+  settle(result: unknown): void;
 }
 
 /**
- * Sends the lookups of one burst, owner and principal as one call. A run only delivers results. Lookups change nothing, so
+ * Sends the lookups of one burst, call, owner and principal as one call. A run only delivers results. Lookups change nothing, so
  * after any failure or delay they are repeated, in the end alone, where each has its own deadline, cancellation and error.
  */
 export class LookupRuns {
@@ -54,7 +74,9 @@ export class LookupRuns {
     this.#addedInTurn++;
     if (!this.#open.has(owner)) this.#open.set(owner, []);
     const runs = this.#open.get(owner)!;
-    const run = runs.findLast((one) => one[0]!.context.principal === lookup.context.principal);
+    const run = runs.findLast(
+      ([first]) => first!.call === lookup.call && first!.context.principal === lookup.context.principal,
+    );
     if (run !== undefined && run.length < RUN_LOOKUPS_MAX) run.push(lookup);
     else runs.push([lookup]);
   }
@@ -103,34 +125,41 @@ export class LookupRuns {
     try {
       const deadlineMs = Math.min(...run.map(({ context }) => context.deadlineMs));
       const context = { principal: run[0]!.context.principal, deadlineMs, cancellation };
-      const bytes = batchGetCodec.request.encode(
-        run.map(({ request }) => CALLS.get.requestSerialize(request)),
-      );
+      const { call } = run[0]!;
+      const { name, codec } = RUN_METHODS[call.methodName]!;
+      const bytes = codec.request.encode(run.map(({ request }) => call.requestSerialize(request)));
       const customerIds = run.map(({ request }) => request.customerId);
       const answer = await this.#ownerWatch.answer(owner, customerIds, context, (watched) =>
-        this.#peers.call(owner, RUN_METHOD, bytes, watched),
+        this.#peers.call(owner, name, bytes, watched),
       );
-      return batchGetCodec.response.decode(answer);
+      return codec.response.decode(answer);
     } finally {
       for (const signal of signals) signal?.removeEventListener('abort', cancel);
     }
   }
 }
 
-export function serveLookupRuns(peers: Peers, get: Calls['get'], room: AnswerRoom, clock: Clock): void {
-  peers.handle(RUN_METHOD, async (bytes, principal, { deadlineMs }) => {
-    const requests = batchGetCodec.request.decode(bytes);
-    const results = requests.map((): GetResult | RingfoldError => LEFT_OUT);
+export function serveLookupRuns(
+  peers: Peers,
+  call: AnyCall,
+  lookUp: Handler,
+  room: AnswerRoom,
+  clock: Clock,
+): void {
+  const { name, codec } = RUN_METHODS[call.methodName]!;
+  peers.handle(name, async (bytes, principal, { deadlineMs }) => {
+    const requests = codec.request.decode(bytes);
+    const results = requests.map((): unknown => LEFT_OUT);
     const pending: Promise<void>[] = [];
     let sizeBytes = 0;
-    const keep = (at: number, result: GetResult) => {
+    const keep = (at: number, result: unknown) => {
       if (sizeBytes >= RUN_ANSWER_BYTES_MAX) return;
       results[at] = result;
-      if (result.status === 'found') sizeBytes += result.state.length;
+      sizeBytes += call.answerBytes!(result);
     };
     for (let at = 0; at < requests.length && sizeBytes < RUN_ANSWER_BYTES_MAX; at++) {
       try {
-        const result = get(orThrow(requests[at]!), { principal, deadlineMs, room });
+        const result = lookUp(orThrow(requests[at]!), { principal, deadlineMs, room });
         if (result instanceof Promise) pending.push(result.then((late) => keep(at, late)));
         else keep(at, result);
       } catch {
@@ -144,6 +173,6 @@ export function serveLookupRuns(peers: Peers, get: Calls['get'], room: AnswerRoo
       // On a busy node, the timer fires before the messages that have arrived are read.
       if (ended === undefined) await new Promise<void>((resolve) => clock.defer(resolve));
     }
-    return batchGetCodec.response.encode(results);
+    return codec.response.encode(results);
   });
 }

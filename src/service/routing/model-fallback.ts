@@ -1,10 +1,10 @@
 import { CALLS } from '../../api/calls.js';
 import type { ExplainRequest, FoldedRequest, GetRequest, GetResult } from '../../core/customer-store.js';
-import { RingfoldError } from '../../core/errors.js';
+import { lacksModel, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
 import type { Catalog } from '../../ports/engine.js';
-import { lacksModel, type ModelFailures } from './model-failures.js';
+import type { ModelFailures } from './model-failures.js';
 import type { Refolds } from './refolds.js';
 import type { FailedCall, Fallback } from './router.js';
 import type { StandIns } from './stand-ins.js';

@@ -109,6 +109,7 @@ export class Refolds implements Pick<Calls, 'get' | 'explain'> {
       revision: last.revision,
       recordedAtMs: last.recordedAtMs,
       sessionToken: start.sessionToken,
+      isRefolded: true,
     };
   }
 }

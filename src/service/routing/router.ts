@@ -1,6 +1,5 @@
 import type { AnyCall, CustomerKey, Effect, Handler, OwnerRoute, Submit } from '../../api/call.js';
-import { CALLS } from '../../api/calls.js';
-import type { CallContext, FoldedRequest, GetRequest, GetResult } from '../../core/customer-store.js';
+import type { CallContext, FoldedRequest, GetRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { ChurningMap } from '../../lib/churning-map.js';
@@ -11,7 +10,7 @@ import { hasMovedOn } from '../../partition/split/moved-on.js';
 import type { Engine, NodeCallOptions } from '../../ports/engine.js';
 import { damagedCopyError } from '../damaged-copy.js';
 import { type ForwardedCall, forwardCall, forwardStream } from './forwarding.js';
-import type { LookupRuns } from './lookup-runs.js';
+import { hasRuns, type LookupRuns } from './lookup-runs.js';
 import type { OwnerWatch } from './owner-watch.js';
 import { Routes } from './routes.js';
 import { type CustomerRequest, isWellFormed } from './well-formed.js';
@@ -118,7 +117,7 @@ export class Router {
               failure,
               askOwner: () => askOwner(failure, request, context),
             });
-    if (route === 'any_node' || call.methodName !== CALLS.get.methodName) return routed;
+    if (route === 'any_node' || !hasRuns(call)) return routed;
     const inRun = this.#inRun(call, routed, fallback);
     return (request, context, reply) => {
       const owner = context.isForOwner ? undefined : this.#directOwner(route, request);
@@ -130,7 +129,7 @@ export class Router {
   /** Forwards a lookup together with others. @param alone routes it as a call of its own */
   #inRun(call: AnyCall, alone: Submit, fallback: Fallback | undefined) {
     return (owner: string, request: GetRequest, context: CallContext, reply: Reply<unknown>) => {
-      const settle = (result: GetResult | undefined) => {
+      const settle = (result: unknown) => {
         if (result === undefined) return alone(request, context, reply);
         this.forwardedCount++;
         if (!fallback?.checksAnswerTo(request)) return reply.resolve(result);
@@ -142,7 +141,7 @@ export class Router {
       // Past states are not cached, so a slow one would be folded twice.
       if (request.asOf !== undefined || this.engine.catalog.featureLevel < FEATURE_LEVELS.lookupRuns)
         alone(request, context, reply);
-      else this.#runs.add(owner, { request, context, settle });
+      else this.#runs.add(owner, { call, request, context, settle });
     };
   }
 

@@ -4,6 +4,7 @@ import { segmentEvents } from '../../core/model/segment-events.js';
 import type { ScannedCustomer } from '../../core/scanned-customer.js';
 import type { Trigger } from '../../core/segment-trigger.js';
 import { unlinkedMember } from '../../features/identity/unlinked-member.js';
+import type { Reading } from '../../features/reading/reading.js';
 import type { Definitions } from '../../features/segments/definitions.js';
 import {
   type Home,
@@ -96,8 +97,10 @@ export class ScannedBuild {
     const member = unlinkedMember(customer);
     // A pending evaluation may know the cause of a change, such as a removal.
     if (member === undefined || this.#evaluations.has(customer.customerId)) return undefined;
-    const facts = new ScannedFacts(this.#parts, customer, member, context);
-    return planScanned(this.#parts, facts, trigger, context).catch(() => undefined);
+    const parts = this.#parts;
+    const plan = (reading: Reading) =>
+      planScanned(parts, new ScannedFacts(parts, customer, member, reading), trigger, context);
+    return parts.parts.readings.glance(context, plan).catch(() => undefined);
   }
 
   async #append(

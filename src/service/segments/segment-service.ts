@@ -53,12 +53,16 @@ export class SegmentService {
   private isAnnouncing = false;
 
   /** Create it before the engine opens. */
-  constructor(engine: Parts, partitions: LocalPartitions, { parts, histories }: FactSources) {
+  constructor(
+    engine: Parts,
+    partitions: LocalPartitions,
+    { parts, histories }: Omit<FactSources, 'definitions'>,
+  ) {
     const { catalog, peers } = engine;
     const definitions = new DefinitionStore(parts, catalog);
     this.engine = engine;
     this.partitions = partitions;
-    this.sources = { parts, histories };
+    this.sources = { parts, histories, definitions };
     this.definitions = definitions;
     const shared = { parts, histories, definitions, catalog };
     const router = new HomeRouter(engine, shared, this.running);

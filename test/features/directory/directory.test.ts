@@ -19,6 +19,7 @@ async function partsWith(calls: Partial<CallerParts['calls']>) {
     model: customerModel,
     catalog: node.engine.catalog,
     clock: new ManualClock(),
+    readings: node.people.parts.readings,
     logger: silentLogger,
     limits: DIRECTORY_LIMITS,
   };

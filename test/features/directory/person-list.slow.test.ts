@@ -189,6 +189,7 @@ describe('a count', () => {
     };
     const directory = new Directory({
       uncheckedCalls: () => ({ ...node.store, getPerson }),
+      readings: node.people.parts.readings,
       model: builtInModel,
       catalog: node.engine.catalog,
       clock,

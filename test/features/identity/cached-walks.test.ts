@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { RingfoldError } from '../../../src/core/errors.js';
 import { identity } from '../../../src/features/identity/aggregates.js';
 import { NodePeople } from '../../../src/features/identity/node-people.js';
 import { ANY } from '../../../src/features/own-streams.js';
@@ -9,14 +10,14 @@ import { openFeatureNode } from '../feature-node.js';
 const ANA = { who: 'ana', aggregateType: 'customer' };
 const email = 'ben@example.com';
 
-/** Ana is linked to Ben, and Ben to Cy. The second node has answered for Ana once. */
+/** Ana is linked to Ben, and Ben to Cy. The reader has answered for Ana once. */
 async function openChain() {
   const shop = await openFeatureNode();
   for (const id of ['ana', 'ben', 'cy', 'dee']) await shop.append(id, anOrder(id));
   await shop.link('ana', 'ben', 'a letter');
   await shop.link('ben', 'cy');
   await shop.identify({ customerId: 'ben', email });
-  const ask = () => shop.people.person(ANA, anyCall);
+  const ask = () => shop.reader.person(ANA, anyCall);
   return { ...shop, ask, before: await ask() };
 }
 
@@ -28,18 +29,18 @@ async function addHalf({ people }: Chain, ownId: string, customerId: string) {
   await people.parts.streams.append(ownId, identity, change, anyCall);
 }
 
-it('an unchanged person starts the lookups of all identities and states together', async () => {
-  const { calls, ask, before } = await openChain();
-  const { get } = calls;
-  const asked: string[] = [];
-  calls.get = (request, context) => {
-    asked.push(request.customerId);
-    return get(request, context);
+it('an unchanged person takes one round of heads', async () => {
+  const { node, owner, ask, before } = await openChain();
+  const rounds: string[][] = [[]];
+  owner.readCustomer = async (wanted, context) => {
+    rounds.at(-1)!.push(wanted.customerId);
+    const reading = await node.readCustomer(wanted, context);
+    expect(reading.contents).toEqual([]);
+    if (rounds.at(-1)!.length > 0) rounds.push([]);
+    return reading;
   };
-  const answer = ask();
-  expect(asked.splice(0).sort()).toEqual(['ana', 'ana', 'ben', 'ben', 'cy', 'cy']);
-  expect(await answer).toEqual(before);
-  expect(asked.filter((id) => ['ana', 'ben', 'cy'].includes(id))).toEqual([]);
+  expect(await ask()).toEqual(before);
+  expect(rounds.map((ids) => ids.sort())).toEqual([['ana', 'ben', email, 'cy'], []]);
 });
 
 it.each<[string, (chain: Chain) => Promise<unknown>]>([
@@ -68,20 +69,21 @@ it.each<[string, (chain: Chain) => Promise<unknown>]>([
   expect([await chain.ask(), await chain.ask()]).toEqual([expected, expected]);
 });
 
-it("an identity that cannot be checked fails the call, unless it is a former member's", async () => {
-  const { ask, fail, unlink } = await openChain();
-  fail('get', 'UNAVAILABLE', (one) => one.customerId === 'cy' && one.aggregateType === identity.type);
+it('a customer that cannot be checked fails the call, unless it is a former member', async () => {
+  const { ask, node, owner, unlink } = await openChain();
+  owner.readCustomer = (wanted, context) =>
+    wanted.customerId === 'cy'
+      ? Promise.reject(new RingfoldError('UNAVAILABLE', 'the partition has no owner'))
+      : node.readCustomer(wanted, context);
   await expect(ask()).rejects.toMatchObject({ code: 'UNAVAILABLE' });
   await unlink('ben', 'cy');
-  fail('get', 'UNAVAILABLE', ({ customerId }) => customerId === 'cy');
   expect((await ask()).customers).toHaveLength(2);
 });
 
 it("a former member's silent owner does not delay the call", async () => {
-  const { ask, calls, unlink } = await openChain();
-  const { get } = calls;
-  calls.get = (request, context) =>
-    request.customerId === 'cy' ? new Promise(() => {}) : get(request, context);
+  const { ask, node, owner, unlink } = await openChain();
+  owner.readCustomer = (wanted, context) =>
+    wanted.customerId === 'cy' ? new Promise(() => {}) : node.readCustomer(wanted, context);
   await unlink('ben', 'cy');
   expect((await ask()).customers).toHaveLength(2);
 });

@@ -6,19 +6,20 @@ import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { CustomerHistory } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
+import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import type { Aggregate } from '../../../src/core/model/aggregate.js';
 import { foldedEvent } from '../../../src/core/model/folded-event.js';
 import { createModel, customer, defineAggregate, z } from '../../../src/core/model/index.js';
 import { activity } from '../../../src/core/shop/activity.js';
-import type { Member } from '../../../src/features/identity/members.js';
 import { comparableTimes } from '../../../src/features/identity/merge-events.js';
 import { identityParts } from '../../../src/features/identity/parts.js';
 import { PersonHistories } from '../../../src/features/identity/person-histories.js';
+import { PersonMembers, storedPerson } from '../../../src/features/identity/person-reading.js';
 import { featureCalls } from '../../../src/features/own-streams.js';
+import type { Reading } from '../../../src/features/reading/reading.js';
 import { withReservedAggregates } from '../../../src/features/reserved-aggregates.js';
 import { evaluate } from '../../../src/features/segments/evaluate.js';
-import { membersOf, PersonFacts } from '../../../src/features/segments/person-facts.js';
+import { PersonFacts } from '../../../src/features/segments/person-facts.js';
 import { parseRule, type Rule } from '../../../src/features/segments/rule.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../../src/lib/bytes.js';
 import type { Prng } from '../../../src/lib/prng.js';
@@ -85,14 +86,17 @@ class Trial {
   backup: CustomerHistory[] = [];
   readonly clock = { ...systemClock, nowMs: () => this.nowMs };
   readonly people = peopleOf(() => this.node.store);
+  readonly catalog = { featureLevel: FEATURE_LEVEL };
+  readonly definitions = { latest: { leafCount: 10 } };
   readonly parts = identityParts(
     {
       calls: featureCalls(() => this.node.ownCalls),
+      readCustomer: (wanted, context) => this.node.readCustomer(wanted, context),
       model,
       clock: this.clock,
       random: seededRandom,
     },
-    { featureLevel: FEATURE_LEVEL },
+    this.catalog,
   );
   readonly histories = new PersonHistories(this.parts);
   readonly random: Prng;
@@ -214,49 +218,52 @@ function unlessAbsent(thrown: unknown): void {
 
 const parsed = (state: Uint8Array) => (state.length === 0 ? undefined : parseJsonBytes(state));
 
-async function stateFromScratch({ parts, aggregate }: Trial, members: readonly Member[]) {
-  const histories = new PersonHistories(parts);
+/** Customers without a key for the cache are folded from the start. */
+async function stateFromScratch(
+  { histories, aggregate }: Trial,
+  { members }: PersonMembers,
+  reading: Reading,
+) {
   if (aggregate.type !== 'activity')
-    return parsed((await histories.state(members, aggregate, anyCall)).state);
+    return parsed((await histories.state(new PersonMembers(members), aggregate, reading)).state);
   const comparable = comparableTimes();
   let state: unknown;
-  await (await histories.events(members, { aggregateType: 'activity' }, anyCall)).visit((event) => {
+  await (await histories.events(members, { aggregateType: 'activity' }, reading)).visit((event) => {
     state = aggregate.fold(state ?? aggregate.initial, comparable(foldedEvent(event)));
   });
   return state;
 }
 
-async function firstRevisionsOf({ node, aggregate }: Trial): Promise<string> {
-  const read = { direction: 'forwards', limit: 1, consistency: 'linearizable', sessionToken: '' } as const;
-  const revisions = IDS.map(async (customerId) => {
-    const pages = await collect(
-      node.store.read({ customerId, aggregateType: aggregate.type, ...read }, anyCall),
-    );
-    return pages[0]?.events[0]?.revision;
-  });
-  return String(await Promise.all(revisions));
-}
-
-/** Both verdicts must see the same events, so it starts over if the node's own timer has truncated a stream meanwhile. */
-async function verdictsOf(trial: Trial, members: readonly Member[], rules: Set<Rule>, lagMs: number) {
-  for (;;) {
-    const before = await firstRevisionsOf(trial);
-    trial.nowMs -= lagMs;
-    const facts = new PersonFacts(trial, members, anyCall);
-    const explained = new PersonFacts(trial, members, anyCall).explained();
-    trial.nowMs += lagMs;
-    const verdicts = [];
-    for (const rule of rules)
-      verdicts.push({ rule, uncached: await evaluate(rule, explained), cached: await evaluate(rule, facts) });
-    if ((await firstRevisionsOf(trial)) === before) return verdicts;
-  }
+async function verdictsOf(
+  trial: Trial,
+  person: PersonMembers,
+  rules: Set<Rule>,
+  lagMs: number,
+  reading: Reading,
+) {
+  trial.nowMs -= lagMs;
+  const remembering = new PersonFacts(trial, person, reading);
+  const facts = new PersonFacts(trial, new PersonMembers(person.members), reading);
+  const explained = new PersonFacts(trial, person, reading).explained();
+  trial.nowMs += lagMs;
+  const verdicts = [];
+  for (const rule of rules)
+    verdicts.push({
+      rule,
+      uncached: await evaluate(rule, explained),
+      cached: await evaluate(rule, facts),
+      remembered: await evaluate(rule, remembering),
+    });
+  return verdicts;
 }
 
 it.each(Array.from({ length: SEEDS }, (_, at) => RUN_SEED + at))(
   'cached and continued answers equal those from scratch, seed %i',
   async (seed) => {
     const trial = new Trial(seededPrng(seed - RUN_SEED), TYPES[seed % TYPES.length]!);
-    const { random, aggregate, histories } = trial;
+    const { random, aggregate, histories, parts } = trial;
+    // Every other round of the aggregates reads as a node does before the upgrade.
+    if (Math.floor(seed / TYPES.length) % 2 === 1) trial.catalog.featureLevel = FEATURE_LEVELS.readings - 1;
     const rules = conditionsOn(aggregate.type).map((one) => parseRule(JSON.stringify(one), model));
     await trial.open();
     onTestFinished(() => trial.node.close());
@@ -267,18 +274,24 @@ it.each(Array.from({ length: SEEDS }, (_, at) => RUN_SEED + at))(
       trial.nowMs += random.pick([0, 0, 1000, 3000]);
       await random.pick(ALL_STEPS)(trial, random.pick(IDS));
       if (random.between(0, 3) === 0) continue;
-      const members = await membersOf(trial, 'ana', anyCall);
-      const { state } = await histories.state(members, aggregate, anyCall);
-      expect(parsed(state), `step ${step}`).toEqual(await stateFromScratch(trial, members));
-
       // An evaluation that began earlier may come to the cache later.
       const lagMs = random.pick([0, 0, 0, 4000]);
       const picked = new Set([random.pick(rules), random.pick(rules)]);
-      for (const { rule, cached, uncached } of await verdictsOf(trial, members, picked, lagMs)) {
+      const { state, fromScratch, verdicts } = await parts.readings.run(anyCall, async (reading) => {
+        const { person } = await storedPerson(parts, 'ana', reading);
+        return {
+          state: parsed((await histories.state(person, aggregate, reading)).state),
+          fromScratch: await stateFromScratch(trial, person, reading),
+          verdicts: await verdictsOf(trial, person, picked, lagMs, reading),
+        };
+      });
+      expect(state, `step ${step}`).toEqual(fromScratch);
+      for (const { rule, cached, uncached, remembered } of verdicts) {
         const { holds, value, untilMs } = uncached;
         const stopsEarly = holds && rule.kind === 'did' && rule.comparison.gte !== undefined;
         const expected = stopsEarly ? { holds, untilMs } : { holds, untilMs, value };
         expect(cached, `step ${step}: ${rule.text}`).toMatchObject(expected);
+        expect(remembered, `step ${step}: ${rule.text}`).toMatchObject({ holds, untilMs });
       }
     }
   },
@@ -292,12 +305,16 @@ it('counts the events that replace those lost during an evaluation', async () =>
   await trial.append('ana', 10);
   await backUp(trial, 'ana');
   await trial.append('ana', 100);
-  const members = await membersOf(trial, 'ana', anyCall);
-  const interrupted = new PersonFacts(trial, members, anyCall);
-  await collect(interrupted.recordedAfter('ana', 'trail', trial.nowMs));
-  await restore(trial, 'ana');
-  await evaluate(rule, interrupted);
+  const countAfter = (interrupt: () => Promise<unknown>) =>
+    trial.parts.readings.run(anyCall, async (reading) => {
+      const facts = new PersonFacts(trial, (await storedPerson(trial.parts, 'ana', reading)).person, reading);
+      await collect(facts.recordedAfter('ana', 'trail', trial.nowMs));
+      await interrupt();
+      return (await evaluate(rule, facts)).value;
+    });
+  let restored: Promise<unknown> | undefined;
+  expect(await countAfter(() => (restored ??= restore(trial, 'ana')))).toBe(10);
 
   await trial.append('ana', 100);
-  expect((await evaluate(rule, new PersonFacts(trial, members, anyCall))).value).toBe(120);
+  expect(await countAfter(async () => {})).toBe(110);
 });

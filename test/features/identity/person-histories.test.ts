@@ -1,7 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { LIMITS } from '../../../src/core/limits.js';
 import { createModel, customer, defineAggregate, z } from '../../../src/core/model/index.js';
-import { MergedHistory } from '../../../src/features/identity/merged-history.js';
+import { type HistoryRequest, MergedHistory } from '../../../src/features/identity/merged-history.js';
+import type { NodePeople } from '../../../src/features/identity/node-people.js';
 import { utf8Text } from '../../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { retain } from '../../support/job-rounds.js';
@@ -27,6 +28,9 @@ const modelWith = (options: { merge?: true; retain?: { maxCount: number } }) =>
       ...options,
     }),
   ]);
+
+const shortHistory = ({ parts }: NodePeople, request: HistoryRequest) =>
+  parts.readings.run(anyCall, (reading) => MergedHistory.ifShort(parts.clock, request, reading));
 
 async function visit({ store }: RingfoldNode, customerId: string, count: number, sizeBytes = 1) {
   const events = [anEvent('seen', { page: 'a'.repeat(sizeBytes) })];
@@ -81,7 +85,7 @@ it('a stream is not read to its end once a history exceeds its page', async () =
     }
   });
   const request = { customers: [{ customerId: 'ana' }], aggregateType: 'visits' };
-  expect(await MergedHistory.ifShort(people.parts, request, anyCall)).toBeUndefined();
+  expect(await shortHistory(people, request)).toBeUndefined();
   expect(eventCount).toBeLessThan(48);
 });
 
@@ -90,9 +94,7 @@ it('no further stream is read once a history exceeds its page', async () => {
   const customers = Array.from({ length: 32 }, (_, at) => ({ customerId: `c${at}` }));
   for (const { customerId } of customers) await visit(node, customerId, 1, LARGE_BYTES);
   const read = vi.spyOn(calls, 'read');
-  expect(
-    await MergedHistory.ifShort(people.parts, { customers, aggregateType: 'visits' }, anyCall),
-  ).toBeUndefined();
+  expect(await shortHistory(people, { customers, aggregateType: 'visits' })).toBeUndefined();
   expect(read.mock.calls.length).toBeLessThan(customers.length);
 });
 

@@ -7,7 +7,7 @@ import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { removalConflict } from '../../../src/core/stream/removal-guard.js';
 import { NodePeople } from '../../../src/features/identity/node-people.js';
-import { PersonOrders } from '../../../src/features/reports/person-orders.js';
+import { listOrders } from '../../../src/features/reports/person-orders.js';
 import { Reporter } from '../../../src/features/reports/reporter.js';
 import { SaleWriter } from '../../../src/features/reports/sale-writer.js';
 import { onceBuilt } from '../../support/once-built.js';
@@ -25,7 +25,6 @@ async function open(featureLevel = FEATURE_LEVEL) {
   const catalog = { featureLevel, requireLevel: async () => {} };
   const environment = { ...opened.people.parts, calls };
   const parts = { ...environment, catalog, digest, people: new NodePeople(environment, catalog) };
-  const orders = new PersonOrders(parts);
   const newReporter = () => {
     const reporter = new Reporter(parts, new SaleWriter(parts));
     return (report: unknown) => onceBuilt(() => reporter.report({ report }, anyCall));
@@ -34,7 +33,7 @@ async function open(featureLevel = FEATURE_LEVEL) {
     ...opened,
     newReporter,
     report: newReporter(),
-    page: (pageToken = '') => orders.list({ who: 'ana', limit: 1000, pageToken }, anyCall),
+    page: (pageToken = '') => listOrders(parts, { who: 'ana', limit: 1000, pageToken }, anyCall),
     /** Runs the task once, just before the next append of sales to that customer. */
     beforeAppend(customerId: string, task: () => Promise<unknown>) {
       calls.append = async (request, context) => {

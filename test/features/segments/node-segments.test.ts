@@ -4,6 +4,7 @@ import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../../src/core/hash.js';
 import type { Backfill } from '../../../src/core/segment-trigger.js';
 import type { Condition } from '../../../src/core/segments.js';
+import { DEFINITIONS_ID } from '../../../src/features/segments/aggregates.js';
 import { DefinitionStore } from '../../../src/features/segments/definitions.js';
 import { NodeSegments } from '../../../src/features/segments/node-segments.js';
 import { reconcile } from '../../../src/features/segments/reconcile.js';
@@ -155,12 +156,13 @@ it('a customer without events is in no segment, even if the condition asks for n
   expect(await segments.getPersonSegments({ customerId: 'nobody' }, anyCall)).toEqual([]);
 });
 
-it('concurrent calls in a cluster without segments share one read', async () => {
+it('a cluster without segments reads no person', async () => {
   const { segments, calls } = await withSegment(BY_STATE);
   await segments.deleteSegment({ name }, anyCall);
+  await segments.listSegments({ name: '' }, anyCall);
   const get = vi.spyOn(calls, 'get');
   await Promise.all(['ana', 'ben'].map((customerId) => segments.getPersonSegments({ customerId }, anyCall)));
-  expect(get).toHaveBeenCalledOnce();
+  expect(new Set(get.mock.calls.map(([{ customerId }]) => customerId))).toEqual(new Set([DEFINITIONS_ID]));
 });
 
 it('net sales wait for the upgrade, because an older node cannot evaluate them', async () => {

@@ -16,13 +16,17 @@ const ADA = { customerId: 'ada', ...DEVICE };
 
 async function open() {
   const opened = await openFeatureNode(builtInModel);
-  const { node, calls, people } = opened;
+  const { node, calls, reader: people, owner } = opened;
   await people.parts.hiddenIds.loadOrCreate(anyCall);
   let steps = { entries: 0, gets: 0 };
   const beforeEntry = new Map<number, () => Promise<unknown>>();
   calls.get = (request, context) => {
     if (request.aggregateType !== digestKeys.type) steps.gets++;
     return node.ownCalls.get(request, context);
+  };
+  owner.readCustomer = (wanted, context) => {
+    steps.gets++;
+    return node.readCustomer(wanted, context);
   };
   calls.append = async (request, context) => {
     await beforeEntry.get(steps.entries++)?.();

@@ -26,7 +26,9 @@ const aKey = (name: string, isBrowser = false) => ({ name, isBrowser, key: newWr
 
 /** The tracker uses `store` and `people`, whose calls a test may replace. */
 async function openTracker(isBrowser = false) {
-  const { node, people, fail, removePerson } = await openFeatureNode(createModel([customer, activity]));
+  const { node, people, calls, fail, removePerson } = await openFeatureNode(
+    createModel([customer, activity]),
+  );
   const request = aKey('shop', isBrowser);
   await node.store.createWriteKey(request, anyCall);
   const key = (await node.writeKeys.find(request.key))!;
@@ -36,6 +38,7 @@ async function openTracker(isBrowser = false) {
   return {
     node,
     store,
+    calls,
     clock,
     fail,
     removePerson,
@@ -160,9 +163,9 @@ describe('a bad side field', () => {
 });
 
 it('does not count an order twice while the earlier orders cannot be read', async () => {
-  const { store, send, stored } = await openTracker();
+  const { calls, send, stored } = await openTracker();
   await send(PLACED);
-  store.read = () => {
+  calls.read = () => {
     throw new RingfoldError('UNAVAILABLE', 'no leader');
   };
   await expect(send(PLACED)).rejects.toThrow('no leader');

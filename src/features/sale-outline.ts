@@ -1,7 +1,7 @@
-import { CORRECTED_TO_FIELD } from '../../core/names.js';
-import { SAME_AS, SEPARATE_FROM } from '../../core/shop/sales/claim.js';
-import type { SaleEvent } from '../../core/shop/sales/report.js';
-import { REPORTED_FIELD } from '../../core/shop/sales/stored-report.js';
+import { CORRECTED_TO_FIELD } from '../core/names.js';
+import { SAME_AS, SEPARATE_FROM } from '../core/shop/sales/claim.js';
+import type { SaleEvent } from '../core/shop/sales/report.js';
+import { REPORTED_FIELD } from '../core/shop/sales/stored-report.js';
 
 const DATA_FIELDS = ['orderId', 'itemCount', 'total', 'amount', 'method', 'reopened'];
 const ITEM_FIELDS = ['sku', 'price', 'quantity'];

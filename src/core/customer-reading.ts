@@ -1,0 +1,76 @@
+/** One customer as its owner has it at one moment. docs/internals/decisions/0063-readings.md has the design. */
+import type { CallContext, RecordedEvent } from './customer-store.js';
+import type { StreamHead } from './stream/records.js';
+
+/** The events that a reading carries for one stream. Older ones are read in pages. */
+export const LATEST_EVENTS_MAX = 64;
+
+/** How far a stream has come. After a removal, `lastRevision` is below `firstRevision`. */
+export interface Head extends Readonly<StreamHead> {
+  /** Stays the same while the stream only grows. A removal, truncation, redaction, split or election changes it. */
+  readonly token: string;
+  /** Retention, and not a removal, has dropped the events before the first one. */
+  readonly isTruncated: boolean;
+}
+
+export interface WantedStream {
+  readonly aggregateType: string;
+  readonly withState?: boolean;
+  /** Asks for the latest events, back to this revision at most. */
+  readonly eventsFrom?: number;
+  /** The head in an earlier reading. It is not sent to other nodes. */
+  readonly known?: Head | undefined;
+}
+
+export interface WantedCustomer {
+  readonly customerId: string;
+  readonly streams: readonly WantedStream[];
+}
+
+/** What a stream has at its head. The owner may leave out a part, which ordinary calls then give or refuse. */
+export interface StreamContent {
+  readonly aggregateType: string;
+  /** JSON in UTF-8, as the owner's model folds it. It is shared: never write into it. */
+  readonly state?: Uint8Array | undefined;
+  readonly stateVersion?: number | undefined;
+  /** As they are stored, newest first. */
+  readonly events?: readonly RecordedEvent[] | undefined;
+}
+
+export interface CustomerReading {
+  /** A stream that never had events has no head. */
+  readonly heads: readonly Head[];
+  readonly contents: readonly StreamContent[];
+}
+
+export interface CustomerReader {
+  /** If true, a reading has the heads of all streams. Otherwise ask for one stream at a time, which is all that it has. */
+  readonly readsAllStreams: boolean;
+  /** The read is linearizable. The calls of one turn go to each owner together. */
+  read(wanted: WantedCustomer, context: CallContext): CustomerReading | Promise<CustomerReading>;
+}
+
+export function hasEvents(head: Head | undefined): head is Head {
+  return head !== undefined && head.lastRevision >= head.firstRevision;
+}
+
+export function eventCountOf(heads: Iterable<Head>): number {
+  let count = 0;
+  for (const { firstRevision, lastRevision } of heads) count += lastRevision + 1 - firstRevision;
+  return count;
+}
+
+export function removedHead(aggregateType: string, lastRevision: number): Head {
+  const firstRevision = lastRevision + 1;
+  const token = `removed ${lastRevision}`;
+  return { aggregateType, firstRevision, lastRevision, lastRecordedAtMs: 0, token, isTruncated: false };
+}
+
+/** Finds a stream's head or content. */
+export function ofStream<Item extends { readonly aggregateType: string }>(
+  items: readonly Item[],
+  aggregateType: string,
+): Item | undefined {
+  for (const item of items) if (item.aggregateType === aggregateType) return item;
+  return undefined;
+}

@@ -1,0 +1,185 @@
+/** Says which customers are one person. Every reader asks here, and gets the answer of one moment. */
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Model } from '../../core/model/model.js';
+import type { PersonRequest } from '../../core/people.js';
+import type { Derivation, Reading } from '../reading/reading.js';
+import { CUSTOMER_ID, normalized } from './identifiers.js';
+import { unconfirmedDeviceIds } from './link-marks.js';
+import type { Member } from './members.js';
+import type { IdentityParts } from './parts.js';
+import { inOrder, isKnown, outlineOf, type PersonOutline } from './person-graph.js';
+import { hasUnmatchedAddress, isAsStored, type PresumedPerson, withPresumedLinks } from './presumed-links.js';
+
+/** Roughly the memory of a customer in a walk, and of each of its identifiers, links and refusals besides their texts. */
+const MEMORY_BYTES = { member: 800, item: 400 };
+
+/** Customers that are read together. */
+export class PersonMembers {
+  /** Known customers first, each group by age. The first gives the person its id. */
+  readonly members: readonly Member[];
+  /** Names the person in the keys of cached results. Undefined: nothing about these customers is cached. */
+  readonly cacheKey: string | undefined;
+  #outline: PersonOutline | undefined;
+  #basis: string | undefined;
+
+  /** @param cachedAs says which links have joined them */
+  constructor(members: readonly Member[], cachedAs?: 'stored' | 'presumed') {
+    this.members = members.length === 1 ? members : inOrder(members);
+    this.cacheKey = cachedAs && `${cachedAs} ${this.personId}`;
+  }
+
+  get personId(): string {
+    return this.members[0]!.customerId;
+  }
+
+  get outline(): PersonOutline {
+    this.#outline ??= outlineOf(this.members);
+    return this.#outline;
+  }
+
+  /** Everything besides their events that results about these customers depend on. */
+  get basis(): string {
+    const { members } = this;
+    this.#basis ??= JSON.stringify([
+      members.map((member) => [member.customerId, isKnown(member)]),
+      unconfirmedDeviceIds(members),
+    ]);
+    return this.#basis;
+  }
+
+  /** Describes a result about these customers. Its value must carry their `basis`. */
+  derivation<Value extends { readonly basis: string }>(
+    name: string,
+    bytesOf: (value: Value) => number,
+  ): Derivation<Value> {
+    const { basis, cacheKey } = this;
+    return {
+      key: `${name} ${cacheKey ?? basis}`,
+      fits: (value) => value.basis === basis,
+      bytesOf: (value) => (cacheKey === undefined ? undefined : basis.length + bytesOf(value)),
+    };
+  }
+}
+
+export interface StoredPerson {
+  /** The customer that was asked for comes first, then the nearest ones. */
+  readonly walked: Member[];
+  readonly person: PersonMembers;
+  /** Whether one of the customers has events or was identified. */
+  readonly exists: boolean;
+  /** The first stream of the first customer that has events. A person without one is in no segment. */
+  readonly firstStream: { readonly customerId: string; readonly aggregateType: string } | undefined;
+}
+
+export interface PersonReading extends PresumedPerson {
+  /** With the customers behind presumed links. */
+  readonly person: PersonMembers;
+  readonly stored: StoredPerson;
+  readonly exists: boolean;
+  /** The keys of the hidden ids that were looked at. Undefined if none was. */
+  readonly keyCount: number | undefined;
+}
+
+/** Returns the customers that stored links join to this one. */
+export function storedPerson(
+  parts: IdentityParts,
+  customerId: string,
+  context: CallContext,
+): Promise<StoredPerson> {
+  const how: Derivation<StoredPerson> = {
+    key: `links ${customerId}`,
+    bytesOf: ({ walked, exists }) => (exists ? memoryOf(walked) : undefined),
+  };
+  const walk = async (part: Reading): Promise<StoredPerson> => {
+    const start = await parts.members.read(customerId, part);
+    const walked = start.links.length === 0 ? [start] : await parts.members.walk(start, part);
+    const person = new PersonMembers(walked, 'stored');
+    const hasEvents = async (id: string, type: string) => (await part.presence(id, type)) === 'found';
+    const firstStream = await firstStreamOf(parts.model, person.members, hasEvents);
+    return { walked, person, firstStream, exists: walked.length > 1 || start.isIdentified || !!firstStream };
+  };
+  return parts.readings.run(context, (reading) => reading.derive(how, walk));
+}
+
+/** Returns a customer's person, with the links that are only presumed. A customer that does not exist is alone in it. */
+export function readPerson(
+  parts: IdentityParts,
+  customerId: string,
+  context: CallContext,
+): Promise<PersonReading> {
+  const { hiddenIds } = parts;
+  const how: Derivation<PersonReading> = {
+    key: `person ${customerId}`,
+    fits: ({ keyCount }) => keyCount === undefined || keyCount === hiddenIds.keyCount,
+    bytesOf: ({ members, exists }) => (exists ? memoryOf(members) : undefined),
+  };
+  const presume = async (part: Reading): Promise<PersonReading> => {
+    const stored = await storedPerson(parts, customerId, part);
+    const usesKeys = hasUnmatchedAddress(stored.walked);
+    if (usesKeys) await hiddenIds.load(part);
+    const keyCount = hiddenIds.keyCount;
+    const presumed = await withPresumedLinks(parts, stored.walked, part);
+    const isStored = isAsStored(presumed);
+    const { members } = presumed;
+    return {
+      ...presumed,
+      stored,
+      person: isStored ? stored.person : new PersonMembers(members, 'presumed'),
+      exists: isStored ? stored.exists : members.length > 1 || (await isPresent(parts, members[0]!, part)),
+      keyCount: usesKeys || !isStored ? keyCount : undefined,
+    };
+  };
+  return parts.readings.run(context, async (reading) => {
+    const read = await reading.derive(how, presume);
+    if (read.keyCount === undefined) return read;
+    // An import may have added a key, under which a claim then appears.
+    await hiddenIds.load(reading);
+    return read.keyCount === hiddenIds.keyCount ? read : await presume(reading);
+  });
+}
+
+/** Returns the id of the customer that has this id or identifier. It need not exist. */
+export async function customerIdOf(
+  { hiddenIds, addresses }: IdentityParts,
+  who: PersonRequest['who'],
+  reading: Reading,
+): Promise<string | undefined> {
+  if (typeof who === 'string') return who;
+  const identifier = normalized(who);
+  if (identifier.kind === CUSTOMER_ID)
+    throw new RingfoldError('INVALID_ARGUMENT', "a customer's id is given by itself, not as an identifier");
+  await hiddenIds.load(reading);
+  const how: Derivation<string | undefined> = {
+    key: `holder ${hiddenIds.of(identifier)}`,
+    bytesOf: (customerId) => (customerId === undefined ? undefined : 2 * customerId.length),
+  };
+  const find = async (part: Reading) => (await addresses.holder(identifier, part))?.customerId;
+  // Without keys, an identifier has no digest to be cached under.
+  return await (hiddenIds.keyCount === 0 ? find(reading) : reading.derive(how, find));
+}
+
+async function isPresent({ members }: IdentityParts, member: Member, reading: Reading): Promise<boolean> {
+  return (await members.presence(member, reading)) === 'found';
+}
+
+export async function firstStreamOf(
+  { aggregates }: Model,
+  members: readonly Member[],
+  hasEvents: (customerId: string, aggregateType: string) => Promise<boolean>,
+): Promise<StoredPerson['firstStream']> {
+  for (const { customerId } of members)
+    for (const { type: aggregateType } of aggregates)
+      if (await hasEvents(customerId, aggregateType)) return { customerId, aggregateType };
+  return undefined;
+}
+
+function memoryOf(members: readonly Member[]): number {
+  let sizeBytes = 0;
+  for (const { identifiers, links, apart, refusals } of members) {
+    const itemCount = identifiers.length + links.length + apart.length + refusals.length;
+    sizeBytes += MEMORY_BYTES.member + MEMORY_BYTES.item * itemCount;
+    for (const { evidence } of links) sizeBytes += 2 * evidence.length;
+  }
+  return sizeBytes;
+}

@@ -1,0 +1,269 @@
+/**
+ * The heads that one call has seen, and the proof that they held together. A head never returns to an earlier value. So a
+ * stream that two observations show alike was like that from the end of the first until the start of the second.
+ */
+import {
+  type CustomerReader,
+  type CustomerReading,
+  type Head,
+  hasEvents,
+  ofStream,
+  type WantedStream,
+} from '../../core/customer-reading.js';
+import type { CallContext } from '../../core/customer-store.js';
+import type { Dependency } from './result-cache.js';
+
+/** Rounds of heads that wait for a moment in which at most one customer changes. */
+const SETTLING_ROUNDS_MAX = 4;
+const NO_STREAMS: readonly WantedStream[] = [];
+
+/** Orders the starts and ends of a node's observations. A clock is too coarse for that. */
+export interface Ticks {
+  next(): number;
+}
+
+interface Observation {
+  readonly heads: readonly Head[];
+  readonly startTick: number;
+  readonly endTick: number;
+}
+
+/** What one barrier covers: a customer, or one stream if the reader cannot give more. */
+export class Unit {
+  readonly customerId: string;
+  /** Empty for a whole customer. */
+  readonly aggregateType: string;
+  readonly observations: Observation[] = [];
+  /** The call answers from this observation. */
+  pinned: Observation | undefined;
+  pinning: Promise<void> | undefined;
+  pins: Pin[] = [];
+
+  constructor(customerId: string, aggregateType: string) {
+    this.customerId = customerId;
+    this.aggregateType = aggregateType;
+  }
+}
+
+/** A stream at the head that the call answers from. */
+export class Pin {
+  readonly unit: Unit;
+  readonly aggregateType: string;
+  readonly isPresenceOnly: boolean;
+  readonly head: Head | undefined;
+  /** The answer depends on it. */
+  isUsed = false;
+  /** An ordinary call has read it. That call may have met a redaction, which only a later token shows. */
+  isPaged = false;
+  #cachedSinceTick = Number.POSITIVE_INFINITY;
+
+  constructor(unit: Unit, aggregateType: string, isPresenceOnly: boolean) {
+    this.unit = unit;
+    this.aggregateType = aggregateType;
+    this.isPresenceOnly = isPresenceOnly;
+    this.head = ofStream(unit.pinned!.heads, aggregateType);
+  }
+
+  get sinceTick(): number {
+    let tick = this.#cachedSinceTick;
+    for (const one of this.unit.observations) if (one.endTick < tick && this.#isIn(one)) tick = one.endTick;
+    return tick;
+  }
+
+  get untilTick(): number {
+    let tick = 0;
+    for (const one of this.unit.observations)
+      if (one.startTick > tick && this.#isIn(one)) tick = one.startTick;
+    return tick;
+  }
+
+  /** Whether a later observation shows that events were taken away or changed. */
+  get isOvertaken(): boolean {
+    const { head, aggregateType } = this;
+    const { observations, pinned } = this.unit;
+    const differs = ({ startTick, heads }: Observation) =>
+      startTick > pinned!.endTick && ofStream(heads, aggregateType)?.token !== head!.token;
+    return hasEvents(head) && observations.some(differs);
+  }
+
+  get dependency(): Dependency {
+    const { unit, aggregateType, isPresenceOnly, head, sinceTick } = this;
+    return { customerId: unit.customerId, aggregateType, isPresenceOnly, head, sinceTick };
+  }
+
+  /** Returns whether a cached result has seen the same head. If so, that counts as an earlier observation. */
+  confirms({ head, sinceTick }: Dependency): boolean {
+    if (!this.isLike(head)) return false;
+    this.#cachedSinceTick = Math.min(this.#cachedSinceTick, sinceTick);
+    return true;
+  }
+
+  isLike(other: Head | undefined): boolean {
+    const { head } = this;
+    if (head === undefined || other === undefined) return head === other;
+    return head.token === other.token && (this.isPresenceOnly || head.lastRevision === other.lastRevision);
+  }
+
+  #isIn({ heads }: Observation): boolean {
+    return this.isLike(ofStream(heads, this.aggregateType));
+  }
+}
+
+/** The ticks between which all used streams of a unit were as pinned. */
+interface Span {
+  readonly unit: Unit;
+  readonly sinceTick: number;
+  readonly untilTick: number;
+}
+
+/** `changed`: several units have had appends. `overtaken`: events were taken away or changed, so the answer is unusable. */
+export type Proof = 'proven' | 'changed' | 'overtaken';
+
+export class ObservedHeads {
+  /** Another node has answered a part, at a moment of its own. Nothing that was used may change until the end. */
+  mustStayUnchanged = false;
+  readonly #reader: CustomerReader;
+  readonly #ticks: Ticks;
+  readonly #context: CallContext;
+  readonly #units = new Map<string, Unit>();
+
+  constructor(reader: CustomerReader, ticks: Ticks, context: CallContext) {
+    this.#reader = reader;
+    this.#ticks = ticks;
+    this.#context = context;
+  }
+
+  get readsAllStreams(): boolean {
+    return this.#reader.readsAllStreams;
+  }
+
+  unitOf(customerId: string, aggregateType: string): Unit {
+    const type = this.#reader.readsAllStreams ? '' : aggregateType;
+    const key = type === '' ? customerId : `${type}\0${customerId}`;
+    let unit = this.#units.get(key);
+    if (unit === undefined) {
+      unit = new Unit(customerId, type);
+      this.#units.set(key, unit);
+    }
+    return unit;
+  }
+
+  /** @param unit must be pinned */
+  pinOf(unit: Unit, aggregateType: string, isPresenceOnly: boolean): Pin {
+    for (const pin of unit.pins)
+      if (pin.aggregateType === aggregateType && pin.isPresenceOnly === isPresenceOnly) return pin;
+    const pin = new Pin(unit, aggregateType, isPresenceOnly);
+    unit.pins.push(pin);
+    return pin;
+  }
+
+  /** Asks the unit's owner. The first answer pins the unit. */
+  async observe(unit: Unit, streams = NO_STREAMS): Promise<CustomerReading> {
+    const { customerId, aggregateType, pinned } = unit;
+    const known = pinned?.heads[0];
+    const wanted =
+      aggregateType === '' ? streams : [{ ...ofStream(streams, aggregateType), aggregateType, known }];
+    const startTick = this.#ticks.next();
+    const reading = await this.#reader.read({ customerId, streams: wanted }, this.#context);
+    const observation = { heads: reading.heads, startTick, endTick: this.#ticks.next() };
+    unit.observations.push(observation);
+    unit.pinned ??= observation;
+    return reading;
+  }
+
+  /** Whether an ordinary call has read a stream. */
+  get isPaged(): boolean {
+    return [...this.#units.values()].some(isPaged);
+  }
+
+  /** Asks the owners again, as far as that is needed to show that the used heads held together at some moment of the call. */
+  async prove(): Promise<Proof> {
+    const spans = this.#spans();
+    const endTick = this.#ticks.next();
+    const due = this.mustStayUnchanged ? spans : spans.filter(needsObservation(spans));
+    if (due.length === 0) return 'proven';
+    await Promise.all(due.map(({ unit }) => this.observe(unit)));
+    const hasPin = (matches: (pin: Pin) => boolean) => spans.some(({ unit }) => unit.pins.some(matches));
+    if (hasPin((pin) => pin.isPaged && pin.isOvertaken)) return 'overtaken';
+    const later = this.#spans();
+    if (this.mustStayUnchanged)
+      return later.every(({ untilTick }) => untilTick > endTick) ? 'proven' : 'overtaken';
+    if (haveOneMoment(later)) return 'proven';
+    return hasPin((pin) => pin.isUsed && pin.isOvertaken) ? 'overtaken' : 'changed';
+  }
+
+  /** Moves on to later heads, until those of the used streams hold together. Returns false if several keep changing. */
+  async settle(): Promise<boolean> {
+    const units = this.#spans().map(({ unit }) => unit);
+    for (let round = 0; round < SETTLING_ROUNDS_MAX; round++) {
+      for (const unit of units) this.#pinLatest(unit);
+      await Promise.all(units.map((unit) => this.observe(unit)));
+      if (!haveOneMoment(this.#spans())) continue;
+      for (const [key, unit] of this.#units) {
+        if (!units.includes(unit)) this.#units.delete(key);
+        unit.pins = [];
+      }
+      return true;
+    }
+    return false;
+  }
+
+  #pinLatest(unit: Unit): void {
+    const used = unit.pins.filter(({ isUsed }) => isUsed);
+    unit.pinned = unit.observations.reduce((one, other) => (other.startTick > one.startTick ? other : one));
+    unit.pins = [];
+    for (const { aggregateType, isPresenceOnly } of used)
+      this.pinOf(unit, aggregateType, isPresenceOnly).isUsed = true;
+  }
+
+  #spans(): Span[] {
+    const spans: Span[] = [];
+    for (const unit of this.#units.values()) {
+      let [sinceTick, untilTick] = [0, Number.POSITIVE_INFINITY];
+      for (const pin of unit.pins) {
+        if (!pin.isUsed) continue;
+        sinceTick = Math.max(sinceTick, pin.sinceTick);
+        untilTick = Math.min(untilTick, pin.untilTick);
+      }
+      if (sinceTick > 0) spans.push({ unit, sinceTick, untilTick });
+    }
+    return spans;
+  }
+}
+
+function isPaged({ pins }: Unit): boolean {
+  return pins.some((pin) => pin.isPaged);
+}
+
+/** If all others were known before one unit was read, its barrier is the moment, and it need not be read again. */
+function needsObservation(spans: readonly Span[]): (span: Span) => boolean {
+  if (haveOneMoment(spans)) return ({ unit }) => isPaged(unit);
+  const newest = spans.reduce((one, other) => (other.sinceTick > one.sinceTick ? other : one));
+  const { startTick, endTick } = newest.unit.pinned!;
+  const isLast = spans.every((span) => span === newest || span.sinceTick < startTick);
+  return (span) => isPaged(span.unit) || (span.untilTick < endTick && !(isLast && span === newest));
+}
+
+/** Either all spans overlap, or all but one cover the observation of that one. */
+function haveOneMoment(spans: readonly Span[]): boolean {
+  if (spans.length < 2) return true;
+  const [newest, secondNewest] = firstTwo(spans, ({ sinceTick }) => -sinceTick);
+  const [shortest, secondShortest] = firstTwo(spans, ({ untilTick }) => untilTick);
+  if (newest.sinceTick < shortest.untilTick) return true;
+  return [newest, shortest].some((busy) => {
+    const { startTick, endTick } = busy.unit.pinned!;
+    const { sinceTick } = busy === newest ? secondNewest : newest;
+    const { untilTick } = busy === shortest ? secondShortest : shortest;
+    return sinceTick < startTick && untilTick > endTick;
+  });
+}
+
+function firstTwo(spans: readonly Span[], rankOf: (span: Span) => number): [Span, Span] {
+  let [first, second] = [spans[0]!, spans[1]!];
+  if (rankOf(second) < rankOf(first)) [first, second] = [second, first];
+  for (const span of spans.slice(2)) {
+    if (rankOf(span) < rankOf(first)) [first, second] = [span, first];
+    else if (rankOf(span) < rankOf(second)) second = span;
+  }
+  return [first, second];
+}

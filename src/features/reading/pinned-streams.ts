@@ -1,0 +1,207 @@
+import {
+  type CustomerReading,
+  type Head,
+  hasEvents,
+  LATEST_EVENTS_MAX,
+  ofStream,
+  type WantedStream,
+} from '../../core/customer-reading.js';
+import type {
+  CallContext,
+  ExplainRequest,
+  Explanation,
+  GetRequest,
+  GetResult,
+  ReadBatch,
+  ReadRequest,
+  RecordedEvent,
+} from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Model } from '../../core/model/model.js';
+import type { FeatureCalls } from '../own-streams.js';
+import type { ObservedHeads, Pin, Unit } from './observed-heads.js';
+
+/** The latest events that one call keeps for all its parts. Further ones are read for each use. */
+const KEPT_BYTES_MAX = 4 * 1024 * 1024;
+/** Roughly the memory of an event besides its data. */
+const EVENT_BYTES = 300;
+
+export interface PinnedParts {
+  readonly calls: Pick<FeatureCalls, 'get' | 'read' | 'explain'>;
+  readonly model: Model;
+  readonly newest: (event: RecordedEvent) => RecordedEvent;
+}
+
+interface Content {
+  state?: Promise<GetResult>;
+  /** Newest first, from the head on. */
+  events?: readonly RecordedEvent[];
+  fetching?: Promise<unknown>;
+}
+
+/** Gives states and events at the pinned heads. What the readings of customers lack comes from ordinary calls. */
+export class PinnedStreams {
+  /** The work has met a change that the heads do not show, so it must start again. */
+  isOvertaken = false;
+  /** The first reading of each further customer brings these along. */
+  wanted: readonly WantedStream[] = [];
+  readonly heads: ObservedHeads;
+  readonly #parts: PinnedParts;
+  readonly #context: CallContext;
+  readonly #contents = new Map<Pin, Content>();
+  #keptBytes = 0;
+
+  constructor(parts: PinnedParts, heads: ObservedHeads, context: CallContext) {
+    this.#parts = parts;
+    this.heads = heads;
+    this.#context = context;
+  }
+
+  /** Resolves when the unit is pinned. @param streams are fetched too, unless it is being pinned already */
+  pin(unit: Unit, streams: readonly WantedStream[]): Promise<void> {
+    if (unit.pinning !== undefined) return unit.pinning;
+    unit.pinning = this.#fetch(unit, streams).then(() => undefined);
+    // A cached result may name a customer that the answer no longer needs.
+    unit.pinning.catch(() => undefined);
+    return unit.pinning;
+  }
+
+  get(pin: Pin, request: GetRequest): GetResult | Promise<GetResult> {
+    const { head } = pin;
+    const { asOf } = request;
+    if (!hasEvents(head)) return absent(head);
+    const isEarlier =
+      asOf &&
+      (asOf.kind === 'time' ? asOf.timeMs < head.lastRecordedAtMs : asOf.revision < head.lastRevision);
+    if (isEarlier) return this.#paged(pin).get(request, this.#context);
+    const content = this.#contentOf(pin);
+    content.state ??= this.#fetchState(pin, head, request);
+    return content.state;
+  }
+
+  async *read(pin: Pin, request: ReadRequest): AsyncGenerator<ReadBatch> {
+    const { head } = pin;
+    if (!hasEvents(head)) return;
+    const { lastRevision } = head;
+    const [low, high] = rangeOf(request, head);
+    if (low > high) return;
+    const isForwards = request.direction === 'forwards';
+    const shaped = (events: readonly RecordedEvent[]) => ({
+      events: request.asStored ? events : events.map(this.#parts.newest),
+      lastRevision,
+    });
+    const isLatest = this.heads.readsAllStreams && lastRevision - low < LATEST_EVENTS_MAX;
+    const latest = isLatest ? await this.#latestEvents(pin, low) : undefined;
+    if (latest !== undefined) {
+      const events = latest.slice(lastRevision - high, lastRevision - low + 1);
+      yield shaped(isForwards ? events.reverse() : events);
+      return;
+    }
+    const [fromRevision, toRevision] = isForwards ? [low, high] : [high, low];
+    // This node upcasts the events, because the owner's newest shape may be one that its model cannot fold.
+    const stored = { ...request, fromRevision, toRevision, limit: high - low + 1, asStored: true };
+    let count = 0;
+    for await (const { events } of this.#paged(pin).read(stored, this.#context)) {
+      if (events.length > 0 && events[0]!.revision !== (isForwards ? low + count : high - count)) break;
+      count += events.length;
+      yield shaped(events);
+    }
+    if (count < stored.limit) throw this.overtaken(pin);
+  }
+
+  explain(pin: Pin, request: ExplainRequest): Promise<Explanation> {
+    const atRevision = hasEvents(pin.head) ? pin.head.lastRevision : undefined;
+    return this.#paged(pin).explain({ atRevision, ...request }, this.#context);
+  }
+
+  /** Returns the error that ends this attempt. A caller sees it only if events were sent already. */
+  overtaken({ unit, aggregateType }: Pin): RingfoldError {
+    this.isOvertaken = true;
+    const name = `the ${aggregateType} stream of customer ${JSON.stringify(unit.customerId)}`;
+    return new RingfoldError('CUSTOMER_REMOVED', `${name} was removed while it was being read`);
+  }
+
+  #paged(pin: Pin): PinnedParts['calls'] {
+    pin.isPaged = true;
+    return this.#parts.calls;
+  }
+
+  async #fetchState(pin: Pin, head: Head, request: GetRequest): Promise<GetResult> {
+    const { unit, aggregateType } = pin;
+    const found = this.#stateIn(await this.heads.observe(unit, [{ aggregateType, withState: true }]), pin);
+    if (found !== undefined) return found;
+    // The stream has moved on, or the owner's model cannot give the state.
+    const asOf = { kind: 'revision', revision: head.lastRevision } as const;
+    const folded = await this.#paged(pin).get({ ...request, asOf, needsOwnModel: true }, this.#context);
+    if (folded.status !== 'found') throw this.overtaken(pin);
+    return folded;
+  }
+
+  /** Undefined if they do not fit one reading. */
+  async #latestEvents(pin: Pin, low: number): Promise<readonly RecordedEvent[] | undefined> {
+    const content = this.#contentOf(pin);
+    const reaching = (events: Content['events']) =>
+      events?.at(-1) !== undefined && events.at(-1)!.revision <= low ? events : undefined;
+    if (content.fetching !== undefined) await content.fetching;
+    if (reaching(content.events)) return content.events;
+    const fetching = this.#fetch(pin.unit, [{ aggregateType: pin.aggregateType, eventsFrom: low }]);
+    content.fetching = fetching;
+    return reaching(eventsIn(await fetching, pin));
+  }
+
+  async #fetch(unit: Unit, streams: readonly WantedStream[]): Promise<CustomerReading> {
+    const reading = await this.heads.observe(unit, streams);
+    for (const { aggregateType } of reading.contents) {
+      const pin = this.heads.pinOf(unit, aggregateType, false);
+      const content = this.#contentOf(pin);
+      const found = this.#stateIn(reading, pin);
+      if (found !== undefined) content.state ??= Promise.resolve(found);
+      const events = eventsIn(reading, pin);
+      for (const { data, metadata } of events) this.#keptBytes += EVENT_BYTES + data.length + metadata.length;
+      if (this.#keptBytes <= KEPT_BYTES_MAX && events.length > (content.events?.length ?? 0))
+        content.events = events;
+    }
+    return reading;
+  }
+
+  #stateIn({ heads, contents }: CustomerReading, pin: Pin): GetResult | undefined {
+    const { aggregateType, head } = pin;
+    const { state, stateVersion } = ofStream(contents, aggregateType) ?? {};
+    if (state === undefined || !pin.isLike(ofStream(heads, aggregateType))) return undefined;
+    if (stateVersion !== this.#parts.model.aggregate(aggregateType).stateVersion) return undefined;
+    const { lastRevision: revision, lastRecordedAtMs: recordedAtMs } = head!;
+    return { status: 'found', state, stateVersion, revision, recordedAtMs, sessionToken: '' };
+  }
+
+  #contentOf(pin: Pin): Content {
+    let content = this.#contents.get(pin);
+    if (content === undefined) {
+      content = {};
+      this.#contents.set(pin, content);
+    }
+    return content;
+  }
+}
+
+function absent(head: Head | undefined): GetResult {
+  return head === undefined
+    ? { status: 'not_found', sessionToken: '' }
+    : { status: 'removed', revision: head.lastRevision, sessionToken: '' };
+}
+
+/** Returns the events of a reading from the pinned head backwards. */
+function eventsIn({ heads, contents }: CustomerReading, { aggregateType, head }: Pin): RecordedEvent[] {
+  if (ofStream(heads, aggregateType)?.token !== head?.token) return [];
+  return (
+    ofStream(contents, aggregateType)?.events?.filter(({ revision }) => revision <= head!.lastRevision) ?? []
+  );
+}
+
+/** Returns the lowest and the highest revision that a read would give at the head. */
+function rangeOf({ direction, fromRevision, toRevision, limit }: ReadRequest, head: Head): [number, number] {
+  const isForwards = direction === 'forwards';
+  const [first, last] = isForwards ? [fromRevision, toRevision] : [toRevision, fromRevision];
+  const low = Math.max(first ?? 0, head.firstRevision);
+  const high = Math.min(last ?? head.lastRevision, head.lastRevision);
+  return isForwards ? [low, Math.min(high, low + limit - 1)] : [Math.max(low, high - limit + 1), high];
+}

@@ -1,0 +1,283 @@
+import { eventCountOf, type Head, hasEvents, type WantedStream } from '../../core/customer-reading.js';
+import type {
+  CallContext,
+  ExplainRequest,
+  Explanation,
+  GetRequest,
+  GetResult,
+  ReadBatch,
+  ReadRequest,
+} from '../../core/customer-store.js';
+import type { Model } from '../../core/model/model.js';
+import { InnerContext } from '../own-streams.js';
+import type { Pin } from './observed-heads.js';
+import type { PinnedStreams } from './pinned-streams.js';
+import type { CachedResult, ResultCache } from './result-cache.js';
+
+/** A result of more events than this is worth a new attempt, which can continue it. */
+const CHEAP_EVENTS_MAX = 256;
+const NO_STREAMS: readonly WantedStream[] = [];
+
+export type Presence = 'found' | 'removed' | 'not_found';
+
+export type EventRange = Pick<ReadRequest, 'customerId' | 'aggregateType'> & Partial<ReadRequest>;
+
+/** A result that is a pure function of some streams. */
+export interface Derivation<Value> {
+  readonly key: string;
+  /** Whether a cached value fits what it depends on besides the streams. Default: yes. */
+  fits?(value: Value): boolean;
+  /** Roughly the value's memory. Undefined: it is not worth caching. */
+  bytesOf(value: Value): number | undefined;
+}
+
+/** What all parts of one attempt share. */
+export interface Attempt {
+  readonly streams: PinnedStreams;
+  readonly model: Model;
+  readonly cache: ResultCache;
+  /** Results that were newer than the heads of an earlier attempt. The cache may be ahead again. */
+  readonly carried: Map<string, CachedResult>;
+  readonly derived: Map<string, { readonly part: Reading; readonly value: Promise<unknown> }>;
+}
+
+/**
+ * Customers at one set of heads. A customer is pinned when it is first needed. A reading is also a call's context, and the
+ * features' `get`, `read` and `explain` are answered from it if they are given it. `Readings.run` makes one.
+ */
+export class Reading extends InnerContext {
+  readonly #attempt: Attempt;
+  /** The streams that this part of the work has used. */
+  readonly #pins = new Set<Pin>();
+
+  constructor(context: CallContext, attempt: Attempt) {
+    super(context);
+    this.#attempt = attempt;
+  }
+
+  /** Fetches these with the heads of each customer that is pinned from now on, which saves a call to its owner. */
+  want(...streams: WantedStream[]): void {
+    this.#attempt.streams.wanted = streams;
+  }
+
+  /** Pins a stream now, so that it shares a call to its owner with the customers that are read first. */
+  expect(customerId: string, aggregateType: string): void {
+    const { streams } = this.#attempt;
+    void streams.pin(streams.heads.unitOf(customerId, aggregateType), NO_STREAMS);
+  }
+
+  /** Undefined if the stream has no events. */
+  async head(customerId: string, aggregateType: string): Promise<Head | undefined> {
+    const { head } = await this.#use(customerId, { aggregateType });
+    return hasEvents(head) ? head : undefined;
+  }
+
+  /** Returns the heads of the customers whose stream has events, in the same order. */
+  async heads(
+    customers: readonly { readonly customerId: string }[],
+    aggregateType: string,
+  ): Promise<Map<string, Head>> {
+    const pins = customers.map(({ customerId }) => this.#use(customerId, { aggregateType }));
+    const heads = new Map<string, Head>();
+    for (const { unit, head } of areReady(pins) ? pins : await Promise.all(pins))
+      if (hasEvents(head)) heads.set(unit.customerId, head);
+    return heads;
+  }
+
+  /** Unlike with `head`, further events do not change what was read. */
+  async presence(customerId: string, aggregateType: string): Promise<Presence> {
+    const { head } = await this.#use(customerId, { aggregateType }, true);
+    return head === undefined ? 'not_found' : hasEvents(head) ? 'found' : 'removed';
+  }
+
+  /** As `head`, for a caller that reads the stream up to there with an ordinary call. */
+  async headToRead(customerId: string, aggregateType: string): Promise<Head | undefined> {
+    const pin = await this.#use(customerId, { aggregateType });
+    pin.isPaged = true;
+    return hasEvents(pin.head) ? pin.head : undefined;
+  }
+
+  /** The state is one of this node's model. The answer has no session token. */
+  async get(request: GetRequest): Promise<GetResult> {
+    const { customerId, aggregateType, asOf } = request;
+    this.#attempt.model.aggregate(aggregateType);
+    const pin = await this.#use(customerId, { aggregateType, withState: asOf === undefined });
+    return await this.#attempt.streams.get(pin, request);
+  }
+
+  /** As `get`. */
+  state(customerId: string, aggregateType: string, asOf?: GetRequest['asOf']): Promise<GetResult> {
+    const fresh = { consistency: 'linearizable', sessionToken: '', needsOwnModel: true } as const;
+    return this.get({ customerId, aggregateType, asOf, ...fresh });
+  }
+
+  async *read(request: ReadRequest): AsyncGenerator<ReadBatch> {
+    const { customerId, aggregateType } = request;
+    yield* this.#attempt.streams.read(await this.#use(customerId, { aggregateType }), request);
+  }
+
+  /** As `read`, by default oldest first and up to the head. */
+  events(range: EventRange): AsyncGenerator<ReadBatch> {
+    const all = { direction: 'forwards', limit: Number.POSITIVE_INFINITY } as const;
+    return this.read({ ...all, consistency: 'linearizable', sessionToken: '', ...range });
+  }
+
+  async explain(request: ExplainRequest): Promise<Explanation> {
+    const { customerId, aggregateType } = request;
+    return await this.#attempt.streams.explain(await this.#use(customerId, { aggregateType }), request);
+  }
+
+  /** Call it if another node will answer a part of the work, at a moment of its own. */
+  requireUnchanged(): void {
+    this.#attempt.streams.heads.mustStayUnchanged = true;
+  }
+
+  /** Ends the attempt, because a value that was read in another way is newer than the stream's head. */
+  async startOver(customerId: string, aggregateType: string): Promise<never> {
+    throw this.#attempt.streams.overtaken(await this.#use(customerId, { aggregateType }));
+  }
+
+  /**
+   * Returns a cached result if the streams that it was derived from are unchanged, and computes it otherwise.
+   * @param compute must read everything through the reading that it is given
+   */
+  async derive<Value>(how: Derivation<Value>, compute: (part: Reading) => Promise<Value>): Promise<Value> {
+    const { derived } = this.#attempt;
+    let shared = derived.get(how.key);
+    if (shared === undefined) {
+      const part = this.part();
+      shared = { part, value: part.#cachedOrComputed(how, compute) };
+      derived.set(how.key, shared);
+    }
+    try {
+      return (await shared.value) as Value;
+    } finally {
+      for (const pin of shared.part.#pins) this.#pins.add(pin);
+    }
+  }
+
+  /** Returns the same reading with a record of its own of what it uses, for a result that is passed to `keep`. */
+  part(): Reading {
+    return new Reading(this, this.#attempt);
+  }
+
+  /** Caches a result of the streams that this part has used. */
+  keep<Value>({ key, bytesOf }: Derivation<Value>, value: Value): void {
+    const { cache, streams } = this.#attempt;
+    const sizeBytes = streams.isOvertaken ? undefined : bytesOf(value);
+    if (sizeBytes === undefined) cache.delete(key);
+    else cache.set(key, { value, dependencies: Array.from(this.#pins, (pin) => pin.dependency) }, sizeBytes);
+  }
+
+  /** Returns a cached result whose streams are unchanged. */
+  async cached<Value>(how: Derivation<Value>): Promise<Value | undefined> {
+    const cached = fitting(how, this.#attempt.cache.get(how.key));
+    return cached !== undefined && (await this.#isCurrent(cached)) ? cached.value : undefined;
+  }
+
+  /** Returns a cached result whose streams have had nothing but appends. It may have events beyond the heads. */
+  async related<Value>(how: Derivation<Value>): Promise<Value | undefined> {
+    const cached = fitting(how, this.#attempt.cache.get(how.key));
+    return cached && (await this.#growthSince(how.key, cached)) !== 'none' ? cached.value : undefined;
+  }
+
+  /** As `related`, but the result has no events beyond the heads. */
+  async earlier<Value>(how: Derivation<Value>): Promise<Value | undefined> {
+    const { cache, carried } = this.#attempt;
+    const { key } = how;
+    for (const result of [cache.get(key), carried.get(key)]) {
+      const cached = fitting(how, result);
+      const growth = cached && (await this.#growthSince(key, cached));
+      if (growth === 'grown') return cached!.value;
+      if (growth !== 'ahead' || carried.has(key) || isCheap(cached!)) continue;
+      carried.set(key, cached!);
+      const { customerId, aggregateType } = cached!.dependencies[0]!;
+      await this.startOver(customerId, aggregateType);
+    }
+    return undefined;
+  }
+
+  async #cachedOrComputed<Value>(how: Derivation<Value>, compute: (part: Reading) => Promise<Value>) {
+    const cached = fitting(how, this.#attempt.cache.get(how.key));
+    if (cached !== undefined && (await this.#isCurrent(cached))) return cached.value;
+    const value = await compute(this);
+    this.keep(how, value);
+    return value;
+  }
+
+  /** Asks all owners at once. After the first difference it waits for none, so a former member cannot hold up the call. */
+  async #isCurrent({ dependencies }: CachedResult): Promise<boolean> {
+    const { heads } = this.#attempt.streams;
+    const units = this.#pinAll(dependencies);
+    const pins: Pin[] = [];
+    for (const [at, dependency] of dependencies.entries()) {
+      const unit = units[at]!;
+      if (unit.pinned === undefined && pins.length === at) await unit.pinning;
+      const pin = unit.pinned && heads.pinOf(unit, dependency.aggregateType, dependency.isPresenceOnly);
+      if (pin?.confirms(dependency)) pins.push(pin);
+    }
+    if (pins.length < dependencies.length) return false;
+    for (const pin of pins) this.#record(pin);
+    return true;
+  }
+
+  /** Drops a result that may have erased data. */
+  async #growthSince(key: string, { dependencies }: CachedResult): Promise<'grown' | 'ahead' | 'none'> {
+    const { streams, cache } = this.#attempt;
+    const units = this.#pinAll(dependencies);
+    let isAhead = false;
+    for (const [at, dependency] of dependencies.entries()) {
+      const unit = units[at]!;
+      if (unit.pinned === undefined) await unit.pinning;
+      const pin = streams.heads.pinOf(unit, dependency.aggregateType, dependency.isPresenceOnly);
+      const { head } = dependency;
+      if (pin.confirms(dependency) || !hasEvents(head)) continue;
+      if (pin.head?.token !== head.token) {
+        cache.delete(key);
+        return 'none';
+      }
+      isAhead ||= pin.head.lastRevision < head.lastRevision;
+    }
+    return isAhead ? 'ahead' : 'grown';
+  }
+
+  #pinAll(dependencies: CachedResult['dependencies']) {
+    const { streams } = this.#attempt;
+    return dependencies.map(({ customerId, aggregateType }) => {
+      const unit = streams.heads.unitOf(customerId, aggregateType);
+      if (unit.pinned === undefined) void streams.pin(unit, NO_STREAMS);
+      return unit;
+    });
+  }
+
+  #use(customerId: string, stream: WantedStream, isPresenceOnly = false): Pin | Promise<Pin> {
+    const { streams } = this.#attempt;
+    const { aggregateType } = stream;
+    const unit = streams.heads.unitOf(customerId, aggregateType);
+    const record = () => this.#record(streams.heads.pinOf(unit, aggregateType, isPresenceOnly));
+    if (unit.pinned !== undefined) return record();
+    const others = streams.wanted.filter((one) => one.aggregateType !== aggregateType);
+    const own = { ...stream, ...streams.wanted.find((one) => one.aggregateType === aggregateType) };
+    return streams.pin(unit, [own, ...others]).then(record);
+  }
+
+  #record(pin: Pin): Pin {
+    pin.isUsed = true;
+    this.#pins.add(pin);
+    return pin;
+  }
+}
+
+function fitting<Value>({ fits }: Derivation<Value>, result: CachedResult | undefined) {
+  const cached = result as CachedResult<Value> | undefined;
+  return cached !== undefined && (fits?.(cached.value) ?? true) ? cached : undefined;
+}
+
+function areReady(pins: (Pin | Promise<Pin>)[]): pins is Pin[] {
+  return !pins.some((pin) => pin instanceof Promise);
+}
+
+function isCheap({ dependencies }: CachedResult): boolean {
+  const heads = dependencies.flatMap(({ head }) => head ?? []);
+  return eventCountOf(heads) <= CHEAP_EVENTS_MAX;
+}

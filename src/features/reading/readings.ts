@@ -1,0 +1,124 @@
+import type { CustomerReader } from '../../core/customer-reading.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { lacksModel, RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import type { Model } from '../../core/model/model.js';
+import { newestShape } from '../../core/model/newest-shape.js';
+import type { Catalog } from '../../ports/engine.js';
+import { type FeatureCalls, featureCalls, InnerContext } from '../own-streams.js';
+import { ObservedHeads } from './observed-heads.js';
+import { type PinnedParts, PinnedStreams } from './pinned-streams.js';
+import { ReaderOfLookups } from './reader-of-lookups.js';
+import { Reading } from './reading.js';
+import { type CachedResult, ResultCache } from './result-cache.js';
+
+/**
+ * @limit people Times that an answer about a person is computed while several of its customers keep changing. The answer
+ * then has every acknowledged write, but its customers may be of different moments.
+ */
+const MOMENT_ATTEMPTS_MAX = 3;
+/**
+ * @limit people Times that a read of a person starts again after a removal, redaction, truncation, split or election.
+ * `UNAVAILABLE`, which clients retry.
+ */
+const ATTEMPTS_MAX = 8;
+
+export interface ReadingsEnvironment {
+  readonly calls: FeatureCalls;
+  /** Absent: readings are built from lookups. */
+  readonly readCustomer?: CustomerReader['read'];
+  readonly model: Model;
+}
+
+export interface Outcome<Result> {
+  readonly result: Result;
+  /** False if several customers kept changing, or if no proof was needed. */
+  readonly isOfOneMoment: boolean;
+}
+
+/** Runs work that reads several streams, so that all it has read held together at one moment of the call. */
+export class Readings {
+  /** The features' calls. A read whose context is a reading is answered from that reading. */
+  readonly calls: FeatureCalls;
+  readonly #parts: PinnedParts;
+  readonly #cache = new ResultCache();
+  readonly #reader: () => CustomerReader;
+  #tick = 0;
+  readonly #ticks = { next: () => ++this.#tick };
+
+  constructor({ calls, readCustomer, model }: ReadingsEnvironment, catalog: Pick<Catalog, 'featureLevel'>) {
+    this.#parts = { calls, model, newest: newestShape(model) };
+    const ofLookups = new ReaderOfLookups(calls, model, this.#cache);
+    const ofOwners = readCustomer ? { readsAllStreams: true, read: readCustomer } : ofLookups;
+    this.#reader = () => (catalog.featureLevel >= FEATURE_LEVELS.readings ? ofOwners : ofLookups);
+    this.calls = {
+      ...featureCalls(() => calls),
+      get: (request, context) => (context instanceof Reading ? context : calls).get(request, context),
+      read: (request, context) => (context instanceof Reading ? context : calls).read(request, context),
+      explain: (request, context) => (context instanceof Reading ? context : calls).explain(request, context),
+    };
+  }
+
+  /**
+   * Work inside another reading becomes a part of it.
+   * @param work may run several times, so it must not write
+   */
+  async run<Result>(context: CallContext, work: (reading: Reading) => Promise<Result>): Promise<Result> {
+    if (!(context instanceof Reading)) return (await this.attempt(context, work, () => true)).result;
+    try {
+      return await work(context);
+    } catch (thrown) {
+      // A node with another model may answer this part instead.
+      if (lacksModel(thrown)) context.requireUnchanged();
+      throw thrown;
+    }
+  }
+
+  /** As `run`, for streams that need not be of one moment. */
+  async glance<Result>(context: CallContext, work: (reading: Reading) => Promise<Result>): Promise<Result> {
+    if (context instanceof Reading) return await work(context);
+    return (await this.attempt(context, work, () => false)).result;
+  }
+
+  /** As `run`. The heads are compared again only for a result that needs one moment. */
+  async attempt<Result>(
+    caller: CallContext,
+    work: (reading: Reading) => Promise<Result>,
+    needsMoment: (result: Result) => boolean,
+  ): Promise<Outcome<Result>> {
+    const context = new InnerContext(caller);
+    const carried = new Map<string, CachedResult>();
+    let settled: ObservedHeads | undefined;
+    let momentAttempts = 0;
+    for (let count = 0; count < ATTEMPTS_MAX; count++) {
+      const heads = settled ?? new ObservedHeads(this.#reader(), this.#ticks, context);
+      settled = undefined;
+      const streams = new PinnedStreams(this.#parts, heads, context);
+      const attempt = { streams, carried, model: this.#parts.model, cache: this.#cache, derived: new Map() };
+      let result: Result;
+      try {
+        result = await work(new Reading(context, attempt));
+      } catch (thrown) {
+        if (await isOvertaken(streams, thrown)) continue;
+        throw thrown;
+      }
+      if (streams.isOvertaken) continue;
+      if (!needsMoment(result)) return { result, isOfOneMoment: false };
+      const proof = await heads.prove();
+      if (proof === 'proven') return { result, isOfOneMoment: true };
+      if (proof === 'overtaken') continue;
+      if (++momentAttempts >= MOMENT_ATTEMPTS_MAX || !(await heads.settle()))
+        return { result, isOfOneMoment: false };
+      settled = heads;
+    }
+    throw new RingfoldError('UNAVAILABLE', 'other calls keep changing the person; try again');
+  }
+}
+
+/** An ordinary call fails in several ways if the events that it asks for have just gone. */
+async function isOvertaken({ isOvertaken, heads }: PinnedStreams, thrown: unknown): Promise<boolean> {
+  if (isOvertaken) return true;
+  const { code } = RingfoldError.from(thrown);
+  const mayBeGone = ['CUSTOMER_REMOVED', 'INVALID_ARGUMENT', 'REVISION_NOT_REACHED'].includes(code);
+  return mayBeGone && heads.isPaged && (await heads.prove()) === 'overtaken';
+}

@@ -1,0 +1,53 @@
+import { readPerson, storedPerson } from '../identity/person-reading.js';
+import { isAsStored } from '../identity/presumed-links.js';
+import type { Reading } from '../reading/reading.js';
+import { namesConsent } from './consented-contact.js';
+import { evaluate, type Facts, type Verdict } from './evaluate.js';
+import { type FactSources, PersonFacts } from './person-facts.js';
+import type { Rule } from './rule.js';
+
+/** A person whose segments a caller asks for. */
+export class EvaluatedPerson {
+  /** The facts of the customers that stored links join. */
+  readonly facts: PersonFacts;
+  /** A person without events is in no segment. */
+  readonly hasEvents: boolean;
+  readonly #readPresumed: () => Promise<PersonFacts | undefined>;
+  #presumed: Promise<PersonFacts | undefined> | undefined;
+
+  private constructor(
+    facts: PersonFacts,
+    hasEvents: boolean,
+    readPresumed: () => Promise<PersonFacts | undefined>,
+  ) {
+    this.facts = facts;
+    this.hasEvents = hasEvents;
+    this.#readPresumed = readPresumed;
+  }
+
+  static async read(sources: FactSources, customerId: string, reading: Reading): Promise<EvaluatedPerson> {
+    const { person, firstStream } = await storedPerson(sources.parts, customerId, reading);
+    const readPresumed = async () => {
+      const whole = await readPerson(sources.parts, person.personId, reading);
+      return isAsStored(whole) ? undefined : new PersonFacts(sources, whole.person, reading);
+    };
+    return new EvaluatedPerson(
+      new PersonFacts(sources, person, reading),
+      firstStream !== undefined,
+      readPresumed,
+    );
+  }
+
+  /** A presumed link makes nobody a member, but a withdrawal behind it counts at once. Undefined without events. */
+  async verdict(
+    rule: Rule,
+    view: (facts: PersonFacts) => Facts = (facts) => facts,
+  ): Promise<Verdict | undefined> {
+    if (!this.hasEvents) return undefined;
+    const verdict = await evaluate(rule, view(this.facts));
+    if (!verdict.holds || !namesConsent(rule)) return verdict;
+    this.#presumed ??= this.#readPresumed();
+    const presumed = await this.#presumed;
+    return presumed === undefined ? verdict : await evaluate(rule, view(presumed));
+  }
+}
