@@ -63,6 +63,8 @@ export interface FaultProfile {
   peopleClientCount?: number;
   /** Clients that read persons while others change them. No seed draws them: the world `personReadings` has them. */
   personReaderCount?: number;
+  /** The writers of that world never pause, and keep all customers busy. */
+  arePersonsBusy?: boolean;
   /** Processes that run the consumer. */
   consumerCount: number;
   keyCount: number;

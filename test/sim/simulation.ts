@@ -358,7 +358,14 @@ class Simulation {
   private makeReadings(nodeIds: readonly string[]): SimReadings | undefined {
     const { seed, profile, network, pace, hasLoneReplicas } = this;
     if (profile.personReaderCount === undefined) return undefined;
-    const run = { nodeIds, network, pace, hasLoneReplicas, tally: this.history };
+    const run = {
+      nodeIds,
+      network,
+      pace,
+      hasLoneReplicas,
+      tally: this.history,
+      isBusy: profile.arePersonsBusy === true,
+    };
     return new SimReadings(seed, profile.personReaderCount, run);
   }
 

@@ -495,3 +495,8 @@ export function personReadings(profile: FaultProfile): FaultProfile {
     },
   };
 }
+
+/** The same, but several customers of a person are written without pause, so a read may find no quiet moment. */
+export function busyPersonReadings(profile: FaultProfile): FaultProfile {
+  return { ...personReadings(profile), arePersonsBusy: true, operationsBegunMin: 600 };
+}

@@ -11,6 +11,8 @@ import type { Timeline } from './timeline.js';
 const FAILURE_PAUSE_MS = 100;
 
 export interface ReadingsRun extends CallTargets, Pick<ClientOptions, 'hasLoneReplicas'> {
+  /** Whether the writers never pause, and keep all customers busy. */
+  readonly isBusy: boolean;
   readonly pace: Pace;
   /** The run's counts of operations, which decide its length. */
   readonly tally: Pick<History, 'begun' | 'operations'>;

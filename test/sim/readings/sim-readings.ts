@@ -12,6 +12,7 @@ import { Writer } from './writer.js';
 
 const NAMES = ['al', 'bo', 'cy'];
 const WRITER_COUNT = 2;
+const BUSY_WRITER_COUNT = 4;
 const DEFINITION_TIMEOUTS_MS = [1000];
 const DEFINITION_PAUSE_MS = 20;
 
@@ -44,7 +45,7 @@ export class SimReadings {
     this.clients = [
       ...clients(
         'writer',
-        WRITER_COUNT,
+        run.isBusy ? BUSY_WRITER_COUNT : WRITER_COUNT,
         13,
         (name, random) => new Writer(name, surroundings, progress, random),
       ),

@@ -34,13 +34,14 @@ export interface Progress {
 
 /** Changes the customers. It never repeats a failed call, because the timeline learns from the logs what was stored. */
 export class Writer implements Role {
-  readonly thinkMsMean = 25;
+  readonly thinkMsMean: number;
   readonly #surroundings: ReadingsSurroundings;
   readonly #progress: Progress;
   readonly #port: CallPort;
   readonly #random: Prng;
 
   constructor(name: string, surroundings: ReadingsSurroundings, progress: Progress, random: Prng) {
+    this.thinkMsMean = surroundings.isBusy ? 1 : 25;
     this.#surroundings = surroundings;
     this.#progress = progress;
     this.#port = new CallPort(name, surroundings, random, TIMEOUTS_MS);
@@ -48,11 +49,13 @@ export class Writer implements Role {
   }
 
   async step(): Promise<boolean> {
-    const { timeline, counts } = this.#surroundings;
+    const { timeline, counts, isBusy } = this.#surroundings;
     const { customerIds } = timeline;
     const stretch = Math.floor(this.#progress.writes++ / STRETCH_WRITES);
-    const isOneBusy = stretch % 2 === 1;
+    const isOneBusy = !isBusy && stretch % 2 === 1;
     const id = isOneBusy ? customerIds[stretch % customerIds.length]! : this.#random.pick(customerIds);
+    // Busy customers disturb a read only while they are linked.
+    const partingShare = isBusy ? 0.2 : 1;
     const steps = [
       { weight: 24, take: () => this.#append(id, 'customer', [this.#order()]) },
       { weight: 10, take: () => this.#append(id, 'customer', [this.#emailChange()]) },
@@ -62,8 +65,8 @@ export class Writer implements Role {
       { weight: 0.5, take: () => this.#append(id, 'activity', this.#views(BURST_VIEWS)) },
       { weight: 12, take: () => this.#redact(id) },
       { weight: isOneBusy ? 0 : 20, take: () => this.#link(id) },
-      { weight: isOneBusy ? 0 : 14, take: () => this.#unlink(id) },
-      { weight: isOneBusy ? 0 : 8, take: () => this.#remove(id) },
+      { weight: isOneBusy ? 0 : 14 * partingShare, take: () => this.#unlink(id) },
+      { weight: isOneBusy ? 0 : 8 * partingShare, take: () => this.#remove(id) },
     ];
     try {
       await this.#random.weighted(steps, ({ weight }) => weight).take();
