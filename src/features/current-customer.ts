@@ -4,33 +4,34 @@ import { foldedEvent } from '../core/model/folded-event.js';
 import type { Model } from '../core/model/model.js';
 import { builtInPart, isExtensionFailure } from '../core/shop/built-in-part.js';
 import type { CustomerState } from '../core/shop/customer-state.js';
-import { type CurrentState, currentState, LINEARIZABLE } from './current-state.js';
-import { type FeatureCalls, unchanged } from './own-streams.js';
+import { parseJsonBytes } from '../lib/bytes.js';
+import { type FeatureCalls, LINEARIZABLE } from './own-streams.js';
 
 export interface CustomerParts {
   readonly calls: Pick<FeatureCalls, 'get' | 'read'>;
   readonly model: Model;
 }
 
-/** Returns the built-in fields of a customer, even if an extension's fold fails. A replaced aggregate may lack them. */
+/**
+ * Returns the built-in fields of a customer, even if an extension's fold fails. A replaced aggregate may lack them.
+ * Undefined if the stream has no events.
+ */
 export async function currentCustomer(
   { calls, model }: CustomerParts,
   customerId: string,
   context: CallContext,
-): Promise<CurrentState<Partial<CustomerState>>> {
-  const stream = { customerId, aggregateType: CUSTOMER };
+): Promise<Partial<CustomerState> | undefined> {
+  const stream = { customerId, aggregateType: CUSTOMER, ...LINEARIZABLE };
   try {
-    return await currentState(calls, stream, context);
+    const found = await calls.get(stream, context);
+    return found.status === 'found' ? parseJsonBytes(found.state) : undefined;
   } catch (thrown) {
     if (!isExtensionFailure(thrown, model.aggregate(CUSTOMER))) throw thrown;
   }
-  const all = { ...stream, ...LINEARIZABLE, direction: 'forwards', limit: Number.POSITIVE_INFINITY } as const;
+  const all = { ...stream, direction: 'forwards', limit: Number.POSITIVE_INFINITY } as const;
   let state: CustomerState | undefined;
-  let revision: number | undefined;
   for await (const { events } of calls.read(all, context))
-    for (const event of events) {
+    for (const event of events)
       state = builtInPart.fold(state ?? builtInPart.initial, foldedEvent(event)) as CustomerState;
-      revision = event.revision;
-    }
-  return { state, expected: unchanged({ revision }) };
+  return state;
 }

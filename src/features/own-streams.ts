@@ -198,6 +198,7 @@ export async function* findAll(
   } while (pageToken !== '');
 }
 
+export const LINEARIZABLE = { consistency: 'linearizable', sessionToken: '' } as const;
 export const ANY: ExpectedRevision = { kind: 'any' };
 export const STREAM_EXISTS: ExpectedRevision = { kind: 'stream_exists' };
 

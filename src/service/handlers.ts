@@ -77,6 +77,7 @@ export function handlersOf({
 }: Services) {
   const redaction = {
     calls: people.parts.streams.calls,
+    updates: people.parts.updates,
     profiles: people.profiles.streams,
     model,
     redactOne: store.redact.bind(store),

@@ -16,7 +16,7 @@ import { NodePeople } from '../features/identity/node-people.js';
 import { featureCalls } from '../features/own-streams.js';
 import { listOrders } from '../features/reports/person-orders.js';
 import { Reporter } from '../features/reports/reporter.js';
-import { SaleWriter } from '../features/reports/sale-writer.js';
+import { SaleWriter } from '../features/reports/sale-write.js';
 import { withReservedAggregates } from '../features/reserved-aggregates.js';
 import { WriteKeys } from '../features/tracking/write-keys.js';
 import { DeletionRequests } from '../features/webhooks/deletion-requests.js';
@@ -290,7 +290,6 @@ export class RingfoldNode {
     const routing = new RestoreRouting({ directory: local, peers, routes, ownerWatch });
     this.restores = new NodeRestores({ ...parts, engine, routing, partitions: local, gate: this.gate });
     this.writeKeys = new WriteKeys({
-      store: () => this.ownCalls,
       readCopies,
       people: this.people,
       catalog,

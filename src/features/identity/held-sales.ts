@@ -13,8 +13,8 @@ import {
   searchKeysOfSale,
 } from '../../core/shop/sales/sale-names.js';
 import { shortSha256 } from '../../lib/sha256.js';
-import { LINEARIZABLE } from '../current-state.js';
 import { type HolderSearch, searchSale } from '../holder-search.js';
+import { LINEARIZABLE } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
 import { normalized } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';

@@ -84,6 +84,7 @@ export class NodePeople implements People {
       ...environment,
       calls: this.parts.readings.calls,
       catalog,
+      updates: this.parts.updates,
       customerIdsOf,
       settleLinks,
     });

@@ -1,5 +1,4 @@
 import { CUSTOMER } from '../../core/access/caller.js';
-import { unlessConflict, untilDecided } from '../../core/attempts.js';
 import type { AppendRequest, CallContext } from '../../core/customer-store.js';
 import { isJunkEmail } from '../../core/email-address.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -9,16 +8,19 @@ import { metadataOf } from '../../core/model/stored-json.js';
 import { hasStandIn } from '../../core/provisional-marks.js';
 import { customer } from '../../core/shop/customer.js';
 import { customerEvents } from '../../core/shop/customer-events.js';
+import type { CustomerState } from '../../core/shop/customer-state.js';
 import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import { type CustomerParts, currentCustomer } from '../current-customer.js';
 import type { OwnStreams } from '../own-streams.js';
+import { type Change, NO_CHANGE, type Updates } from '../updates.js';
 import { EMAIL, isAddressId } from './identifiers.js';
 import type { Member } from './members.js';
 
 interface Parts extends CustomerParts {
   readonly streams: OwnStreams;
+  readonly updates: Updates;
 }
 
 /** Replaces a contact that was taken out of a profile. The event must stay valid, so it has the form of an address. */
@@ -83,7 +85,7 @@ export class OwnAddresses {
     context: CallContext,
   ): Promise<Omit<ProfileAddress, 'revision'> | undefined> {
     try {
-      const { state } = await currentCustomer(this.#parts, customerId, context);
+      const state = await currentCustomer(this.#parts, customerId, context);
       if (state === undefined) return undefined;
       // A model file may have replaced the aggregate, so the state can be anything.
       const { profile, email } = Object(state);
@@ -105,28 +107,29 @@ export class OwnAddresses {
     context: CallContext,
     { replaced, firstWrite }: { replaced?: ReadonlySet<string>; firstWrite?: FirstWrite | undefined } = {},
   ): Promise<boolean> {
-    const { model, streams } = this.#parts;
+    const { model, updates } = this.#parts;
     const isUsable = isAddressId(email) && customerEvents.emailChanged.safeParse({ email }).success;
     if (!isUsable || !hasBuiltInFields(model.aggregate(CUSTOMER))) return false;
     const data = utf8Bytes(JSON.stringify({ email }));
     const events = [{ type: 'email-changed', data, metadata: NO_BYTES, occurredAtMs: UNDATED_AT_MS }];
-    return await untilDecided('the customer', context, async () => {
-      // The expected revision also keeps the address out of a stream that is removed meanwhile.
-      const { state, expected } = await currentCustomer(this.#parts, customerId, context);
+    const wanted = {
+      aggregateTypes: [CUSTOMER],
+      read: (reading: CallContext) => currentCustomer(this.#parts, customerId, reading),
+    };
+    const decide = (state: Partial<CustomerState> | undefined): Change => {
       const stored = state?.profile?.email === RETRACTED_ADDRESS ? undefined : state?.profile?.email;
       const lacksAddress = stored === undefined ? email !== customerId : replaced?.has(normalEmail(stored));
-      if ((state === undefined && firstWrite === undefined) || !lacksAddress) return false;
-      return await streams.calls
-        .append(
-          { customerId, aggregateType: CUSTOMER, appendId: NO_BYTES, expected, events, ...firstWrite },
-          context,
-        )
-        .then(() => true, unlessConflict);
-    }).catch((thrown) => {
+      if ((state === undefined && firstWrite === undefined) || !lacksAddress) return NO_CHANGE;
+      return { ...firstWrite, streams: [{ aggregateType: CUSTOMER, events }] };
+    };
+    try {
+      // The expected revision also keeps the address out of a stream that is removed meanwhile.
+      return (await updates.update(customerId, wanted, decide, context)).written !== undefined;
+    } catch (thrown) {
       // A stage may remove addresses, and a rule may refuse them. That must not fail a sale which is already stored.
       if (!['INVALID_EVENT', 'RULE_REFUSED'].includes(RingfoldError.from(thrown).code)) throw thrown;
       return false;
-    });
+    }
   }
 
   /** Erases contacts that have stood in for the address of the side's first customer, and puts the side's own in their place. */

@@ -3,6 +3,7 @@ import type { Catalog } from '../../ports/engine.js';
 import type { Random } from '../../ports/random.js';
 import { OwnStreams, type ReadCopies } from '../own-streams.js';
 import { Readings, type ReadingsEnvironment } from '../reading/readings.js';
+import { Updates } from '../updates.js';
 import { Addresses } from './addresses.js';
 import { Claims } from './claims.js';
 import { HiddenIds } from './hidden-ids.js';
@@ -24,18 +25,20 @@ export function identityParts(environment: IdentityEnvironment, catalog: Pick<Ca
   const { readCopies, model, clock, random } = environment;
   const readings = new Readings(environment, catalog);
   const { calls } = readings;
+  const updates = new Updates(readings);
   const streams = new OwnStreams(calls, random);
   const hiddenIds = new HiddenIds(streams, clock, random, readCopies);
   const members = new Members(streams, readings, model, clock);
   const claims = new Claims(streams, hiddenIds, members, random);
   const links = new Links(streams, members, clock, random);
-  const ownAddresses = new OwnAddresses({ calls, model, streams });
+  const ownAddresses = new OwnAddresses({ calls, model, streams, updates });
   return {
     model,
     catalog,
     clock,
     random,
     readings,
+    updates,
     streams,
     hiddenIds,
     members,

@@ -1,6 +1,6 @@
 import { CUSTOMER } from '../../core/access/caller.js';
-import { unlessConflict, untilDecided } from '../../core/attempts.js';
-import type { CallContext, ExpectedRevision, StreamEvents } from '../../core/customer-store.js';
+import { untilDecided } from '../../core/attempts.js';
+import type { CallContext } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
@@ -8,8 +8,14 @@ import type { Model } from '../../core/model/model.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { canStore, EVENT_LEVELS } from '../../core/shop/event-levels.js';
-import { eventsOf, type ProfileChange, RESTATED, timesOf } from '../../core/shop/profile/change.js';
-import type { StatedTimes, StoredProfile } from '../../core/shop/profile/facts.js';
+import {
+  eventsOf,
+  type NewFact,
+  type ProfileChange,
+  RESTATED,
+  timesOf,
+} from '../../core/shop/profile/change.js';
+import type { StoredProfile } from '../../core/shop/profile/facts.js';
 import { PROFILE_TYPES } from '../../core/shop/profile/lists/list-history.js';
 import { overriddenFacts, overriddenTimes, restatements } from '../../core/shop/profile/restate.js';
 import {
@@ -22,8 +28,8 @@ import {
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
 import { currentCustomer } from '../current-customer.js';
-import { currentState, LINEARIZABLE } from '../current-state.js';
-import { ANY, type FeatureCalls } from '../own-streams.js';
+import { type FeatureCalls, LINEARIZABLE } from '../own-streams.js';
+import type { Snapshot, StreamChange, Updates, Wanted } from '../updates.js';
 import { canRestate } from './staged-values.js';
 import { statedTimes } from './stated-times.js';
 
@@ -32,12 +38,13 @@ const MODEL_FAILURES: readonly ErrorCode[] = ['FOLD_FAILED', 'INVALID_EVENT', 'U
 
 export interface ReadProfile extends StoredProfile {
   readonly customerId: string;
-  readonly expectedState: ExpectedRevision;
-  readonly expectedTimes: ExpectedRevision;
+  /** As of the read, because an upgrade may come before the write. */
+  readonly keepsTimes: boolean;
 }
 
 export interface ProfileParts {
-  readonly calls: Pick<FeatureCalls, 'get' | 'read' | 'write'>;
+  readonly calls: Pick<FeatureCalls, 'get' | 'read'>;
+  readonly updates: Updates;
   readonly model: Model;
   readonly catalog: Pick<Catalog, 'featureLevel'>;
 }
@@ -85,28 +92,38 @@ export class ProfileStreams {
     return this.canStoreTags && this.#parts.catalog.featureLevel >= FEATURE_LEVELS.statedTags;
   }
 
-  async read(customerId: string, context: CallContext): Promise<ReadProfile> {
-    const { calls } = this.#parts;
-    // The times come first. Every statement changes them, so their revision also notices one between the two reads.
-    const times = this.keepsTimes
-      ? await currentState<StatedTimes>(calls, { customerId, aggregateType: statedTimes.type }, context)
-      : { state: undefined, expected: ANY };
-    const { state, expected } = await currentCustomer(this.#parts, customerId, context);
+  /** Describes the read of a profile for an update. @param more reads what else the decision needs */
+  wanted<Facts>(
+    customerId: string,
+    more: (profile: ReadProfile, reading: CallContext) => Facts | Promise<Facts>,
+  ): Wanted<Facts> {
+    const { keepsTimes } = this;
+    const ofTimes = { customerId, aggregateType: statedTimes.type, ...LINEARIZABLE };
     return {
-      customerId,
-      state,
-      times: times.state ?? {},
-      expectedState: expected,
-      expectedTimes: times.expected,
+      aggregateTypes: keepsTimes ? [CUSTOMER, statedTimes.type] : [CUSTOMER],
+      read: async (reading) => {
+        const state = await currentCustomer(this.#parts, customerId, reading);
+        const found = keepsTimes ? await this.#parts.calls.get(ofTimes, reading) : undefined;
+        const times: StoredProfile['times'] = found?.status === 'found' ? parseJsonBytes(found.state) : {};
+        return await more({ customerId, state, times, keepsTimes }, reading);
+      },
     };
   }
 
   /** Leaves out the customers that the model cannot fold. */
   async readAll(customerIds: readonly string[], context: CallContext): Promise<ReadProfile[]> {
-    const profiles = await Promise.all(
-      customerIds.map((id) => this.read(id, context).catch(unlessModelFailure)),
-    );
-    return profiles.filter((profile) => profile !== undefined);
+    return (await this.#snapshotsOf(customerIds, context)).map(({ facts }) => facts);
+  }
+
+  async #snapshotsOf(customerIds: readonly string[], context: CallContext): Promise<Snapshot<ReadProfile>[]> {
+    const read = (id: string) =>
+      this.#parts.updates.read(
+        id,
+        this.wanted(id, (profile) => profile),
+        context,
+      );
+    const snapshots = await Promise.all(customerIds.map((id) => read(id).catch(unlessModelFailure)));
+    return snapshots.filter((snapshot) => snapshot !== undefined);
   }
 
   /** Only the events show which source has set a value. */
@@ -137,37 +154,50 @@ export class ProfileStreams {
     );
   }
 
-  /** Returns the parts of a write that fails if another statement has come since `read`. */
-  streamsOf(read: ReadProfile, { events, times }: ProfileChange, metadata: object): StreamEvents[] {
-    const streams: StreamEvents[] = [];
+  /** Returns the events of a change for the two streams. */
+  streamsOf(read: ReadProfile, { events, times }: ProfileChange, metadata: object): StreamChange[] {
+    const streams: StreamChange[] = [];
     if (events.length > 0) {
       const proposed = events.map((event) => ({
         ...event,
         data: jsonOf(event.data),
         metadata: jsonOf(event.metadata ?? metadata),
       }));
-      streams.push({ aggregateType: CUSTOMER, expected: read.expectedState, events: proposed });
+      streams.push({ aggregateType: CUSTOMER, events: proposed });
     }
-    if (this.keepsTimes && Object.keys(times).length > 0) {
+    if (read.keepsTimes && Object.keys(times).length > 0) {
       const stated = { type: 'stated', data: jsonOf(times), metadata: NO_BYTES };
-      streams.push({ aggregateType: statedTimes.type, expected: read.expectedTimes, events: [stated] });
+      streams.push({ aggregateType: statedTimes.type, events: [stated] });
     }
     return streams;
   }
 
-  /** Appends the contact data again that a plain, older event has overridden. Returns whether it has tried to. */
-  async restore(read: ReadProfile, context: CallContext, isImported?: boolean): Promise<boolean> {
+  /** Returns the contact data that a plain, older event has overridden. */
+  async overriddenIn(read: ReadProfile, reading: CallContext): Promise<NewFact[]> {
     const { customerId } = read;
-    if (overriddenTimes(read).length === 0) return false;
-    const facts = overriddenFacts(read, await this.eventsOf(customerId, PROFILE_TYPES, context)).filter(
-      (fact) => canRestate(this.#parts.model, customerId, fact),
+    if (overriddenTimes(read).length === 0) return [];
+    return overriddenFacts(read, await this.eventsOf(customerId, PROFILE_TYPES, reading)).filter((fact) =>
+      canRestate(this.#parts.model, customerId, fact),
     );
-    if (facts.length === 0) return false;
-    const streams = this.streamsOf(read, { events: eventsOf(facts), times: timesOf(facts) }, RESTATED);
-    await this.#parts.calls
-      .write({ customerId, appendId: NO_BYTES, streams, values: [], isImported }, context)
+  }
+
+  /** Appends the overridden contact data again. */
+  async restore(customerId: string, context: CallContext, isImported?: boolean): Promise<void> {
+    const wanted = this.wanted(customerId, async (read, reading) => ({
+      read,
+      facts: await this.overriddenIn(read, reading),
+    }));
+    await this.#parts.updates
+      .update(
+        customerId,
+        wanted,
+        ({ read, facts }) => ({
+          streams: this.streamsOf(read, { events: eventsOf(facts), times: timesOf(facts) }, RESTATED),
+          isImported,
+        }),
+        context,
+      )
       .catch(unlessModelFailure);
-    return true;
   }
 
   /**
@@ -178,12 +208,13 @@ export class ProfileStreams {
     if (customerIds.length < 2 || !this.keepsTimes) return;
     // A restated event can pass another one that was written meanwhile, so only a round without writes is the last.
     const written = new Set<string>();
-    const round = async () => {
+    await untilDecided('the profile', context, async () => {
       // Most persons are one customer and its devices, and a single profile has no rival.
-      const others = await this.readAll(customerIds.slice(1), context);
-      if (others.every(({ state, times }) => state === undefined && Object.keys(times).length === 0))
+      const others = await this.#snapshotsOf(customerIds.slice(1), context);
+      if (others.every(({ facts }) => facts.state === undefined && Object.keys(facts.times).length === 0))
         return true;
-      const profiles = [...(await this.readAll(customerIds.slice(0, 1), context)), ...others];
+      const snapshots = [...(await this.#snapshotsOf(customerIds.slice(0, 1), context)), ...others];
+      const profiles = snapshots.map(({ facts }) => facts);
       const countBefore = written.size;
       const changes = restatements(profiles, ({ customerId }, fact) =>
         canRestate(this.#parts.model, customerId, fact),
@@ -201,14 +232,15 @@ export class ProfileStreams {
         const key = JSON.stringify([customerId, times, tags[at]]);
         if (change.events.length === 0 || written.has(key)) continue;
         const streams = this.streamsOf(profiles[at]!, change, RESTATED);
-        await this.#parts.calls
-          .write({ customerId, appendId: NO_BYTES, streams, values: [], isImported }, context)
-          .catch(unlessModelFailure);
+        const isSettled = await snapshots[at]!.write({ streams, isImported }).then(
+          (result) => result !== undefined,
+          (thrown) => unlessModelFailure(thrown) ?? true,
+        );
+        if (!isSettled) return undefined;
         written.add(key);
       }
       return written.size === countBefore || undefined;
-    };
-    await untilDecided('the profile', context, () => round().catch(unlessConflict));
+    });
   }
 }
 
@@ -216,6 +248,6 @@ function jsonOf(value: object): Uint8Array {
   return utf8Bytes(JSON.stringify(value));
 }
 
-function unlessModelFailure(thrown: unknown): undefined {
+export function unlessModelFailure(thrown: unknown): undefined {
   if (!MODEL_FAILURES.includes(RingfoldError.from(thrown).code)) throw thrown;
 }

@@ -1,4 +1,3 @@
-import { unlessConflict, untilDecided } from '../../core/attempts.js';
 import type { CallContext, StreamEvents, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Recipient } from '../../core/guarded-write.js';
@@ -16,11 +15,11 @@ import {
   isPartOf,
   withEmptyParts,
 } from '../../core/shop/profile/partial-address.js';
-import { decideTags, hasTagEvents } from '../../core/shop/profile/tags.js';
-import { needsEvents } from '../../core/shop/profile/versions.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { decideTags, hasTagEvents, type TaggedProfile } from '../../core/shop/profile/tags.js';
+import { needsEvents, type TracedProfile } from '../../core/shop/profile/versions.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
+import { type Change, NO_CHANGE } from '../updates.js';
 import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
 import { canRestate, withStagedTraits } from './staged-values.js';
 
@@ -43,7 +42,30 @@ export interface ProfileOutcome extends ProfileDecision {
   readonly isFiltered: boolean;
 }
 
-const NOT_WRITTEN = { isRepeat: false, wasRemoved: false, isFiltered: false };
+const REPEATED: ProfileOutcome = {
+  events: [],
+  times: {},
+  outdated: [],
+  surplus: [],
+  unsupported: [],
+  isRepeat: true,
+  wasRemoved: false,
+  isFiltered: false,
+};
+
+/** What the decision on a statement depends on. */
+interface Facts {
+  /** It has events only if the statement's version needs them. */
+  readonly own: ReadProfile & TracedProfile;
+  /** The person's other customers, if the statement needs them. */
+  readonly linked: readonly ReadProfile[];
+  /** The statement, as far as the model and the cluster can store it. */
+  readonly statement: ProfileStatement;
+  /** The fields that were left out of it. */
+  readonly unsupported: readonly string[];
+  /** The person's customers with their tags, the own one first. Undefined if no tags will be stored. */
+  readonly tagged: readonly TaggedProfile[] | undefined;
+}
 
 export interface WriterParts extends ProfileParts {
   /** Returns the ids of all customers of a customer's person. */
@@ -67,9 +89,7 @@ export class ProfileWriter {
   /** Decides what the customer's stream lacks, and writes that at the revision that was read. @throws as `write` */
   async write(request: ProfileRequest, context: CallContext): Promise<ProfileOutcome> {
     const { customerId, isDryRun, isImported } = request;
-    const outcome = await this.#writes.run(customerId, () =>
-      untilDecided('the profile', context, () => this.#attempt(request, context).catch(unlessConflict)),
-    );
+    const outcome = await this.#writes.run(customerId, () => this.#store(request, context));
     // Also after a repeat, because the first attempt may have failed here.
     if (!isDryRun) await this.restate(customerId, context, isImported);
     if (!isDryRun && request.statement.consents.some(({ isGiven }) => !isGiven))
@@ -83,112 +103,124 @@ export class ProfileWriter {
       await this.streams.restate(await this.#parts.customerIdsOf(customerId, context), context, isImported);
   }
 
-  async #attempt(request: ProfileRequest, context: CallContext): Promise<ProfileOutcome> {
-    const { customerId, notRemovedAfter, isImported, message } = request;
-    let read = await this.streams.read(customerId, context);
-    if (!request.isDryRun && (await this.streams.restore(read, context, isImported)))
-      read = await this.streams.read(customerId, context);
-    const decision = await this.#withTags(await this.#decide(read, request, context), read, request, context);
-    const streams = [
-      ...(message ? [message.activity] : []),
-      ...this.streams.streamsOf(read, decision, request.metadata),
-    ];
-    if (streams.length === 0 || request.isDryRun) return { ...decision, ...NOT_WRITTEN };
-    const write = {
-      customerId,
-      appendId: message?.appendId ?? NO_BYTES,
-      streams,
-      values: [],
-      notRemovedAfter,
-      isImported,
-    };
+  /** Overridden contact data is restored first, and only once, because the model may refuse it. */
+  async #store(request: ProfileRequest, context: CallContext): Promise<ProfileOutcome> {
     try {
-      const result = await this.#parts.calls.write(write, context);
-      for (const [at, { aggregateType }] of streams.entries())
-        if (result.streams[at]?.beganStream && !result.repeated)
-          request.onStreamBegun?.(customerId, aggregateType);
-      return {
-        ...decision,
-        isRepeat: result.repeated,
-        // Revisions go on after a removal.
-        wasRemoved: result.streams.some(({ beganStream, firstRevision }) => beganStream && firstRevision > 0),
-        isFiltered: result.streams.some(({ filteredEvents }) => filteredEvents),
-      };
+      const outcome = await this.#update(request, { awaitsRestore: !request.isDryRun }, context);
+      if (outcome !== undefined) return outcome;
+      await this.streams.restore(request.customerId, context, request.isImported);
+      return (await this.#update(request, { awaitsRestore: false }, context))!;
     } catch (thrown) {
       // A retry is decided on another state, so it has other events.
       if (RingfoldError.from(thrown).code !== 'APPEND_ID_REUSED') throw thrown;
-      return { ...decision, ...NOT_WRITTEN, isRepeat: true };
+      return REPEATED;
     }
   }
 
-  async #decide(
-    read: StoredProfile,
-    { customerId, statement, isAccount, isImported, message }: ProfileRequest,
+  /** With `awaitsRestore`, it writes nothing and returns undefined if the customer has overridden contact data. */
+  async #update(
+    request: ProfileRequest,
+    { awaitsRestore }: { awaitsRestore: boolean },
     context: CallContext,
-  ): Promise<ProfileDecision> {
+  ): Promise<ProfileOutcome | undefined> {
+    const { customerId, notRemovedAfter, onStreamBegun, isImported, message, metadata } = request;
+    const wanted = this.streams.wanted(customerId, async (own, reading) =>
+      awaitsRestore && (await this.streams.overriddenIn(own, reading)).length > 0
+        ? undefined
+        : await this.#factsOf(request, own, reading, context),
+    );
+    const decide = (facts: Facts | undefined): Change & { profile?: ProfileDecision } => {
+      if (facts === undefined) return NO_CHANGE;
+      const profile = this.#decide(request, facts);
+      if (request.isDryRun) return { ...NO_CHANGE, profile };
+      const streams = [
+        ...(message ? [message.activity] : []),
+        ...this.streams.streamsOf(facts.own, profile, metadata),
+      ];
+      return { profile, streams, appendId: message?.appendId, notRemovedAfter, onStreamBegun, isImported };
+    };
+    const { decision, written } = await this.#parts.updates.update(customerId, wanted, decide, context);
+    const streams = written?.streams ?? [];
+    return (
+      decision.profile && {
+        ...decision.profile,
+        isRepeat: written?.repeated ?? false,
+        // Revisions go on after a removal.
+        wasRemoved: streams.some(({ beganStream, firstRevision }) => beganStream && firstRevision > 0),
+        isFiltered: streams.some(({ filteredEvents }) => filteredEvents),
+      }
+    );
+  }
+
+  /** The other customers are no part of the reading. The write cannot check their revisions, so `restate` follows it. */
+  async #factsOf(
+    { customerId, statement, isAccount, isImported, message }: ProfileRequest,
+    own: ReadProfile,
+    reading: CallContext,
+    context: CallContext,
+  ): Promise<Facts> {
     const { model, customerIdsOf } = this.#parts;
-    const { keepsTimes } = this.streams;
-    const isFirstLogIn = isAccount && statement.registeredAtMs === undefined && !read.state?.registeredAtMs;
+    const { streams } = this;
+    let others: ReadProfile[] | undefined;
+    const readOthers = async () => {
+      others ??= await streams.readAll(
+        (await customerIdsOf(customerId, context)).filter((id) => id !== customerId),
+        context,
+      );
+      return others;
+    };
+    const isFirstLogIn = isAccount && statement.registeredAtMs === undefined && !own.state?.registeredAtMs;
     const { address } = statement.profile;
     const mayBeKnown = !!address && (hasMissingPart(address) || (!!isImported && hasEmptyPart(address)));
-    const ids =
-      keepsTimes && (isFirstLogIn || mayBeKnown || !statement.isDated)
-        ? await customerIdsOf(customerId, context)
-        : [];
-    const linked = await this.streams.readAll(
-      ids.filter((id) => id !== customerId),
-      context,
-    );
+    const linked =
+      own.keepsTimes && (isFirstLogIn || mayBeKnown || !statement.isDated) ? await readOthers() : [];
     const registeredAtMs = isFirstLogIn ? firstRegistration(statement, linked) : statement.registeredAtMs;
     const staged = message
       ? withStagedTraits(model, customerId, statement.profile, message.activity.events[0]!)
       : statement.profile;
     const { profile, unsupported } = withStorableAddress(
       staged,
-      { own: read, linked: mayBeKnown ? linked : [] },
-      this.streams.keepsPartialAddresses,
+      { own, linked: mayBeKnown ? linked : [] },
+      streams.keepsPartialAddresses,
     );
-    const isTraced = keepsTimes && statement.version && needsEvents(read, profile);
-    const decision = decideProfile(
-      isTraced ? { ...read, events: await this.streams.eventsOf(customerId, PROFILE_TYPES, context) } : read,
-      { ...statement, profile, registeredAtMs },
-      {
-        canStore: (type) => this.streams.canStore(type),
-        canRestate: (fact) => canRestate(model, customerId, fact),
-        keepsTimes,
-        keepsHistory: message !== undefined,
-        linked,
-      },
-    );
-    return { ...decision, unsupported: [...decision.unsupported, ...unsupported] };
+    const isTraced = own.keepsTimes && statement.version && needsEvents(own, profile);
+    const { tags } = statement;
+    let tagged: TaggedProfile[] | undefined;
+    if (tags !== undefined && own.keepsTimes && streams.canStoreTags) {
+      // Most customers of a list have no tags, and then need no event whatever the others have.
+      const rivals = tags.names.length > 0 || hasTagEvents(own) ? await readOthers() : [];
+      tagged = [
+        ...(await streams.withTagEvents([own], reading)),
+        ...(await streams.withTagEvents(rivals, context)),
+      ];
+    } else if (tags !== undefined && tags.names.length > 0) unsupported.push('tags');
+    return {
+      own: isTraced ? { ...own, events: await streams.eventsOf(customerId, PROFILE_TYPES, reading) } : own,
+      linked,
+      statement: { ...statement, profile, registeredAtMs },
+      unsupported,
+      tagged,
+    };
   }
 
-  async #withTags(
-    decision: ProfileDecision,
-    read: ReadProfile,
-    { customerId, statement: { tags, asOfMs } }: ProfileRequest,
-    context: CallContext,
-  ): Promise<ProfileDecision> {
-    if (tags === undefined) return decision;
-    if (!this.streams.canStoreTags)
-      return tags.names.length === 0
-        ? decision
-        : { ...decision, unsupported: [...decision.unsupported, 'tags'] };
-    // Most customers of a list have no tags, and then need no event whatever the others have.
-    const ids =
-      tags.names.length > 0 || hasTagEvents(read) ? await this.#parts.customerIdsOf(customerId, context) : [];
-    const otherIds = ids.filter((id) => id !== customerId);
-    const profiles = [read, ...(await this.streams.readAll(otherIds, context))];
-    const { events, times, outdated } = decideTags(
-      await this.streams.withTagEvents(profiles, context),
-      tags,
-      asOfMs,
-    );
+  #decide(
+    { customerId, message }: ProfileRequest,
+    { own, linked, statement, unsupported, tagged }: Facts,
+  ): ProfileDecision {
+    const decision = decideProfile(own, statement, {
+      canStore: (type) => this.streams.canStore(type),
+      canRestate: (fact) => canRestate(this.#parts.model, customerId, fact),
+      keepsTimes: own.keepsTimes,
+      keepsHistory: message !== undefined,
+      linked,
+    });
+    const tags = tagged && decideTags(tagged, statement.tags!, statement.asOfMs);
     return {
       ...decision,
-      events: [...decision.events, ...events],
-      times: { ...decision.times, ...times },
-      outdated: [...decision.outdated, ...outdated],
+      events: [...decision.events, ...(tags?.events ?? [])],
+      times: { ...decision.times, ...tags?.times },
+      outdated: [...decision.outdated, ...(tags?.outdated ?? [])],
+      unsupported: [...decision.unsupported, ...unsupported],
     };
   }
 }

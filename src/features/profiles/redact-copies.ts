@@ -1,6 +1,5 @@
 /** An `identify` message is stored in `activity` and in `customer`. The redaction of a trait reaches both. */
 import { CUSTOMER } from '../../core/access/caller.js';
-import { unlessConflict, untilDecided } from '../../core/attempts.js';
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
@@ -14,14 +13,15 @@ import { timesOf } from '../../core/shop/profile/change.js';
 import { type Fact, type Field, isSameValue, pathOf, storedFact } from '../../core/shop/profile/facts.js';
 import { readTraits } from '../../core/shop/profile/fields.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
-import { NO_BYTES, parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { spliceJson } from '../../lib/splice-json.js';
-import { LINEARIZABLE } from '../current-state.js';
-import { type FeatureCalls, InnerContext } from '../own-streams.js';
-import type { ProfileStreams } from './profile-streams.js';
+import { type FeatureCalls, InnerContext, LINEARIZABLE } from '../own-streams.js';
+import type { Updates } from '../updates.js';
+import { type ProfileStreams, type ReadProfile, unlessModelFailure } from './profile-streams.js';
 
 interface RedactionParts {
-  readonly calls: Pick<FeatureCalls, 'read' | 'write'>;
+  readonly calls: Pick<FeatureCalls, 'read'>;
+  readonly updates: Updates;
   readonly profiles: ProfileStreams;
   readonly model: Model;
   /** Redacts one event on this node, which owns the customer if that succeeds. */
@@ -169,27 +169,23 @@ const CONTACT_REPLACEMENTS: Record<string, string> = {
 
 /** Dates the current values a moment later, so that a repeat of their statement does not bring them back. */
 async function outdateStatements(
-  { profiles, calls }: RedactionParts,
+  { profiles, updates }: RedactionParts,
   customerId: string,
   erased: readonly Fact[],
   context: CallContext,
 ): Promise<void> {
-  await untilDecided('the profile', context, async () => {
-    for (const read of await profiles.readAll([customerId], context)) {
-      const facts = erased.flatMap(({ statedAtMs, ...field }) => {
-        const fact = storedFact(read, field);
-        return fact.statedAtMs > statedAtMs || read.state === undefined
-          ? []
-          : [{ ...fact, statedAtMs: statedAtMs + 1 }];
-      });
-      const streams = profiles.streamsOf(read, { events: [], times: timesOf(facts) }, {});
-      if (streams.length > 0)
-        return await calls
-          .write({ customerId, appendId: NO_BYTES, streams, values: [] }, context)
-          .catch(unlessConflict);
-    }
-    return true;
-  });
+  if (erased.length === 0) return;
+  const decide = (read: ReadProfile) => {
+    const facts = erased.flatMap(({ statedAtMs, ...field }) => {
+      const fact = storedFact(read, field);
+      return fact.statedAtMs > statedAtMs || read.state === undefined
+        ? []
+        : [{ ...fact, statedAtMs: statedAtMs + 1 }];
+    });
+    return { streams: profiles.streamsOf(read, { events: [], times: timesOf(facts) }, {}) };
+  };
+  const wanted = profiles.wanted(customerId, (read) => read);
+  await updates.update(customerId, wanted, decide, context).catch(unlessModelFailure);
 }
 
 function valuesIn({ aggregateType, type, data }: RecordedEvent): Placed[] {

@@ -19,8 +19,7 @@ import { fieldWarning } from '../profiles/warnings.js';
 import { checkReport } from './check-report.js';
 import type { SalesParts } from './parts.js';
 import { reportProfile } from './report-profile.js';
-import type { SaleOutcome } from './sale-write.js';
-import type { SaleWriter } from './sale-writer.js';
+import type { SaleOutcome, SaleWriter } from './sale-write.js';
 import { SALE_WARNINGS } from './warnings.js';
 
 /** Answers the call `report`: it checks the report, identifies its customer, and hands it to the writer. */

@@ -13,13 +13,13 @@ import { isOvertaken, type Move, type Step, withdrawalsOf } from '../../core/sho
 import { type Placement, placementOf } from '../../core/shop/sales/placement.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
-import type { KeyedQueue } from '../../lib/keyed-queue.js';
+import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { type HolderSearch, NO_SEARCH, searchHolders } from '../holder-search.js';
 import { storedPerson } from '../identity/person-reading.js';
 import { unchanged } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
 import type { SalesParts } from './parts.js';
-import type { StreamLedger, StreamLedgers } from './stream-ledgers.js';
+import { type StreamLedger, StreamLedgers } from './stream-ledgers.js';
 import type { SaleWarning } from './warnings.js';
 
 /** Its customer is the one that `identify` has named. */
@@ -64,8 +64,31 @@ interface MoveResult {
 
 const NOTHING_STORED = { refusal: undefined, events: [], warnings: [], appended: undefined };
 
+/** Stores the reports of all entrances of a node. They share its cache of ledgers and its queue for each customer. */
+export class SaleWriter {
+  readonly #shared: WriteParts;
+
+  constructor(parts: SalesParts) {
+    this.#shared = { ...parts, ledgers: new StreamLedgers(parts), writes: new KeyedQueue() };
+  }
+
+  /**
+   * Chooses the stream, decides what it lacks, and appends that at the revision that was read.
+   * @throws as `append`, except for REVISION_CONFLICT. CUSTOMER_REMOVED is always about the request's own customer.
+   * INVALID_ARGUMENT if retention has truncated a stream of the person, unless the report is a tracked message.
+   */
+  write(request: SaleRequest, context: CallContext): Promise<SaleOutcome> {
+    return new SaleWrite(this.#shared, request, context).run();
+  }
+
+  /** Takes an order from its holder, because its source has given it to a person who was removed. */
+  withdraw(report: Report, context: CallContext): Promise<void> {
+    return new SaleWrite(this.#shared, { customerId: '', report }, context).withdraw();
+  }
+}
+
 /** The way of one report into the store. Every step can be repeated, so a retry finishes what a failure has left. */
-export class SaleWrite {
+class SaleWrite {
   readonly #parts: WriteParts;
   readonly #request: SaleRequest;
   readonly #context: CallContext;

@@ -1,8 +1,8 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
 import { hexText } from '../../lib/bytes.js';
-import { LINEARIZABLE } from '../current-state.js';
 import { ANONYMOUS, isJunk, normalized } from '../identity/identifiers.js';
+import { LINEARIZABLE } from '../own-streams.js';
 import { TRACKING_LIMITS } from './limits.js';
 import type { WriterParts } from './message-writer.js';
 

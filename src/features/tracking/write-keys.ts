@@ -1,5 +1,4 @@
-import { unlessConflict, untilDecided } from '../../core/attempts.js';
-import type { CallContext, CustomerStore, ExpectedRevision } from '../../core/customer-store.js';
+import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import {
@@ -17,9 +16,9 @@ import { shorten } from '../../lib/shorten.js';
 import { isWriteKey, writeKeyPrefix } from '../../lib/write-key-text.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
-import { currentState } from '../current-state.js';
 import type { NodePeople } from '../identity/node-people.js';
 import { InnerContext, type ReadCopies, type Revised } from '../own-streams.js';
+import { type Change, NO_CHANGE } from '../updates.js';
 import { DeliveryCounts } from '../webhooks/delivery-counts.js';
 import { checkOwnVariable, checkWebhookKey } from '../webhooks/webhook-key.js';
 import { TRACKING_LIMITS } from './limits.js';
@@ -31,8 +30,6 @@ const NAME = /^[a-z0-9][\w.-]{0,63}$/i;
 const READ_MS_MAX = 2000;
 
 export interface WriteKeysOptions {
-  /** Calls that may change reserved aggregates. */
-  readonly store: () => Pick<CustomerStore, 'get' | 'append'>;
   readonly readCopies: ReadCopies;
   readonly people: Pick<NodePeople, 'parts' | 'wasRemoved'>;
   readonly catalog: { readonly featureLevel: number };
@@ -101,36 +98,40 @@ export class WriteKeys implements WriteKeyAdmin {
       : this.#digestOf(key);
     // Otherwise the first message would create the key of the digests, and depend on its partition.
     await this.#options.people.parts.hiddenIds.loadOrCreate(new InnerContext(context));
-    return await untilDecided('the write keys', context, async () => {
-      const { keys, expected } = await this.#read(context);
+    const { shownKey } = await this.#update(context, (keys): Change & { shownKey: WriteKey } => {
       const other = keys.find((one) => one.name === name || one.digest === digest);
-      if (other?.name === name && other.digest === digest) return shown(other);
+      if (other?.name === name && other.digest === digest) return { ...NO_CHANGE, shownKey: shown(other) };
       if (other !== undefined)
         throw invalid(`the write key '${other.name}' exists; choose another name, or revoke it`);
       if (keys.length >= keysMax)
         throw invalid(`a cluster has at most ${keysMax} write keys; revoke one first`);
       if (webhook) checkOwnVariable(name, keys);
       const created = { name, isBrowser, key: isBrowser ? key : '', rate, ...(webhook && { webhook }) };
-      const createdAtMs = await this.#append('created', { ...created, digest }, expected, context);
-      return createdAtMs === undefined ? undefined : { ...created, createdAtMs };
+      const createdAtMs = this.#options.clock.nowMs();
+      return {
+        ...changeOf('created', { ...created, digest }, createdAtMs),
+        shownKey: { ...created, createdAtMs },
+      };
     });
+    return shownKey;
   }
 
   async listWriteKeys(_: object, context: CallContext): Promise<readonly WriteKey[]> {
-    const { keys } = await this.#read(context);
+    const { keys } = (await this.#read(context)).state;
     return keys
       .map((key) => ({ ...shown(key), ...(key.webhook && { deliveries: this.deliveries.of(key) }) }))
       .sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
-  revokeWriteKey({ name }: { name: string }, context: CallContext): Promise<{ isChanged: boolean }> {
-    return untilDecided('the write keys', context, async () => {
-      const { keys, expected } = await this.#read(context);
-      if (!keys.some((key) => key.name === name)) return { isChanged: false };
-      if ((await this.#append('revoked', { name }, expected, context)) === undefined) return undefined;
-      this.#readAtMs = Number.NEGATIVE_INFINITY;
-      return { isChanged: true };
-    });
+  async revokeWriteKey({ name }: { name: string }, context: CallContext): Promise<{ isChanged: boolean }> {
+    const change = await this.#update(context, (keys) =>
+      keys.some((key) => key.name === name)
+        ? changeOf('revoked', { name }, this.#options.clock.nowMs())
+        : NO_CHANGE,
+    ).catch((thrown) => this.#unlessOlderOwner(thrown) ?? NO_CHANGE);
+    if (change === NO_CHANGE) return { isChanged: false };
+    this.#readAtMs = Number.NEGATIVE_INFINITY;
+    return { isChanged: true };
   }
 
   listRejectedMessages(
@@ -186,36 +187,33 @@ export class WriteKeys implements WriteKeyAdmin {
   async #readFromOwner(): Promise<Revised<WriteKeysState> | undefined> {
     const { clock } = this.#options;
     const reading = this.#read({ principal: '', deadlineMs: clock.monotonicMs() + READ_MS_MAX });
-    const read = await within(clock, READ_MS_MAX, reading).catch(() => undefined);
-    return read && { state: read, revision: read.expected.kind === 'exact' ? read.expected.revision : -1 };
+    return await within(clock, READ_MS_MAX, reading).catch(() => undefined);
   }
 
-  async #read(context: CallContext): Promise<WriteKeysState & { expected: ExpectedRevision }> {
-    // The stream's owner may run older software, which does not know the aggregate. A joining node knows no level yet.
-    const { catalog, store } = this.#options;
-    try {
-      const { state, expected } = await currentState<WriteKeysState>(store(), WRITE_KEYS_STREAM, context);
-      return { keys: state?.keys ?? [], expected };
-    } catch (thrown) {
-      const isOlder = catalog.featureLevel < FEATURE_LEVELS.reservedAggregates;
-      if (!isOlder || RingfoldError.from(thrown).code !== 'UNKNOWN_AGGREGATE') throw thrown;
-      return { keys: [], expected: { kind: 'no_stream' } };
-    }
+  async #read(context: CallContext): Promise<Revised<WriteKeysState>> {
+    const found = await this.#options.people.parts.streams
+      .get(WRITE_KEYS_STREAM.customerId, writeKeysAggregate, context)
+      .catch((thrown) => this.#unlessOlderOwner(thrown));
+    return found ?? { state: { keys: [] }, revision: -1 };
   }
 
-  /** Returns the time of the event, or undefined if the keys have changed. */
-  async #append(
-    type: string,
-    data: object,
-    expected: ExpectedRevision,
+  /** The stream's owner may run older software, which does not know the aggregate. A joining node knows no level yet. */
+  #unlessOlderOwner(thrown: unknown): undefined {
+    const isOlder = this.#options.catalog.featureLevel < FEATURE_LEVELS.reservedAggregates;
+    if (!isOlder || RingfoldError.from(thrown).code !== 'UNKNOWN_AGGREGATE') throw thrown;
+  }
+
+  async #update<Decision extends Change>(
     context: CallContext,
-  ): Promise<number | undefined> {
-    const occurredAtMs = this.#options.clock.nowMs();
-    const events = [{ type, data: utf8Bytes(JSON.stringify(data)), metadata: NO_BYTES, occurredAtMs }];
-    return await this.#options
-      .store()
-      .append({ ...WRITE_KEYS_STREAM, appendId: NO_BYTES, expected, events }, context)
-      .then(() => occurredAtMs, unlessConflict);
+    decide: (keys: readonly StoredKey[]) => Decision,
+  ): Promise<Decision> {
+    const { customerId, aggregateType } = WRITE_KEYS_STREAM;
+    const wanted = {
+      aggregateTypes: [aggregateType],
+      read: async (reading: CallContext) => (await this.#read(reading)).state.keys,
+    };
+    const { updates } = this.#options.people.parts;
+    return (await updates.update(customerId, wanted, decide, new InnerContext(context))).decision;
   }
 
   #checkNew(request: NewWriteKey): void {
@@ -241,6 +239,11 @@ export class WriteKeys implements WriteKeyAdmin {
   #digestOf(key: string): string {
     return hexText(this.#options.digest(utf8Bytes(key)));
   }
+}
+
+function changeOf(type: 'created' | 'revoked', data: object, occurredAtMs: number): Change {
+  const events = [{ type, data: utf8Bytes(JSON.stringify(data)), metadata: NO_BYTES, occurredAtMs }];
+  return { streams: [{ aggregateType: WRITE_KEYS_STREAM.aggregateType, events }] };
 }
 
 function shown({ digest: _, ...key }: StoredKey): WriteKey {

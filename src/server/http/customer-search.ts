@@ -2,8 +2,8 @@ import type { Calls } from '../../api/calls.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { type CustomerSearch, knownIdsOf } from '../../core/doubtful-customers.js';
 import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
-import { currentState } from '../../features/current-state.js';
-import { findAll } from '../../features/own-streams.js';
+import { findAll, LINEARIZABLE } from '../../features/own-streams.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 
 /** Searches for doubtful customers with the rights of the request. */
 export function customerSearch(
@@ -12,7 +12,10 @@ export function customerSearch(
 ): CustomerSearch {
   const aggregateType = 'customer';
   return {
-    stateOf: async (customerId) => (await currentState(calls, { customerId, aggregateType }, context)).state,
+    async stateOf(customerId) {
+      const found = await calls.get({ customerId, aggregateType, ...LINEARIZABLE }, context);
+      return found.status === 'found' ? parseJsonBytes(found.state) : undefined;
+    },
     personOf: async (who) => knownIdsOf((await calls.getPerson({ who, aggregateType }, context)).customers),
     async relatedTo(who) {
       const request = { who, aggregateType: IDENTITY_AGGREGATE, withRelated: true };

@@ -9,7 +9,7 @@ import { removalConflict } from '../../../src/core/stream/removal-guard.js';
 import { NodePeople } from '../../../src/features/identity/node-people.js';
 import { listOrders } from '../../../src/features/reports/person-orders.js';
 import { Reporter } from '../../../src/features/reports/reporter.js';
-import { SaleWriter } from '../../../src/features/reports/sale-writer.js';
+import { SaleWriter } from '../../../src/features/reports/sale-write.js';
 import { onceBuilt } from '../../support/once-built.js';
 import { anyCall } from '../../support/open-node.js';
 import { anIdentify, orderOnDay } from '../../support/people.js';
@@ -83,6 +83,27 @@ it.each([
   });
   expect(writeCount).toBe(1 + REPEATS_MAX);
   expect(getCount).toBeLessThan(10 * REPEATS_MAX);
+});
+
+it('decides a profile again if a later statement comes between its read and its write', async () => {
+  const { node, calls, report, person } = await open();
+  const named = (name: string, asOf: unknown) => ({
+    source: 'crm',
+    customerId: 'ana',
+    asOf,
+    profile: { name },
+  });
+  await report(named('First', day(1)));
+  calls.write = async (request, context) => {
+    calls.write = node.ownCalls.write;
+    await node.store.report({ report: named('Latest', day(3)) }, anyCall);
+    return await node.ownCalls.write(request, context);
+  };
+  expect(await report(named('Second', day(2)))).toMatchObject({
+    events: [],
+    warnings: [{ code: 'outdated' }],
+  });
+  expect((await person('ana')).state).toMatchObject({ profile: { name: 'Latest' } });
 });
 
 it('reads a long history once for all reports, and once for all pages', async () => {

@@ -86,7 +86,7 @@ describe('the steps of', () => {
     };
     await stepsOf(VIEW);
     await stepsOf(message);
-    expect(await stepsOf(message)).toEqual({ entries: 1, gets: 16 });
+    expect(await stepsOf(message)).toEqual({ entries: 1, gets: 14 });
   });
 });
 
