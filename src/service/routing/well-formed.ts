@@ -12,7 +12,7 @@ export type CustomerRequest = AppendRequest | WriteRequest | { customerId: strin
 export function isWellFormed(request: CustomerRequest): boolean {
   try {
     checkCustomerId(request.customerId);
-    if ('streams' in request) return isWellFormedWrite(request);
+    if ('values' in request) return isWellFormedWrite(request);
     if (!('events' in request)) return true;
     const { customerId, appendId } = request;
     return isWellFormedWrite({ customerId, appendId, streams: [request], values: [] });

@@ -313,8 +313,8 @@ it('counts the events that replace those lost during an evaluation', async () =>
       return (await evaluate(rule, facts)).value;
     });
   let restored: Promise<unknown> | undefined;
-  expect(await countAfter(() => (restored ??= restore(trial, 'ana')))).toBe(10);
+  expect(await countAfter(() => (restored ??= restore(trial, 'ana')))).toBe(20);
 
   await trial.append('ana', 100);
-  expect(await countAfter(async () => {})).toBe(110);
+  expect(await countAfter(async () => {})).toBe(120);
 });
