@@ -70,7 +70,8 @@ export class NodePeople implements People {
     this.catalog = catalog;
     this.histories = new PersonHistories(this.parts);
     const customerIdsOf = async (id: string, context: CallContext) => {
-      const person = await this.membersOf(id, context);
+      // A link that is made meanwhile restates the person itself, so the customers need not be of one moment.
+      const person = await this.parts.readings.glance(context, (reading) => this.membersOf(id, reading));
       const unconfirmedIds = new Set(unconfirmedDeviceIds(person));
       return person.map(({ customerId }) => customerId).filter((one) => !unconfirmedIds.has(one));
     };
