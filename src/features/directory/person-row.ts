@@ -41,7 +41,7 @@ export async function readRow(
       state: await ownStateOf(calls, customer.customerId, context),
     }));
     const linked = { ...person, customers: await Promise.all(customers) };
-    return { ...row, ...consentedContact(row, linked, purposes) };
+    return { ...row, ...(await consentedContact(row, linked, purposes, context)) };
   } catch (thrown) {
     const { code } = RingfoldError.from(thrown);
     if (code !== 'FOLD_FAILED' && code !== 'REQUEST_TOO_LARGE' && code !== 'MODEL_OUTDATED') throw thrown;

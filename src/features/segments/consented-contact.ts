@@ -4,9 +4,11 @@ import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { isJsonObject, valueAt } from '../../core/model/json-value.js';
 import type { CustomerKind, Identifier, Link } from '../../core/people.js';
 import { hasOnlyContact, hasStandIn, isProvisional } from '../../core/provisional-marks.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import { isAddressId } from '../identity/identifiers.js';
 import { isByBrowser } from '../identity/link-marks.js';
 import { RETRACTED_ADDRESS } from '../identity/own-addresses.js';
+import type { Reading } from '../reading/reading.js';
 import { type LeafRule, leavesOf, type Rule } from './rule.js';
 
 export interface Contact {
@@ -80,25 +82,34 @@ export function contactIn(state: unknown): Contact {
  * Returns the person's contact data, with only addresses that the consents cover.
  * @param purposes at least one
  */
-export function consentedContact(
+export async function consentedContact(
   person: Contact,
   linked: LinkedPerson,
   purposes: readonly string[],
-): Contact {
-  const email = choose('email', person, linked, purposes);
-  const phone = choose('phone', person, linked, purposes);
+  reading: Reading,
+): Promise<Contact> {
+  const givers = new Map<string, LinkedCustomer[]>();
+  for (const purpose of purposes) givers.set(purpose, await giversOf(purpose, linked.customers, reading));
+  const email = choose('email', person, linked, givers);
+  const phone = choose('phone', person, linked, givers);
   // The link may be wrong, and a message must not greet its reader with somebody else's name.
   const reader = email ?? phone;
   const name = reader === undefined || reader.isPersons ? person.name : reader.name;
   return { name, email: email?.address, phone: phone?.address };
 }
 
-function choose(channel: Channel, person: Contact, linked: LinkedPerson, purposes: readonly string[]) {
-  const related = purposes.filter((one) => purposes.length === 1 || one !== UNRELATED_PURPOSE[channel]);
-  const [first = [], ...others] = related.map((purpose) =>
-    giversOf(purpose, linked.customers).flatMap(
-      (giver) => addressOf(giver, linked, channel, person[channel]) ?? [],
-    ),
+/** @param givers by purpose */
+function choose(
+  channel: Channel,
+  person: Contact,
+  linked: LinkedPerson,
+  givers: ReadonlyMap<string, LinkedCustomer[]>,
+) {
+  const related = [...givers].filter(
+    ([purpose]) => givers.size === 1 || purpose !== UNRELATED_PURPOSE[channel],
+  );
+  const [first = [], ...others] = related.map(([, customers]) =>
+    customers.flatMap((giver) => addressOf(giver, linked, channel, person[channel]) ?? []),
   );
   const covered = first.filter(({ key }) => others.every((list) => list.some((one) => one.key === key)));
   // The times of consents depend on the order in which repeats have arrived, so they do not choose.
@@ -107,12 +118,33 @@ function choose(channel: Channel, person: Contact, linked: LinkedPerson, purpose
 }
 
 /** A withdrawal applies to the whole person, so it also ends the earlier consents of linked customers. */
-function giversOf(purpose: string, customers: readonly LinkedCustomer[]): LinkedCustomer[] {
+async function giversOf(
+  purpose: string,
+  customers: readonly LinkedCustomer[],
+  reading: Reading,
+): Promise<LinkedCustomer[]> {
   const consentOf = ({ state }: LinkedCustomer) => valueAt(state, ['consents', purpose]);
   const timeMs = (customer: LinkedCustomer, field: string) =>
     Number(valueAt(consentOf(customer), [field]) ?? Number.NEGATIVE_INFINITY);
-  const withdrawnAtMs = Math.max(...customers.map((one) => timeMs(one, 'withdrawnAtMs')));
-  return customers.filter((one) => isInForce(consentOf(one)) && timeMs(one, 'givenAtMs') >= withdrawnAtMs);
+  const givers = customers.filter((one) => isInForce(consentOf(one)));
+  const firstGivenMs = Math.min(...givers.map((one) => timeMs(one, 'givenAtMs')));
+  let withdrawnAtMs = Math.max(...customers.map((one) => timeMs(one, 'withdrawnAtMs')));
+  // A state forgets a withdrawal when its customer agrees again.
+  for (const later of givers.filter((one) => timeMs(one, 'givenAtMs') > firstGivenMs))
+    withdrawnAtMs = Math.max(withdrawnAtMs, await lastWithdrawalMs(later.customerId, purpose, reading));
+  return givers.filter((one) => timeMs(one, 'givenAtMs') >= withdrawnAtMs);
+}
+
+function lastWithdrawalMs(customerId: string, purpose: string, reading: Reading): Promise<number> {
+  const how = { key: JSON.stringify(['withdrawal', customerId, purpose]), bytesOf: () => 0 };
+  return reading.derive(how, async (part) => {
+    let lastMs = Number.NEGATIVE_INFINITY;
+    for await (const { events } of part.events({ customerId, aggregateType: CUSTOMER }))
+      for (const { type, data, occurredAtMs } of events)
+        if (type === 'consent-withdrawn' && Object(parseJsonBytes(data)).purpose === purpose)
+          lastMs = Math.max(lastMs, occurredAtMs);
+    return lastMs;
+  });
 }
 
 function heldBy({ customerId, identifiers }: LinkedCustomer, channel: Channel): string[] {

@@ -362,7 +362,7 @@ async function contactOf(rule: Rule, state: CustomerState, facts: PersonFacts): 
     state: await facts.ownState(customerId, CUSTOMER),
   }));
   const linked = { customers: await Promise.all(customers).catch(noState), links: linksOf(facts.members) };
-  return consentedContact(contact, linked, purposes);
+  return await consentedContact(contact, linked, purposes, facts.reading);
 }
 
 function noState(thrown: unknown): never[] {

@@ -81,7 +81,7 @@ export class PersonFacts implements Facts {
   /** The facts of earlier times share it. */
   readonly budget: ReadBudget;
   private readonly sources: FactSources;
-  private readonly reading: Reading;
+  readonly reading: Reading;
   private readonly asOf: GetRequest['asOf'];
   private readonly loaded = new Map<string, unknown>();
   readonly #person: PersonMembers;

@@ -21,7 +21,8 @@ const CONSENTS = '"MAP(VARCHAR, STRUCT(givenAtMs DOUBLE, withdrawnAtMs DOUBLE))"
 
 /**
  * Replaces the rows of the touched customers in `customers`. As in a segment's list, a customer's own consent ends with a
- * later withdrawal of a linked customer, and does not cover a contact that stands in for its address.
+ * later withdrawal of a linked customer, and does not cover a contact that stands in for its address. A state forgets a
+ * withdrawal when its customer agrees again, so the events give the withdrawals too.
  */
 export async function deriveCustomers(work: Workspace): Promise<void> {
   await work.run(`
@@ -35,10 +36,15 @@ export async function deriveCustomers(work: Workspace): Promise<void> {
       select customer_id, person_id, has_only_contact and s.changedAtMs.email = ${UNDATED_AT_MS} as is_contact,
         unnest(map_entries(from_json(s.consents, '${CONSENTS}')), recursive := true)
       from own join linked using (customer_id)
+    ), withdrawn as (
+      select person_id, data ->> 'purpose' as key, max(epoch_ms(occurred_at)) as last_withdrawn_ms
+      from touched_events join linked using (customer_id) where type = 'consent-withdrawn' group by all
     ), given as (
       select customer_id, list(key) as purposes from (
-        from stated qualify withdrawnAtMs is null and (is_contact is not true or key = 'sms-marketing')
+        from stated left join withdrawn using (person_id, key)
+        qualify withdrawnAtMs is null and (is_contact is not true or key = 'sms-marketing')
           and coalesce(givenAtMs >= max(withdrawnAtMs) over (partition by person_id, key), true)
+          and coalesce(givenAtMs >= last_withdrawn_ms, true)
       ) group by customer_id
     ), joined as (
       select *, list_sort([

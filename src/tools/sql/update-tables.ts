@@ -101,7 +101,8 @@ function filterOf({ model, tables, checkpoint }: Update): SubscribeOptions {
   if (tables.includes('events') || tables.includes('states'))
     return { from, aggregates: [...model.aggregates.map(({ type }) => type), ...links] };
   const sales = tables.some((name) => SALES_TABLES.includes(name)) ? SALE_EVENTS : [];
-  return { from, aggregates: [CUSTOMER, ...links], eventTypes: [...sales, ...LINK_EVENTS] };
+  const withdrawals = tables.includes('customers') ? ['consent-withdrawn'] : [];
+  return { from, aggregates: [CUSTOMER, ...links], eventTypes: [...sales, ...withdrawals, ...LINK_EVENTS] };
 }
 
 /** Listing customers is faster than reading all events for their ids. */

@@ -28,6 +28,10 @@ const PERSONS: Record<string, NewEvent[]>[] = [
     gil: [joins(2, 'fay'), on(2, 'consent-withdrawn', { purpose: EMAIL })],
     hal: [agrees(3)],
   },
+  {
+    ida: [joins(3, 'ida'), agrees(1)],
+    jo: [joins(1, 'jo'), on(2, 'consent-withdrawn', { purpose: EMAIL }), agrees(3)],
+  },
 ];
 
 let guarded: GuardedNode;
@@ -70,6 +74,7 @@ it.each<[string, Condition]>([
     'al al@example.com 111',
     'di di2@example.com',
     'fay',
+    'jo jo@example.com',
     'old old@example.com',
   ]);
 });
@@ -102,7 +107,7 @@ it('a masked account gets no address', async () => {
 it('SQL knows which customers have agreed', async () => {
   const { rows } = sqlAt(guarded.node.address, guarded.rootToken);
   const ids = await rows(`select customer_id from customers where '${EMAIL}' in own_consents order by 1`);
-  expect(ids.flat()).toEqual(['al', 'cy', 'di', 'ed@example.com', 'guest', 'hal']);
+  expect(ids.flat()).toEqual(['al', 'cy', 'di', 'ed@example.com', 'guest', 'hal', 'jo']);
 });
 
 it("an account that has logged in with a guest's address can agree for it", async () => {

@@ -68,10 +68,7 @@ export function hasConsent(events: Stream): boolean {
 /** Returns the address on a list that rests on the consent. docs/reference/segments.md has the rule. */
 export function consentedEmailOf({ customerIds, events }: NaivePerson): string | undefined {
   const streams = customerIds.map((id) => events.filter(({ customerId }) => customerId === id));
-  // A customer's state forgets its withdrawal when it agrees again, so that withdrawal no longer ends other consents.
-  const withdrawnAtMs = Math.max(
-    ...streams.map((own) => (hasConsent(own) ? 0 : (lastConsentIn(own)?.occurredAtMs ?? 0))),
-  );
+  const withdrawnAtMs = events.findLast(({ type }) => type === 'consent-withdrawn')?.occurredAtMs ?? 0;
   const addresses = streams
     .filter((own) => hasConsent(own) && lastConsentIn(own)!.occurredAtMs > withdrawnAtMs)
     .flatMap((own) => emailIn(own) ?? []);
