@@ -50,3 +50,16 @@ export class ReturnedReply<Result> implements Reply<Result> {
     });
   }
 }
+
+/** Goes on with a value that may have to be waited for. Without a wait, the result is synchronous too. */
+export function andThen<Value, Result>(
+  value: Value | Promise<Value>,
+  next: (value: Value) => Result | Promise<Result>,
+): Result | Promise<Result> {
+  return value instanceof Promise ? value.then(next) : next(value);
+}
+
+/** Whether none of the values has to be waited for. */
+export function areReady<Value>(values: readonly (Value | Promise<Value>)[]): values is Value[] {
+  return !values.some((value) => value instanceof Promise);
+}

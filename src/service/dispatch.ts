@@ -106,7 +106,7 @@ function forEachCall<Value>(
 /** Routes a call that is not in the table. */
 export function routedHandler<Request, Response>(
   call: Call<'lookup', Request, Response>,
-  local: Handler<Request, Promise<Response>>,
+  local: Handler<Request, Response | Promise<Response>>,
   router: Router,
 ): Handler<Request, Response | Promise<Response>> {
   return handlerOf(router.route(call as AnyCall, submitOf(local as Handler))) as Handler<Request, Response>;

@@ -147,7 +147,7 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
     }
   }
 
-  readCustomer(wanted: WantedCustomer, context: CallContext): Promise<CustomerReading> {
+  readCustomer(wanted: WantedCustomer, context: CallContext): CustomerReading | Promise<CustomerReading> {
     const { partition, hash } = this.partitions.placeOf(wanted.customerId);
     return partition.reads.customer(wanted, hash, context);
   }

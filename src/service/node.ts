@@ -369,6 +369,7 @@ export class RingfoldNode {
       new Ticker(clock, WATCH_INTERVAL_MS, () => {
         this.restores.openFinished();
         this.gate.tick();
+        readings.cache.expire();
         segments.poll();
       }),
       new Ticker(clock, CONSUMERS_INTERVAL_MS, () => this.consumers.poll()),

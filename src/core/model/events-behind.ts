@@ -1,3 +1,4 @@
+import { RingfoldError } from '../errors.js';
 import { countedEvents, MEASURES_MAX, outermostMeasures } from './counted-events.js';
 import { FieldChanges } from './field-changes.js';
 import { isSameJson } from './json-value.js';
@@ -121,4 +122,15 @@ class Search {
     const result = yield* this.fold.valueIfFolded(places);
     return result !== undefined && isSameJson(result.value, this.value);
   }
+}
+
+/** The error for a stream without events. @param removedRevision undefined if it never had any */
+export function nothingToExplain(
+  { customerId, aggregateType }: { customerId: string; aggregateType: string },
+  removedRevision: number | undefined,
+): RingfoldError {
+  const stream = `the ${aggregateType} stream of customer ${JSON.stringify(customerId)}`;
+  return removedRevision === undefined
+    ? new RingfoldError('REVISION_NOT_REACHED', `${stream} has no events`)
+    : new RingfoldError('CUSTOMER_REMOVED', `${stream} was removed, up to revision ${removedRevision}`);
 }

@@ -1,4 +1,3 @@
-import type { Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Random } from '../../ports/random.js';
 import { OwnStreams, type ReadCopies } from '../own-streams.js';
@@ -14,7 +13,6 @@ import { OwnAddresses } from './own-addresses.js';
 export interface IdentityEnvironment extends ReadingsEnvironment {
   /** Absent: the keys of the digests can be read only from their owner. */
   readonly readCopies?: ReadCopies;
-  readonly clock: Clock;
   readonly random: Random;
 }
 

@@ -11,6 +11,7 @@ import {
   type WantedStream,
 } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
+import { andThen } from '../../lib/reply.js';
 import type { Dependency } from './result-cache.js';
 
 /** Rounds of heads that wait for a moment in which at most one customer changes. */
@@ -36,7 +37,7 @@ export class Unit {
   readonly observations: Observation[] = [];
   /** The call answers from this observation. */
   pinned: Observation | undefined;
-  pinning: Promise<void> | undefined;
+  pinning: Promise<unknown> | undefined;
   pins: Pin[] = [];
 
   constructor(customerId: string, aggregateType: string) {
@@ -157,18 +158,25 @@ export class ObservedHeads {
     return pin;
   }
 
-  /** Asks the unit's owner. The first answer pins the unit. */
-  async observe(unit: Unit, streams = NO_STREAMS): Promise<CustomerReading> {
+  /** Asks the unit's owner. The first answer pins the unit. It never throws synchronously. */
+  observe(unit: Unit, streams = NO_STREAMS): CustomerReading | Promise<CustomerReading> {
     const { customerId, aggregateType, pinned } = unit;
     const known = pinned?.heads[0];
     const wanted =
       aggregateType === '' ? streams : [{ ...ofStream(streams, aggregateType), aggregateType, known }];
     const startTick = this.#ticks.next();
-    const reading = await this.#reader.read({ customerId, streams: wanted }, this.#context);
-    const observation = { heads: reading.heads, startTick, endTick: this.#ticks.next() };
-    unit.observations.push(observation);
-    unit.pinned ??= observation;
-    return reading;
+    let answer: CustomerReading | Promise<CustomerReading>;
+    try {
+      answer = this.#reader.read({ customerId, streams: wanted }, this.#context);
+    } catch (thrown) {
+      return Promise.reject(thrown);
+    }
+    return andThen(answer, (reading) => {
+      const observation = { heads: reading.heads, startTick, endTick: this.#ticks.next() };
+      unit.observations.push(observation);
+      unit.pinned ??= observation;
+      return reading;
+    });
   }
 
   /** Whether an ordinary call has read a stream. */

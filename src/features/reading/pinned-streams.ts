@@ -17,7 +17,9 @@ import type {
   RecordedEvent,
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { nothingToExplain } from '../../core/model/events-behind.js';
 import type { Model } from '../../core/model/model.js';
+import { andThen } from '../../lib/reply.js';
 import type { FeatureCalls } from '../own-streams.js';
 import type { ObservedHeads, Pin, Unit } from './observed-heads.js';
 
@@ -33,10 +35,10 @@ export interface PinnedParts {
 }
 
 interface Content {
-  state?: Promise<GetResult>;
+  state?: GetResult | Promise<GetResult>;
   /** Newest first, from the head on. */
   events?: readonly RecordedEvent[];
-  fetching?: Promise<unknown>;
+  fetching?: unknown;
 }
 
 /** Gives states and events at the pinned heads. What the readings of customers lack comes from ordinary calls. */
@@ -57,13 +59,14 @@ export class PinnedStreams {
     this.#context = context;
   }
 
-  /** Resolves when the unit is pinned. @param streams are fetched too, unless it is being pinned already */
-  pin(unit: Unit, streams: readonly WantedStream[]): Promise<void> {
-    if (unit.pinning !== undefined) return unit.pinning;
-    unit.pinning = this.#fetch(unit, streams).then(() => undefined);
+  /** Asks for the unit's heads, unless that was done. If they are not there at once, `unit.pinning` waits for them. */
+  pin(unit: Unit, streams: readonly WantedStream[]): void {
+    if (unit.pinned !== undefined || unit.pinning !== undefined) return;
+    const fetched = this.#fetch(unit, streams);
+    if (!(fetched instanceof Promise)) return;
+    unit.pinning = fetched;
     // A cached result may name a customer that the answer no longer needs.
-    unit.pinning.catch(() => undefined);
-    return unit.pinning;
+    fetched.catch(() => undefined);
   }
 
   get(pin: Pin, request: GetRequest): GetResult | Promise<GetResult> {
@@ -109,9 +112,10 @@ export class PinnedStreams {
     if (count < stored.limit) throw this.overtaken(pin);
   }
 
-  explain(pin: Pin, request: ExplainRequest): Promise<Explanation> {
-    const atRevision = hasEvents(pin.head) ? pin.head.lastRevision : undefined;
-    return this.#paged(pin).explain({ atRevision, ...request }, this.#context);
+  async explain(pin: Pin, request: ExplainRequest): Promise<Explanation> {
+    const { head } = pin;
+    if (!hasEvents(head)) throw nothingToExplain(request, pin.head?.lastRevision);
+    return await this.#paged(pin).explain({ atRevision: head.lastRevision, ...request }, this.#context);
   }
 
   /** Returns the error that ends this attempt. A caller sees it only if events were sent already. */
@@ -126,11 +130,16 @@ export class PinnedStreams {
     return this.#parts.calls;
   }
 
-  async #fetchState(pin: Pin, head: Head, request: GetRequest): Promise<GetResult> {
+  #fetchState(pin: Pin, head: Head, request: GetRequest): GetResult | Promise<GetResult> {
     const { unit, aggregateType } = pin;
-    const found = this.#stateIn(await this.heads.observe(unit, [{ aggregateType, withState: true }]), pin);
-    if (found !== undefined) return found;
-    // The stream has moved on, or the owner's model cannot give the state.
+    return andThen(
+      this.heads.observe(unit, [{ aggregateType, withState: true }]),
+      (reading) => this.#stateIn(reading, pin) ?? this.#foldState(pin, head, request),
+    );
+  }
+
+  /** For a stream that has moved on, or whose state the owner's model cannot give. */
+  async #foldState(pin: Pin, head: Head, request: GetRequest): Promise<GetResult> {
     const asOf = { kind: 'revision', revision: head.lastRevision } as const;
     const folded = await this.#paged(pin).get({ ...request, asOf, needsOwnModel: true }, this.#context);
     if (folded.status !== 'found') throw this.overtaken(pin);
@@ -149,13 +158,16 @@ export class PinnedStreams {
     return reaching(eventsIn(await fetching, pin));
   }
 
-  async #fetch(unit: Unit, streams: readonly WantedStream[]): Promise<CustomerReading> {
-    const reading = await this.heads.observe(unit, streams);
+  #fetch(unit: Unit, streams: readonly WantedStream[]): CustomerReading | Promise<CustomerReading> {
+    return andThen(this.heads.observe(unit, streams), (reading) => this.#keep(unit, reading));
+  }
+
+  #keep(unit: Unit, reading: CustomerReading): CustomerReading {
     for (const { aggregateType } of reading.contents) {
       const pin = this.heads.pinOf(unit, aggregateType, false);
       const content = this.#contentOf(pin);
       const found = this.#stateIn(reading, pin);
-      if (found !== undefined) content.state ??= Promise.resolve(found);
+      if (found !== undefined) content.state ??= found;
       const events = eventsIn(reading, pin);
       for (const { data, metadata } of events) this.#keptBytes += EVENT_BYTES + data.length + metadata.length;
       if (this.#keptBytes <= KEPT_BYTES_MAX && events.length > (content.events?.length ?? 0))

@@ -1,4 +1,10 @@
-import { eventCountOf, type Head, hasEvents, type WantedStream } from '../../core/customer-reading.js';
+import {
+  eventCountOf,
+  type Head,
+  hasEvents,
+  ofStream,
+  type WantedStream,
+} from '../../core/customer-reading.js';
 import type {
   CallContext,
   ExplainRequest,
@@ -9,6 +15,7 @@ import type {
   ReadRequest,
 } from '../../core/customer-store.js';
 import type { Model } from '../../core/model/model.js';
+import { andThen, areReady } from '../../lib/reply.js';
 import { InnerContext } from '../own-streams.js';
 import type { Pin } from './observed-heads.js';
 import type { PinnedStreams } from './pinned-streams.js';
@@ -63,7 +70,7 @@ export class Reading extends InnerContext {
   /** Pins a stream now, so that it shares a call to its owner with the customers that are read first. */
   expect(customerId: string, aggregateType: string): void {
     const { streams } = this.#attempt;
-    void streams.pin(streams.heads.unitOf(customerId, aggregateType), NO_STREAMS);
+    streams.pin(streams.heads.unitOf(customerId, aggregateType), NO_STREAMS);
   }
 
   /** Undefined if the stream has no events. */
@@ -98,17 +105,17 @@ export class Reading extends InnerContext {
   }
 
   /** The state is one of this node's model. The answer has no session token. */
-  async get(request: GetRequest): Promise<GetResult> {
+  get(request: GetRequest): GetResult | Promise<GetResult> {
     const { customerId, aggregateType, asOf } = request;
-    this.#attempt.model.aggregate(aggregateType);
-    const pin = await this.#use(customerId, { aggregateType, withState: asOf === undefined });
-    return await this.#attempt.streams.get(pin, request);
+    const { model, streams } = this.#attempt;
+    model.aggregate(aggregateType);
+    const pin = this.#use(customerId, { aggregateType, withState: asOf === undefined });
+    return andThen(pin, (pinned) => streams.get(pinned, request));
   }
 
   /** As `get`. */
-  state(customerId: string, aggregateType: string, asOf?: GetRequest['asOf']): Promise<GetResult> {
-    const fresh = { consistency: 'linearizable', sessionToken: '', needsOwnModel: true } as const;
-    return this.get({ customerId, aggregateType, asOf, ...fresh });
+  async state(customerId: string, aggregateType: string, asOf?: GetRequest['asOf']): Promise<GetResult> {
+    return await this.get({ customerId, aggregateType, asOf, consistency: 'linearizable', sessionToken: '' });
   }
 
   async *read(request: ReadRequest): AsyncGenerator<ReadBatch> {
@@ -118,8 +125,20 @@ export class Reading extends InnerContext {
 
   /** As `read`, by default oldest first and up to the head. */
   events(range: EventRange): AsyncGenerator<ReadBatch> {
-    const all = { direction: 'forwards', limit: Number.POSITIVE_INFINITY } as const;
-    return this.read({ ...all, consistency: 'linearizable', sessionToken: '', ...range });
+    const { customerId, aggregateType, fromRevision, toRevision, asStored } = range;
+    const { direction = 'forwards', limit = Number.POSITIVE_INFINITY } = range;
+    const consistency = 'linearizable';
+    return this.read({
+      customerId,
+      aggregateType,
+      direction,
+      fromRevision,
+      toRevision,
+      limit,
+      asStored,
+      consistency,
+      sessionToken: '',
+    });
   }
 
   async explain(request: ExplainRequest): Promise<Explanation> {
@@ -245,7 +264,7 @@ export class Reading extends InnerContext {
     const { streams } = this.#attempt;
     return dependencies.map(({ customerId, aggregateType }) => {
       const unit = streams.heads.unitOf(customerId, aggregateType);
-      if (unit.pinned === undefined) void streams.pin(unit, NO_STREAMS);
+      streams.pin(unit, NO_STREAMS);
       return unit;
     });
   }
@@ -254,11 +273,12 @@ export class Reading extends InnerContext {
     const { streams } = this.#attempt;
     const { aggregateType } = stream;
     const unit = streams.heads.unitOf(customerId, aggregateType);
+    if (unit.pinned === undefined && unit.pinning === undefined) {
+      const own = { ...stream, ...ofStream(streams.wanted, aggregateType) };
+      streams.pin(unit, [own, ...streams.wanted.filter((one) => one.aggregateType !== aggregateType)]);
+    }
     const record = () => this.#record(streams.heads.pinOf(unit, aggregateType, isPresenceOnly));
-    if (unit.pinned !== undefined) return record();
-    const others = streams.wanted.filter((one) => one.aggregateType !== aggregateType);
-    const own = { ...stream, ...streams.wanted.find((one) => one.aggregateType === aggregateType) };
-    return streams.pin(unit, [own, ...others]).then(record);
+    return unit.pinned === undefined ? unit.pinning!.then(record) : record();
   }
 
   #record(pin: Pin): Pin {
@@ -271,10 +291,6 @@ export class Reading extends InnerContext {
 function fitting<Value>({ fits }: Derivation<Value>, result: CachedResult | undefined) {
   const cached = result as CachedResult<Value> | undefined;
   return cached !== undefined && (fits?.(cached.value) ?? true) ? cached : undefined;
-}
-
-function areReady(pins: (Pin | Promise<Pin>)[]): pins is Pin[] {
-  return !pins.some((pin) => pin instanceof Promise);
 }
 
 function isCheap({ dependencies }: CachedResult): boolean {

@@ -4,6 +4,7 @@ import { lacksModel, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
 import { newestShape } from '../../core/model/newest-shape.js';
+import type { Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import { type FeatureCalls, featureCalls, InnerContext } from '../own-streams.js';
 import { ObservedHeads } from './observed-heads.js';
@@ -28,6 +29,7 @@ export interface ReadingsEnvironment {
   /** Absent: readings are built from lookups. */
   readonly readCustomer?: CustomerReader['read'];
   readonly model: Model;
+  readonly clock: Clock;
 }
 
 export interface Outcome<Result> {
@@ -41,14 +43,18 @@ export class Readings {
   /** The features' calls. A read whose context is a reading is answered from that reading. */
   readonly calls: FeatureCalls;
   readonly #parts: PinnedParts;
-  readonly #cache = new ResultCache();
+  readonly cache: ResultCache;
   readonly #reader: () => CustomerReader;
   #tick = 0;
   readonly #ticks = { next: () => ++this.#tick };
 
-  constructor({ calls, readCustomer, model }: ReadingsEnvironment, catalog: Pick<Catalog, 'featureLevel'>) {
+  constructor(
+    { calls, readCustomer, model, clock }: ReadingsEnvironment,
+    catalog: Pick<Catalog, 'featureLevel'>,
+  ) {
+    this.cache = new ResultCache(clock);
     this.#parts = { calls, model, newest: newestShape(model) };
-    const ofLookups = new ReaderOfLookups(calls, model, this.#cache);
+    const ofLookups = new ReaderOfLookups(calls, model, this.cache);
     const ofOwners = readCustomer ? { readsAllStreams: true, read: readCustomer } : ofLookups;
     this.#reader = () => (catalog.featureLevel >= FEATURE_LEVELS.readings ? ofOwners : ofLookups);
     this.calls = {
@@ -94,7 +100,7 @@ export class Readings {
       const heads = settled ?? new ObservedHeads(this.#reader(), this.#ticks, context);
       settled = undefined;
       const streams = new PinnedStreams(this.#parts, heads, context);
-      const attempt = { streams, carried, model: this.#parts.model, cache: this.#cache, derived: new Map() };
+      const attempt = { streams, carried, model: this.#parts.model, cache: this.cache, derived: new Map() };
       let result: Result;
       try {
         result = await work(new Reading(context, attempt));

@@ -20,6 +20,7 @@ import type { Model } from '../../core/model/model.js';
 import { newestShape } from '../../core/model/newest-shape.js';
 import type { MarkedPosition } from '../../core/stream/history-marks.js';
 import { type FoldedState, headOf } from '../../core/stream/records.js';
+import { andThen } from '../../lib/reply.js';
 import type { RequestTrace } from '../../lib/request-trace.js';
 import { customerStates } from '../consumers/customer-states.js';
 import type { PartitionCopy } from '../copy.js';
@@ -101,32 +102,37 @@ export class CustomerReads {
   }
 
   /** The heads of all the customer's streams and what is wanted of them, behind one barrier. */
-  async customer(wanted: WantedCustomer, hash: number, context: ReadContext): Promise<CustomerReading> {
+  customer(
+    wanted: WantedCustomer,
+    hash: number,
+    context: ReadContext,
+  ): CustomerReading | Promise<CustomerReading> {
+    this.copy.checkServing();
+    const barrier = this.copy.log.readBarrier(hash);
+    if (barrier !== undefined) context.trace?.until('replicating', barrier);
+    return andThen(barrier, () => this.#customerApplied(wanted, hash, context));
+  }
+
+  #customerApplied(wanted: WantedCustomer, hash: number, context: ReadContext) {
     const { copy } = this;
     const { customerId } = wanted;
-    copy.checkServing();
-    const barrier = copy.log.readBarrier(hash);
-    if (barrier !== undefined) {
-      context.trace?.until('replicating', barrier);
-      await barrier;
-    }
     this.checkHere(hash);
     copy.operations++;
-    const scope = new PartitionScope(copy);
     const lookUp = (aggregateType: string) =>
       this.getApplied(
         { customerId, aggregateType, consistency: 'eventual', sessionToken: '' },
         hash,
         context,
       );
-    try {
-      return await readCustomer(copy, customerAddress('', customerId, hash), wanted, lookUp);
-    } catch (thrown) {
-      throw scope.report(thrown);
-    } finally {
-      // The rows of a customer who has left with a split are cleared, which looks like a removal.
-      this.checkHere(hash);
-    }
+    const reading = copy.guard(() =>
+      readCustomer(copy, customerAddress('', customerId, hash), wanted, lookUp),
+    );
+    if (!(reading instanceof Promise)) return reading;
+    const scope = new PartitionScope(copy);
+    // The rows of a customer who has left with a split are cleared, which looks like a removal.
+    return reading
+      .catch((thrown) => Promise.reject(scope.report(thrown)))
+      .finally(() => this.checkHere(hash));
   }
 
   /** What another node needs to answer the lookup with its own model. This node's model plays no part. */

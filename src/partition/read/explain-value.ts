@@ -11,7 +11,7 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
-import { eventsBehind } from '../../core/model/events-behind.js';
+import { eventsBehind, nothingToExplain } from '../../core/model/events-behind.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { PartialFold } from '../../core/model/partial-fold.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
@@ -80,10 +80,7 @@ async function lastRevision(store: ExplainedStore, request: ExplainRequest, hash
     hash,
   );
   if (found.status === 'found' || found.status === 'not_modified') return found.revision;
-  const stream = `the ${aggregateType} stream of customer ${JSON.stringify(customerId)}`;
-  throw found.status === 'removed'
-    ? new RingfoldError('CUSTOMER_REMOVED', `${stream} was removed, up to revision ${found.revision}`)
-    : new RingfoldError('REVISION_NOT_REACHED', `${stream} has no events`);
+  throw nothingToExplain(request, found.status === 'removed' ? found.revision : undefined);
 }
 
 /** The state before the first event. Undefined if the stream begins there, or what came before was removed. */

@@ -12,13 +12,15 @@ import {
 } from '../../core/customer-reading.js';
 import type { GetResult, RecordedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import type { KeyRange } from '../../core/key-range.js';
 import { headOf, redactedAtIndex } from '../../core/stream/records.js';
+import { andThen, areReady } from '../../lib/reply.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import type { PartitionCopy } from '../copy.js';
 import { stateBefore } from '../retention/truncated-states.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/with-rows.js';
-import { readStream } from './stream-reader.js';
+import { firstEvents, readStream } from './stream-reader.js';
 
 /** The reader may have another model, and it learns of a removal from the heads. */
 const OMITTED_AFTER: readonly ErrorCode[] = [
@@ -28,27 +30,42 @@ const OMITTED_AFTER: readonly ErrorCode[] = [
   'CUSTOMER_REMOVED',
 ];
 
-const NO_CONTENTS: readonly StreamContent[] = [];
+const histories = new WeakMap<PartitionCopy, { mark: number; range: KeyRange; text: string }>();
 
-/** Call it behind a read barrier. @param lookUp returns the current state of one of the customer's streams */
-export async function readCustomer(
+type LookUp = (aggregateType: string) => GetResult | Promise<GetResult>;
+
+/**
+ * Call it behind a read barrier. It answers synchronously if nothing has to be waited for.
+ * @param lookUp returns the current state of one of the customer's streams
+ */
+export function readCustomer(
   copy: PartitionCopy,
   address: CustomerAddress,
   { streams }: WantedCustomer,
-  lookUp: (aggregateType: string) => GetResult | Promise<GetResult>,
-): Promise<CustomerReading> {
-  const first = currentHeads(copy, address);
-  const heads = first instanceof Promise ? await first : first;
-  const wanted = streams.flatMap((stream) => {
-    const head = ofStream(heads, stream.aggregateType);
-    const isWanted = stream.withState || stream.eventsFrom !== undefined;
-    return isWanted && hasEvents(head) ? contentOf(copy, address, head, stream, lookUp) : [];
+  lookUp: LookUp,
+): CustomerReading | Promise<CustomerReading> {
+  return andThen(currentHeads(copy, address), (heads) => {
+    const contents: (StreamContent | Promise<StreamContent>)[] = [];
+    for (const stream of streams) {
+      const head = ofStream(heads, stream.aggregateType);
+      const isWanted = stream.withState || stream.eventsFrom !== undefined;
+      if (isWanted && hasEvents(head)) contents.push(contentOf(copy, address, head, stream, lookUp));
+    }
+    return areReady(contents) ? { heads, contents } : unlessOvertaken(copy, address, heads, contents);
   });
-  if (wanted.length === 0) return { heads, contents: NO_CONTENTS };
-  const contents = await Promise.all(wanted);
+}
+
+/** Leaves the contents out if a removal or a redaction has come while they were read. */
+async function unlessOvertaken(
+  copy: PartitionCopy,
+  address: CustomerAddress,
+  heads: readonly Head[],
+  pending: readonly (StreamContent | Promise<StreamContent>)[],
+): Promise<CustomerReading> {
+  const contents = await Promise.all(pending);
   const later = await currentHeads(copy, address);
   const isIntact = heads.every(({ aggregateType, token }) => ofStream(later, aggregateType)?.token === token);
-  return isIntact ? { heads, contents } : { heads: later, contents: NO_CONTENTS };
+  return isIntact ? { heads, contents } : { heads: later, contents: [] };
 }
 
 function currentHeads(copy: PartitionCopy, address: CustomerAddress): Head[] | Promise<Head[]> {
@@ -57,7 +74,7 @@ function currentHeads(copy: PartitionCopy, address: CustomerAddress): Head[] | P
     copy.checkServing();
     // The stored tombstone can be ahead of the cached states. Its token would vouch for a state from before a redaction.
     if (!customers.hasUnpublishedTombstone(address)) return headsOf(copy, address);
-    return Promise.resolve(log.whenApplied(log.appliedIndex + 1)).then(() => currentHeads(copy, address));
+    return andThen(log.whenApplied(log.appliedIndex + 1), () => currentHeads(copy, address));
   };
   const expect = (hold: RowHold) => {
     if (customers.expect(address, hold) && customers.published(address, 'peek')?.hasTombstone !== false)
@@ -67,14 +84,14 @@ function currentHeads(copy: PartitionCopy, address: CustomerAddress): Head[] | P
 }
 
 function headsOf(copy: PartitionCopy, address: CustomerAddress): Head[] {
-  const { customers, log, keys } = copy;
+  const { customers } = copy;
   const record = customers.published(address);
   const tombstone = record?.hasTombstone === false ? undefined : customers.tombstone(address);
-  // In another history, the same revision may be another event.
-  const history = `${keys.range.start}-${keys.range.end} ${log.marks.at(log.appliedIndex)}`;
+  const history = historyOf(copy);
   const heads = (record?.streams ?? []).map((head): Head => {
     const { aggregateType, firstRevision, lastRevision, lastRecordedAtMs } = head;
-    const token = `${history} ${firstRevision} ${redactedAtIndex(tombstone, aggregateType)}`;
+    const redactedAt = redactedAtIndex(tombstone, aggregateType);
+    const token = firstRevision + redactedAt === 0 ? history : `${history} ${firstRevision} ${redactedAt}`;
     const isTruncated = stateBefore(copy, address, head) !== undefined;
     return { aggregateType, firstRevision, lastRevision, lastRecordedAtMs, token, isTruncated };
   });
@@ -83,26 +100,59 @@ function headsOf(copy: PartitionCopy, address: CustomerAddress): Head[] {
   return heads;
 }
 
-async function contentOf(
+/** In another history of the partition, the same revision may be another event. Equal texts are shared, and compare fast. */
+function historyOf(copy: PartitionCopy): string {
+  const { range } = copy.keys;
+  const mark = copy.log.marks.at(copy.log.appliedIndex);
+  let known = histories.get(copy);
+  if (known?.mark !== mark || known.range !== range) {
+    known = { mark, range, text: `${range.start}-${range.end} ${mark}` };
+    histories.set(copy, known);
+  }
+  return known.text;
+}
+
+function contentOf(
   copy: PartitionCopy,
   address: CustomerAddress,
   head: Head,
   { aggregateType, withState, eventsFrom }: WantedStream,
-  lookUp: (aggregateType: string) => GetResult | Promise<GetResult>,
-): Promise<StreamContent> {
-  try {
-    const found = withState ? await lookUp(aggregateType) : undefined;
-    const folded = found?.status === 'found' && found.revision === head.lastRevision ? found : undefined;
-    const events = eventsFrom === undefined ? undefined : await latestEvents(copy, address, head, eventsFrom);
-    return { aggregateType, state: folded?.state, stateVersion: folded?.stateVersion, events };
-  } catch (thrown) {
+  lookUp: LookUp,
+): StreamContent | Promise<StreamContent> {
+  const omitted = (thrown: unknown): StreamContent => {
     if (thrown instanceof RingfoldError && OMITTED_AFTER.includes(thrown.code)) return { aggregateType };
     throw thrown;
+  };
+  try {
+    const content = andThen(withState ? lookUp(aggregateType) : undefined, (found) => {
+      const folded = found?.status === 'found' && found.revision === head.lastRevision ? found : undefined;
+      const latest = eventsFrom === undefined ? undefined : latestEvents(copy, address, head, eventsFrom);
+      return andThen(latest, (events) => ({
+        aggregateType,
+        state: folded?.state,
+        stateVersion: folded?.stateVersion,
+        events,
+      }));
+    });
+    return content instanceof Promise ? content.catch(omitted) : content;
+  } catch (thrown) {
+    return omitted(thrown);
   }
 }
 
+function latestEvents(
+  copy: PartitionCopy,
+  address: CustomerAddress,
+  head: Head,
+  fromRevision: number,
+): readonly RecordedEvent[] | Promise<readonly RecordedEvent[]> {
+  const all =
+    fromRevision <= head.firstRevision ? firstEvents(copy, address, head, head.lastRevision) : undefined;
+  return all?.reverse() ?? firstBatch(copy, address, head, fromRevision);
+}
+
 /** The first batch of a read has a bounded size. */
-async function latestEvents(
+async function firstBatch(
   copy: PartitionCopy,
   address: CustomerAddress,
   head: Head,

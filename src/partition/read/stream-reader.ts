@@ -87,7 +87,7 @@ function countUpTo({ direction, toRevision }: ReadRequest, first: number): numbe
  * A stream's events up to `lastRevision`, read by the keys of their commits. That takes a fraction of the time of a scan,
  * which needs the thread pool. Undefined if they are too many or too large, or a commit is missing.
  */
-function firstEvents(
+export function firstEvents(
   source: RowReader,
   address: CustomerAddress,
   { aggregateType, firstRevision: start }: StreamHead,

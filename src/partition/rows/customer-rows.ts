@@ -166,6 +166,8 @@ export class CustomerRows {
 
   /** Whether an applied entry has changed the tombstone, and reads do not show that yet. */
   hasUnpublishedTombstone(address: CustomerAddress): boolean {
+    // A digest costs more than most reads do.
+    if (this.staged.tombstones.size + this.sealed.tombstones.size === 0) return false;
     const key = this.digestTextOf(address);
     return this.staged.tombstones.has(key) || this.sealed.tombstones.has(key);
   }
