@@ -287,6 +287,34 @@ describe('a condition that reads two streams', () => {
     ]);
   });
 
+  it('lets nobody enter by one torn reading of two customers that are written without pause', async () => {
+    await consentWithPhone({ all: [CONSENT, VISITED] });
+    const { readCustomer } = node;
+    let earlier: Promise<unknown> = Promise.resolve();
+    let readCount = 0;
+    const busyRead: typeof readCustomer = (wanted, context) => {
+      if (!['ana', 'phone'].includes(wanted.customerId) || readCount >= 40)
+        return readCustomer(wanted, context);
+      const isSecond = ++readCount === 2;
+      const answer = earlier.then(async () => {
+        if (isSecond) await withdrawAndVisit();
+        await append('ana', anEvent('tagged', { tag: 'busy' }));
+        await node.store.append(
+          anAppend('phone', [anEvent('scrolled', {})], { aggregateType: 'activity' }),
+          anyCall,
+        );
+        return await readCustomer(wanted, context);
+      });
+      earlier = answer;
+      return answer;
+    };
+    Object.assign(node, { readCustomer: busyRead });
+    await append('ana', anOrder('1', 1));
+    await waitUntil(() => readCount >= 40, 'the writes end');
+    await settled('mail');
+    expect(await changes('ana')).toEqual([]);
+  });
+
   const isMemberBy: Record<string, () => Promise<boolean>> = {
     segmentsOf: async () => (await of('ana')).includes('mail'),
     why: async () => (await why('mail', 'ana')).reason!.holds,
