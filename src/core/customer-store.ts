@@ -234,7 +234,7 @@ export type GetResult =
       stateVersion: number;
       recordedAtMs: number;
       sessionToken: string;
-      /** This node has folded the owner's events, and has ignored `notModifiedSince`. No codec carries it. */
+      /** Another node than the owner has folded it, and has ignored `notModifiedSince`. No codec carries it. */
       isRefolded?: boolean;
     };
 

@@ -115,11 +115,3 @@ function isOfAnotherCopy(thrown: unknown): thrown is RingfoldError {
 export function isErrorCode(text: string): text is ErrorCode {
   return Object.hasOwn(ERROR_CODES, text);
 }
-
-/** Whether a node with another model might have succeeded. */
-export function lacksModel(thrown: unknown): thrown is RingfoldError {
-  return (
-    thrown instanceof RingfoldError &&
-    (thrown.code === 'MODEL_OUTDATED' || thrown.code === 'UNKNOWN_AGGREGATE')
-  );
-}

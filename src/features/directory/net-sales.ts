@@ -22,7 +22,7 @@ export async function withNetSales(
 ): Promise<ListedPerson> {
   if (!lacksNetSales(row)) return row;
   const page = await listOrders({ who: row.id, limit: 1, pageToken: '' }).catch(() => undefined);
-  // The person may have been linked or removed since the row was read.
+  // A count reads the row and the orders apart, and a link or a removal may come between them.
   if (page?.personId !== row.id || page.isPartial) return row;
   const spend = row.spend?.map((sums) => ({
     ...sums,

@@ -206,14 +206,19 @@ export class ObservedHeads {
     for (let round = 0; round < SETTLING_ROUNDS_MAX; round++) {
       for (const unit of units) this.#pinLatest(unit);
       await Promise.all(units.map((unit) => this.observe(unit)));
-      if (!haveOneMoment(this.#spans())) continue;
-      for (const [key, unit] of this.#units) {
-        if (!units.includes(unit)) this.#units.delete(key);
-        unit.pins = [];
-      }
-      return true;
+      if (haveOneMoment(this.#spans())) return true;
     }
     return false;
+  }
+
+  /** Prepares another attempt. It pins the busy customers again, between two observations of the others. */
+  keepUnchanged(): void {
+    for (const [key, unit] of this.#units) {
+      const used = unit.pins.filter(({ isUsed }) => isUsed);
+      const latestTick = Math.max(...unit.observations.map(({ startTick }) => startTick));
+      if (used.length === 0 || used.some(({ untilTick }) => untilTick < latestTick)) this.#units.delete(key);
+      for (const pin of unit.pins) Object.assign(pin, { isUsed: false, isPaged: false });
+    }
   }
 
   #pinLatest(unit: Unit): void {

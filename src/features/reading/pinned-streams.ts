@@ -1,5 +1,6 @@
 import {
   type CustomerReading,
+  eventCountOf,
   type Head,
   hasEvents,
   LATEST_EVENTS_MAX,
@@ -28,6 +29,9 @@ const KEPT_BYTES_MAX = 4 * 1024 * 1024;
 /** Roughly the memory of an event besides its data. */
 const EVENT_BYTES = 300;
 
+/** Folding more events than this again costs more than a new attempt, which can avoid it. */
+export const CHEAP_EVENTS_MAX = 256;
+
 export interface PinnedParts {
   readonly calls: Pick<FeatureCalls, 'get' | 'read' | 'explain'>;
   readonly model: Model;
@@ -35,7 +39,10 @@ export interface PinnedParts {
 }
 
 interface Content {
-  state?: GetResult | Promise<GetResult>;
+  /** As the owner's model folds it. Null if the owner has not given it. */
+  state?: GetResult | null | Promise<GetResult | null>;
+  /** From ordinary lookups, by their `needsOwnModel`. */
+  folded?: Map<boolean, Promise<GetResult>>;
   /** Newest first, from the head on. */
   events?: readonly RecordedEvent[];
   fetching?: unknown;
@@ -43,26 +50,42 @@ interface Content {
 
 /** Gives states and events at the pinned heads. What the readings of customers lack comes from ordinary calls. */
 export class PinnedStreams {
-  /** The work has met a change that the heads do not show, so it must start again. */
-  isOvertaken = false;
+  /**
+   * Set if the work must start again. `grown`: a state was needed after its stream had moved on. `overtaken`: the work
+   * has met a change that the heads do not show.
+   */
+  interruption: 'grown' | 'overtaken' | undefined;
   /** The first reading of each further customer brings these along. */
   wanted: readonly WantedStream[] = [];
   readonly heads: ObservedHeads;
   readonly #parts: PinnedParts;
   readonly #context: CallContext;
   readonly #contents = new Map<Pin, Content>();
+  readonly #neededStates: Set<string>;
+  /** The aggregates whose states an earlier attempt has needed too late. */
+  readonly #eagerTypes: readonly string[];
   #keptBytes = 0;
+  #isEnded = false;
 
-  constructor(parts: PinnedParts, heads: ObservedHeads, context: CallContext) {
+  /** @param neededStates lasts for all attempts of a call */
+  constructor(parts: PinnedParts, heads: ObservedHeads, context: CallContext, neededStates: Set<string>) {
     this.#parts = parts;
     this.heads = heads;
     this.#context = context;
+    this.#neededStates = neededStates;
+    this.#eagerTypes = [...neededStates];
+  }
+
+  /** No later check would notice an erasure. So a history that is still being sent gets its pages from the owners. */
+  end(): void {
+    this.#isEnded = true;
+    this.#contents.clear();
   }
 
   /** Asks for the unit's heads, unless that was done. If they are not there at once, `unit.pinning` waits for them. */
   pin(unit: Unit, streams: readonly WantedStream[]): void {
     if (unit.pinned !== undefined || unit.pinning !== undefined) return;
-    const fetched = this.#fetch(unit, streams);
+    const fetched = this.#fetch(unit, this.#eagerTypes.reduce(withState, streams));
     if (!(fetched instanceof Promise)) return;
     unit.pinning = fetched;
     // A cached result may name a customer that the answer no longer needs.
@@ -78,8 +101,16 @@ export class PinnedStreams {
       (asOf.kind === 'time' ? asOf.timeMs < head.lastRecordedAtMs : asOf.revision < head.lastRevision);
     if (isEarlier) return this.#paged(pin).get(request, this.#context);
     const content = this.#contentOf(pin);
-    content.state ??= this.#fetchState(pin, head, request);
-    return content.state;
+    if (content.state === undefined) content.state = this.#fetchState(pin, head);
+    const { stateVersion } = this.#parts.model.aggregate(pin.aggregateType);
+    const { needsOwnModel = false } = request;
+    return andThen(content.state, (found) => {
+      if (found?.status === 'found' && (!needsOwnModel || found.stateVersion === stateVersion)) return found;
+      content.folded ??= new Map();
+      if (!content.folded.has(needsOwnModel))
+        content.folded.set(needsOwnModel, this.#foldState(pin, head, request));
+      return content.folded.get(needsOwnModel)!;
+    });
   }
 
   async *read(pin: Pin, request: ReadRequest): AsyncGenerator<ReadBatch> {
@@ -93,7 +124,7 @@ export class PinnedStreams {
       events: request.asStored ? events : events.map(this.#parts.newest),
       lastRevision,
     });
-    const isLatest = this.heads.readsAllStreams && lastRevision - low < LATEST_EVENTS_MAX;
+    const isLatest = !this.#isEnded && this.heads.readsAllStreams && lastRevision - low < LATEST_EVENTS_MAX;
     const latest = isLatest ? await this.#latestEvents(pin, low) : undefined;
     if (latest !== undefined) {
       const events = latest.slice(lastRevision - high, lastRevision - low + 1);
@@ -118,9 +149,9 @@ export class PinnedStreams {
     return await this.#paged(pin).explain({ atRevision: head.lastRevision, ...request }, this.#context);
   }
 
-  /** Returns the error that ends this attempt. A caller sees it only if events were sent already. */
+  /** Returns the error that ends this attempt. A caller sees it only if events were sent already, and then the rest are gone. */
   overtaken({ unit, aggregateType }: Pin): RingfoldError {
-    this.isOvertaken = true;
+    this.interruption = 'overtaken';
     const name = `the ${aggregateType} stream of customer ${JSON.stringify(unit.customerId)}`;
     return new RingfoldError('CUSTOMER_REMOVED', `${name} was removed while it was being read`);
   }
@@ -130,18 +161,24 @@ export class PinnedStreams {
     return this.#parts.calls;
   }
 
-  #fetchState(pin: Pin, head: Head, request: GetRequest): GetResult | Promise<GetResult> {
+  #fetchState(pin: Pin, head: Head): GetResult | null | Promise<GetResult | null> {
     const { unit, aggregateType } = pin;
-    return andThen(
-      this.heads.observe(unit, [{ aggregateType, withState: true }]),
-      (reading) => this.#stateIn(reading, pin) ?? this.#foldState(pin, head, request),
-    );
+    return andThen(this.heads.observe(unit, [{ aggregateType, withState: true }]), (reading) => {
+      const hasGrown = !pin.isLike(ofStream(reading.heads, aggregateType));
+      // The owner keeps only the newest state, and may have to fold an earlier one from far back.
+      if (hasGrown && eventCountOf([head]) > CHEAP_EVENTS_MAX && !this.#eagerTypes.includes(aggregateType)) {
+        this.#neededStates.add(aggregateType);
+        this.interruption ??= 'grown';
+        throw new RingfoldError('UNAVAILABLE', 'the customer has new events; try again');
+      }
+      return stateIn(reading, pin) ?? null;
+    });
   }
 
   /** For a stream that has moved on, or whose state the owner's model cannot give. */
   async #foldState(pin: Pin, head: Head, request: GetRequest): Promise<GetResult> {
     const asOf = { kind: 'revision', revision: head.lastRevision } as const;
-    const folded = await this.#paged(pin).get({ ...request, asOf, needsOwnModel: true }, this.#context);
+    const folded = await this.#paged(pin).get({ ...request, asOf }, this.#context);
     if (folded.status !== 'found') throw this.overtaken(pin);
     return folded;
   }
@@ -166,7 +203,7 @@ export class PinnedStreams {
     for (const { aggregateType } of reading.contents) {
       const pin = this.heads.pinOf(unit, aggregateType, false);
       const content = this.#contentOf(pin);
-      const found = this.#stateIn(reading, pin);
+      const found = stateIn(reading, pin);
       if (found !== undefined) content.state ??= found;
       const events = eventsIn(reading, pin);
       for (const { data, metadata } of events) this.#keptBytes += EVENT_BYTES + data.length + metadata.length;
@@ -174,15 +211,6 @@ export class PinnedStreams {
         content.events = events;
     }
     return reading;
-  }
-
-  #stateIn({ heads, contents }: CustomerReading, pin: Pin): GetResult | undefined {
-    const { aggregateType, head } = pin;
-    const { state, stateVersion } = ofStream(contents, aggregateType) ?? {};
-    if (state === undefined || !pin.isLike(ofStream(heads, aggregateType))) return undefined;
-    if (stateVersion !== this.#parts.model.aggregate(aggregateType).stateVersion) return undefined;
-    const { lastRevision: revision, lastRecordedAtMs: recordedAtMs } = head!;
-    return { status: 'found', state, stateVersion, revision, recordedAtMs, sessionToken: '' };
   }
 
   #contentOf(pin: Pin): Content {
@@ -193,6 +221,19 @@ export class PinnedStreams {
     }
     return content;
   }
+}
+
+function withState(streams: readonly WantedStream[], aggregateType: string): readonly WantedStream[] {
+  const others = streams.filter((one) => one.aggregateType !== aggregateType);
+  return [...others, { ...ofStream(streams, aggregateType), aggregateType, withState: true }];
+}
+
+function stateIn({ heads, contents }: CustomerReading, pin: Pin): GetResult | undefined {
+  const { aggregateType, head } = pin;
+  const { state, stateVersion } = ofStream(contents, aggregateType) ?? {};
+  if (state === undefined || !pin.isLike(ofStream(heads, aggregateType))) return undefined;
+  const { lastRevision: revision, lastRecordedAtMs: recordedAtMs } = head!;
+  return { status: 'found', state, stateVersion: stateVersion!, revision, recordedAtMs, sessionToken: '' };
 }
 
 function absent(head: Head | undefined): GetResult {

@@ -61,10 +61,9 @@ export class ReaderOfLookups implements CustomerReader {
         ? { revision: known.lastRevision, stateVersion, sessionToken: sessionTokenOf(known) }
         : undefined;
     try {
-      return await this.#calls.get({ ...stream, notModifiedSince, needsOwnModel: true }, context);
+      return await this.#calls.get({ ...stream, notModifiedSince }, context);
     } catch (thrown) {
-      if (['FOLD_FAILED', 'MODEL_OUTDATED'].includes(RingfoldError.from(thrown).code)) return undefined;
-      throw thrown;
+      return unlessUnfolded(thrown);
     }
   }
 
@@ -126,8 +125,17 @@ export class ReaderOfLookups implements CustomerReader {
   async #isTruncatedAt(stream: Stream, firstRevision: number, context: CallContext): Promise<boolean> {
     if (firstRevision === 0) return false;
     const asOf = { kind: 'revision', revision: firstRevision - 1 } as const;
-    return (await this.#calls.get({ ...stream, asOf }, context)).status === 'found';
+    try {
+      return (await this.#calls.get({ ...stream, asOf }, context)).status === 'found';
+    } catch (thrown) {
+      // After a removal there would be no state to convert.
+      return unlessUnfolded(thrown) ?? true;
+    }
   }
+}
+
+function unlessUnfolded(thrown: unknown): undefined {
+  if (!['FOLD_FAILED', 'MODEL_OUTDATED'].includes(RingfoldError.from(thrown).code)) throw thrown;
 }
 
 function isChecked({ token }: Head): boolean {

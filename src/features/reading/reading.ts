@@ -18,11 +18,9 @@ import type { Model } from '../../core/model/model.js';
 import { andThen, areReady } from '../../lib/reply.js';
 import { InnerContext } from '../own-streams.js';
 import type { Pin } from './observed-heads.js';
-import type { PinnedStreams } from './pinned-streams.js';
+import { CHEAP_EVENTS_MAX, type PinnedStreams } from './pinned-streams.js';
 import type { CachedResult, ResultCache } from './result-cache.js';
 
-/** A result of more events than this is worth a new attempt, which can continue it. */
-const CHEAP_EVENTS_MAX = 256;
 const NO_STREAMS: readonly WantedStream[] = [];
 
 export type Presence = 'found' | 'removed' | 'not_found';
@@ -104,7 +102,7 @@ export class Reading extends InnerContext {
     return hasEvents(pin.head) ? pin.head : undefined;
   }
 
-  /** The state is one of this node's model. The answer has no session token. */
+  /** The answer has no session token. */
   get(request: GetRequest): GetResult | Promise<GetResult> {
     const { customerId, aggregateType, asOf } = request;
     const { model, streams } = this.#attempt;
@@ -113,9 +111,16 @@ export class Reading extends InnerContext {
     return andThen(pin, (pinned) => streams.get(pinned, request));
   }
 
-  /** As `get`. */
+  /** As `get`, for a state of this node's model. */
   async state(customerId: string, aggregateType: string, asOf?: GetRequest['asOf']): Promise<GetResult> {
-    return await this.get({ customerId, aggregateType, asOf, consistency: 'linearizable', sessionToken: '' });
+    return await this.get({
+      customerId,
+      aggregateType,
+      asOf,
+      consistency: 'linearizable',
+      sessionToken: '',
+      needsOwnModel: true,
+    });
   }
 
   async *read(request: ReadRequest): AsyncGenerator<ReadBatch> {
@@ -146,7 +151,7 @@ export class Reading extends InnerContext {
     return await this.#attempt.streams.explain(await this.#use(customerId, { aggregateType }), request);
   }
 
-  /** Call it if another node will answer a part of the work, at a moment of its own. */
+  /** Call it if another node has answered a part of the work, at a moment of its own. */
   requireUnchanged(): void {
     this.#attempt.streams.heads.mustStayUnchanged = true;
   }
@@ -183,7 +188,9 @@ export class Reading extends InnerContext {
   /** Caches a result of the streams that this part has used. */
   keep<Value>({ key, bytesOf }: Derivation<Value>, value: Value): void {
     const { cache, streams } = this.#attempt;
-    const sizeBytes = streams.isOvertaken ? undefined : bytesOf(value);
+    // The work may have ignored the error that has ended its attempt.
+    if (streams.interruption !== undefined) return;
+    const sizeBytes = bytesOf(value);
     if (sizeBytes === undefined) cache.delete(key);
     else cache.set(key, { value, dependencies: Array.from(this.#pins, (pin) => pin.dependency) }, sizeBytes);
   }

@@ -1,6 +1,6 @@
 import type { CustomerReader } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
-import { lacksModel, RingfoldError } from '../../core/errors.js';
+import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
 import { newestShape } from '../../core/model/newest-shape.js';
@@ -23,6 +23,9 @@ const MOMENT_ATTEMPTS_MAX = 3;
  * `UNAVAILABLE`, which clients retry.
  */
 const ATTEMPTS_MAX = 8;
+
+/** An ordinary call fails in these ways if the events that it asks for have just gone. */
+const GONE_CODES: readonly ErrorCode[] = ['CUSTOMER_REMOVED', 'INVALID_ARGUMENT', 'REVISION_NOT_REACHED'];
 
 export interface ReadingsEnvironment {
   readonly calls: FeatureCalls;
@@ -70,14 +73,8 @@ export class Readings {
    * @param work may run several times, so it must not write
    */
   async run<Result>(context: CallContext, work: (reading: Reading) => Promise<Result>): Promise<Result> {
-    if (!(context instanceof Reading)) return (await this.attempt(context, work, () => true)).result;
-    try {
-      return await work(context);
-    } catch (thrown) {
-      // A node with another model may answer this part instead.
-      if (lacksModel(thrown)) context.requireUnchanged();
-      throw thrown;
-    }
+    if (context instanceof Reading) return await work(context);
+    return (await this.attempt(context, work, () => true)).result;
   }
 
   /** As `run`, for streams that need not be of one moment. */
@@ -94,37 +91,38 @@ export class Readings {
   ): Promise<Outcome<Result>> {
     const context = new InnerContext(caller);
     const carried = new Map<string, CachedResult>();
-    let settled: ObservedHeads | undefined;
+    const neededStates = new Set<string>();
+    const newHeads = () => new ObservedHeads(this.#reader(), this.#ticks, context);
+    let heads = newHeads();
     let momentAttempts = 0;
     for (let count = 0; count < ATTEMPTS_MAX; count++) {
-      const heads = settled ?? new ObservedHeads(this.#reader(), this.#ticks, context);
-      settled = undefined;
-      const streams = new PinnedStreams(this.#parts, heads, context);
+      const streams = new PinnedStreams(this.#parts, heads, context, neededStates);
       const attempt = { streams, carried, model: this.#parts.model, cache: this.cache, derived: new Map() };
-      let result: Result;
-      try {
-        result = await work(new Reading(context, attempt));
-      } catch (thrown) {
-        if (await isOvertaken(streams, thrown)) continue;
-        throw thrown;
-      }
-      if (streams.isOvertaken) continue;
-      if (!needsMoment(result)) return { result, isOfOneMoment: false };
-      const proof = await heads.prove();
-      if (proof === 'proven') return { result, isOfOneMoment: true };
-      if (proof === 'overtaken') continue;
-      if (++momentAttempts >= MOMENT_ATTEMPTS_MAX || !(await heads.settle()))
-        return { result, isOfOneMoment: false };
-      settled = heads;
+      const done = await finished(streams, () => work(new Reading(context, attempt)));
+      if (done !== undefined && !needsMoment(done.result)) return { ...done, isOfOneMoment: false };
+      const proof = done && (await heads.prove());
+      if (proof === 'proven') return { ...done!, isOfOneMoment: true };
+      if (proof === 'changed' && (++momentAttempts >= MOMENT_ATTEMPTS_MAX || !(await heads.settle())))
+        return { ...done!, isOfOneMoment: false };
+      if (proof === 'changed' || streams.interruption === 'grown') heads.keepUnchanged();
+      else heads = newHeads();
     }
     throw new RingfoldError('UNAVAILABLE', 'other calls keep changing the person; try again');
   }
 }
 
-/** An ordinary call fails in several ways if the events that it asks for have just gone. */
-async function isOvertaken({ isOvertaken, heads }: PinnedStreams, thrown: unknown): Promise<boolean> {
-  if (isOvertaken) return true;
-  const { code } = RingfoldError.from(thrown);
-  const mayBeGone = ['CUSTOMER_REMOVED', 'INVALID_ARGUMENT', 'REVISION_NOT_REACHED'].includes(code);
-  return mayBeGone && heads.isPaged && (await heads.prove()) === 'overtaken';
+/** Runs one attempt. Returns undefined if it must start again. */
+async function finished<Result>(streams: PinnedStreams, work: () => Promise<Result>) {
+  try {
+    const result = await work();
+    return streams.interruption === undefined ? { result } : undefined;
+  } catch (thrown) {
+    if (streams.interruption !== undefined) return undefined;
+    const { heads } = streams;
+    const mayBeGone = GONE_CODES.includes(RingfoldError.from(thrown).code) && heads.isPaged;
+    if (mayBeGone && (await heads.prove()) === 'overtaken') return undefined;
+    throw thrown;
+  } finally {
+    streams.end();
+  }
 }

@@ -9,10 +9,18 @@ import { UNDATED_AT_MS } from '../../lib/undated.js';
 /** @limit people Copies among a person's events that the list of orders names. It names the newest. */
 const COPIES_MAX = 5000;
 
-export type OrderList = Pick<OrdersPage, 'orders' | 'netSales' | 'copies'>;
+export interface OrderList extends Pick<OrdersPage, 'orders' | 'netSales' | 'copies'> {
+  /** The revisions that the person's streams had used. It grows with each event. */
+  readonly revisionCount: number;
+}
 
 /** A token names the next order, because a count would shift with every new one. `skip` counts equal orders before it. */
-const TOKEN = z.object({ placedAtMs: z.number().optional(), id: z.string(), skip: z.int().min(0) });
+const TOKEN = z.object({
+  placedAtMs: z.number().optional(),
+  id: z.string(),
+  skip: z.int().min(0),
+  revisionCount: z.number().optional(),
+});
 type Place = Pick<ListedOrder, 'placedAtMs' | 'id'>;
 
 /** Collects the views of a ledger. */
@@ -31,8 +39,9 @@ export class OrderListBuilder {
     for (const event of [...view.surplus, ...view.voided, ...view.correctedCopies()]) this.#copies.add(event);
   }
 
-  list(): OrderList {
+  list(revisionCount: number): OrderList {
     return {
+      revisionCount,
       orders: this.#orders.sort(newestFirst),
       netSales: [...this.#netSales.keys()]
         .sort()
@@ -46,7 +55,10 @@ export class OrderListBuilder {
 }
 
 /** @throws INVALID_ARGUMENT for a token that no page has given */
-export function pageOf({ orders, netSales, copies }: OrderList, { limit, pageToken }: OrdersRequest) {
+export function pageOf(
+  { orders, netSales, copies, revisionCount }: OrderList,
+  { limit, pageToken }: OrdersRequest,
+) {
   const start = pageToken === '' ? 0 : startOf(orders, pageToken);
   const end = start + limit;
   return {
@@ -54,7 +66,7 @@ export function pageOf({ orders, netSales, copies }: OrderList, { limit, pageTok
     orderCount: orders.length,
     netSales,
     copies: pageToken === '' ? copies : [],
-    nextPageToken: end < orders.length ? tokenOf(orders, end) : '',
+    nextPageToken: end < orders.length ? tokenOf(orders, end, revisionCount) : '',
   };
 }
 
@@ -95,16 +107,25 @@ function countBefore(orders: readonly ListedOrder[], place: Place): number {
   return low;
 }
 
-function tokenOf(orders: readonly ListedOrder[], at: number): string {
+function tokenOf(orders: readonly ListedOrder[], at: number, revisionCount: number): string {
   const { placedAtMs, id } = orders[at]!;
   const skip = at - countBefore(orders, orders[at]!);
-  return Buffer.from(JSON.stringify({ placedAtMs, id, skip })).toString('base64url');
+  return Buffer.from(JSON.stringify({ placedAtMs, id, skip, revisionCount })).toString('base64url');
+}
+
+/** Whether the list has all events that the list of the earlier page had. An older node's token does not say. */
+export function canContinue({ revisionCount }: OrderList, pageToken: string): boolean {
+  return revisionCount >= (parsed(pageToken).revisionCount ?? Number.POSITIVE_INFINITY);
 }
 
 function startOf(orders: readonly ListedOrder[], pageToken: string): number {
+  const place = parsed(pageToken);
+  return countBefore(orders, place) + place.skip;
+}
+
+function parsed(pageToken: string): z.infer<typeof TOKEN> {
   try {
-    const place = TOKEN.parse(JSON.parse(Buffer.from(pageToken, 'base64url').toString()));
-    return countBefore(orders, place) + place.skip;
+    return TOKEN.parse(JSON.parse(Buffer.from(pageToken, 'base64url').toString()));
   } catch (cause) {
     throw new RingfoldError(
       'INVALID_ARGUMENT',

@@ -2,13 +2,14 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { OrdersPage, OrdersRequest } from '../../core/reports.js';
 import type { PersonMembers } from '../identity/person-reading.js';
+import { SHORT_READ_EVENTS_MAX } from '../ledger-loader.js';
 import type { Reading } from '../reading/reading.js';
-import { type OrderList, OrderListBuilder, pageOf } from './order-list.js';
+import { canContinue, type OrderList, OrderListBuilder, pageOf } from './order-list.js';
 import type { SalesParts } from './parts.js';
 
 /** Roughly the memory of a listed order, and of a copy. */
 const MEMORY_BYTES = { order: 400, copy: 80 };
-const NO_ORDERS: OrderList = { orders: [], netSales: [], copies: [] };
+const NO_ORDERS: OrderList = { orders: [], netSales: [], copies: [], revisionCount: 0 };
 
 interface PersonList extends OrderList {
   readonly basis: string;
@@ -26,13 +27,13 @@ export function listOrders(
     const person = await people.find(request.who, reading);
     if (person === undefined)
       return { personId: '', customerIds: [], isPartial: false, ...pageOf(NO_ORDERS, request) };
-    const list = await listOf(parts, person, request.pageToken === '', reading);
+    const list = await listOf(parts, person, request.pageToken, reading);
     const customerIds = person.members.map(({ customerId }) => customerId);
     return { personId: person.personId, customerIds, isPartial: list.isPartial, ...pageOf(list, request) };
   });
 }
 
-async function listOf({ people }: SalesParts, person: PersonMembers, isFirstPage: boolean, reading: Reading) {
+async function listOf({ people }: SalesParts, person: PersonMembers, pageToken: string, reading: Reading) {
   const how = person.derivation<PersonList>(
     'orders',
     ({ orders, copies }) => orders.length * MEMORY_BYTES.order + copies.length * MEMORY_BYTES.copy,
@@ -45,13 +46,15 @@ async function listOf({ people }: SalesParts, person: PersonMembers, isFirstPage
       const builder = new OrderListBuilder();
       await people.histories.visitSales(person.members, (view) => builder.add(view), part);
       const isPartial = [...heads.values()].some(({ isTruncated }) => isTruncated);
-      const list = { ...builder.list(), isPartial, basis: person.basis };
+      const revisionCount = [...heads.values()].reduce((sum, { lastRevision }) => sum + lastRevision + 1, 0);
+      const list = { ...builder.list(revisionCount), isPartial, basis: person.basis };
       // The calls that wait for their turn look for it next.
       part.keep(how, list);
       return list;
     });
   };
-  // Later pages ignore new events, or a busy customer's list would be built again for each page.
-  const earlier = isFirstPage ? undefined : await reading.related(how);
-  return earlier ?? (await reading.derive(how, build));
+  // Later pages of a long list ignore new events, or a busy customer's list would be built again for each page.
+  const earlier = pageToken === '' ? undefined : await reading.related(how);
+  const isLong = earlier !== undefined && earlier.revisionCount > SHORT_READ_EVENTS_MAX;
+  return isLong && canContinue(earlier, pageToken) ? earlier : await reading.derive(how, build);
 }

@@ -119,9 +119,10 @@ function contentOf(
   { aggregateType, withState, eventsFrom }: WantedStream,
   lookUp: LookUp,
 ): StreamContent | Promise<StreamContent> {
-  const omitted = (thrown: unknown): StreamContent => {
+  const omitted = (thrown: unknown): StreamContent | Promise<never> => {
     if (thrown instanceof RingfoldError && OMITTED_AFTER.includes(thrown.code)) return { aggregateType };
-    throw thrown;
+    // A throw would leave the promises of the customer's other streams without a handler.
+    return Promise.reject(thrown);
   };
   try {
     const content = andThen(withState ? lookUp(aggregateType) : undefined, (found) => {

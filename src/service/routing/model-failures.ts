@@ -1,11 +1,19 @@
 import type { UnreadableData } from '../../core/cluster-admin.js';
-import type { RingfoldError } from '../../core/errors.js';
+import { RingfoldError } from '../../core/errors.js';
 import type { Clock } from '../../ports/clock.js';
 
 /** @limit control Kinds of unreadable events and states that a node lists for `status`. The one that was met longest ago is dropped. */
 const UNREADABLE_KINDS_MAX = 20;
 /** @limit control Time for which `status` names an unreadable event after a lookup has met it. It is forgotten. */
 const UNREADABLE_KEPT_MS = 3_600_000;
+
+/** Whether a node with another model might have succeeded. */
+export function lacksModel(thrown: unknown): thrown is RingfoldError {
+  return (
+    thrown instanceof RingfoldError &&
+    (thrown.code === 'MODEL_OUTDATED' || thrown.code === 'UNKNOWN_AGGREGATE')
+  );
+}
 
 /** The lookups through this node that have met an outdated model. */
 export class ModelFailures {

@@ -1,10 +1,11 @@
 import { CALLS } from '../../api/calls.js';
 import type { ExplainRequest, FoldedRequest, GetRequest, GetResult } from '../../core/customer-store.js';
-import { lacksModel, RingfoldError } from '../../core/errors.js';
+import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
+import { Reading } from '../../features/reading/reading.js';
 import type { Catalog } from '../../ports/engine.js';
-import type { ModelFailures } from './model-failures.js';
+import { lacksModel, type ModelFailures } from './model-failures.js';
 import type { Refolds } from './refolds.js';
 import type { FailedCall, Fallback } from './router.js';
 import type { StandIns } from './stand-ins.js';
@@ -37,7 +38,8 @@ export class ModelFallback implements Fallback {
       this.#record(failed, thrown, answer === undefined ? 'failed' : 'answered');
       if (answer === undefined) throw thrown;
       context.room?.claim(call.answerBytes?.(answer) ?? 0);
-      return answer;
+      if (context instanceof Reading) context.requireUnchanged();
+      return call.methodName === CALLS.get.methodName ? { ...answer, isRefolded: true } : answer;
     }
   }
 

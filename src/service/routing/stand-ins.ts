@@ -1,11 +1,12 @@
 import { type Access, type AnyCall, type Handler, rowsOf } from '../../api/call.js';
 import { CALLS, type Calls } from '../../api/calls.js';
 import type { CallContext, FoldedAnswer, FoldedRequest } from '../../core/customer-store.js';
-import { lacksModel, RingfoldError } from '../../core/errors.js';
+import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Peers } from '../../ports/engine.js';
 import { ForwardedRoom, forwardCall, serveCall } from './forwarding.js';
+import { lacksModel } from './model-failures.js';
 
 /**
  * @limit read Other nodes that are asked for one lookup that a node's model cannot answer. `MODEL_OUTDATED`, and the
