@@ -76,7 +76,7 @@ export function handlersOf({
   deletions,
 }: Services) {
   const redaction = {
-    calls: people.parts.streams.calls,
+    streams: people.parts.streams,
     updates: people.parts.updates,
     profiles: people.profiles.streams,
     model,

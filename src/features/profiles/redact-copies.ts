@@ -1,5 +1,6 @@
 /** An `identify` message is stored in `activity` and in `customer`. The redaction of a trait reaches both. */
 import { CUSTOMER } from '../../core/access/caller.js';
+import { untilDecided } from '../../core/attempts.js';
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
@@ -15,12 +16,13 @@ import { readTraits } from '../../core/shop/profile/fields.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
 import { parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { spliceJson } from '../../lib/splice-json.js';
-import { type FeatureCalls, InnerContext, LINEARIZABLE } from '../own-streams.js';
+import { ANY, InnerContext, LINEARIZABLE, type OwnStreams, STREAM_EXISTS } from '../own-streams.js';
 import type { Updates } from '../updates.js';
 import { type ProfileStreams, type ReadProfile, unlessModelFailure } from './profile-streams.js';
+import { statedTimes } from './stated-times.js';
 
 interface RedactionParts {
-  readonly calls: Pick<FeatureCalls, 'read'>;
+  readonly streams: OwnStreams;
   readonly updates: Updates;
   readonly profiles: ProfileStreams;
   readonly model: Model;
@@ -60,9 +62,37 @@ export async function redactWithCopies(
   await outdateStatements(parts, request.customerId, current, context);
   for (const copy of copies) await parts.redactOne(copy, caller);
   const result = await parts.redactOne(request, caller);
+  await redactLateCopies(parts, request, erased, copies, context);
   // If the event has lost a field, another event decides that field now.
   await outdateStatements(parts, request.customerId, current, context);
   return result;
+}
+
+/** A link or a statement may have restated a value since the search. The fence fails the writes that are still on their way. */
+async function redactLateCopies(
+  parts: RedactionParts,
+  request: RedactRequest,
+  erased: readonly Placed[],
+  redacted: readonly RedactRequest[],
+  context: CallContext,
+): Promise<void> {
+  const keyOf = ({ aggregateType, revision, path }: RedactRequest) =>
+    JSON.stringify([aggregateType, revision, path]);
+  const done = new Set(redacted.map(keyOf));
+  const fence = {
+    events: [{ type: 'stated', data: {} }],
+    expected: ANY,
+    guards: [{ aggregateType: CUSTOMER, expected: STREAM_EXISTS }],
+  } as const;
+  await untilDecided('the profile', context, async () => {
+    await parts.streams.append(request.customerId, statedTimes, fence, context);
+    const late = (await copiesOf(parts, request, erased, context)).filter((copy) => !done.has(keyOf(copy)));
+    for (const copy of late) {
+      await parts.redactOne(copy, context);
+      done.add(keyOf(copy));
+    }
+    return late.length === 0 || undefined;
+  });
 }
 
 function tooManyCopies(count: number): RingfoldError {
@@ -200,7 +230,7 @@ function valuesIn({ aggregateType, type, data }: RecordedEvent): Placed[] {
 
 /** @param revision if given, only that event */
 async function* eventsOf(
-  { calls }: RedactionParts,
+  { streams }: RedactionParts,
   { customerId, aggregateType }: Pick<RedactRequest, 'customerId' | 'aggregateType'>,
   context: CallContext,
   revision?: number,
@@ -211,7 +241,7 @@ async function* eventsOf(
     direction: 'forwards',
     limit: Number.POSITIVE_INFINITY,
   } as const;
-  for await (const { events } of calls.read(
+  for await (const { events } of streams.calls.read(
     { customerId, aggregateType, asStored: true, ...range, ...LINEARIZABLE },
     context,
   ))
