@@ -32,11 +32,11 @@ export const IDENTITY_LIMITS = {
   removedSaleEventsMax: 20_000,
   /** @limit people A customer's latest sales whose payers and former holders a removal or an export names. Others are not named. */
   searchedSalesMax: 2000,
-  /** @limit people Events of one aggregate in a person with several customers. `REQUEST_TOO_LARGE`. Read each customer. */
+  /** @limit people Events of one aggregate in a person with several customers. `REQUEST_TOO_LARGE`. Read each customer, or unlink the largest. */
   mergedEventsMax: 200_000,
   /**
    * @limit people Size of the events of one aggregate in a person with several customers. `REQUEST_TOO_LARGE`. Read
-   * each customer.
+   * each customer, or unlink the largest.
    */
   mergedBytesMax: 48 * 1024 * 1024,
 } as const;

@@ -12,7 +12,8 @@ import {
 import { eventOf } from '../../core/model/stored-json.js';
 import type { Backfill, Trigger } from '../../core/segment-trigger.js';
 import { identity } from '../identity/aggregates.js';
-import type { Member } from '../identity/members.js';
+import { areLinked, type Member } from '../identity/members.js';
+import { isKnown } from '../identity/person-graph.js';
 import { type StoredPerson, storedPerson } from '../identity/person-reading.js';
 import { STREAM_EXISTS, unchanged } from '../own-streams.js';
 import type { Reading } from '../reading/reading.js';
@@ -25,6 +26,9 @@ import type { ScannedFacts } from './scanned-facts.js';
 
 /** A person that could not be evaluated is tried again after this time, or with its next event. */
 const RETRY_FAILED_MS = 600_000;
+
+/** With more links, a customer's devices share its evaluations. */
+const FEW_LINKS_MAX = 8;
 
 const NEVER = Number.POSITIVE_INFINITY;
 
@@ -73,6 +77,8 @@ export interface Reconciled {
   readonly readEvents: number;
   /** Set if nothing was done, because the owner of this customer must evaluate the person. */
   readonly homeId?: string;
+  /** Set if nothing was done, because the customer is one of this account's many devices. Evaluate the account instead. */
+  readonly accountId?: string;
 }
 
 /**
@@ -85,22 +91,36 @@ export function reconcile(parts: RoutedParts, customerId: string, trigger: Trigg
       context,
       async (reading) => {
         reading.want({ aggregateType: segmentEvents.type, withState: true });
+        const accountId = await crowdedAccountOf(parts, customerId, reading);
+        if (accountId !== undefined) return accountId;
         const { person, firstStream } = await storedPerson(parts.parts, customerId, reading);
         const planned = new Reconciliation(parts, new PersonFacts(parts, person, reading), trigger, context);
         await planned.plan(firstStream, reading);
         return planned;
       },
       // A write that the reading has missed triggers another evaluation. So only a change needs the proof.
-      (planned) => planned.hasChanges,
+      (planned) => typeof planned !== 'string' && planned.hasChanges,
     );
-  return untilDecided('the segments of a person', context, async () => {
+  return untilDecided<Reconciled>('the segments of a person', context, async () => {
     const first = await plan();
+    if (typeof first.result === 'string') return { readEvents: 0, accountId: first.result };
     if (first.isOfOneMoment || !first.result.hasChanges) return await first.result.finish();
     // Several customers keep changing, so the verdicts may never have held. A second reading must agree with them.
     const second = await plan();
+    if (typeof second.result === 'string') return undefined;
     if (second.isOfOneMoment || !second.result.hasChanges) return await second.result.finish();
     return first.result.agreesWith(second.result) ? await first.result.finish() : undefined;
   });
+}
+
+/** An evaluation reads all customers of a person, and may append to each. One for each device would be quadratic. */
+async function crowdedAccountOf({ parts }: FactSources, customerId: string, reading: Reading) {
+  const device = await parts.members.read(customerId, reading);
+  const [half] = device.links;
+  if (isKnown(device) || half === undefined) return undefined;
+  const account = await parts.members.read(half.customerId, reading);
+  const isCrowded = isKnown(account) && account.links.length > FEW_LINKS_MAX && areLinked(device, account);
+  return isCrowded ? account.customerId : undefined;
 }
 
 /** An append to a customer's `$segments`. It has no events if the stream is up to date. */

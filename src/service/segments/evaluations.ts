@@ -74,12 +74,14 @@ export class Evaluations {
     await earlier;
     for (;;) {
       try {
-        return await parts.router.evaluate(customerId, this.home, () => {
+        const { readEvents, accountId } = await parts.router.evaluate(customerId, this.home, () => {
           signal.throwIfAborted();
           if (this.waiting.get(customerId) === entry) this.waiting.delete(customerId);
           const context = { principal: '', deadlineMs: clock.monotonicMs() + EVALUATION_MS_MAX, signal };
           return { trigger: entry.trigger, context };
         });
+        if (accountId !== undefined) await this.add(accountId, entry.trigger);
+        return readEvents;
       } catch (thrown) {
         signal.throwIfAborted();
         // The person's links cannot be followed. `segmentsOf` reports that, and the list leaves the person out.

@@ -4,7 +4,13 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import type { Trigger } from '../../core/segment-trigger.js';
-import { type Home, type ReconcileParts, reconcile } from '../../features/segments/reconcile.js';
+import {
+  type Home,
+  type Reconciled,
+  type ReconcileParts,
+  reconcile,
+} from '../../features/segments/reconcile.js';
+import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import type { Engine } from '../../ports/engine.js';
 import { EvaluationPace } from './evaluation-pace.js';
@@ -24,6 +30,7 @@ export class HomeRouter {
   readonly #parts: ReconcileParts;
   readonly #homes: ReadonlyMap<number, Home>;
   readonly #pace: EvaluationPace;
+  readonly #running = new KeyedQueue();
   /** By node, so that a silent one does not hold up the others. */
   readonly #sent = new Map<string, Semaphore>();
 
@@ -35,16 +42,17 @@ export class HomeRouter {
     this.#pace = new EvaluationPace(parts.parts.clock);
     engine.peers.handle(METHOD, async (bytes, principal, { deadlineMs, signal }) => {
       const { customerId, trigger } = evaluationCodec.request.decode(bytes);
-      const { readEvents, homeId } = await this.#pace.run(() =>
-        this.#evaluateHere(customerId, trigger, { principal, deadlineMs, signal }),
-      );
-      if (homeId !== undefined) throw noHome();
+      const evaluate = (id: string) =>
+        this.#inTurn(id, () => this.#evaluateHere(id, trigger, { principal, deadlineMs, signal }));
+      const first = await evaluate(customerId);
+      const { readEvents, homeId, accountId } =
+        first.accountId === undefined ? first : await evaluate(first.accountId);
+      if ((homeId ?? accountId) !== undefined) throw noHome();
       return evaluationCodec.response.encode(readEvents);
     });
   }
 
   /**
-   * Returns the number of events that the evaluation has read.
    * @param asking the partition that needs the evaluation. It stands in for another node's home while the cluster cannot
    * send evaluations. The customer need not be its own: a removal or an unlink also concerns the former partners.
    * @param begin is called when the evaluation gets its turn
@@ -53,22 +61,26 @@ export class HomeRouter {
     customerId: string,
     asking: Home,
     begin: () => { trigger: Trigger; context: CallContext },
-  ): Promise<number> {
-    const { readEvents, homeId, trigger, context } = await this.#pace.run(async () => {
+  ): Promise<Omit<Reconciled, 'homeId'>> {
+    const { homeId, trigger, context, ...done } = await this.#inTurn(customerId, async () => {
       const begun = begin();
       const standIn = this.#canSend ? undefined : asking;
       return { ...begun, ...(await this.#evaluateHere(customerId, begun.trigger, begun.context, standIn)) };
     });
-    if (homeId === undefined) return readEvents;
+    if (homeId === undefined) return done;
     const { nodeId, ownership, peers } = this.#engine;
     const ownerId = ownership.ownerOf(this.#partitionOf(homeId));
     if (ownerId === undefined || ownerId === nodeId) throw noHome();
     const request = evaluationCodec.request.encode({ customerId, trigger });
     const sent = this.#sent.get(ownerId) ?? new Semaphore(SENT_MAX);
     this.#sent.set(ownerId, sent);
-    return evaluationCodec.response.decode(
-      await sent.run(() => peers.call(ownerId, METHOD, request, context)),
-    );
+    const answer = await sent.run(() => peers.call(ownerId, METHOD, request, context));
+    return { readEvents: evaluationCodec.response.decode(answer) };
+  }
+
+  /** Several partitions may ask for one customer. Their evaluations would make each other's appends fail. */
+  #inTurn<Result>(customerId: string, evaluation: () => Promise<Result>): Promise<Result> {
+    return this.#running.run(customerId, () => this.#pace.run(evaluation));
   }
 
   get #canSend(): boolean {
