@@ -184,6 +184,18 @@ async function entangledPerson(id: string, otherId: string) {
 }
 
 describe('an interrupted removal', () => {
+  it('of a person who has come back is not found by the names of its first removal', async () => {
+    const { customerId: deviceId } = await identify({ anonymous: 'old-phone' });
+    await identify({ customerId: 'ana', anonymous: 'old-phone' });
+    await removePerson('ana');
+    await identify({ customerId: 'ana' }, { occurredAtMs: systemClock.nowMs() + 1000 });
+    const { people } = intercepted(async () => {}, { remove: () => Promise.reject(DIED) });
+    const request = { customerId: 'ana', expectedCustomerIds: ['ana'], expectedIdentifiers: 0 };
+    await expect(people.removePerson(request, anyCall)).rejects.toBe(DIED);
+    const found = await Promise.all(['ana', deviceId, { anonymous: 'old-phone' }].map((who) => person(who)));
+    expect(found.map(({ ids }) => ids)).toEqual([['ana'], [], []]);
+  });
+
   const statusOf = async (customerId: string) =>
     (await node.people.parts.streams.lookUp(customerId, identity.type, anyCall)).status;
 

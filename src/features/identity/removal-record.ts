@@ -15,10 +15,10 @@ export async function unfinishedRemovalOf(
   context: CallContext,
 ): Promise<string | undefined> {
   if (!(await hiddenIds.load(context))) return undefined;
-  for (const recordId of (await claims.ruleOf(name, context)).recordIds) {
-    const record = await streams.get(recordId, removal, context);
-    if (record !== undefined) return record.state.customerId;
-  }
+  for (const recordId of (await claims.ruleOf(name, context)).recordIds)
+    // A person who has come back has the same record at its next removal, with other names.
+    for await (const { data } of streams.events(recordId, removal, context))
+      if (data.names.some((listed) => nameOf(listed) === nameOf(name))) return data.customerId;
   return undefined;
 }
 
