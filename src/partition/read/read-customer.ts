@@ -72,8 +72,7 @@ function currentHeads(copy: PartitionCopy, address: CustomerAddress): Head[] | P
   const { customers, log } = copy;
   const read = () => {
     copy.checkServing();
-    // The stored tombstone can be ahead of the cached states. Its token would vouch for a state from before a redaction.
-    if (!customers.hasUnpublishedTombstone(address)) return headsOf(copy, address);
+    if (!hasStoredAhead(copy, address)) return headsOf(copy, address);
     return andThen(log.whenApplied(log.appliedIndex + 1), () => currentHeads(copy, address));
   };
   const expect = (hold: RowHold) => {
@@ -81,6 +80,13 @@ function currentHeads(copy: PartitionCopy, address: CustomerAddress): Head[] | P
       customers.expectTombstone(address, hold);
   };
   return withRows(copy, read, expect);
+}
+
+/** A batch is stored just before it is published. Its token would vouch for a cached state from before a redaction. */
+function hasStoredAhead({ customers, log }: PartitionCopy, address: CustomerAddress): boolean {
+  if (!customers.hasUnpublishedTombstone(address)) return false;
+  const { streams = [], cuts = [], redactions = [] } = customers.tombstone(address) ?? {};
+  return [...streams, ...cuts, ...redactions].some(({ index }) => index > log.appliedIndex);
 }
 
 function headsOf(copy: PartitionCopy, address: CustomerAddress): Head[] {
