@@ -15,6 +15,7 @@ import type { KeyRange } from '../../src/core/key-range.js';
 import { createModel, customerModel, defineAggregate, type Model, z } from '../../src/core/model/index.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { groupOf } from '../../src/engines/raft/groups.js';
+import { RaftEngine } from '../../src/engines/raft/raft-engine.js';
 import { Tracker } from '../../src/features/tracking/tracker.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import type { Prng } from '../../src/lib/prng.js';
@@ -24,9 +25,9 @@ import type { Metrics } from '../../src/ports/metrics.js';
 import type { Random } from '../../src/ports/random.js';
 import type { Storage } from '../../src/ports/storage.js';
 import type { Consumers } from '../../src/service/consumers/consumers.js';
-import type { RingfoldNode } from '../../src/service/node.js';
+import { RingfoldNode } from '../../src/service/node.js';
 import { testSettings } from '../support/open-node.js';
-import { openRaftNode, type RaftNodeParts, raftOf } from '../support/raft-node.js';
+import { type RaftNodeParts, raftOf } from '../support/raft-node.js';
 import { type FinalStreams, REMOVED } from './history.js';
 import { appendOf, foundOf, getOf, readOf, type StreamTags, tagsOf } from './ringfold-requests.js';
 import { simValues } from './ringfold-sim-values.js';
@@ -84,7 +85,8 @@ export class RingfoldSimNode implements SimNode {
       this.options;
     const storage = await this.openStorage();
     await this.giveIdentity(storage);
-    const node = await openRaftNode(this.parts(storage), {
+    const parts = this.parts(storage);
+    const settings = {
       // An hour is longer than a simulated life.
       truncationIntervalMs: 0,
       ...testSettings,
@@ -105,7 +107,9 @@ export class RingfoldSimNode implements SimNode {
       feedStepEventsMax: ports.tuning.stepEventsMax,
       // Slots that were given up are cleared while others are being filled.
       eraseWithinMs: 500,
-    });
+    };
+    const engine = watchingMachines(await RaftEngine.create(parts, settings), ports.watchMachine);
+    const node = await RingfoldNode.open(engine, parts, settings);
     this.node = node;
     await node.start({ client: `${ports.nodeId}.sim:1`, control: `${ports.nodeId}.sim:2` });
     if (this.foundsOldCluster)
@@ -352,6 +356,21 @@ export class RingfoldSimNode implements SimNode {
       onFatal: (error) => ports.onFailure(error),
     };
   }
+}
+
+/** An engine creates its first partitions while it opens. */
+function watchingMachines(engine: RaftEngine, watch: SimNodePorts['watchMachine']): RaftEngine {
+  const open = engine.open.bind(engine);
+  engine.open = (partitions) => {
+    const create = partitions.create.bind(partitions);
+    partitions.create = (...all) => {
+      const partition = create(...all);
+      watch?.(partition.machine);
+      return partition;
+    };
+    return open(partitions);
+  };
+  return engine;
 }
 
 function unlessSuspect({ storage, suspicion }: { storage: Storage; suspicion: string | undefined }): Storage {

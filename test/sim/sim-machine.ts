@@ -10,7 +10,7 @@ import { SimClock } from './sim-clock.js';
 import { SimGossip } from './sim-gossip.js';
 import { SimMembership } from './sim-membership.js';
 import { SimNetwork } from './sim-network.js';
-import type { ReplicaObserver, SimNode, SimTuning, Subject } from './sim-node.js';
+import type { ReplicaObserver, SimNode, SimNodePorts, SimTuning, Subject } from './sim-node.js';
 import { SimPeerTransport } from './sim-peer-transport.js';
 import { SimStore } from './sim-store.js';
 
@@ -30,6 +30,7 @@ export interface SimWorld {
   /** Somebody asks for indexes and projections. */
   readonly isAsked?: boolean;
   readonly consumerHistory?: ConsumerHistory;
+  readonly watchMachine?: SimNodePorts['watchMachine'];
 }
 
 /** One run of a node's process. */
@@ -192,6 +193,7 @@ export class SimMachine {
       hasRoom: async () => !this.store.isFull,
       logger: SILENT,
       observer: this.observer(),
+      watchMachine: world.watchMachine,
       onFailure: (thrown) => this.failed(process, thrown),
     });
     const clients = new ClientPort(network, name, node, clock, gate);

@@ -4,6 +4,7 @@ import type { KeyRange } from '../../src/core/key-range.js';
 import type { HardState, ReplicaId } from '../../src/core/raft/types.js';
 import type { LogEntry } from '../../src/core/stream/log-entry.js';
 import type { Prng } from '../../src/lib/prng.js';
+import type { PartitionStateMachine } from '../../src/partition/write/state-machine.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';
 import type { LogFiles } from '../../src/ports/log-files.js';
@@ -66,6 +67,8 @@ export interface SimNodePorts {
   /** How the seed wants this cluster to be configured: bounds that are reached in a short life. */
   readonly tuning: SimTuning;
   readonly observer: ReplicaObserver;
+  /** Gets each partition's state machine when the engine has created it. */
+  readonly watchMachine?: ((machine: PartitionStateMachine) => void) | undefined;
   /** A broken invariant, or a failed disk: the process ends. */
   readonly onFailure: (thrown: unknown) => void;
 }

@@ -184,7 +184,6 @@ class Simulation {
 
   async run(): Promise<SimulationFailure | undefined> {
     const { safetyMs = SAFETY_MS, livenessMs = LIVENESS_MS } = this.options;
-    const stopWatching = this.readings?.watchWrites();
     try {
       for (const machine of this.machines) machine.start();
       if (this.options.subject.comesTogether === true && this.profile.beginsWhole) await this.untilWhole();
@@ -202,8 +201,6 @@ class Simulation {
       return undefined;
     } catch (thrown) {
       return failureOf(thrown);
-    } finally {
-      stopWatching?.();
     }
   }
 
@@ -280,10 +277,11 @@ class Simulation {
 
   private makeMachines(world: SimWorld): SimMachine[] {
     const random = Prng.seeded(this.seed, 3);
+    const watchMachine: SimWorld['watchMachine'] = (machine) => this.readings?.watchMachine(machine);
     return world.nodeIds.map((_nodeId, at) => {
       const skewMs = Math.round((2 * random.float() - 1) * this.profile.clockSkewMsMax);
       const clockRate = 1 + (2 * random.float() - 1) * this.profile.clockDriftMax;
-      const machine = new SimMachine(world, at, skewMs, clockRate);
+      const machine = new SimMachine({ ...world, watchMachine }, at, skewMs, clockRate);
       machine.store.options = this.profile.disk;
       return machine;
     });

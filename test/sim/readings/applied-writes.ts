@@ -6,30 +6,27 @@
 import type { AppendEntry, LogEntry, RedactEntry } from '../../../src/core/stream/log-entry.js';
 import { utf8Text } from '../../../src/lib/bytes.js';
 import type { AppendedStream, Outcome } from '../../../src/partition/write/outcome.js';
-import { PartitionStateMachine } from '../../../src/partition/write/state-machine.js';
-import type { Cancel } from '../../../src/ports/clock.js';
+import type { PartitionStateMachine } from '../../../src/partition/write/state-machine.js';
 import { AGGREGATE_TYPES, type AggregateType, type Timeline } from './timeline.js';
 
 /**
- * Wraps the state machines of the whole process until it is cancelled. A replica's observer would not do, because it
- * hears of an entry only when its rows are on disk, which can be long after a read has shown them.
+ * Returns a function that stands between an engine and a state machine that it drives. A replica's observer would not do,
+ * because it hears of an entry only when its rows are on disk, which can be long after a read has shown them.
  */
-export function watchAppliedWrites(timeline: Timeline): Cancel {
-  const { prototype } = PartitionStateMachine;
-  const { apply } = prototype;
+export function appliedWritesWatcher(timeline: Timeline): (machine: PartitionStateMachine) => void {
   // A partition that is split off continues its parent's indexes, so a customer's indexes only grow.
   const lastIndexes = new Map(timeline.customerIds.map((id) => [id, 0]));
-  prototype.apply = function (entry, index, batch) {
-    const outcome = apply.call(this, entry, index, batch);
-    const lastIndex = lastIndexes.get(entry.customerId);
-    if (lastIndex !== undefined && index > lastIndex && outcome.kind !== 'refused') {
-      lastIndexes.set(entry.customerId, index);
-      record(timeline, entry, outcome);
-    }
-    return outcome;
-  };
-  return () => {
-    prototype.apply = apply;
+  return (machine) => {
+    const apply = machine.apply.bind(machine);
+    machine.apply = (entry, index, batch) => {
+      const outcome = apply(entry, index, batch);
+      const lastIndex = lastIndexes.get(entry.customerId);
+      if (lastIndex !== undefined && index > lastIndex && outcome.kind !== 'refused') {
+        lastIndexes.set(entry.customerId, index);
+        record(timeline, entry, outcome);
+      }
+      return outcome;
+    };
   };
 }
 

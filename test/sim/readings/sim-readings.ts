@@ -1,8 +1,7 @@
 import { Prng } from '../../../src/lib/prng.js';
-import type { Cancel } from '../../../src/ports/clock.js';
 import { CallPort } from '../call-port.js';
 import { checkClientError } from '../checkers/client-errors.js';
-import { watchAppliedWrites } from './applied-writes.js';
+import { appliedWritesWatcher } from './applied-writes.js';
 import { type ReadingsRun, RepeatingClient, type Role } from './client.js';
 import { noReadings } from './counts.js';
 import { SEGMENT_NAMES, SEGMENTS, type SegmentName } from './naive-segments.js';
@@ -18,6 +17,8 @@ const DEFINITION_PAUSE_MS = 20;
 
 /** The clients of the world `personReadings`, and the timeline that their answers are checked against. */
 export class SimReadings {
+  /** Give it each state machine of each node, before the first entry. */
+  readonly watchMachine: ReturnType<typeof appliedWritesWatcher>;
   readonly clients: readonly RepeatingClient[];
   readonly counts = noReadings();
   readonly #timeline: Timeline;
@@ -28,6 +29,7 @@ export class SimReadings {
   constructor(seed: number, readerCount: number, run: ReadingsRun) {
     // Each seed has other ids, and so puts the customers into other partitions.
     this.#timeline = new Timeline(NAMES.map((name) => `${name}-${seed}`));
+    this.watchMachine = appliedWritesWatcher(this.#timeline);
     this.#run = run;
     this.#port = new CallPort('segments', run, Prng.seeded(seed, 12), DEFINITION_TIMEOUTS_MS);
     const surroundings = { ...run, timeline: this.#timeline, counts: this.counts };
@@ -51,11 +53,6 @@ export class SimReadings {
       ),
       ...clients('reader', readerCount, 14, (name, random) => new Reader(name, surroundings, random)),
     ];
-  }
-
-  /** Call it before the nodes start, and cancel it when the run is over. */
-  watchWrites(): Cancel {
-    return watchAppliedWrites(this.#timeline);
   }
 
   #defineAll(): Promise<unknown> {
