@@ -15,8 +15,8 @@ export async function unfinishedRemovalOf(
   context: CallContext,
 ): Promise<string | undefined> {
   if (!(await hiddenIds.load(context))) return undefined;
+  // A person who has come back has the same record at its next removal, with other names.
   for (const recordId of (await claims.ruleOf(name, context)).recordIds)
-    // A person who has come back has the same record at its next removal, with other names.
     for await (const { data } of streams.events(recordId, removal, context))
       if (data.names.some((listed) => nameOf(listed) === nameOf(name))) return data.customerId;
   return undefined;
