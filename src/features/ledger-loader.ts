@@ -29,7 +29,7 @@ export class LedgerLoader {
     this.#isWhole = detail === 'whole';
   }
 
-  /** Adds all the events, or none. Those that are not about a sale are skipped. @throws REQUEST_TOO_LARGE */
+  /** Adds all events about sales, or none. It skips other events. @throws REQUEST_TOO_LARGE */
   add(events: readonly RecordedEvent[]): void {
     let { memoryBytes } = this;
     const sales: SaleEvent[] = [];

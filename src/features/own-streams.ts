@@ -1,13 +1,7 @@
 import type { Calls } from '../api/calls.js';
 import { AttemptBudget, unlessConflict } from '../core/attempts.js';
 import type { FindRequest, FoundCustomer } from '../core/customer-queries.js';
-import type {
-  AppendRequest,
-  CallContext,
-  ExpectedRevision,
-  GetRequest,
-  GetResult,
-} from '../core/customer-store.js';
+import type { AppendRequest, CallContext, ExpectedRevision, GetResult } from '../core/customer-store.js';
 import { LIMITS } from '../core/limits.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { EventOf, StateOf } from '../core/model/definition.js';
@@ -84,14 +78,9 @@ export class OwnStreams {
     return { state: state as StateOf<Defined>, revision: found.revision };
   }
 
-  lookUp(
-    customerId: string,
-    aggregateType: string,
-    context: CallContext,
-    asOf?: GetRequest['asOf'],
-  ): GetResult | Promise<GetResult> {
+  lookUp(customerId: string, aggregateType: string, context: CallContext): GetResult | Promise<GetResult> {
     return this.calls.get(
-      { customerId, aggregateType, asOf, consistency: 'linearizable', sessionToken: '' },
+      { customerId, aggregateType, consistency: 'linearizable', sessionToken: '' },
       context,
     );
   }

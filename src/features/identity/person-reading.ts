@@ -75,7 +75,6 @@ export interface StoredPerson {
 export interface PersonReading extends PresumedPerson {
   /** With the customers behind presumed links. */
   readonly person: PersonMembers;
-  readonly stored: StoredPerson;
   readonly exists: boolean;
   /** The keys of the hidden ids that were looked at. Undefined if none was. */
   readonly keyCount: number | undefined;
@@ -124,7 +123,6 @@ export function readPerson(
     const { members } = presumed;
     return {
       ...presumed,
-      stored,
       person: isStored ? stored.person : new PersonMembers(members, 'presumed'),
       exists: isStored ? stored.exists : members.length > 1 || (await isPresent(parts, members[0]!, part)),
       keyCount: usesKeys || !isStored ? keyCount : undefined,
