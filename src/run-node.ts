@@ -176,6 +176,7 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
     get partitionCount() {
       return opened.partitionCount() || config.partitions;
     },
+    aggregateTypes: model.aggregates.map(({ type }) => type),
     store: running.store,
     admin: node.admin,
     get quarantined() {

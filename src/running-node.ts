@@ -29,6 +29,8 @@ export interface RunningNode extends AsyncDisposable {
   /** The PostgreSQL hosts, database and schema, if the data is there. */
   readonly database?: string;
   readonly partitionCount: number;
+  /** The aggregates of the node's model, including the built-in ones. */
+  readonly aggregateTypes: readonly string[];
   /** The node's store in this process, with all rights. */
   readonly store: CustomerStore;
   /** What the node knows of its cluster. */

@@ -77,6 +77,8 @@ export interface RunningNode {
   /** The PostgreSQL hosts, database and schema, if the data is there. */
   readonly database?: string;
   readonly partitionCount: number;
+  /** The aggregates of the node's model, including the built-in ones. */
+  readonly aggregateTypes: readonly string[];
   /** Partitions that are damaged and not served. */
   readonly quarantined: readonly { partition: number; reason: string }[];
   /** The node is alone, and its data can be upgraded to this version's feature level. */

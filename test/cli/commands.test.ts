@@ -131,6 +131,7 @@ describe('ringfold start', () => {
     clusterId: 'c1',
     dataDirectory: './ringfold-data',
     partitionCount: 64,
+    aggregateTypes: ['customer', 'activity'],
     quarantined: [],
     isUpgradeWaiting: false,
     stopped: new Promise(() => {}),
@@ -153,6 +154,7 @@ describe('ringfold start', () => {
   monitoring  http://127.0.0.1:7504/metrics
   gossip      127.0.0.1:7503 (UDP)
   data        ./ringfold-data
+  model       built-in (customer, activity)
   partitions  64
 
 Try, in another terminal:
@@ -168,6 +170,14 @@ To add a node on this machine:
 Ctrl-C stops it.
 `);
     expect(running.stops).toBe(1);
+  });
+
+  it('names the model files and the aggregates', async () => {
+    const { stdout } = await run(['start', '--model', 'cart.ts', '--model', 'views.ts'], {
+      startNode: async () => node({ aggregateTypes: ['customer', 'activity', 'cart'] }),
+      interrupted: AbortSignal.abort(),
+    });
+    expect(stdout).toContain('\n  model       cart.ts, views.ts (customer, activity, cart)\n');
   });
 
   it('has its options under headings, in 80 columns, and calls them as they are typed', async () => {

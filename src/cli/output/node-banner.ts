@@ -51,10 +51,14 @@ export function nodeText(
     node.clusterId === ''
       ? `${bold('Ringfold is running')} and ${yellow('still joining')} its cluster.`
       : bold('Ringfold is ready.');
-  return `${heading}\n${facts(session, node, config.join)}\n\n${suggestions(session, node, another, config)}\n\nCtrl-C stops it.`;
+  return `${heading}\n${facts(session, node, config)}\n\n${suggestions(session, node, another, config)}\n\nCtrl-C stops it.`;
 }
 
-function facts({ colours }: Session, node: RunningNode, join: readonly string[]): string {
+function facts(
+  { colours }: Session,
+  node: RunningNode,
+  { join, model }: Pick<Config, 'join' | 'model'>,
+): string {
   const { cyan } = colours;
   const isMember = node.clusterId !== '';
   const consoleUrl = node.controlHttpUrl ?? node.httpUrl;
@@ -71,6 +75,7 @@ function facts({ colours }: Session, node: RunningNode, join: readonly string[])
           ['data', node.dataDirectory ?? 'in memory, lost when the node stops'],
         ]
       : [['data', `PostgreSQL at ${printable(node.database)}`]]),
+    ['model', printable(`${model.join(', ') || 'built-in'} (${node.aggregateTypes.join(', ')})`)],
     ...(isMember
       ? [['partitions', String(node.partitionCount)]]
       : join.map((seed, at) => [at === 0 ? 'joins' : '', printable(seed)])),
