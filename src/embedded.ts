@@ -2,17 +2,18 @@
 // A program that compiles against this file may have a target without `Symbol.asyncDispose`.
 /** `ringfold/node`: a node inside another process. */
 
-import { addPreviousModel, type Definition, loadModel } from './adapters/model-file.js';
+import { addPreviousModel, type Definition, isDefinition, loadModel } from './adapters/model-file.js';
 import { pinoLogger } from './adapters/pino-logger.js';
 import { type Config, parseConfig } from './config.js';
+import { RingfoldError } from './core/errors.js';
 import type { Stage } from './core/model/index.js';
 import type { Logger } from './ports/logger.js';
 import { runNode } from './run-node.js';
 import type { RunningNode } from './running-node.js';
 
 export type { Config } from './config.js';
-export { RingfoldError } from './core/errors.js';
 export type { RunningNode };
+export { RingfoldError };
 
 export interface StartNodeOptions extends Partial<Config> {
   /** Aggregates, indexes and projections, in addition to those of the built-in model and of model files. */
@@ -32,6 +33,7 @@ export interface StartNodeOptions extends Partial<Config> {
  */
 export async function startNode(options: StartNodeOptions = {}): Promise<RunningNode> {
   const { aggregates = [], intake = [], logger: givenLogger, ...flags } = options;
+  refuseMisplacedDefinitions(flags);
   const config = parseConfig({ flags });
   const logger = givenLogger ?? pinoLogger({ level: config.logLevel, format: config.logFormat });
   const model = await addPreviousModel(
@@ -39,4 +41,15 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
     config.previousModel,
   );
   return await runNode(config, model, logger);
+}
+
+/** The name `aggregates` does not suggest indexes and projections, so programs try `indexes` or `model`. */
+function refuseMisplacedDefinitions(flags: object): void {
+  const [option] = Object.entries(flags).find(([, value]) => [value].flat().some(isDefinition)) ?? [];
+  if (option === undefined) return;
+  throw new RingfoldError(
+    'INVALID_CONFIGURATION',
+    `options: move the definitions from '${option}' to 'aggregates', which also takes indexes and projections`,
+    { details: { option, meant: 'aggregates' } },
+  );
 }

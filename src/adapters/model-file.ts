@@ -77,6 +77,10 @@ function given(others: unknown): Found[] {
   });
 }
 
+export function isDefinition(value: unknown): boolean {
+  return adopt(value) !== undefined;
+}
+
 function adopt(value: unknown): Definition | undefined {
   return adoptAggregate(value) ?? adoptDerived(value);
 }
@@ -189,7 +193,7 @@ function intakeAmong(named: Exports, path: string): Stage[] {
   const membersOf = (value: unknown): unknown[] => [value].flat(Number.POSITIVE_INFINITY);
   const listed = named.find(([name]) => name === 'intake')?.[1];
   // Model files that are older than stages may use this name for definitions, constants or anything that is no list.
-  const isOther = (one: unknown) => ['string', 'number'].includes(typeof one) || adopt(one) !== undefined;
+  const isOther = (one: unknown) => ['string', 'number'].includes(typeof one) || isDefinition(one);
   const members = Array.isArray(listed) ? membersOf(listed) : [];
   const intake = members.every(isOther) ? [] : members.filter((one) => adopt(one) === undefined);
   if (!intake.every(isStage)) throw invalidModelFile(path, `is wrong: ${INTAKE_RULE}`);
