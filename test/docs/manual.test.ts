@@ -13,6 +13,18 @@ const CHECKERS = [
   'test/docs/markdown.ts',
 ];
 
+const UPGRADE_GUIDE = 'docs/guides/upgrade.md';
+/** They record which version was decided on, measured or stored. */
+const RECORDS = /^(?:docs\/internals\/(?:decisions\/|performance\.md)|bench\/RESULTS\.md|test\/)/;
+const LEVEL_NUMBER = /\b(?:formats?|levels?)(?:\]\([^)]*\))?\s+\d{1,2}\b/gi;
+/** The ids of nodes look the same, but stand in commands and their output. */
+const COMMIT_HASH = /(?<=`|commit )(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{7,40}(?![\w-])/g;
+
+const versionsIn = (text: string) => [
+  ...(text.match(LEVEL_NUMBER) ?? []),
+  ...(text.match(COMMIT_HASH) ?? []),
+];
+
 describe('the manual', () => {
   const tree = sourceTree();
   const files = [...tree.keys()];
@@ -39,6 +51,13 @@ describe('the manual', () => {
       return (partial ?? []).map((name) => `${file}: ${name}`);
     });
     expect(names).toEqual([]);
+  });
+
+  it('has numbers of feature levels and commit hashes only in the upgrade guide', () => {
+    expect(versionsIn(tree.get(UPGRADE_GUIDE)!())).toEqual(expect.arrayContaining(['level 8', '03cb2bc3']));
+    const others = pages.filter((page) => page !== UPGRADE_GUIDE && !RECORDS.test(page));
+    const found = others.flatMap((page) => versionsIn(tree.get(page)!()).map((text) => `${page}: ${text}`));
+    expect(found, `move these to ${UPGRADE_GUIDE}`).toEqual([]);
   });
 
   it('can be reached from the README, every page of it', () => {
