@@ -22,6 +22,15 @@ export function valueAt(value: unknown, ...path: readonly string[]): unknown {
   );
 }
 
+/** Reads a field from a list: the names of its path, and then its value. */
+export function fieldOf(list: readonly unknown[]): Field {
+  return { path: list.slice(0, -1).map(String), value: list.at(-1) };
+}
+
+export function hasFields(outer: unknown, fields: readonly Field[]): boolean {
+  return fields.every(({ path, value }) => JSON.stringify(valueAt(outer, ...path)) === JSON.stringify(value));
+}
+
 function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null;
 }

@@ -7,14 +7,19 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
 import { checkEventType } from '../../core/names.js';
 import { PartitionMap } from '../../core/partition-map.js';
+import { SEGMENTS_AGGREGATE } from '../../core/reserved.js';
 import { hexText } from '../../lib/bytes.js';
+import { fieldOf, hasFields } from '../../lib/json-fields.js';
 import { momentText } from '../../lib/moment.js';
+import { type LatestRequest, latestEvents } from '../../service/subscribe/latest-events.js';
 import { paced } from '../stream-pace.js';
 import type { HttpEnvironment } from './environment.js';
 import { eventMessage, sendEventStream } from './event-stream.js';
 import { FeedIds } from './feed-ids.js';
-import { eventJson } from './json-text.js';
+import { eventJson, jsonText } from './json-text.js';
 import { type Operation, operation } from './operation.js';
+import { readJson } from './request-input.js';
+import { PAGE } from './request-parts.js';
 import * as schemas from './schemas.js';
 
 const PARAMETERS = {
@@ -46,16 +51,73 @@ const PARAMETERS = {
 };
 type FeedParameters = z.output<z.ZodObject<typeof PARAMETERS>>;
 
+const FieldValue = z.array(z.unknown()).min(2);
+
+export function feedOperations(environment: HttpEnvironment): Operation[] {
+  return [followEvents(environment), listLatestEvents(environment)];
+}
+
+function listLatestEvents(environment: HttpEnvironment): Operation {
+  const { calls, clock, limits } = environment;
+  return operation({
+    id: 'listLatestEvents',
+    method: 'GET',
+    path: '/v1/feed/latest',
+    summary: 'List the latest events of all customers',
+    rights: '`--read`. Without `aggregate`, the list covers what the account may read',
+    description:
+      'It searches only the latest appends, and only for a few seconds. A feed from `checkpoint` continues the list.',
+    parameters: {
+      aggregate: PARAMETERS.aggregate,
+      type: PARAMETERS.type,
+      where: z
+        .array(z.string())
+        .max(LIMITS.filterValuesMax)
+        .default([])
+        .describe(
+          'Only events with this value. A JSON list of the path and then the value, such as `["data","tag","gold"]`. Can be repeated.',
+        ),
+      limit: PAGE.limit.describe('Maximum number of events.'),
+    },
+    answer: schemas.LatestEvents,
+    async run({ aggregate, type, where, limit }, { context }) {
+      checkFilter(environment, aggregate, type);
+      const wanted = where.map((text) => fieldOf(readJson(FieldValue, text, 'the parameter "where"')));
+      const request: LatestRequest = {
+        aggregateTypes: aggregate,
+        eventTypes: type,
+        matches: (event) => wanted.length === 0 || hasFields(JSON.parse(jsonText(eventJson(event))), wanted),
+        limit,
+        sizeBytesMax: limits.pageBytesMax,
+      };
+      const { events, checkpoint, isComplete } = await latestEvents(calls, clock, request, context);
+      const ids = new FeedIds(undefined, () => canShorten(environment));
+      return { events: events.map(eventJson), checkpoint: ids.afterStep(checkpoint), isComplete };
+    },
+  });
+}
+
+function checkFilter(
+  { model }: HttpEnvironment,
+  aggregates: readonly string[],
+  types: readonly string[],
+): void {
+  for (const name of aggregates) if (name !== SEGMENTS_AGGREGATE) model.aggregate(name);
+  for (const name of types) checkEventType(name);
+}
+
+function canShorten({ engine }: HttpEnvironment): boolean {
+  return (engine?.catalog.record?.featureLevel ?? 0) >= FEATURE_LEVELS.shortCheckpoints;
+}
+
 /** A subscription as Server-Sent Events. The id of each message is the checkpoint after it. */
-export function feedOperation(environment: HttpEnvironment): Operation {
+function followEvents(environment: HttpEnvironment): Operation {
   const {
     calls,
-    model,
     control,
     engine,
     limits: { feedsMax },
   } = environment;
-  const canShorten = () => (engine?.catalog.record?.featureLevel ?? 0) >= FEATURE_LEVELS.shortCheckpoints;
   let feeds = 0;
   return operation({
     id: 'followEvents',
@@ -76,8 +138,7 @@ export function feedOperation(environment: HttpEnvironment): Operation {
       if (feeds >= feedsMax)
         throw new RingfoldError('RESOURCE_EXHAUSTED', `this port serves at most ${feedsMax} feeds at a time`);
       const { from, aggregate, type, partition, removals, redactions } = parameters;
-      for (const name of aggregate) model.aggregate(name);
-      for (const name of type) checkEventType(name);
+      checkFilter(environment, aggregate, type);
       const lastEventId = call.header('last-event-id');
       const id = lastEventId || parameters.checkpoint;
       const start =
@@ -108,7 +169,8 @@ export function feedOperation(environment: HttpEnvironment): Operation {
         await sendEventStream(environment, call, (context) => {
           const open = () => calls.subscribe(request, context);
           const steps = paced(control?.admission.watch(open) ?? open(), call.memory);
-          return messagesOf(steps, new FeedIds(checkpoint, canShorten), { ...parameters, limit });
+          const ids = new FeedIds(checkpoint, () => canShorten(environment));
+          return messagesOf(steps, ids, { ...parameters, limit });
         });
       } finally {
         feeds--;

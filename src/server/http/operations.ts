@@ -3,7 +3,7 @@ import { clusterOperations } from './cluster-operations.js';
 import { consumerOperations } from './consumer-operations.js';
 import { customerOperations } from './customer-operations.js';
 import type { HttpEnvironment } from './environment.js';
-import { feedOperation } from './feed.js';
+import { feedOperations } from './feed.js';
 import { identityOperations } from './identity-operations.js';
 import { nodeOperations } from './node-operations.js';
 import type { Operation } from './operation.js';
@@ -30,7 +30,7 @@ export function operationsOf(environment: HttpEnvironment): Record<string, Opera
     segments: segmentOperations(environment.calls),
     values: valueOperations(environment),
     queries: queryOperations(environment),
-    feed: [feedOperation(environment)],
+    feed: feedOperations(environment),
     consumers: consumerOperations(environment),
     node: nodeOperations(environment),
     cluster:

@@ -46,11 +46,16 @@ function findCustomers(environment: HttpEnvironment): Operation {
         .describe('The index to search, such as `email`. Omit it to list all customers.'),
       ...KEYS,
       states,
+      aggregate: schemas.aggregate
+        .optional()
+        .describe("The aggregate of the states. Default: the index's, or `customer`."),
     },
     answer: schemas.CustomerPage,
-    async run({ index, states, ...keys }, { context }) {
+    async run({ index, states, aggregate: named, ...keys }, { context }) {
+      if (named !== undefined) model.aggregate(named);
       const page = await calls.find({ index, ...keysRequest(keys) }, context);
-      const aggregate = model.indexes.find(({ name }) => name === index)?.aggregateType ?? 'customer';
+      const aggregate =
+        named ?? model.indexes.find(({ name }) => name === index)?.aggregateType ?? 'customer';
       const found = page.customers.map(({ customerId, key }) => ({ customerId, aggregate, index, key }));
       return {
         customers: states ? await withStates(environment, found, context) : found,

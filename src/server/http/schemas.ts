@@ -86,6 +86,15 @@ export const EventPage = named(
   }),
 );
 
+export const LatestEvents = named(
+  'LatestEvents',
+  z.object({
+    events: listOf(RecordedEvent).describe('Newest first, by `recordedAt`.'),
+    checkpoint: z.string().describe('A feed from here has every later event, and none of these.'),
+    isComplete: z.boolean().describe('If false, the search ended at a limit, and events may be missing.'),
+  }),
+);
+
 const revisions = {
   firstRevision: count,
   lastRevision: z.int().meta({ format: 'int64' }),
@@ -407,6 +416,7 @@ export const Load = named(
 export type Problem = z.output<typeof Problem>;
 export type NewEvent = z.output<typeof NewEvent>;
 export type RecordedEvent = z.output<typeof RecordedEvent>;
+export type LatestEvents = z.output<typeof LatestEvents>;
 export type EventPage = z.output<typeof EventPage>;
 export type Customer = z.output<typeof Customer>;
 export type Explanation = z.output<typeof Explanation>;

@@ -47,6 +47,8 @@ it.each<[line: string, allowed: string, status: number, json?: unknown]>([
   ['GET /v1/customers?index=email', 'reader', 200],
   ['GET /v1/search?q=hid&states', 'reader masked', 200],
   ['GET /v1/feed?from=beginning&untilCaughtUp', 'reader masked', 200],
+  ['GET /v1/feed/latest', 'reader masked', 200],
+  ['GET /v1/feed/latest?aggregate=$segments', '', 200],
   ['GET /v1/customers/ana/values', 'reader', 200],
   ['GET /v1/customers/ana/values/contact', 'reader', 200],
   ['POST /v1/customers/bo/events', 'writer', 201, EVENT],
@@ -79,6 +81,15 @@ it.each<[line: string, allowed: string, status: number, json?: unknown]>([
       if (name !== 'reader') expect(answer.text).not.toContain(EMAIL);
     }
   }
+});
+
+it('finds the latest events by a value only if the account may see it', async () => {
+  const where = encodeURIComponent(JSON.stringify(['data', 'email', EMAIL]));
+  const found = async (name: string) =>
+    (await askHttp(guarded.node.httpUrl!, `GET /v1/feed/latest?where=${where}`, bearer(tokens.get(name)!)))
+      .json;
+  expect(await found('reader')).toMatchObject({ events: [{ customerId: 'ana' }], isComplete: true });
+  expect(await found('masked')).toMatchObject({ events: [], isComplete: true });
 });
 
 it('ends the feed of a revoked token, and refuses an expired one', async () => {
