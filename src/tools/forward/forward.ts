@@ -10,6 +10,7 @@ import type { Receiver } from './receiver.js';
 import { RemovalFeed } from './removal-feed.js';
 import { Sender } from './sender.js';
 import { SharedState } from './shared-state.js';
+import { SEGMENT_VALUE } from './state-names.js';
 
 /**
  * Sends events and removals to the receiver. If either stops, so does the other.
@@ -37,6 +38,8 @@ export async function forward(
   if (segment !== undefined) await client.segments.member(segment, shared.customerId, callOptions);
   const removals = new RemovalFeed(parts, settings, shared);
   await removals.open();
+  if (segment !== undefined && !(await shared.saveSegment(segment)))
+    log.say(`The console cannot show the segment: the account lacks --write-value ${SEGMENT_VALUE}.`);
   const consumer = forwardEvents(parts, settings);
   log.say(`Forwarding to ${receiver.url.origin} as the consumer '${name}'.`);
   await Promise.all(

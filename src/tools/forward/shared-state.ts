@@ -1,9 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { CallOptions, Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
-
-const CHECKPOINT = 'forward-removals';
-const PAUSE = 'forward-pause';
+import { CHECKPOINT_VALUE, PAUSE_VALUE, SEGMENT_VALUE, stateCustomerId } from './state-names.js';
 
 interface Pause {
   /** A digest of the URL, so that a new receiver does not inherit the pause. */
@@ -20,7 +18,7 @@ export class SharedState {
   #pauseLookup: Promise<number> | undefined;
 
   constructor(client: Client, name: string, url: URL, options: CallOptions) {
-    this.customerId = `ringfold-forward/${name}`;
+    this.customerId = stateCustomerId(name);
     this.#receiver = createHash('sha256').update(url.href).digest('hex').slice(0, 8);
     this.#values = client.values;
     this.#options = options;
@@ -28,7 +26,7 @@ export class SharedState {
 
   /** Returns the end of the receiver's `Retry-After`, or 0. Concurrent callers share a lookup. */
   pausedUntilMs(): Promise<number> {
-    this.#pauseLookup ??= this.#get<Pause>(PAUSE)
+    this.#pauseLookup ??= this.#get<Pause>(PAUSE_VALUE)
       .then((pause) => this.#endOf(pause?.value))
       .finally(() => {
         this.#pauseLookup = undefined;
@@ -39,13 +37,13 @@ export class SharedState {
   /** Never shortens a pause. Like all writes here, it continues while the process stops. */
   async pauseUntil(untilMs: number): Promise<void> {
     for (;;) {
-      const stored = await this.#values.get<Pause>(this.customerId, PAUSE);
+      const stored = await this.#values.get<Pause>(this.customerId, PAUSE_VALUE);
       const ttlMs = untilMs - Date.now();
       if (ttlMs <= 0 || this.#endOf(stored?.value) >= untilMs) return;
       const expected = stored?.version ?? 'absent';
       if (
         await this.#values
-          .put(this.customerId, PAUSE, { receiver: this.#receiver, untilMs }, { expected, ttlMs })
+          .put(this.customerId, PAUSE_VALUE, { receiver: this.#receiver, untilMs }, { expected, ttlMs })
           .catch(ignoreConflict)
       )
         return;
@@ -55,10 +53,10 @@ export class SharedState {
   /** Returns the position in the feed of removals. A new forwarder stores `first`. */
   async checkpoint(first: () => Promise<string>): Promise<string> {
     for (;;) {
-      const stored = await this.#get<string>(CHECKPOINT);
+      const stored = await this.#get<string>(CHECKPOINT_VALUE);
       if (stored !== undefined) return stored.value;
       await this.#values
-        .put(this.customerId, CHECKPOINT, await first(), { expected: 'absent' })
+        .put(this.customerId, CHECKPOINT_VALUE, await first(), { expected: 'absent' })
         .catch(ignoreConflict);
     }
   }
@@ -66,12 +64,24 @@ export class SharedState {
   /** Each process sends every removal, so overwriting a later checkpoint causes only repeats. */
   async saveCheckpoint(checkpoint: string): Promise<void> {
     // A cluster without the value may be waiting for a restore, which any write would prevent.
-    if ((await this.#values.get(this.customerId, CHECKPOINT)) === undefined)
+    if ((await this.#values.get(this.customerId, CHECKPOINT_VALUE)) === undefined)
       throw new RingfoldError(
         'UNAVAILABLE',
         `the cluster has lost the values of '${this.customerId}'. Restore it, or restart this command`,
       );
-    await this.#values.put(this.customerId, CHECKPOINT, checkpoint);
+    await this.#values.put(this.customerId, CHECKPOINT_VALUE, checkpoint);
+  }
+
+  /** Returns false if the account may not store it. */
+  async saveSegment(segment: string): Promise<boolean> {
+    try {
+      if ((await this.#get<string>(SEGMENT_VALUE))?.value !== segment)
+        await this.#values.put(this.customerId, SEGMENT_VALUE, segment);
+      return true;
+    } catch (thrown) {
+      if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
+      return false;
+    }
   }
 
   #endOf(pause: Pause | undefined): number {
