@@ -57,7 +57,7 @@ const LOWERING_TYPES = new Set([
   'refund-corrected',
 ]);
 
-const BACKFILL_CAUSES = new Map<string | undefined, string>([
+export const BACKFILL_CAUSES = new Map<string | undefined, string>([
   ['definition', 'The segment was made or changed'],
   ['import', 'Because of an import'],
   ['restore', 'Because of a restore'],

@@ -1,21 +1,67 @@
-import { ApiError, type RecordedEvent, request } from './api.js';
+import { ApiError, type LatestEvents, type RecordedEvent, request } from './api.js';
+import type { Field } from './format.js';
+import { withQuery } from './route.js';
 
+export const SEGMENTS_AGGREGATE = '$segments';
 const RECONNECT_MS = 1000;
 /** Beyond this rate the feed skips ahead: a tab must not fall behind, or keep a busy node busier. */
 const EVENTS_PER_SECOND_MAX = 2000;
 
+export interface EventQuery {
+  readonly aggregate?: string;
+  readonly type?: string | readonly string[];
+  readonly where?: readonly Field[];
+  readonly limit: number;
+}
+
 export interface FeedListener {
+  /** The list replaces all earlier events. */
+  onLatest(latest: LatestEvents): void;
+  /** It also gets events that do not match `where`. */
   onEvent(event: RecordedEvent): void;
-  onRemoval(stream: { customerId?: string; aggregate: string }): void;
+  /** Events were removed or redacted. */
+  onErasure(isErased: (event: RecordedEvent) => boolean): void;
   onSkip(): void;
   onStatus(status: 'live' | Error): void;
 }
 
-/** Follows the feed until the signal, and resumes after breaks. `EventSource` cannot send a token. */
-export async function followFeed(path: string, listener: FeedListener, signal: AbortSignal): Promise<void> {
-  let lastId = '';
+/** A message `removed` or `redacted`. The node may have forgotten the id of a removed customer. */
+interface Erasure {
+  readonly customerId?: string;
+  readonly aggregate: string;
+  /** Only of a redaction. */
+  readonly revision?: number;
+}
+
+/** The form of a filter in a link and in a request: a JSON list of the path and then the value. */
+export function filterText({ path, value }: Field): string {
+  return JSON.stringify([...path, value]);
+}
+
+export async function latestEvents(query: EventQuery, signal?: AbortSignal): Promise<LatestEvents> {
+  const path = withQuery('feed/latest', { ...query, where: query.where?.map(filterText) });
+  return await (await request(path, { signal })).json();
+}
+
+/**
+ * Lists the latest events, then follows the feed until the signal, and resumes after breaks.
+ * `EventSource` cannot send a token.
+ */
+export async function followFeed(
+  query: EventQuery,
+  listener: FeedListener,
+  signal: AbortSignal,
+): Promise<void> {
+  const path = withQuery('feed', { aggregate: query.aggregate, type: query.type, redactions: true });
+  /** Undefined: begin again with the latest events. */
+  let lastId: string | undefined;
   while (!signal.aborted) {
     try {
+      if (lastId === undefined) {
+        const latest = await latestEvents(query, signal);
+        listener.onLatest(latest);
+        lastId = latest.checkpoint;
+      }
       const response = await request(path, { signal, headers: { 'last-event-id': lastId } });
       listener.onStatus('live');
       const isTooFast = rateLimit();
@@ -23,13 +69,19 @@ export async function followFeed(path: string, listener: FeedListener, signal: A
         if (data === undefined) continue;
         // The next request gets the problem as its answer, if it lasts.
         if (event === 'problem') break;
-        if (event === 'removed') listener.onRemoval(JSON.parse(data));
-        if (event === undefined) listener.onEvent(JSON.parse(data));
         lastId = id ?? lastId;
-        if (!isTooFast()) continue;
-        lastId = '';
-        listener.onSkip();
-        break;
+        if (event === undefined) listener.onEvent(JSON.parse(data));
+        if (event === 'removed' || event === 'redacted') {
+          const erasure: Erasure = JSON.parse(data);
+          listener.onErasure((one) => mayConcern(erasure, one));
+          // A new list has the event as it is now, and the events of the customers that were not meant.
+          if (event === 'redacted' || erasure.customerId === undefined) lastId = undefined;
+        }
+        if (isTooFast()) {
+          lastId = undefined;
+          listener.onSkip();
+        }
+        if (lastId === undefined) break;
       }
     } catch (error) {
       if (signal.aborted) return;
@@ -38,6 +90,11 @@ export async function followFeed(path: string, listener: FeedListener, signal: A
     }
     await new Promise((resolve) => setTimeout(resolve, RECONNECT_MS));
   }
+}
+
+function mayConcern(erasure: Erasure, event: RecordedEvent): boolean {
+  const { customerId = event.customerId, aggregate, revision = event.revision } = erasure;
+  return customerId === event.customerId && aggregate === event.aggregate && revision === event.revision;
 }
 
 function rateLimit(): () => boolean {

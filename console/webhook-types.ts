@@ -2,6 +2,7 @@
 
 export interface Key {
   readonly name: string;
+  readonly isBrowser: boolean;
   readonly webhook?: { readonly vendor: string; readonly shop?: string };
   readonly deliveries?: { readonly lastAt?: string; readonly counts: Readonly<Record<string, number>> };
 }

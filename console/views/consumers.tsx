@@ -14,6 +14,7 @@ import { Share, Snippet } from '../parts/share.js';
 import { useResource } from '../resource.js';
 import { historyLink, withQuery } from '../route.js';
 import { may, maySeeConsumers, useSession } from '../session.js';
+import { ConsumerBadge, type Forwarder, HandledEvents, useForwarders } from './forwarders.js';
 
 const REFRESH_MS = 2000;
 const FAILED_EVENTS_MAX = 20;
@@ -42,6 +43,7 @@ function Consumers() {
     refreshMs: REFRESH_MS,
   });
   const consumers = list.value?.consumers;
+  const forwarders = useForwarders(consumers);
   const tables = {
     consumers: consumers?.map(({ failedEvents, ...consumer }) => consumer),
     failures: consumers?.flatMap(({ name, failedEvents }) =>
@@ -66,24 +68,35 @@ function Consumers() {
         </Empty>
       )}
       {consumers?.map((consumer) => (
-        <ConsumerCard key={consumer.name} consumer={consumer} onDone={list.reload} />
+        <ConsumerCard
+          key={consumer.name}
+          consumer={consumer}
+          forwarder={forwarders?.get(consumer.name)}
+          onDone={list.reload}
+        />
       ))}
     </>
   );
 }
 
-function ConsumerCard({ consumer, onDone }: { consumer: Consumer; onDone(): void }) {
-  const { name, aggregates, eventTypes, failedEvents, waitingCount, parkedCount } = consumer;
-  const [tone, condition] = conditionOf(consumer);
+interface ConsumerProps {
+  consumer: Consumer;
+  forwarder: Forwarder | undefined;
+  onDone(): void;
+}
+
+function ConsumerCard({ consumer, forwarder, onDone }: ConsumerProps) {
+  const { name, failedEvents, waitingCount, parkedCount } = consumer;
   const failedCount = waitingCount + parkedCount;
   return (
     <Card
       title={name}
       aside={
         <>
-          {printable(eventTypes.join(', ')) || 'all events'} of {aggregates.join(', ')}
-          {consumer.imported === false && ', unless imported'}
-          <span class={`badge ${tone}`}>{condition}</span>
+          <span>
+            {forwarder ? 'Forwards' : 'Handles'} <HandledEvents consumer={consumer} forwarder={forwarder} />
+          </span>
+          <ConsumerBadge consumer={consumer} />
         </>
       }
     >
@@ -115,18 +128,6 @@ function ConsumerCard({ consumer, onDone }: { consumer: Consumer; onDone(): void
       )}
     </Card>
   );
-}
-
-function conditionOf({
-  waitingCount,
-  parkedCount,
-  processes,
-  appendsBehind,
-}: Consumer): [tone: string, text: string] {
-  if (waitingCount > 0) return ['problem', 'Blocked'];
-  if (processes === 0) return ['warning', 'Not running'];
-  if (parkedCount > 0) return ['warning', 'Has parked events'];
-  return ['good', appendsBehind > 0 ? 'Working' : 'Up to date'];
 }
 
 function Failed({ event }: { event: FailedEvent }) {

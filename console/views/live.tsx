@@ -1,8 +1,8 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { RecordedEvent } from '../api.js';
 import { literal, shellWord } from '../export-text.js';
-import { type FeedListener, followFeed } from '../feed.js';
-import { type Field, pathText, printable, rawText, shorten, valueAt } from '../format.js';
+import { type FeedListener, filterText, followFeed } from '../feed.js';
+import { dayText, type Field, fieldOf, hasFields, pathText, printable, rawText, shorten } from '../format.js';
 import { EventFields, EventType, JsonButton } from '../parts/event-fields.js';
 import { Empty, Failure, Heading } from '../parts/page.js';
 import { Share, type Shared } from '../parts/share.js';
@@ -17,7 +17,7 @@ export function LiveView({ route }: { route: Route }) {
   const [isPaused, setPaused] = useState(false);
   // A value that moves cannot be clicked.
   const [isPointed, setPointed] = useState(false);
-  const { events, status, hasSkipped } = useTail(filters, isPaused || isPointed);
+  const { events, status, hasSkipped, isSample } = useTail(filters, isPaused || isPointed);
   useLayoutEffect(() => setPointed(false), [route, events.length === 0]);
   const others = ({ path }: Field) => filters.filter((filter) => pathText(filter.path) !== pathText(path));
   const keepOnly = useMemo(() => (field: Field) => navigate(liveLink([...others(field), field])), [route]);
@@ -51,6 +51,9 @@ export function LiveView({ route }: { route: Route }) {
           </a>
         ))}
       </div>
+      {isSample && (
+        <p class="muted">Only the most recent events were searched, so some earlier ones may be missing.</p>
+      )}
       {events.length === 0 ? (
         status === 'live' && (
           <Empty title="Waiting for events">
@@ -83,8 +86,8 @@ function Row({ event, onChoose }: { event: RecordedEvent; onChoose(field: Field)
   return useMemo(
     () => (
       <li>
-        <time class="muted" dateTime={event.recordedAt}>
-          {new Date(event.recordedAt).toLocaleTimeString()}
+        <time class="muted" dateTime={event.recordedAt} title={new Date(event.recordedAt).toLocaleString()}>
+          {timeOrDayText(event.recordedAt)}
         </time>
         <button type="button" class="value" onClick={() => choose('customerId')}>
           {printable(event.customerId)}
@@ -105,62 +108,74 @@ function Row({ event, onChoose }: { event: RecordedEvent; onChoose(field: Field)
   );
 }
 
+function timeOrDayText(time: string): string {
+  return dayText(time) === dayText(Date.now()) ? new Date(time).toLocaleTimeString() : dayText(time);
+}
+
 /** The latest matching events, newest first. While the view is held, they are collected but not shown. */
 function useTail(filters: readonly Field[], isHeld: boolean) {
-  const matches = (event: RecordedEvent) =>
-    filters.every(({ path, value }) => JSON.stringify(valueAt(event, ...path)) === JSON.stringify(value));
-  const latest = useRef({ matches, isHeld });
-  latest.current = { matches, isHeld };
-  const kept = useRef<RecordedEvent[]>([]);
-  const [shown, setShown] = useState(kept.current);
+  const held = useRef(isHeld);
+  held.current = isHeld;
+  const [shown, setShown] = useState<readonly RecordedEvent[]>([]);
   const [status, onStatus] = useState<'live' | Error>();
   const [hasSkipped, setSkipped] = useState(false);
-  const path = withQuery('feed', { type: typeIn(filters), removals: true });
-  useLayoutEffect(() => onStatus(undefined), [path]);
+  const [isSample, setSample] = useState(false);
+  const key = filters.map(filterText).join();
+  useLayoutEffect(() => onStatus(undefined), [key]);
   useEffect(() => {
     const leaving = new AbortController();
+    let kept: readonly RecordedEvent[] | undefined;
     const listener: FeedListener = {
       onStatus,
       onSkip: () => setSkipped(true),
-      onEvent(event) {
-        if (latest.current.matches(event))
-          kept.current = [event, ...kept.current.slice(0, KEPT_EVENTS_MAX - 1)];
+      onLatest({ events, isComplete }) {
+        // The pointer may rest where the list appears, which must not keep it empty.
+        if (kept === undefined) setShown(events);
+        kept = events;
+        setSample(!isComplete);
       },
-      onRemoval({ customerId, aggregate }) {
-        kept.current = kept.current.filter(
-          (event) => event.customerId !== customerId || event.aggregate !== aggregate,
-        );
+      onEvent(event) {
+        if (hasFields(event, filters)) kept = [event, ...kept!.slice(0, KEPT_EVENTS_MAX - 1)];
+      },
+      onErasure(isErased) {
+        const without = (events: readonly RecordedEvent[]) => events.filter((event) => !isErased(event));
+        kept = without(kept!);
+        setShown(without);
       },
     };
     setSkipped(false);
-    void followFeed(path, listener, leaving.signal);
+    const query = { type: typeIn(filters), where: filters.filter(isNotType), limit: KEPT_EVENTS_MAX };
+    void followFeed(query, listener, leaving.signal);
     const timer = setInterval(() => {
       // A dialog would disappear with its row.
-      if (!latest.current.isHeld && document.querySelector('dialog') === null) setShown(kept.current);
+      if (kept !== undefined && !held.current && document.querySelector('dialog') === null) setShown(kept);
     }, DRAW_INTERVAL_MS);
     return () => {
       leaving.abort();
       clearInterval(timer);
     };
-  }, [path]);
-  return { events: shown.filter(matches), status, hasSkipped };
+  }, [key]);
+  return { events: shown.filter((event) => hasFields(event, filters)), status, hasSkipped, isSample };
 }
 
-/** In a link, a filter is a JSON list: the members of the path, then the value. */
 function liveLink(filters: readonly Field[]): string {
-  return linkTo('live', '', { where: filters.map(({ path, value }) => JSON.stringify([...path, value])) });
+  return linkTo('live', '', { where: filters.map(filterText) });
 }
 
 function parseFilter(text: string): Field[] {
   try {
     const parts: unknown[] = JSON.parse(text);
-    return parts.length > 1 ? [{ path: parts.slice(0, -1).map(String), value: parts.at(-1) }] : [];
+    return parts.length > 1 ? [fieldOf(parts)] : [];
   } catch {
     return [];
   }
 }
 
-/** The node applies this filter; the page applies the others. */
+function isNotType({ path }: Field): boolean {
+  return path[0] !== 'type';
+}
+
+/** The feed applies this filter; the page applies the others. */
 function typeIn(filters: readonly Field[]): string | undefined {
   const filter = filters.find(({ path }) => path[0] === 'type');
   return filter && rawText(filter.value);
@@ -168,7 +183,7 @@ function typeIn(filters: readonly Field[]): string | undefined {
 
 function sharing(filters: readonly Field[]): Omit<Shared, 'tables'> {
   const type = typeIn(filters);
-  const rest = filters.filter(({ path }) => path[0] !== 'type');
+  const rest = filters.filter(isNotType);
   const member = (name: string) => `[${/^(0|[1-9]\d*)$/.test(name) ? name : literal(name)}]`;
   const selections = rest.map(
     ({ path, value }) => `select(.${path.map(member).join('?')}? == ${literal(value)})`,

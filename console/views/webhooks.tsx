@@ -5,6 +5,7 @@ import { Snippet } from '../parts/share.js';
 import { useResource } from '../resource.js';
 import { customerLink } from '../route.js';
 import type { Deletion, Key, Notice } from '../webhook-types.js';
+import { ForwardersCard, useForwardingConsumers } from './forwarders.js';
 
 const KEYS = 'cluster/write-keys';
 const REFRESHING = { refreshMs: 5000 };
@@ -19,21 +20,31 @@ export function WebhooksView() {
 
 function Webhooks() {
   const list = useResource<{ keys: Key[] }>(KEYS, REFRESHING);
-  const keys = list.value?.keys.filter(({ webhook }) => webhook !== undefined);
+  const keys = list.value?.keys;
+  const forwarders = useForwardingConsumers();
   return (
     <>
-      <Heading title="Webhooks" about="What shops have sent to this node since it started." />
+      <Heading
+        title="Webhooks"
+        about="What shops and tracking have sent to this node since it started, and what is forwarded."
+      />
       <Progress of={list} />
       <Deletions />
-      {keys?.length === 0 && (
-        <Empty title="No shop is connected">
-          <p>Webhooks from Shopify, Stripe or WooCommerce keep orders and profiles current.</p>
-          <Snippet label="To connect one" text="ringfold write-key create shop --from shopify" />
-        </Empty>
-      )}
       {keys?.map((key) => (
         <KeyCard key={key.name} of={key} />
       ))}
+      <ForwardersCard rows={forwarders} />
+      {keys?.length === 0 && (
+        <Empty
+          title={forwarders.length === 0 ? 'Nothing is connected yet' : 'No shop or tracking is connected'}
+        >
+          <p>
+            Webhooks keep orders and profiles current. Tracking records what people do in your site or app.
+          </p>
+          <Snippet label="To connect a shop" text="ringfold write-key create shop --from shopify" />
+          <Snippet label="To track a site" text="ringfold write-key create site --browser" />
+        </Empty>
+      )}
     </>
   );
 }
@@ -58,26 +69,37 @@ function Deletions() {
   );
 }
 
-function KeyCard({ of: { name, webhook, deliveries } }: { of: Key }) {
+/** It never shows a key's text, not even the public one of a browser. */
+function KeyCard({ of: { name, isBrowser, webhook, deliveries } }: { of: Key }) {
   const rejected = useResource<{ messages: Notice[] }>(`${KEYS}/${name}/rejected`, REFRESHING);
   const warned = useResource<{ warnings: Notice[] }>(`${KEYS}/${name}/warnings`, REFRESHING);
-  const { lastAt, counts } = deliveries!;
-  const figures = Object.entries({ stored: 0, rejected: 0, ...counts }).map(([result, count]) => [
-    inWords(result),
-    numberText(count),
-  ]);
-  const facts = [webhook!.vendor, webhook!.shop, `/v1/webhooks/${name}`].filter(Boolean);
+  const facts = webhook
+    ? [webhook.vendor, webhook.shop, `/v1/webhooks/${name}`]
+    : [`Tracking key for ${isBrowser ? 'browsers' : 'servers'}`];
+  const isQuiet = rejected.value?.messages.length === 0 && warned.value?.warnings.length === 0;
+  const subject = webhook ? 'Delivery' : 'Message';
   return (
-    <Card title={name} aside={printable(facts.join(' · '))}>
-      <Figures of={{ 'Last delivery': lastAt ? timeText(lastAt) : 'none', ...Object.fromEntries(figures) }} />
+    <Card title={name} aside={printable(facts.filter(Boolean).join(' · '))}>
+      {deliveries && <DeliveryFigures of={deliveries} />}
+      {!deliveries && isQuiet && <p class="none spaced">No recent rejections or warnings.</p>}
       {(rejected.error ?? warned.error) && <Progress of={rejected.error ? rejected : warned} />}
-      <Notices title="Rejected" notices={rejected.value?.messages} />
-      <Notices title="Warning" notices={warned.value?.warnings} />
+      <Notices title="Rejected" subject={subject} notices={rejected.value?.messages} />
+      <Notices title="Warning" subject={subject} notices={warned.value?.warnings} />
     </Card>
   );
 }
 
-function Notices({ title, notices = [] }: { title: string; notices: Notice[] | undefined }) {
+function DeliveryFigures({ of: { lastAt, counts } }: { of: NonNullable<Key['deliveries']> }) {
+  const figures = Object.entries({ stored: 0, rejected: 0, ...counts }).map(([result, count]) => [
+    inWords(result),
+    numberText(count),
+  ]);
+  return (
+    <Figures of={{ 'Last delivery': lastAt ? timeText(lastAt) : 'none', ...Object.fromEntries(figures) }} />
+  );
+}
+
+function Notices({ title, subject, notices = [] }: { title: string; subject: string; notices?: Notice[] }) {
   if (notices.length === 0) return null;
   return (
     <Table
@@ -86,7 +108,7 @@ function Notices({ title, notices = [] }: { title: string; notices: Notice[] | u
       columns={{
         [title]: ({ at }) => timeText(at),
         Reason: ({ detail }) => <span>{withCode(printable(detail))}</span>,
-        Delivery: ({ excerpt }) => <code>{printable(excerpt)}</code>,
+        [subject]: ({ excerpt }) => <code>{printable(excerpt)}</code>,
       }}
     />
   );

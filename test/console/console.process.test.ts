@@ -10,7 +10,7 @@ import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
 import { button, type ConsoleOptions, openConsole, tabTo, textsOf } from './console-page.js';
 
-const BUILT_BYTES_MAX = 200 * 1024;
+const BUILT_BYTES_MAX = 240 * 1024;
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
 const order = (orderId: string) => ({
   type: 'order-placed',

@@ -1,11 +1,12 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { inWords } from '../../format.js';
-import { type Choices, choiceAt, choicesFor, TRAITS_PATH } from './choices.js';
+import { printable } from '../../format.js';
+import { type Choices, choiceAt, choicesFor, eventLabel, TRAITS_PATH, typeInOtherCase } from './choices.js';
 import { groupWord, NET_SALES } from './condition-words.js';
 import { Currency, Input, RemoveButton, Select } from './controls.js';
 import {
   type ConsentDraft,
   type Draft,
+  type EventDraft,
   type GroupDraft,
   hasCurrency,
   newTest,
@@ -150,7 +151,7 @@ function Sentence({ draft, choices, onChange }: DraftProps<Leaf>) {
       >
         {(choices.hasNetSales || draft.kind === 'netSales') && option(['netSales', '', ''], NET_SALES)}
         {(choices.purposes || draft.kind === 'consent') && option(['consent', '', ''], 'Current consent')}
-        {choices.aggregates.map(({ name, values, events }) => (
+        {choices.aggregates.map(({ name, values, events, isTracked }) => (
           <>
             <optgroup label={`Values of ${name}`}>
               {values.map(({ path, label }) => option(['state', name, path], label))}
@@ -159,8 +160,10 @@ function Sentence({ draft, choices, onChange }: DraftProps<Leaf>) {
                 option(['state', name, ANOTHER_TRAIT], 'Another trait')}
               {option(['state', name, ''], `Another value of ${name}`)}
             </optgroup>
-            <optgroup label={`Events of ${name}`}>
-              {[...events.keys()].map((type) => option(['did', name, type], inWords(type)))}
+            <optgroup label={isTracked ? 'Tracked events, from a sample' : `Events of ${name}`}>
+              {[...events.keys()].map((type) =>
+                option(['did', name, type], eventLabel(choicesFor(choices, name), type)),
+              )}
               {option(['did', name, ''], `${events.size > 0 ? 'Another event' : 'Event'} of ${name}`)}
             </optgroup>
           </>
@@ -192,9 +195,23 @@ function Sentence({ draft, choices, onChange }: DraftProps<Leaf>) {
             />
           )}
           <EventCondition {...{ draft, choices, onChange }} />
+          <CaseHint {...{ draft, choices, onChange }} />
         </>
       )}
     </div>
+  );
+}
+
+function CaseHint({ draft, choices, onChange }: DraftProps<EventDraft>) {
+  const type = typeInOtherCase(choicesFor(choices, draft.aggregate), draft.type);
+  return type === undefined ? null : (
+    <small class="case-hint" role="status">
+      Names are case-sensitive. Did you mean{' '}
+      <button type="button" class="link" onClick={() => onChange({ ...draft, type })}>
+        {printable(type)}
+      </button>
+      ?
+    </small>
   );
 }
 

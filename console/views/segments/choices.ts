@@ -24,6 +24,8 @@ export interface AggregateChoices {
   readonly values: readonly Choice[];
   /** The fields of each event type. */
   readonly events: ReadonlyMap<string, readonly Choice[]>;
+  /** It takes events of any name, so `events` has only the names of a sample. */
+  readonly isTracked: boolean;
 }
 
 export interface Choices {
@@ -40,6 +42,8 @@ type ModelAggregate = ModelNames['aggregates'][number];
 
 export const COMMON_PURPOSES = ['email-marketing', 'sms-marketing'];
 export const TRAITS_PATH = 'profile.traits';
+export const ACTIVITY = 'activity';
+const TRACKED_NAMES_MAX = 200;
 const SAMPLED_VALUES_MAX = 100;
 const EXAMPLES_MAX = 30;
 
@@ -80,12 +84,35 @@ export function choicesOf(aggregates: readonly ModelAggregate[], states: readonl
       events: new Map(
         aggregate.eventTypes.map((type) => [type, eventChoices(aggregate.eventFields[type] ?? [])]),
       ),
+      isTracked: aggregate.name === ACTIVITY && aggregate.builtIn,
     })),
     purposes: hasConsents ? byFrequency([...keysAt('consents'), ...COMMON_PURPOSES]) : undefined,
     hasTraits: hasConsents,
     hasNetSales: aggregates.some(hasOrderTotals),
     currencies: byFrequency([...(hasConsents ? keysAt('spend') : []), 'EUR', 'USD', 'GBP']),
   };
+}
+
+/** Adds the most common of the names, in alphabetical order. */
+export function withTrackedNames(choices: Choices, names: readonly string[]): Choices {
+  const sorted = byFrequency(names, TRACKED_NAMES_MAX).sort((one, other) => one.localeCompare(other));
+  const aggregates = choices.aggregates.map((one) =>
+    one.isTracked
+      ? { ...one, events: new Map([...sorted.map((name) => [name, []] as const), ...one.events]) }
+      : one,
+  );
+  return { ...choices, aggregates };
+}
+
+/** A tracked name is shown as it is, because `Feature Used` and `feature-used` are two events. */
+export function eventLabel(aggregate: AggregateChoices | undefined, type: string): string {
+  return aggregate?.isTracked ? printable(type) : inWords(type);
+}
+
+/** Returns a listed type that differs from an unlisted one only in case. */
+export function typeInOtherCase(aggregate: AggregateChoices | undefined, type: string): string | undefined {
+  if (aggregate === undefined || aggregate.events.has(type)) return undefined;
+  return [...aggregate.events.keys()].find((known) => known.toLowerCase() === type.toLowerCase());
 }
 
 function hasOrderTotals({ name, eventFields }: ModelAggregate): boolean {
@@ -190,10 +217,8 @@ export function choicesFor({ aggregates }: Choices, aggregate: string): Aggregat
   return aggregates.find(({ name }) => name === aggregate);
 }
 
-function byFrequency(texts: readonly string[]): string[] {
+function byFrequency(texts: readonly string[], countMax = EXAMPLES_MAX): string[] {
   const counts = new Map<string, number>();
   for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);
-  return [...counts.keys()]
-    .sort((one, other) => counts.get(other)! - counts.get(one)!)
-    .slice(0, EXAMPLES_MAX);
+  return [...counts.keys()].sort((one, other) => counts.get(other)! - counts.get(one)!).slice(0, countMax);
 }

@@ -1,7 +1,7 @@
 /** Conditions in plain words, with money as money. */
 
 import { counted, inWords, printable } from '../../format.js';
-import { type Choices, choiceAt, choicesFor } from './choices.js';
+import { type Choices, choiceAt, choicesFor, eventLabel } from './choices.js';
 import {
   type Draft,
   type EventDraft,
@@ -108,7 +108,7 @@ function eventWords(draft: EventDraft, choices: Choices): string {
   const nameOf = (path: string) => uncapitalized(choiceAt(fields, path).label);
   const filters = draft.filters.map(({ path, test }) => `${nameOf(path)} ${testsWords([test], currency)}`);
   const events = [
-    `“${inWords(type)}”${inAggregate(aggregate)}`,
+    `“${eventLabel(choicesFor(choices, aggregate), type)}”${inAggregate(aggregate)}`,
     windowWords(within),
     filters.length > 0 && `where ${filters.join(' and ')}`,
   ]

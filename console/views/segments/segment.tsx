@@ -9,9 +9,11 @@ import { Share } from '../../parts/share.js';
 import { type Resource, useResource } from '../../resource.js';
 import { customerLink, linkTo, navigate, withQuery } from '../../route.js';
 import { mayChange, useSession } from '../../session.js';
+import { ForwardersCard, useForwardingConsumers } from '../forwarders.js';
 import type { Choices } from './choices.js';
 import { draftWords } from './condition-words.js';
 import { type Condition, type Draft, draftOf } from './draft.js';
+import { LatestEntries, maySeeEntries } from './latest-entries.js';
 import { modelChoices } from './use-choices.js';
 
 const PAGE_ROWS_MAX = 50;
@@ -33,6 +35,7 @@ export function SegmentPage({
   const { name, status, count, problem } = segment;
   const choices = modelChoices(session);
   const path = `${segmentPath(name)}/members`;
+  const forwarders = useForwardingConsumers().filter(({ forwarder }) => forwarder.segment === name);
   return (
     <>
       <Heading
@@ -79,6 +82,10 @@ export function SegmentPage({
           <ConditionItem draft={draftOf(segment.condition as Condition, choices)} choices={choices} />
         </ul>
       </Card>
+      <ForwardersCard rows={forwarders} />
+      {status === 'live' && page === undefined && maySeeEntries(session) && (
+        <LatestEntries key={`${name} ${segment.definedAt}`} segment={segment} />
+      )}
       {status === 'live' && <Members segment={segment} page={page} />}
     </>
   );

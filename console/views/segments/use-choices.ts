@@ -1,10 +1,14 @@
 import { ask, type CustomerPage } from '../../api.js';
+import { latestEvents } from '../../feed.js';
+import { valueAt } from '../../format.js';
 import { type Resource, useResource } from '../../resource.js';
 import { withQuery } from '../../route.js';
 import { may, type Session, useSession } from '../../session.js';
-import { type Choices, choicesOf } from './choices.js';
+import { ACTIVITY, type Choices, choicesFor, choicesOf, withTrackedNames } from './choices.js';
 
 const SAMPLED_CUSTOMERS = 100;
+const SAMPLED_ACTIVITY_STATES = 300;
+const SAMPLED_EVENTS = 200;
 
 /** The model alone, which is enough to put a condition into words. */
 export function modelChoices(session: Session, states: readonly unknown[] = []): Choices {
@@ -14,7 +18,7 @@ export function modelChoices(session: Session, states: readonly unknown[] = []):
   );
 }
 
-/** The model, and the currencies, tags and other values of some customers. */
+/** The model, and the currencies, tags, other values and tracked events of some customers. */
 export function useSampledChoices(): Resource<Choices> {
   const session = useSession();
   const path = withQuery('customers', { states: true, limit: SAMPLED_CUSTOMERS });
@@ -25,5 +29,27 @@ export function useSampledChoices(): Resource<Choices> {
       sample?.customers.flatMap(({ state }) => (state === undefined ? [] : [state])),
     );
   };
-  return useResource(path, { load });
+  const sampled = useResource(path, { load });
+  const names = useTrackedNames(session);
+  return { ...sampled, value: sampled.value && withTrackedNames(sampled.value, names) };
+}
+
+/**
+ * The states have names that were used long ago. The latest events have new names, and names that only few customers have.
+ * The builder does not wait for either, and works without them.
+ */
+function useTrackedNames(session: Session): string[] {
+  const isTracked = choicesFor(modelChoices(session), ACTIVITY)?.isTracked;
+  const useNames = (load: () => Promise<string[]>) =>
+    useResource(ACTIVITY, { load: async () => (isTracked ? await load() : []) }).value ?? [];
+  const ofStates = useNames(async () => {
+    const query = { aggregate: ACTIVITY, states: true, limit: SAMPLED_ACTIVITY_STATES };
+    const { customers } = await ask<CustomerPage>(withQuery('customers', query));
+    return customers.flatMap(({ state }) => Object.keys(valueAt(state, 'types') ?? {}));
+  });
+  const ofEvents = useNames(async () => {
+    const { events } = await latestEvents({ aggregate: ACTIVITY, limit: SAMPLED_EVENTS });
+    return events.map(({ type }) => type);
+  });
+  return [...ofStates, ...ofEvents];
 }

@@ -1,0 +1,150 @@
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { connect, connectAdmin } from '../../src/client/index.js';
+import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
+import { startGuardedNode } from '../support/guarded-node.js';
+import { askHttp } from '../support/http-api.js';
+import { runAt, startRealNode } from '../support/real-node.js';
+import { SECRET, TestReceiver } from '../tools/forward/test-receiver.js';
+import { button, card, openConsole, textsOf } from './console-page.js';
+
+const VIP = { state: 'tags', contains: 'vip' };
+const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
+
+describe.skipIf(BROWSER_PATH === undefined)('recent events and forwarders in the console', () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await launchBrowser();
+  });
+  afterAll(() => browser.close());
+
+  async function start() {
+    const node = await startRealNode({ partitions: 2, trackingListen: '127.0.0.1:0' });
+    const client = connect(node.address);
+    onTestFinished(async () => {
+      await client.close();
+      await node.stop();
+    });
+    return { node, client, url: node.controlHttpUrl! };
+  }
+
+  it('opens Live with the stored events, and goes on without a gap or a duplicate', async () => {
+    const { client, url } = await start();
+    const tags: string[] = [];
+    const append = async () => {
+      tags.unshift(`tag t${tags.length}`);
+      await client.append('ana', tagged(`t${tags.length - 1}`));
+    };
+    await append();
+    const page = await openConsole(browser, 'segments', { url });
+    // One event is appended before the list is read, and one between the list and the feed.
+    await page.route(/v1\/feed/, (route) => append().then(() => route.continue()));
+    await page.getByRole('link', { name: 'Live' }).click();
+    await page.getByText('Listening').waitFor();
+    await append();
+    expect(tags).toHaveLength(4);
+    await textsOf(page.locator('.tail .fields')).toEqual(tags);
+  });
+
+  it('takes removed and redacted data out of Live, even while it is paused', async () => {
+    const { client, url } = await start();
+    await client.append('ana', { type: 'note-added', data: { text: 'secret' } });
+    await client.append('bo', tagged('gone'));
+    const page = await openConsole(browser, 'live', { url });
+    const rows = textsOf(page.locator('.tail .fields'));
+    await rows.toHaveLength(2);
+    await button(page, 'Pause').click();
+    await client.remove('bo');
+    await rows.toEqual(['text secret']);
+    await client.redact('ana', 0, 'text');
+    await rows.toEqual([]);
+    await button(page, 'Resume').click();
+    await rows.toEqual(['text [redacted]']);
+  });
+
+  it('offers the names of tracked events, and hints at one that differs only in case', async () => {
+    const { client, url } = await start();
+    const track = (id: string, types: string[]) =>
+      client.append(
+        id,
+        types.map((type) => ({ type, data: {} })),
+        { aggregate: 'activity' },
+      );
+    await track('ana', ['Trial Started', ...Array<string>(250).fill('page_viewed')]);
+    // A state lists only the first 32 names.
+    await track('bo', [...Array.from({ length: 32 }, (_, at) => `step ${at}`), 'Feature Used']);
+    const page = await openConsole(browser, 'segments?new', { url });
+    const subject = page.getByLabel('Subject');
+    await textsOf(subject.locator('option')).toEqual(
+      expect.arrayContaining(['Feature Used', 'page_viewed', 'Trial Started']),
+    );
+    await subject.selectOption({ label: 'Another event of activity' });
+    await page.getByLabel('Type of event').fill('feature used');
+    await button(page, 'Feature Used').click();
+    await textsOf(page.getByLabel('Live count').locator('strong')).toEqual(['1 person']);
+    expect(await page.getByText('case-sensitive').count()).toBe(0);
+  });
+
+  it("shows a segment's latest entries, but no removed person", async () => {
+    const { client, url } = await start();
+    const join = async (id: string, count: number) => {
+      await client.append(id, [{ type: 'registered', data: { name: id.toUpperCase() } }, tagged('vip')]);
+      await expect.poll(() => client.segments.get('vip')).toMatchObject({ status: 'live', count });
+    };
+    await client.append('other', tagged('new'));
+    await client.segments.define('new', { state: 'tags', contains: 'new' });
+    await client.segments.define('vip', VIP);
+    await join('ana', 1);
+    await join('bo', 2);
+    const page = await openConsole(browser, 'segments/vip', { url, expectedError: /status of 4(04|10)/ });
+    const names = textsOf(card(page, 'Latest entries').getByRole('link'));
+    await names.toEqual(['BO', 'ANA']);
+    await client.remove('bo');
+    await names.toEqual(['ANA']);
+  });
+
+  it('asks for no entries or forwarders that the account may not see', async () => {
+    const guarded = await startGuardedNode();
+    onTestFinished(() => guarded.stop());
+    await guarded.root.segments.define('vip', VIP);
+    await guarded.root.append('ana', tagged('vip'));
+    const token = await guarded.grant('support', { read: ['*'], masked: true });
+    const url = guarded.node.httpUrl!;
+    const page = await openConsole(browser, 'segments/vip', { url, expectedError: /status of 401/ });
+    await page.keyboard.type(`${token}\n`);
+    await card(page, 'Members').getByRole('link', { name: 'ana' }).waitFor();
+    expect(await card(page, 'Latest entries').count()).toBe(0);
+  });
+
+  it('shows a forwarder by its segment, and a tracking key with its warnings', async () => {
+    const { node, client, url } = await start();
+    await client.segments.define('vip', VIP);
+    await expect.poll(() => client.segments.get('vip')).toMatchObject({ status: 'live' });
+    const receiver = await new TestReceiver().listen();
+    const interruption = new AbortController();
+    const ended = runAt(node, ['forward', 'to-crm', '--url', receiver.url, '--segment', 'vip'], {
+      environment: { RINGFOLD_WEBHOOK_SECRET: SECRET },
+      interrupted: interruption.signal,
+    });
+    onTestFinished(async () => {
+      interruption.abort();
+      await ended;
+    });
+    const admin = connectAdmin(node.controlAddress);
+    onTestFinished(() => admin.close());
+    const { key } = await admin.writeKeys.create('site', { isBrowser: true });
+    await askHttp(node.trackingUrl!, 'POST /v1/track', {
+      json: { writeKey: key, anonymousId: 'device', event: 'Seen', timestamp: 'yesterday' },
+    });
+    await expect.poll(() => client.consumers.list()).toHaveLength(1);
+
+    const page = await openConsole(browser, 'consumers', { url });
+    await card(page, 'to-crm').getByText('Forwards people who enter the segment vip').waitFor();
+    await card(page, 'to-crm').getByRole('link', { name: 'vip' }).click();
+    await card(page, 'Forwarders').getByRole('link', { name: 'to-crm' }).waitFor();
+    await page.getByRole('link', { name: 'Webhooks' }).click();
+    await card(page, 'site').getByText('yesterday').first().waitFor();
+    await card(page, 'Forwarders').getByText('people who enter the segment vip').waitFor();
+    for (const text of [key!, 'is connected']) expect(await page.content()).not.toContain(text);
+  });
+});
