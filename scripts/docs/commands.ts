@@ -17,8 +17,9 @@ export function commandRegions(): Regions {
   const control = commands.flatMap(({ options }) => options).find(({ long }) => long === CONTROL_FLAG)!;
   return {
     overview: table(
-      ['command', 'what it does'],
-      program.commands.map((command) => [
+      ['group', 'command', 'what it does'],
+      program.commands.map((command, at, all) => [
+        command.helpGroup() === all[at - 1]?.helpGroup() ? '' : command.helpGroup().replace(/:$/, ''),
         linkTo(code(command.name()), titleOf(command)),
         fromPlainText(command.description()),
       ]),

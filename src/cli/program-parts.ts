@@ -2,6 +2,7 @@ import type { AdminClient } from '../client/admin-types.js';
 import type { Client, ConnectOptions } from '../client/types.js';
 import type { Config } from '../config.js';
 import type { RingfoldError } from '../core/errors.js';
+import type { Projection } from '../core/model/derived.js';
 import type { Model } from '../core/model/model.js';
 import type { ModelChange } from '../core/model/model-changes.js';
 import type { ModelOutline } from '../core/model/model-outline.js';
@@ -50,7 +51,7 @@ export type SegmentCheck = (
 ) => string | undefined;
 
 /** Starts a node. Rejects when it cannot serve. */
-export type StartNode = (config: Config) => Promise<RunningNode>;
+export type StartNode = (config: Config & { aggregates?: readonly Projection[] }) => Promise<RunningNode>;
 
 export interface RunningNode {
   /** `host:port` where clients connect. All addresses have the port that was really bound. */

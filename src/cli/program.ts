@@ -4,53 +4,75 @@ import { TLS_FLAGS } from './client-tls.js';
 import type { ProgramParts } from './program-parts.js';
 import { addGlobalOptions } from './settings.js';
 
+/** The same as in package.json and the README. */
+const DESCRIPTION =
+  'An event-sourced customer datastore: one history, one profile and live segments for each person.';
+
 type AddCommands = (program: Command, parts: ProgramParts) => void;
 
-/** In the order of the help. Loading all of them takes longer than most commands run. */
-const COMMANDS: readonly [names: string[], load: () => Promise<AddCommands>][] = [
-  [['start'], async () => (await import('./commands/start.js')).addStartCommand],
-  [['cluster'], async () => (await import('./commands/cluster.js')).addClusterCommand],
-  [['append'], async () => (await import('./commands/append.js')).addAppendCommand],
-  [['report'], async () => (await import('./commands/report.js')).addReportCommand],
-  [['get'], async () => (await import('./commands/get.js')).addGetCommand],
-  [['events'], async () => (await import('./commands/events.js')).addEventsCommand],
-  [['find'], async () => (await import('./commands/find.js')).addFindCommand],
-  [['customers'], async () => (await import('./commands/find.js')).addCustomersCommand],
-  [['projection'], async () => (await import('./commands/projection.js')).addProjectionCommand],
-  [['sql'], async () => (await import('./commands/sql.js')).addSqlCommand],
-  [['why'], async () => (await import('./commands/why.js')).addWhyCommand],
-  [['person'], async () => (await import('./commands/person.js')).addPersonCommand],
-  [['identify'], async () => (await import('./commands/identifiers.js')).addIdentifyCommand],
-  [['link', 'unlink'], async () => (await import('./commands/link.js')).addLinkCommands],
-  [['identifiers'], async () => (await import('./commands/identifiers.js')).addIdentifiersCommand],
-  [['segments'], async () => (await import('./commands/segments.js')).addSegmentsCommand],
-  [['mcp'], async () => (await import('./commands/mcp.js')).addMcpCommand],
-  [['tail'], async () => (await import('./commands/tail.js')).addTailCommand],
-  [['forward'], async () => (await import('./commands/forward.js')).addForwardCommand],
-  [['consumers'], async () => (await import('./commands/consumers.js')).addConsumersCommand],
-  [['values'], async () => (await import('./commands/values.js')).addValuesCommand],
-  [['remove'], async () => (await import('./commands/remove.js')).addRemoveCommand],
-  [['redact'], async () => (await import('./commands/redact.js')).addRedactCommand],
-  [['import'], async () => (await import('./commands/import.js')).addImportCommand],
-  [['export'], async () => (await import('./commands/export.js')).addExportCommand],
-  [['backup'], async () => (await import('./commands/backup.js')).addBackupCommand],
-  [['restore'], async () => (await import('./commands/restore.js')).addRestoreCommand],
-  [['removals'], async () => (await import('./commands/removals.js')).addRemovalsCommand],
-  [['generate'], async () => (await import('./commands/generate.js')).addGenerateCommand],
-  [['rehearse'], async () => (await import('./commands/rehearse.js')).addRehearseCommand],
-  [['status'], async () => (await import('./commands/status.js')).addStatusCommand],
-  [['access'], async () => (await import('./commands/access.js')).addAccessCommand],
-  [['write-key'], async () => (await import('./commands/write-key.js')).addWriteKeyCommand],
-  [['drain', 'undrain'], async () => (await import('./commands/drain.js')).addDrainCommands],
-  [['transfer-leader'], async () => (await import('./commands/transfer-leader.js')).addTransferLeaderCommand],
-  [['partitions'], async () => (await import('./commands/partitions.js')).addPartitionsCommand],
-  [['upgrade'], async () => (await import('./commands/upgrade.js')).addUpgradeCommand],
-  [['recover'], async () => (await import('./commands/recover.js')).addRecoverCommand],
-  [['postgres'], async () => (await import('./commands/postgres.js')).addPostgresCommand],
-];
+type CommandModule = readonly [names: readonly string[], load: () => Promise<AddCommands>];
+
+/** The groups of the help, by heading. Loading all commands takes longer than most of them run. */
+const GROUPS: Readonly<Record<string, readonly CommandModule[]>> = {
+  'Start:': [
+    [['demo'], async () => (await import('./commands/demo.js')).addDemoCommand],
+    [['start'], async () => (await import('./commands/start.js')).addStartCommand],
+    [['cluster'], async () => (await import('./commands/cluster.js')).addClusterCommand],
+    [['generate'], async () => (await import('./commands/generate.js')).addGenerateCommand],
+  ],
+  'Put data in:': [
+    [['report'], async () => (await import('./commands/report.js')).addReportCommand],
+    [['append'], async () => (await import('./commands/append.js')).addAppendCommand],
+    [['import'], async () => (await import('./commands/import.js')).addImportCommand],
+    [['identify'], async () => (await import('./commands/identifiers.js')).addIdentifyCommand],
+    [['link', 'unlink'], async () => (await import('./commands/link.js')).addLinkCommands],
+    [['identifiers'], async () => (await import('./commands/identifiers.js')).addIdentifiersCommand],
+    [['values'], async () => (await import('./commands/values.js')).addValuesCommand],
+  ],
+  'Ask about customers:': [
+    [['person'], async () => (await import('./commands/person.js')).addPersonCommand],
+    [['get'], async () => (await import('./commands/get.js')).addGetCommand],
+    [['events'], async () => (await import('./commands/events.js')).addEventsCommand],
+    [['why'], async () => (await import('./commands/why.js')).addWhyCommand],
+    [['find'], async () => (await import('./commands/find.js')).addFindCommand],
+    [['customers'], async () => (await import('./commands/find.js')).addCustomersCommand],
+    [['segments'], async () => (await import('./commands/segments.js')).addSegmentsCommand],
+    [['projection'], async () => (await import('./commands/projection.js')).addProjectionCommand],
+    [['sql'], async () => (await import('./commands/sql.js')).addSqlCommand],
+    [['mcp'], async () => (await import('./commands/mcp.js')).addMcpCommand],
+  ],
+  'Send data out:': [
+    [['tail'], async () => (await import('./commands/tail.js')).addTailCommand],
+    [['forward'], async () => (await import('./commands/forward.js')).addForwardCommand],
+    [['consumers'], async () => (await import('./commands/consumers.js')).addConsumersCommand],
+    [['export'], async () => (await import('./commands/export.js')).addExportCommand],
+  ],
+  'Erase and back up:': [
+    [['remove'], async () => (await import('./commands/remove.js')).addRemoveCommand],
+    [['redact'], async () => (await import('./commands/redact.js')).addRedactCommand],
+    [['backup'], async () => (await import('./commands/backup.js')).addBackupCommand],
+    [['restore'], async () => (await import('./commands/restore.js')).addRestoreCommand],
+    [['removals'], async () => (await import('./commands/removals.js')).addRemovalsCommand],
+  ],
+  'Operate:': [
+    [['status'], async () => (await import('./commands/status.js')).addStatusCommand],
+    [['access'], async () => (await import('./commands/access.js')).addAccessCommand],
+    [['write-key'], async () => (await import('./commands/write-key.js')).addWriteKeyCommand],
+    [['rehearse'], async () => (await import('./commands/rehearse.js')).addRehearseCommand],
+    [['upgrade'], async () => (await import('./commands/upgrade.js')).addUpgradeCommand],
+    [['drain', 'undrain'], async () => (await import('./commands/drain.js')).addDrainCommands],
+    [
+      ['transfer-leader'],
+      async () => (await import('./commands/transfer-leader.js')).addTransferLeaderCommand,
+    ],
+    [['partitions'], async () => (await import('./commands/partitions.js')).addPartitionsCommand],
+    [['recover'], async () => (await import('./commands/recover.js')).addRecoverCommand],
+    [['postgres'], async () => (await import('./commands/postgres.js')).addPostgresCommand],
+  ],
+};
 
 /** These commands connect to no node, so their help omits the client options. */
-const LOCAL_COMMANDS = ['start', 'recover', 'postgres'];
+const LOCAL_COMMANDS = ['demo', 'start', 'recover', 'postgres'];
 const CLIENT_OPTIONS = ['--address', '--deadline', ...TLS_FLAGS];
 /** These commands connect to a control port, so their help omits `--address`. */
 const CONTROL_COMMANDS = [
@@ -72,9 +94,10 @@ const CONTROL_COMMANDS = [
  */
 export async function createProgram(parts: ProgramParts, firstWord = ''): Promise<Command> {
   const program = new Command('ringfold')
-    .description('An event-sourced customer datastore: append events, look up customers, follow changes.')
+    .description(DESCRIPTION)
     .version(parts.version, '--version', 'print the version')
     .helpOption('-h, --help', 'show this help')
+    .commandsGroup('Help:')
     .helpCommand('help [command]', 'Show the help of a command.')
     .exitOverride()
     .configureOutput({
@@ -88,15 +111,22 @@ export async function createProgram(parts: ProgramParts, firstWord = ''): Promis
       visibleGlobalOptions,
       subcommandTerm: (command) => command.name(),
     })
-    .addHelpText('after', `\n${exitCodesHelp()}\n\nFor examples, run \`ringfold help <command>\`.`);
+    .addHelpText(
+      'after',
+      `\n${exitCodesHelp()}\n\nNew here? Run \`ringfold demo\`. For examples, run \`ringfold help <command>\`.`,
+    );
   addGlobalOptions(program);
-  for (const add of await loadCommands(firstWord)) add(program, parts);
+  for (const { heading, add } of await loadCommands(firstWord)) add(program.commandsGroup(heading), parts);
   return program;
 }
 
-function loadCommands(firstWord: string): Promise<AddCommands[]> {
-  const named = COMMANDS.filter(([names]) => names.includes(firstWord));
-  return Promise.all((named.length > 0 ? named : COMMANDS).map(([, load]) => load()));
+function loadCommands(firstWord: string): Promise<{ heading: string; add: AddCommands }[]> {
+  const all = Object.entries(GROUPS).flatMap(([heading, modules]) =>
+    modules.map(([names, load]) => ({ heading, names, load })),
+  );
+  const named = all.filter(({ names }) => names.includes(firstWord));
+  const wanted = named.length > 0 ? named : all;
+  return Promise.all(wanted.map(async ({ heading, load }) => ({ heading, add: await load() })));
 }
 
 /** If an option is wider, as in `start`, descriptions go below the options instead of into a narrow column. */

@@ -1,3 +1,5 @@
+import { assert } from './assert.js';
+
 /**
  * Seeded random numbers: a seed gives the same numbers on every machine and in every version. Not for secrets.
  *
@@ -49,6 +51,7 @@ export class Prng {
 
   /** An integer in [0, end), each as likely as the others; `end` is 1 to 2^32. */
   below(end: number): number {
+    assert(end <= 2 ** 32, 'one draw covers the range');
     // The highest few of the 2^32 numbers would favour small remainders, so they are drawn again.
     const fairEnd = 2 ** 32 - (2 ** 32 % end);
     let drawn = this.uint32();
