@@ -58,5 +58,7 @@ async function runTutorial({ directory, port }: { directory: string; port: numbe
     sql(url, `select customer_id, aggregate, revision, type, data from ${schema}.events order by 1, 2, 3`);
   const events = await eventsIn('ringfold');
   expect(events).toHaveLength(23);
-  expect(await eventsIn('restored')).toEqual(events);
+  // Ana signs up after the restore.
+  const signUp = expect.objectContaining({ customer_id: 'u-5', type: 'registered' });
+  expect(await eventsIn('restored')).toEqual([...events, signUp]);
 }
