@@ -2,7 +2,7 @@ import { ApiError, ask, CALLER_CHANGED, type Caller, send, TOKEN_ITEM } from './
 
 /** The view to show when the browser is back from the provider. */
 const VIEW_ITEM = 'ringfold-view';
-/** The node asks the provider up to four times, and its problem says more than a timeout here. */
+/** The node asks the provider up to five times, and its problem says more than a timeout here. */
 const FINISH_MS_MAX = 30_000;
 const otherTabs = new BroadcastChannel('ringfold-session');
 

@@ -26,7 +26,9 @@ export function conflictsOf(config: Config): Conflict[] {
 
 function signIn(config: Config): Conflict[] {
   const needed = ['oidcIssuer', 'oidcClientId', 'consoleUrl'] as const;
-  const given = [...needed, 'oidcClientSecret' as const].find((name) => config[name].length > 0);
+  const given = ([...needed, 'oidcClientSecret', 'oidcTrustedDomain'] as const).find(
+    (name) => config[name].length > 0,
+  );
   const missing = needed.filter((name) => config[name].length === 0);
   if (given === undefined || missing.length === 0) return [];
   const message = `${flagOf(given)} also needs ${missing.map(flagOf).join(' and ')}. See docs/guides/sign-in.md`;

@@ -125,6 +125,10 @@ export const OPTIONS = {
     'secret',
     'Secret of that client, unless it is a public one. Prefer the environment variable, because other users can see flags.',
   ),
+  oidcGroupsClaim: text('name', 'groups', "The claim that lists a person's groups, such as cognito:groups."),
+  oidcTrustedDomain: hostNameList(
+    'Email domains whose addresses count as verified even if the provider has not verified them. Anyone who can choose their own address at the provider can then sign in as anyone in these domains.',
+  ),
   consoleUrl: secureDirectoryUrlList(
     'Addresses at which people open the console. Register each as a redirect URI at the provider.',
   ),

@@ -38,6 +38,8 @@ describe('without a word of the user', () => {
       oidcIssuer: '',
       oidcClientId: '',
       oidcClientSecret: '',
+      oidcGroupsClaim: 'groups',
+      oidcTrustedDomain: [],
       consoleUrl: [],
       tlsCert: '',
       tlsKey: '',

@@ -18,6 +18,11 @@ export class TestProvider {
   claims: object = {};
   /** Makes the provider issue wrong ID tokens. */
   fault: { claims?: object; key?: KeyObject } | undefined;
+  /** `oidc-provider` takes a secret in either way. Okta and Authelia take only the registered one. */
+  registeredMethod: 'client_secret_basic' | 'client_secret_post' | undefined;
+  tokenRequests = 0;
+  /** Replaces the `error_description` of a refused token request. */
+  explain: ((parameters: object, authorization: string) => string) | undefined;
   /** Answers in place of the provider. */
   outage: RequestListener | undefined;
   readonly #server = createServer((request, response) =>
@@ -45,6 +50,7 @@ export class TestProvider {
   /** Ends all faults, and replaces the signing key. */
   reset(configuration: Configuration = {}): void {
     [this.claims, this.fault, this.outage] = [{}, undefined, undefined];
+    [this.registeredMethod, this.tokenRequests, this.explain] = [undefined, 0, undefined];
     const key = newSigningKey();
     const provider = new Provider(this.nodeOptions.oidcIssuer, {
       clients: [
@@ -58,7 +64,7 @@ export class TestProvider {
       ],
       jwks: { keys: [key.export({ format: 'jwk' })] },
       pkce: { required: () => true },
-      claims: { email: ['email', 'email_verified'], groups: ['groups'] },
+      claims: { email: ['email', 'email_verified'], groups: ['groups', 'https://example.com/groups'] },
       features: { devInteractions: { enabled: false } },
       ttl: Object.fromEntries(
         ['AccessToken', 'Grant', 'IdToken', 'Interaction', 'Session'].map((name) => [name, TTL_SECONDS]),
@@ -70,8 +76,20 @@ export class TestProvider {
       ...configuration,
     });
     provider.use(async (context, next) => {
-      await next();
+      if (context.path !== '/token') return await next();
+      this.tokenRequests++;
+      const authorization = context.get('authorization');
+      const method = authorization === '' ? 'client_secret_post' : 'client_secret_basic';
+      if (method === (this.registeredMethod ?? method)) await next();
+      else {
+        context.status = 401;
+        context.body = { error: 'invalid_client', error_description: `${method} is not registered` };
+      }
       const body = Object(context.body);
+      if (this.explain !== undefined && body.error !== undefined) {
+        context.set('www-authenticate', 'Basic realm="provider"');
+        body.error_description = this.explain(context.oidc.body ?? {}, authorization);
+      }
       if (this.fault !== undefined && body.id_token !== undefined)
         body.id_token = changedToken(body.id_token, this.fault.claims, this.fault.key ?? key);
     });
@@ -127,7 +145,11 @@ export class CookieJar {
 async function logIn(provider: Provider, request: IncomingMessage, response: ServerResponse): Promise<void> {
   if (request.method === 'GET') return void response.setHeader('content-type', 'text/html').end(LOGIN_PAGE);
   const accountId = new URLSearchParams(await text(request)).get('email');
-  if (!accountId) return await provider.interactionFinished(request, response, { error: 'access_denied' });
+  if (!accountId)
+    return await provider.interactionFinished(request, response, {
+      error: 'access_denied',
+      error_description: 'not assigned to\nthis application',
+    });
   const { params } = await provider.interactionDetails(request, response);
   const grant = new provider.Grant({ accountId, clientId: CLIENT.oidcClientId });
   grant.addOIDCScope(String(params.scope));

@@ -1,18 +1,27 @@
 import * as openid from 'openid-client';
 import type { VerifiedUser } from '../../core/access/listed-people.js';
 import { RingfoldError } from '../../core/errors.js';
-import { printable } from '../../lib/printable.js';
 import { shorten } from '../../lib/shorten.js';
-import type { IdentityProvider } from '../../ports/identity-provider.js';
-import { hasVerifiedAddress, verifiedUser } from './user-claims.js';
+import type { BegunSignIn, IdentityProvider } from '../../ports/identity-provider.js';
+import { FailureReasons, isClientRefusal } from './failure-reasons.js';
+import { type ClaimOptions, UserClaims } from './user-claims.js';
 
 /** @limit access Time for the sign-in provider to answer one request. Status 503. */
 const PROVIDER_ANSWER_MS_MAX = 5000;
 /** @limit access Sign-ins per node that wait for the provider. Status 429. */
 export const WAITING_SIGN_INS_MAX = 32;
-const REASON_LENGTH_MAX = 200;
+const URI_LENGTH_MAX = 200;
 
-export interface OpenIdOptions {
+type SecretMethod = 'client_secret_post' | 'client_secret_basic';
+
+/** The state of one step of a sign-in. */
+interface Exchange {
+  readonly reasons: FailureReasons;
+  /** How the next request sends the client's secret. */
+  method: SecretMethod;
+}
+
+export interface OpenIdOptions extends ClaimOptions {
   oidcIssuer: string;
   oidcClientId: string;
   /** Empty for a public client. */
@@ -28,14 +37,18 @@ export interface OpenIdOptions {
 export class OpenIdProvider implements IdentityProvider {
   readonly name: string;
   readonly #options: OpenIdOptions;
+  readonly #claims: UserClaims;
   #waiting = 0;
+  /** The method that has worked last. Basic is not the first, because providers disagree on how to escape it. */
+  #preferredMethod: SecretMethod = 'client_secret_post';
 
   constructor(options: OpenIdOptions) {
     this.#options = options;
+    this.#claims = new UserClaims(options);
     this.name = new URL(options.oidcIssuer).host;
   }
 
-  async begin(page: URL, needsGroups: boolean): Promise<{ url: string; secret: string }> {
+  async begin(page: URL, needsGroups: boolean): Promise<BegunSignIn> {
     const redirectUri = this.#redirectUriOf(page);
     return await this.#ask(async (provider) => {
       const state = openid.randomState();
@@ -51,7 +64,7 @@ export class OpenIdProvider implements IdentityProvider {
         state,
         nonce,
       });
-      return { url: url.href, secret: [state, nonce, verifier].join('.') };
+      return { url: url.href, state, secret: [state, nonce, verifier].join('.') };
     });
   }
 
@@ -62,17 +75,43 @@ export class OpenIdProvider implements IdentityProvider {
     if (!expectedNonce || !pkceCodeVerifier || answer.searchParams.get('state') !== expectedState)
       throw new RingfoldError(
         'UNAUTHENTICATED',
-        'the "state" of this sign-in is unknown: it took too long, or began in another tab or browser. Sign in again',
+        'the "state" of this sign-in is unknown: it took too long, or began in another browser. Sign in again',
       );
-    return await this.#ask(async (provider) => {
+    return await this.#ask(async (provider, exchange) => {
       const checks = { expectedState, expectedNonce, pkceCodeVerifier, idTokenExpected: true };
-      const tokens = await openid.authorizationCodeGrant(provider, answer, checks);
+      const tokens = await this.#redeem(provider, answer, checks, exchange);
       const claims = tokens.claims()!;
-      const isComplete = hasVerifiedAddress(claims) && (!needsGroups || claims.groups !== undefined);
-      if (isComplete || provider.serverMetadata().userinfo_endpoint === undefined)
-        return verifiedUser(claims, {});
-      return verifiedUser(claims, await openid.fetchUserInfo(provider, tokens.access_token, claims.sub));
+      const hasUserInfo = provider.serverMetadata().userinfo_endpoint !== undefined;
+      const userInfo =
+        hasUserInfo && !this.#claims.isComplete(claims, needsGroups)
+          ? await openid.fetchUserInfo(provider, tokens.access_token, claims.sub)
+          : {};
+      return this.#claims.user(claims, userInfo, needsGroups);
     });
+  }
+
+  /** The metadata lists the provider's methods, but not the one for which this client is registered. So both are tried. */
+  async #redeem(
+    provider: openid.Configuration,
+    answer: URL,
+    checks: openid.AuthorizationCodeGrantChecks,
+    exchange: Exchange,
+  ) {
+    if (this.#options.oidcClientSecret === '')
+      return await openid.authorizationCodeGrant(provider, answer, checks);
+    const refusals: string[] = [];
+    for (const method of secretMethodsOf(provider.serverMetadata(), this.#preferredMethod)) {
+      exchange.method = method;
+      try {
+        const tokens = await openid.authorizationCodeGrant(provider, answer, checks);
+        this.#preferredMethod = method;
+        return tokens;
+      } catch (thrown) {
+        if (thrown instanceof openid.AuthorizationResponseError || !isClientRefusal(thrown)) throw thrown;
+        refusals.push(`${exchange.reasons.of(thrown)} with ${method}`);
+      }
+    }
+    throw this.#failure(refusals.join(', and '));
   }
 
   #redirectUriOf({ origin, pathname }: URL): string {
@@ -81,73 +120,82 @@ export class OpenIdProvider implements IdentityProvider {
     if (consoleUrl.includes(uri)) return uri;
     throw new RingfoldError(
       'INVALID_ARGUMENT',
-      `a sign-in cannot return to ${shorten(uri, REASON_LENGTH_MAX)}, which is not in --console-url. Open ${consoleUrl[0]}`,
+      `a sign-in cannot return to ${shorten(uri, URI_LENGTH_MAX)}, which is not in --console-url. Open ${consoleUrl[0]}`,
     );
   }
 
-  async #ask<Result>(step: (provider: openid.Configuration) => Promise<Result>): Promise<Result> {
+  async #ask<Result>(
+    step: (provider: openid.Configuration, exchange: Exchange) => Promise<Result>,
+  ): Promise<Result> {
     if (this.#waiting >= WAITING_SIGN_INS_MAX)
       throw new RingfoldError('RESOURCE_EXHAUSTED', `too many sign-ins wait for ${this.name}; try again`);
+    const reasons = new FailureReasons(this.#options.oidcClientSecret);
+    const exchange = { reasons, method: this.#preferredMethod };
     this.#waiting++;
     try {
-      return await step(await this.#discover());
+      return await step(await this.#discover(exchange), exchange);
     } catch (thrown) {
-      throw this.#failureOf(thrown);
+      const own = [thrown, Object(thrown).cause].find((error) => error instanceof RingfoldError);
+      throw own ?? this.#failure(reasons.of(thrown));
     } finally {
       this.#waiting--;
     }
   }
 
-  #discover(): Promise<openid.Configuration> {
+  #discover(exchange: Exchange): Promise<openid.Configuration> {
     const { oidcIssuer, oidcClientId, oidcClientSecret } = this.#options;
     const issuer = new URL(oidcIssuer);
     // The configuration allows plain HTTP only on loopback.
     const plain = issuer.protocol === 'http:' ? [openid.allowInsecureRequests] : [];
-    return openid.discovery(issuer, oidcClientId, undefined, authenticationBy(oidcClientSecret), {
+    return openid.discovery(issuer, oidcClientId, undefined, authenticationBy(oidcClientSecret, exchange), {
       timeout: PROVIDER_ANSWER_MS_MAX / 1000,
       execute: [openid.enableNonRepudiationChecks, ...plain],
-      [openid.customFetch]: (url, options) => this.#fetch(url, options as RequestInit),
+      [openid.customFetch]: (url, options) => this.#fetch(url, options as RequestInit, exchange.reasons),
     });
   }
 
   /** Distinguishes a provider that is down from one that refuses. */
-  async #fetch(url: string, options: RequestInit): Promise<Response> {
+  async #fetch(url: string, options: RequestInit, reasons: FailureReasons): Promise<Response> {
     const down = (reason: string) =>
       new RingfoldError(
         'UNAVAILABLE',
         `the provider ${this.name} is not available (${reason}). Try again later, or use a token`,
       );
+    reasons.rememberSecrets(options);
     const response = await fetch(url, options).catch((thrown) => {
-      throw down(reasonOf(thrown));
+      throw down(reasons.of(thrown));
     });
+    // The library would report the token endpoint's challenge, but the reason is in the body (RFC 6749, section 5.2).
+    if (response.status === 401 && options.method === 'POST')
+      return new Response(response.body, {
+        status: response.status,
+        headers: [...response.headers].filter(([name]) => name !== 'www-authenticate'),
+      });
     if (response.status < 500) return response;
     await response.body?.cancel();
     throw down(`status ${response.status}`);
   }
 
-  #failureOf(thrown: unknown): RingfoldError {
-    const own = [thrown, Object(thrown).cause].find((error) => error instanceof RingfoldError);
-    const message =
-      `the sign-in at ${this.name} failed: ${reasonOf(thrown)}. ` +
-      "If that happens again, ask an operator to compare the --oidc options with the provider's settings";
-    return own ?? new RingfoldError('UNAUTHENTICATED', message);
+  #failure(reason: string): RingfoldError {
+    return new RingfoldError(
+      'UNAUTHENTICATED',
+      `the sign-in at ${this.name} failed: ${reason}. ` +
+        "If that happens again, ask an operator to compare the --oidc options with the provider's settings",
+    );
   }
 }
 
-/** Basic is the default of OpenID Connect Discovery, section 3, but providers disagree on how to escape it. */
-function authenticationBy(secret: string): openid.ClientAuth {
+function authenticationBy(secret: string, exchange: Exchange): openid.ClientAuth {
   if (secret === '') return openid.None();
-  return (server, ...request) => {
-    const takesPost = server.token_endpoint_auth_methods_supported?.includes('client_secret_post');
-    return (takesPost ? openid.ClientSecretPost : openid.ClientSecretBasic)(secret)(server, ...request);
+  return (...request) => {
+    const isPost = exchange.method === 'client_secret_post';
+    return (isPost ? openid.ClientSecretPost : openid.ClientSecretBasic)(secret)(...request);
   };
 }
 
-/** Takes only the OAuth error code or a message, because the errors of the library also hold tokens. */
-function reasonOf(thrown: unknown): string {
-  const { error, cause, message } = Object(thrown);
-  const challenge = thrown instanceof openid.WWWAuthenticateChallengeError ? thrown.cause[0] : undefined;
-  const reason =
-    error ?? challenge?.parameters.error ?? ((cause instanceof Error && cause.message) || message);
-  return printable(shorten(String(reason), REASON_LENGTH_MAX));
+/** Basic is the default of OpenID Connect Discovery, section 3. */
+function secretMethodsOf(server: openid.ServerMetadata, preferred: SecretMethod): SecretMethod[] {
+  const methods = new Set<SecretMethod>([preferred, 'client_secret_post', 'client_secret_basic']);
+  const offered = [...methods].filter((one) => server.token_endpoint_auth_methods_supported?.includes(one));
+  return offered.length > 0 ? offered : ['client_secret_basic'];
 }

@@ -4,31 +4,83 @@ import { shorten } from '../../lib/shorten.js';
 
 type Claims = Readonly<Record<string, unknown>>;
 
+export interface ClaimOptions {
+  /** Taken literally: a name such as `https://example.com/groups` is no path. */
+  oidcGroupsClaim: string;
+  oidcTrustedDomain: readonly string[];
+}
+
 const GOOGLE = 'https://accounts.google.com';
+/** Amazon Cognito sends `"true"`, and Microsoft Entra ID sometimes `"1"`. */
+const TRUE_VALUES: readonly unknown[] = [true, 'true', 1, '1'];
 
-/** Microsoft Entra ID has `xms_edov` in place of the standard claim. Some providers send booleans as strings. */
-export function hasVerifiedAddress(claims: Claims): claims is Claims & { email: string } {
-  const isVerified = claims.email_verified ?? claims.xms_edov;
-  return typeof claims.email === 'string' && (isVerified === true || isVerified === 'true');
+/** Reads a user from the claims of the ID token and of UserInfo. */
+export class UserClaims {
+  readonly #groupsClaim: string;
+  readonly #trustedDomains: readonly string[];
+
+  constructor({ oidcGroupsClaim, oidcTrustedDomain }: ClaimOptions) {
+    this.#groupsClaim = oidcGroupsClaim;
+    this.#trustedDomains = oidcTrustedDomain.map((domain) => domain.toLowerCase());
+  }
+
+  /** Whether UserInfo could add nothing that matters. */
+  isComplete(idToken: Claims, needsGroups: boolean): boolean {
+    return (
+      verifiedAddress(idToken) !== undefined && (!needsGroups || idToken[this.#groupsClaim] !== undefined)
+    );
+  }
+
+  /** @throws UNAUTHENTICATED; PERMISSION_DENIED if groups matter and the provider has withheld them */
+  user(idToken: Claims, userInfo: Claims, needsGroups: boolean): VerifiedUser {
+    const email =
+      verifiedAddress(idToken) ?? verifiedAddress(userInfo) ?? this.#trusted(idToken.email ?? userInfo.email);
+    const groups = idToken[this.#groupsClaim] ?? userInfo[this.#groupsClaim];
+    // Without the groups, the user could get the account of a domain, and escape the masks of a group's account.
+    if (needsGroups && groups === undefined && [idToken, userInfo].some((one) => this.#withholdsGroups(one)))
+      throw new RingfoldError(
+        'PERMISSION_DENIED',
+        `the provider has left out the groups of ${quoted(email)}, as Microsoft Entra ID does for a member of more ` +
+          'than 200. Ask an operator to have it send only the groups that are assigned to the application',
+      );
+    return {
+      email,
+      groups: [groups].flat().filter((group) => typeof group === 'string'),
+      // A private Google account can have a company's address, and outlives the job. Only managed accounts have `hd`.
+      isOutsideDomain: idToken.iss === GOOGLE && idToken.hd === undefined,
+    };
+  }
+
+  #trusted(email: unknown): string {
+    if (typeof email !== 'string')
+      throw new RingfoldError(
+        'UNAUTHENTICATED',
+        'the provider has sent no email address; an operator must allow Ringfold the scope `email` there',
+      );
+    if (this.#trustedDomains.some((domain) => email.toLowerCase().endsWith(`@${domain}`))) return email;
+    throw new RingfoldError(
+      'UNAUTHENTICATED',
+      `the provider has not verified the address ${quoted(email)}. Verify it there, and sign in again. ` +
+        'If administrators assign the addresses, ask an operator about --oidc-trusted-domain',
+    );
+  }
+
+  /** `_claim_names` lists claims that are kept elsewhere (OpenID Connect Core, 5.6.2). `hasgroups` is Microsoft's. */
+  #withholdsGroups(claims: Claims): boolean {
+    const elsewhere = Object.keys(claims._claim_names ?? {});
+    return (
+      elsewhere.includes(this.#groupsClaim) ||
+      elsewhere.includes('groups') ||
+      TRUE_VALUES.includes(claims.hasgroups)
+    );
+  }
 }
 
-/** An address and its verification must come from the same source. @throws UNAUTHENTICATED */
-export function verifiedUser(idToken: Claims, userInfo: Claims): VerifiedUser {
-  const email = [idToken, userInfo].find(hasVerifiedAddress)?.email;
-  if (email === undefined) throw unverified(idToken.email ?? userInfo.email);
-  return {
-    email,
-    groups: [idToken.groups ?? userInfo.groups].flat().filter((group) => typeof group === 'string'),
-    // A private Google account can have a company's address, and outlives the job. Only managed accounts have `hd`.
-    isOutsideDomain: idToken.iss === GOOGLE && idToken.hd === undefined,
-  };
+/** An address and its verification must come from the same source. Microsoft Entra ID has `xms_edov` for the latter. */
+function verifiedAddress({ email, email_verified, xms_edov }: Claims): string | undefined {
+  return typeof email === 'string' && TRUE_VALUES.includes(email_verified ?? xms_edov) ? email : undefined;
 }
 
-function unverified(email: unknown): RingfoldError {
-  return new RingfoldError(
-    'UNAUTHENTICATED',
-    typeof email === 'string'
-      ? `the provider has not verified the address ${JSON.stringify(shorten(email, 80))}; verify it there, and sign in again`
-      : 'the provider has sent no email address; an operator must allow Ringfold the scope `email` there',
-  );
+function quoted(email: string): string {
+  return JSON.stringify(shorten(email, 80));
 }

@@ -4,6 +4,8 @@ import { HttpRefusal } from './problem.js';
 
 /** @limit access Time that a person has to sign in at the provider. The person must begin again. */
 const SIGN_IN_MS_MAX = 600_000;
+/** @limit access Unfinished sign-ins per browser. The oldest must begin again. */
+export const OPEN_SIGN_INS_MAX = 8;
 const LIFETIMES_MS = { session: SESSION_LIMITS.sessionMsMax, 'sign-in': SIGN_IN_MS_MAX };
 /** Browsers let neither plain HTTP nor another subdomain set a cookie with this prefix. */
 const SECURE_PREFIX = '__Host-';
@@ -15,16 +17,25 @@ export class ConsoleCookie {
   readonly #name: string;
   readonly #lifetimeMs: number;
 
-  constructor(kind: keyof typeof LIFETIMES_MS, clusterId: string) {
+  /** @param state distinguishes the sign-ins of several tabs */
+  constructor(kind: keyof typeof LIFETIMES_MS, clusterId: string, state?: string) {
     // All ports of a host share their cookies, and may belong to different clusters.
-    this.#name = `ringfold-${kind}-${encodeURIComponent(clusterId)}`;
+    const name = `ringfold-${kind}-${encodeURIComponent(clusterId)}`;
+    this.#name = state === undefined ? name : `${name}.${state}`;
     this.#lifetimeMs = LIFETIMES_MS[kind];
   }
 
-  read({ headers }: FastifyRequest): string | undefined {
-    const pairs = headers.cookie?.split(';').map((pair) => pair.trim().split('=')) ?? [];
+  read(request: FastifyRequest): string | undefined {
+    const pairs = cookiesOf(request);
     const named = (wanted: string) => pairs.find(([name]) => name === wanted)?.[1];
     return named(SECURE_PREFIX + this.#name) ?? named(this.#name);
+  }
+
+  /** The states for which the browser has such a cookie, oldest first (RFC 6265, section 5.4). */
+  states(request: FastifyRequest): string[] {
+    return cookiesOf(request)
+      .map(([name = '']) => name.split(`${this.#name}.`)[1] ?? '')
+      .filter((state) => /^[\w-]+$/.test(state));
   }
 
   /** @param value must need no escaping */
@@ -40,6 +51,38 @@ export class ConsoleCookie {
   #line(value: string, lifetimeMs: number, secure: boolean): string {
     const line = `${this.#name}=${value}; Max-Age=${lifetimeMs / 1000}; Path=/; HttpOnly; SameSite=Strict`;
     return secure ? `${SECURE_PREFIX}${line}; Secure` : line;
+  }
+}
+
+/** The secrets of a browser's unfinished sign-ins. Each has its own cookie, so that tabs do not overwrite each other's. */
+export class SignInCookies {
+  readonly #clusterId: string;
+  /** Nodes of earlier releases know only this one, and may begin or finish a sign-in during an upgrade. */
+  readonly #latest: ConsoleCookie;
+
+  constructor(clusterId: string) {
+    this.#clusterId = clusterId;
+    this.#latest = new ConsoleCookie('sign-in', clusterId);
+  }
+
+  add(reply: FastifyReply, state: string, secret: string): void {
+    for (const old of this.#latest.states(reply.request).slice(0, 1 - OPEN_SIGN_INS_MAX))
+      this.#cookieOf(old).delete(reply);
+    for (const cookie of [this.#latest, this.#cookieOf(state)]) cookie.set(reply, secret);
+  }
+
+  read(request: FastifyRequest, state: string): string | undefined {
+    return this.#cookieOf(state).read(request) ?? this.#latest.read(request);
+  }
+
+  delete(reply: FastifyReply, state: string): void {
+    const secret = this.read(reply.request, state);
+    for (const cookie of [this.#latest, this.#cookieOf(state)])
+      if (cookie.read(reply.request) === secret) cookie.delete(reply);
+  }
+
+  #cookieOf(state: string): ConsoleCookie {
+    return new ConsoleCookie('sign-in', this.#clusterId, state);
   }
 }
 
@@ -59,6 +102,10 @@ export function checkFromConsole({ method, headers }: FastifyRequest): void {
     403,
     `a change with a session needs the console's header ${CONSOLE_HEADER}; other pages and programs send a token`,
   );
+}
+
+function cookiesOf({ headers }: FastifyRequest): string[][] {
+  return headers.cookie?.split(';').map((pair) => pair.trim().split('=')) ?? [];
 }
 
 /** Behind a proxy that ends TLS, only the page's origin shows the browser's scheme. */

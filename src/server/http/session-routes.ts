@@ -7,9 +7,10 @@ import type { IdentityProvider } from '../../ports/identity-provider.js';
 import type { Logger } from '../../ports/logger.js';
 import type { NodeSessions } from '../../service/access/node-sessions.js';
 import type { HttpEnvironment } from './environment.js';
+import { RefusalLog } from './refusal-log.js';
 import { readJson, receiveBody } from './request-input.js';
 import { memoryOf } from './request-memory.js';
-import { ConsoleCookie, checkFromConsole } from './session-cookies.js';
+import { ConsoleCookie, checkFromConsole, SignInCookies } from './session-cookies.js';
 
 /** @limit access Size of the address with which a browser returns from the provider. Status 413. */
 const RETURN_ADDRESS_BYTES_MAX = 16 * 1024;
@@ -46,24 +47,24 @@ function serveProvider(
   provider: IdentityProvider,
   logger: Logger,
 ): void {
+  const log = new RefusalLog(logger);
   app.post('/v1/sign-in/begin', FROM_CONSOLE, async (request, reply) => {
     const page = await pageOf(request);
-    await sessions.prepare();
-    const { url, secret } = await provider.begin(page, sessions.needsGroups);
-    new ConsoleCookie('sign-in', sessions.clusterId).set(reply, secret);
+    const { url, state, secret } = await log.watch(async () => {
+      await sessions.prepare();
+      return await provider.begin(page, sessions.needsGroups);
+    });
+    new SignInCookies(sessions.clusterId).add(reply, state, secret);
     return { url };
   });
   app.post('/v1/sign-in/finish', FROM_CONSOLE, async (request, reply) => {
-    const begun = new ConsoleCookie('sign-in', sessions.clusterId);
-    const user = await provider.finish(
-      await pageOf(request),
-      begun.read(request) ?? '',
-      sessions.needsGroups,
-    );
-    begun.delete(reply);
-    const session = await sessions.startAs(user).catch((thrown) => {
-      logger.info({}, `a sign-in was refused: ${RingfoldError.from(thrown).message}`);
-      throw thrown;
+    const page = await pageOf(request);
+    const state = page.searchParams.get('state') ?? '';
+    const begun = new SignInCookies(sessions.clusterId);
+    const session = await log.watch(async () => {
+      const user = await provider.finish(page, begun.read(request, state) ?? '', sessions.needsGroups);
+      begun.delete(reply, state);
+      return await sessions.startAs(user);
     });
     new ConsoleCookie('session', sessions.clusterId).set(reply, session);
     return reply.code(204).send();

@@ -4,9 +4,12 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { OpenIdProvider, WAITING_SIGN_INS_MAX } from '../../../src/adapters/openid/openid-provider.js';
 import type { RunningNode } from '../../../src/embedded.js';
+import { LOGGED_REFUSALS_MAX } from '../../../src/server/http/refusal-log.js';
+import { OPEN_SIGN_INS_MAX } from '../../../src/server/http/session-cookies.js';
 import { collect } from '../../support/collect.js';
 import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
 import { askHttp, type HttpOptions, messagesIn, openHttp } from '../../support/http-api.js';
+import { silentLogger } from '../../support/open-node.js';
 import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { CookieJar, newSigningKey, TestProvider } from '../../support/openid-provider.js';
 import { startRealNode } from '../../support/real-node.js';
@@ -19,17 +22,26 @@ const ANA = 'ana@example.com';
 const TAG = { type: 'tagged', data: { tag: 'vip' } };
 const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
 
+const warnings: string[] = [];
+const logger = {
+  ...silentLogger,
+  warn: (fields: object, text: string) => void warnings.push(text + JSON.stringify(fields)),
+};
+
 let provider: TestProvider;
 let guarded: GuardedNode;
 const access = (words: string, at = guarded) => at.command(at.rootToken, ['access', ...words.split(' ')]);
 
 beforeAll(async () => {
   provider = await TestProvider.start(CONSOLE);
-  guarded = await startGuardedNode({ ...provider.nodeOptions, httpCorsOrigin: [SHOP] });
+  guarded = await startGuardedNode({ ...provider.nodeOptions, httpCorsOrigin: [SHOP], logger });
   await access(`grant support --read customer --append customer --email ${ANA}`);
   await access('grant staff --read customer --masked --domain staff.example --group Agents');
 });
-afterEach(() => provider.reset());
+afterEach(() => {
+  provider.reset();
+  warnings.length = 0;
+});
 afterAll(() => Promise.all([guarded.stop(), provider.stop()]));
 
 /** Sends what the console sends. */
@@ -65,6 +77,19 @@ const problem = (status: number, text: string) => ({
   json: { status, detail: expect.stringContaining(text) },
 });
 
+async function startWith(options: Parameters<typeof startGuardedNode>[0], grant: string) {
+  const other = await startGuardedNode({ ...provider.nodeOptions, logger, ...options });
+  onTestFinished(other.stop);
+  await access(`grant staff --read customer ${grant}`, other);
+  return other.node;
+}
+
+/** What Microsoft Entra ID sends in place of more than 200 groups. */
+const OVERAGE = {
+  _claim_names: { groups: 'src1' },
+  _claim_sources: { src1: { endpoint: 'https://graph.example/getMemberObjects' } },
+};
+
 describe('a sign-in at the provider', () => {
   it.each([
     ['Ana@Example.com', {}, 'support'],
@@ -87,7 +112,15 @@ describe('a sign-in at the provider', () => {
     ['has not verified', 401, ANA, { claims: { email_verified: false } }],
     ['has not verified', 401, ANA, { claims: { email_verified: undefined } }],
     ['no email address', 401, ANA, { claims: { email: undefined } }],
-    ['access_denied', 401, '', {}],
+    [
+      'has not verified',
+      401,
+      ANA,
+      { claims: { email_verified: undefined }, fault: { claims: { email: ANA, xms_edov: '0' } } },
+    ],
+    ['left out the groups of "bo@staff.example"', 403, 'bo@staff.example', { fault: { claims: OVERAGE } }],
+    [`left out the groups of "${ANA}"`, 403, ANA, { fault: { claims: { hasgroups: true } } }],
+    ['access_denied (not assigned to this application)', 401, '', {}],
     ['"iss" (issuer)', 401, ANA, { fault: { claims: { iss: 'https://other.example' } } }],
     ['"aud" (audience)', 401, ANA, { fault: { claims: { aud: 'other' } } }],
     ['"nonce"', 401, ANA, { fault: { claims: { nonce: 'other' } } }],
@@ -98,6 +131,94 @@ describe('a sign-in at the provider', () => {
     const visitor = new Visitor();
     expect(await visitor.signIn(email)).toMatchObject(problem(status, text));
     expect(await visitor.me()).toMatchObject({ status: 401 });
+    expect(warnings).toEqual([expect.stringContaining(text)]);
+  });
+
+  it.each([true, 'true', '1'])("takes Microsoft's xms_edov: %j", async (value) => {
+    provider.claims = { email_verified: undefined };
+    provider.fault = { claims: { email: ANA, xms_edov: value } };
+    expect((await new Visitor().signIn()).status).toBe(204);
+  });
+
+  it.each<[string, Partial<TestProvider>]>([
+    ['https://example.com/groups', { claims: { 'https://example.com/groups': ['Agents'] } }],
+    ['cognito:groups', { fault: { claims: { 'cognito:groups': ['Agents'] } } }],
+  ])('reads the groups from %s, and from no other claim', async (oidcGroupsClaim, changes) => {
+    const node = await startWith({ oidcGroupsClaim }, '--group Agents');
+    provider.claims = { groups: ['Agents'] };
+    expect(await new Visitor(node).signIn()).toMatchObject(problem(403, 'no account lists'));
+    Object.assign(provider, changes);
+    expect((await new Visitor(node).signIn()).status).toBe(204);
+  });
+
+  it('takes unverified addresses only of the trusted domains', async () => {
+    const domains = 'example.com,sub.example.com,bad-example.com';
+    const node = await startWith({ oidcTrustedDomain: ['Example.com'] }, `--domain ${domains}`);
+    for (const isVerified of [false, undefined]) {
+      provider.claims = { email_verified: isVerified };
+      expect((await new Visitor(node).signIn('Ana@EXAMPLE.com')).status).toBe(204);
+    }
+    for (const email of ['bo@sub.example.com', 'bo@bad-example.com'])
+      expect(await new Visitor(node).signIn(email)).toMatchObject(problem(401, 'has not verified'));
+  });
+
+  it('ignores withheld groups if no account lists a group', async () => {
+    const node = await startWith({}, '--domain example.com');
+    provider.fault = { claims: OVERAGE };
+    expect((await new Visitor(node).signIn()).status).toBe(204);
+  });
+
+  it('works in two tabs at once', async () => {
+    const visitor = new Visitor();
+    const pages = await Promise.all([visitor.logIn(), visitor.logIn()]);
+    for (const page of pages) expect((await visitor.finish(page)).status).toBe(204);
+    expect(visitor.cookies.header).not.toContain('sign-in');
+  });
+
+  it('forgets the oldest of too many unfinished ones', async () => {
+    const visitor = new Visitor();
+    const [oldest, next] = [await visitor.logIn(), await visitor.logIn()];
+    for (let open = 2; open <= OPEN_SIGN_INS_MAX; open++) await visitor.begin();
+    expect(await visitor.finish(oldest)).toMatchObject(problem(401, '"state"'));
+    expect((await visitor.finish(next)).status).toBe(204);
+  });
+
+  it('can be finished with the one cookie that earlier releases know', async () => {
+    const visitor = new Visitor();
+    const page = await visitor.logIn();
+    const cookie = visitor.cookies.header.split('; ').find((pair) => /^[^.]+=/.test(pair))!;
+    const answer = await visitor.ask('POST /v1/sign-in/finish', { json: { page }, headers: { cookie } });
+    expect(answer.status).toBe(204);
+  });
+
+  it('finds the method that the client is registered for, and remembers it', async () => {
+    for (const method of ['client_secret_basic', 'client_secret_post'] as const) {
+      [provider.registeredMethod, provider.tokenRequests] = [method, 0];
+      for (const _ of 'ab') expect((await new Visitor().signIn()).status).toBe(204);
+      expect(provider.tokenRequests).toBe(3);
+    }
+  });
+
+  it("logs the provider's reason without the secrets that it quotes", async () => {
+    const oidcClientSecret = 'wrong: se/cret';
+    const visitor = new Visitor(await startWith({ oidcClientSecret }, '--domain example.com'));
+    const secrets = [oidcClientSecret, 'se%2Fcret'];
+    provider.explain = (parameters, authorization) => {
+      const { code, code_verifier, client_secret = '' } = parameters as Record<string, string>;
+      secrets.push(code!, code_verifier!, ...authorization.split(' ').slice(1));
+      return `expired ${authorization} ${new URLSearchParams({ client_secret })} ${client_secret} ${code} ${code_verifier}`;
+    };
+    const answer = await visitor.signIn();
+    expect(warnings).toEqual([
+      expect.stringMatching(/invalid_client \(expired.*_post.*expired Basic.*_basic/),
+    ]);
+    for (const secret of secrets) expect(warnings[0] + answer.text).not.toContain(secret);
+  });
+
+  it('logs a limited number of refusals', async () => {
+    const visitor = new Visitor(await startWith({}, '--domain example.com'));
+    for (let count = 0; count <= LOGGED_REFUSALS_MAX; count++) await visitor.finish(`${CONSOLE}?state=x`);
+    expect(warnings).toHaveLength(LOGGED_REFUSALS_MAX);
   });
 
   it('can be finished once, by the browser that has begun it', async () => {
@@ -140,6 +261,7 @@ describe('a sign-in at the provider', () => {
     provider.outage = outage;
     for (const answer of [await late.finish(page), await late.begin()])
       expect(answer).toMatchObject(problem(503, 'is not available'));
+    expect(warnings).toEqual(Array(2).fill(expect.stringContaining('is not available')));
     await late.ask('POST /v1/session', bearer(guarded.rootToken));
     expect([await early.me(), await late.me()]).toMatchObject([{ user: ANA }, { account: 'root' }]);
   });
@@ -158,7 +280,12 @@ describe('a sign-in at the provider', () => {
 
   it('authenticates as the provider asks, and names a wrong secret or issuer', async () => {
     const signIn = async (changes: object) => {
-      const client = new OpenIdProvider({ ...provider.nodeOptions, ...changes });
+      const client = new OpenIdProvider({
+        ...provider.nodeOptions,
+        oidcGroupsClaim: 'groups',
+        oidcTrustedDomain: [],
+        ...changes,
+      });
       const { url, secret } = await client.begin(new URL(CONSOLE), false);
       return (await client.finish(new URL(await provider.visit(url, ANA)), secret, false)).email;
     };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { verifiedUser } from '../../../src/adapters/openid/user-claims.js';
+import { UserClaims } from '../../../src/adapters/openid/user-claims.js';
 import { sha256Digest } from '../../../src/adapters/sha256-digest.js';
 import { parseConfig } from '../../../src/config.js';
 import { NO_RIGHTS } from '../../../src/core/access/account.js';
@@ -90,8 +90,9 @@ it('trusts an address only as far as its provider does', () => {
   const accounts = [
     { name: 'staff', people: [{ kind: 'domain', name: 'kit.example', grantedAtMs: 1 }] },
   ] as const;
+  const reader = new UserClaims({ oidcGroupsClaim: 'groups', oidcTrustedDomain: [] });
   const accountOf = (claims: object, userInfo = {}) =>
-    accountListing(accounts, verifiedUser({ email: 'ana@kit.example', ...claims }, userInfo)).account;
+    accountListing(accounts, reader.user({ email: 'ana@kit.example', ...claims }, userInfo, false)).account;
   const google = { iss: 'https://accounts.google.com', email_verified: true };
   for (const claims of [{ xms_edov: true }, { email_verified: 'true' }, { ...google, hd: 'kit.example' }])
     expect(accountOf(claims)).toBe('staff');
