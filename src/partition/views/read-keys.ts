@@ -12,7 +12,7 @@ import {
 } from '../../core/key-pages.js';
 import type { Key } from '../../core/model/derived.js';
 import { decodeKey, encodeKey, selectKeys } from '../../core/model/ordered-key.js';
-import { HIDDEN_ID_PREFIX, isReserved } from '../../core/reserved.js';
+import { FORWARDER_ID_PREFIX, HIDDEN_ID_PREFIX, isReserved } from '../../core/reserved.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
 import {
@@ -241,12 +241,19 @@ export async function listCustomers(
 
 /** Whether a row of the kind `customer` belongs to a customer that callers can see. */
 export function isListed({ key, value }: Row): boolean {
-  // Nearly all rows lack the first character of a reserved aggregate, and need not be decoded.
-  if (asBuffer(key).includes('$') && parseCustomerKey(key)?.customerId.startsWith(HIDDEN_ID_PREFIX))
-    return false;
-  if (!asBuffer(value).includes('$')) return true;
+  if (hasIdPrefix(key, HIDDEN_ID_PREFIX)) return false;
+  const isForwarder = hasIdPrefix(key, FORWARDER_ID_PREFIX);
+  // Most rows lack the first character of a reserved aggregate, and need not be decoded.
+  if (!isForwarder && !asBuffer(value).includes('$')) return true;
   const { streams, values } = decodeCustomerRecord(value);
-  return values.length > 0 || streams.some(({ aggregateType }) => !isReserved(aggregateType));
+  return (
+    (values.length > 0 && !isForwarder) || streams.some(({ aggregateType }) => !isReserved(aggregateType))
+  );
+}
+
+/** Parses only a key that contains the prefix. */
+function hasIdPrefix(key: Uint8Array, prefix: string): boolean {
+  return asBuffer(key).includes(prefix) && parseCustomerKey(key)?.customerId.startsWith(prefix) === true;
 }
 
 function addressOf(who: Uint8Array): CustomerAddress {

@@ -1,4 +1,5 @@
 /** Where a forwarder keeps its state. The console reads it too, so this module needs nothing of Node.js. */
+import { FORWARDER_ID_PREFIX } from '../../core/reserved.js';
 
 export const CHECKPOINT_VALUE = 'forward-removals';
 export const PAUSE_VALUE = 'forward-pause';
@@ -6,5 +7,5 @@ export const PAUSE_VALUE = 'forward-pause';
 export const SEGMENT_VALUE = 'forward-segment';
 
 export function stateCustomerId(forwarder: string): string {
-  return `ringfold-forward/${forwarder}`;
+  return `${FORWARDER_ID_PREFIX}${forwarder}`;
 }
