@@ -300,7 +300,10 @@ export interface StreamRemoval {
 /** The additional item that a subscription yields with `removals`. */
 export type RemovalItem = {
   kind: 'removed';
-  removal: StreamRemoval /** Resumes after this removal. */;
+  removal: StreamRemoval;
+  /** The next item is another stream that the same call has removed from this customer. Older nodes never set it. */
+  readonly continues?: true;
+  /** Resumes after this removal. */
   readonly checkpoint: string;
 };
 

@@ -308,6 +308,8 @@ export interface SubscribedRemoval {
   partition: number;
   /** As in SubscribedEvent. */
   cursor: Uint8Array;
+  /** The next removal of the step is another stream that the same entry has removed. */
+  continues?: true;
 }
 
 /** One step of a subscription: the new items, the checkpoint after them, and whether it has caught up. */

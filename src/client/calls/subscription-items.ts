@@ -74,11 +74,13 @@ class EventItem {
 class RemovedItem {
   readonly kind = 'removed';
   readonly removal: StreamRemoval;
+  declare readonly continues?: true;
   private readonly checkpoints: StepCheckpoints;
   private readonly at: number;
 
-  constructor(removal: StreamRemoval, checkpoints: StepCheckpoints, at: number) {
-    this.removal = removal;
+  constructor({ removal, continues }: domain.SubscribedRemoval, checkpoints: StepCheckpoints, at: number) {
+    this.removal = streamRemoval(removal);
+    if (continues) this.continues = true;
     this.checkpoints = checkpoints;
     this.at = at;
   }
@@ -88,8 +90,8 @@ class RemovedItem {
   }
 
   toJSON(): RemovalItem {
-    const { kind, removal, checkpoint } = this;
-    return { kind, removal, checkpoint };
+    const { kind, removal, continues, checkpoint } = this;
+    return { kind, removal, ...(continues && { continues }), checkpoint };
   }
 
   [INSPECT](): RemovalItem {
@@ -125,10 +127,11 @@ export function* itemsOf(
 ): Generator<SubscriptionItem | RemovalItem | RedactionItem | EncodedItem> {
   const checkpoints = new StepCheckpoints(before, step);
   const removals = step.removals ?? [];
-  for (const [at, { removal }] of removals.entries()) {
+  for (const [at, sent] of removals.entries()) {
+    const { removal } = sent;
     if (removal.isRedaction)
       yield { kind: 'redacted', redaction: redactionOf(removal), checkpoint: checkpoints.after(at) };
-    else yield new RemovedItem(streamRemoval(removal), checkpoints, at);
+    else yield new RemovedItem(sent, checkpoints, at);
   }
   for (const [at, sent] of step.events.entries()) {
     const place = removals.length + at;

@@ -54,10 +54,11 @@ function subscribeRequestToWire(request: SubscribeRequest): ringfold.v1.ISubscri
 
 function subscriptionStepToWire(step: SubscriptionStep): ringfold.v1.ISubscribeResponse {
   return {
-    removals: step.removals?.map(({ removal, partition, cursor }) => ({
+    removals: step.removals?.map(({ removal, partition, cursor, continues }) => ({
       removal: removalToWire(removal),
       partition,
       cursor,
+      continues,
     })),
     events: step.events.map(({ event, partition, cursor }) => ({
       event: recordedEventToWire(event),
@@ -71,10 +72,11 @@ function subscriptionStepToWire(step: SubscriptionStep): ringfold.v1.ISubscribeR
 }
 
 function subscriptionStepFromWire(message: ringfold.v1.SubscribeResponse): SubscriptionStep {
-  const removals = message.removals.map(({ removal, partition, cursor }) => ({
+  const removals = message.removals.map(({ removal, partition, cursor, continues }) => ({
     removal: removalFromWire(removal as ringfold.v1.StreamRemoval),
     partition: partition ?? 0,
     cursor: cursor ?? NO_BYTES,
+    ...(continues && { continues }),
   }));
   return {
     ...(removals.length > 0 && { removals }),

@@ -60,6 +60,8 @@ export class FeedStep {
   private readonly added: SubscribedEvent[] = [];
   private readonly addedRemovals: SubscribedRemoval[] = [];
   private sizeBytes = 0;
+  /** The entry of the last removal that was added. */
+  private lastRemovalIndex: number | undefined;
 
   constructor(source: FeedStepSource, filter: FeedFilter) {
     this.source = source;
@@ -99,11 +101,16 @@ export class FeedStep {
     this.sizeBytes += messageSizeBytes(event) + encoded.length;
   }
 
-  /** As `add`. */
-  addRemoval(removal: StreamRemoval, cursor: Cursor): void {
+  /** As `add`. @param index identifies the entry among those of its customer; undefined if that is not known */
+  addRemoval(removal: StreamRemoval, cursor: Cursor, index?: number): void {
     assert(this.added.length === 0, 'removals come before the events of a step');
     if (removal.isRedaction && !this.filter.redactions) return;
     if (!hasAggregate(this.filter, removal.aggregateType)) return;
+    const last = this.addedRemovals.at(-1);
+    const isSameEntry = index !== undefined && index === this.lastRemovalIndex && !removal.isRedaction;
+    if (isSameEntry && Buffer.compare(last!.removal.customerDigest, removal.customerDigest) === 0)
+      last!.continues = true;
+    this.lastRemovalIndex = removal.isRedaction ? undefined : index;
     const encoded = this.source.encodeCursor(cursor);
     this.addedRemovals.push({ removal, partition: this.source.partition, cursor: encoded });
     this.sizeBytes += REMOVAL_BYTES + removal.customerId.length + encoded.length;

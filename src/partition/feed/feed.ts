@@ -252,7 +252,7 @@ export class Feed {
     if (!this.filter.removals) return true;
     for (const [at, removal] of removals.entries()) {
       const isLast = at === removals.length - 1;
-      step.addRemoval(removal, isLast ? this.position : amidRemovals(index, removalKey(removal)));
+      step.addRemoval(removal, isLast ? this.position : amidRemovals(index, removalKey(removal)), index);
     }
     return true;
   }
@@ -378,7 +378,11 @@ export class Feed {
           // The subscriber needs the id to read the event again. Without one, the customer was removed meanwhile.
           customerId ??= await this.scope.customerIdOf(removal.customerHash, removal.customerDigest);
           if (customerId !== undefined) step.addRemoval({ ...removal, customerId }, this.position);
-        } else step.addRemoval(removal, this.position);
+        } else {
+          // Restored removals share one index, so only their original one tells their entries apart.
+          const isRestored = index <= this.scope.restoredAtIndex;
+          step.addRemoval(removal, this.position, isRestored ? scanned.originIndex : index);
+        }
       }
       pass(keyAfter(row));
       if (step.isFull) return step;

@@ -80,11 +80,15 @@ export class RemovalFeed {
   async #follow(from: SubscribeOptions['from']): Promise<void> {
     const subscription = this.#subscribe(from);
     let finished = { checkpoint: subscription.checkpoint };
+    const streams: StreamRemoval[] = [];
     for await (const item of subscription) {
       if (item.kind === 'removed') {
         // The subscription's own checkpoint is already past this removal.
         this.#position = finished;
-        await this.#deliver(item.removal);
+        streams.push(item.removal);
+        if (item.continues) continue;
+        for (const removal of announced(streams.splice(0), this.#settings.aggregates))
+          await this.#deliver(removal);
         this.#saveAtMs = 0;
       }
       finished = item;
@@ -126,4 +130,15 @@ export class RemovalFeed {
       });
     }
   }
+}
+
+/**
+ * Chooses among the streams that one call has removed from one customer. Any message makes the receiver erase the customer,
+ * but it needs the last revision of each forwarded stream to tell a late event from that of a customer who has returned.
+ */
+function announced(streams: readonly StreamRemoval[], forwarded: readonly string[]): StreamRemoval[] {
+  const needed = streams.filter(({ aggregate }) => forwarded.includes(aggregate));
+  return needed.length > 0
+    ? needed
+    : [streams.find(({ aggregate }) => aggregate === 'customer') ?? streams[0]!];
 }
