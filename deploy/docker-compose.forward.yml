@@ -12,6 +12,7 @@ services:
     environment:
       RINGFOLD_ADDRESS: ringfold-1:7400,ringfold-2:7400,ringfold-3:7400
       RINGFOLD_WEBHOOK_SECRET: ${RINGFOLD_WEBHOOK_SECRET:?export the signing secret}
+      RINGFOLD_WEBHOOK_HEADERS: ${RINGFOLD_WEBHOOK_HEADERS:-}
       # Needed once the cluster has accounts.
       RINGFOLD_TOKEN: ${FORWARD_TOKEN:-}
     depends_on:

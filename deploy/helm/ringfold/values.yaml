@@ -90,6 +90,7 @@ webhooks:
 #     url: https://example.com/in
 #     args: [--segment, lapsed]
 #     # A Secret with RINGFOLD_WEBHOOK_SECRET, and RINGFOLD_TOKEN once accounts exist.
+#     # It can also hold RINGFOLD_WEBHOOK_HEADERS and HTTPS_PROXY.
 #     existingSecret: win-back
 #     # Optional, as is `resources`.
 #     replicas: 1

@@ -3,9 +3,8 @@ import { RingfoldError } from '../../core/errors.js';
 import { checkConsumerName } from '../../core/names.js';
 import { forward } from '../../tools/forward/forward.js';
 import { sampleMessage } from '../../tools/forward/messages.js';
-import { Receiver } from '../../tools/forward/receiver.js';
+import type { Receiver } from '../../tools/forward/receiver.js';
 import { type Selection, type SelectionOptions, selectionOf } from '../../tools/forward/selection.js';
-import { parseSigningKeys } from '../../tools/forward/signature.js';
 import { collect, parseCount, parseCountOrZero } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -59,7 +58,10 @@ Examples:
   $ ringfold forward orders --url https://example.com/in --test
 
 Messages are signed with RINGFOLD_WEBHOOK_SECRET, as Standard Webhooks
-describes. Removals are always sent too. With --segment, --type chooses among
+describes. RINGFOLD_WEBHOOK_HEADERS adds headers, one "Name: value" per line.
+HTTPS_PROXY, HTTP_PROXY and NO_PROXY choose a proxy.
+
+Removals are always sent too. With --segment, --type chooses among
 entered (the default), left, backfill-entered and backfill-left.
 See docs/guides/forward-events.md.`;
 
@@ -71,8 +73,9 @@ async function run(
 ): Promise<ExitCode> {
   checkConsumerName(name);
   const selection = selectionOf(options);
-  const keys = parseSigningKeys(session.terminal.environment.RINGFOLD_WEBHOOK_SECRET);
-  const receiver = new Receiver(options.url, keys);
+  // Other commands need not load the libraries for proxies.
+  const { Receiver } = await import('../../tools/forward/receiver.js');
+  const receiver = new Receiver(options.url, session.terminal.environment);
   try {
     if (options.test) return await sendSample(session, receiver, selection);
     await session.notes.release();

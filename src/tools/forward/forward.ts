@@ -14,7 +14,7 @@ import { SEGMENT_VALUE } from './state-names.js';
 
 /**
  * Sends events and removals to the receiver. If either stops, so does the other.
- * @throws CANCELLED when interrupted, INVALID_ARGUMENT after a 410, or the cluster's refusal
+ * @throws CANCELLED when interrupted, INVALID_ARGUMENT after a 410 or a redirect, or the cluster's refusal
  */
 export async function forward(
   session: Session,
@@ -41,7 +41,7 @@ export async function forward(
   if (segment !== undefined && !(await shared.saveSegment(segment)))
     log.say(`The console cannot show the segment: the account lacks --write-value ${SEGMENT_VALUE}.`);
   const consumer = forwardEvents(parts, settings);
-  log.say(`Forwarding to ${receiver.url.origin} as the consumer '${name}'.`);
+  log.say(`Forwarding to ${receiver.name} as the consumer '${name}'.`);
   await Promise.all(
     [consumer.closed, removals.run()].map((work) => work.then(interrupt, (thrown) => stop.abort(thrown))),
   );

@@ -1,8 +1,12 @@
 import http from 'node:http';
 import https from 'node:https';
+import { HttpProxyAgent } from 'http-proxy-agent';
+import { HttpsProxyAgent } from 'https-proxy-agent';
 import { RingfoldError } from '../../core/errors.js';
+import { parseExtraHeaders } from './extra-headers.js';
 import type { Message } from './messages.js';
-import { signatureHeaders } from './signature.js';
+import { proxyFor } from './proxy.js';
+import { parseSigningKeys, signatureHeaders } from './signature.js';
 
 /** @limit consumer Time that `ringfold forward` waits for a receiver's status. The attempt fails. */
 const STATUS_MS_MAX = 15_000;
@@ -13,13 +17,14 @@ const BODY_BYTES_MAX = 64 * 1024;
 /** @limit consumer Pause that a receiver can ask for with `Retry-After`. One request is sent after this time. */
 const RETRY_AFTER_MS_MAX = 24 * 3_600_000;
 /** Many servers close an idle connection after 5 s, which would race with the next request. */
-const IDLE_MS = 4_000;
+const AGENT_OPTIONS = { keepAlive: true, timeout: 4_000 };
 
 /** These statuses blame the message. Any other failure may be an outage. */
 const REFUSALS = [400, 409, 413, 422];
 
 export interface Answer {
-  readonly kind: 'accepted' | 'refused' | 'failed' | 'throttled' | 'gone';
+  /** `wrong-url`: no message can succeed until the operator changes the URL. */
+  readonly kind: 'accepted' | 'refused' | 'failed' | 'throttled' | 'wrong-url';
   /** A sentence for the operator. It omits the URL's path and the answer's body, which may be secret. */
   readonly text: string;
   readonly retryAfterMs?: number | undefined;
@@ -28,38 +33,54 @@ export interface Answer {
 /** Posts signed messages to one URL. */
 export class Receiver {
   readonly url: URL;
+  /** Names the receiver and its proxy, without a path or a password. */
+  readonly name: string;
   readonly #keys: readonly Buffer[];
+  readonly #extraHeaders: Readonly<Record<string, string>>;
   readonly #transport: typeof http | typeof https;
   readonly #agent: http.Agent;
 
-  /** @throws INVALID_ARGUMENT */
-  constructor(url: string, keys: readonly Buffer[]) {
+  /** @param environment has the secret, further headers and the proxy @throws INVALID_ARGUMENT */
+  constructor(url: string, environment: Readonly<Record<string, string | undefined>>) {
+    this.#keys = parseSigningKeys(environment.RINGFOLD_WEBHOOK_SECRET);
+    this.#extraHeaders = parseExtraHeaders(environment.RINGFOLD_WEBHOOK_HEADERS);
     if (!/^https?:\/\//i.test(url) || !URL.canParse(url))
       throw new RingfoldError('INVALID_ARGUMENT', '--url must be a URL that begins with https:// or http://');
     this.url = new URL(url);
-    this.#keys = keys;
     this.#transport = this.url.protocol === 'https:' ? https : http;
-    this.#agent = new this.#transport.Agent({ keepAlive: true, timeout: IDLE_MS });
+    const proxy = proxyFor(this.url, environment);
+    this.name =
+      proxy === undefined ? this.url.origin : `${this.url.origin} (through the proxy ${proxy.host})`;
+    this.#agent =
+      proxy === undefined ? new this.#transport.Agent(AGENT_OPTIONS) : proxyAgent(this.url, proxy);
   }
 
   post(message: Message): Promise<Answer> {
-    const { origin } = this.url;
     const body = JSON.stringify(message);
     const headers = {
       'content-type': 'application/json',
       'user-agent': 'ringfold',
+      ...this.#extraHeaders,
       ...signatureHeaders(this.#keys, message.id, body, Date.now()),
     };
     return new Promise((resolve) => {
       let answer: Answer | undefined;
       let problem = 'the connection was closed';
       const request = this.#transport.request(this.url, { method: 'POST', headers, agent: this.#agent });
-      let timer = setTimeout(
-        () => request.destroy(new Error(`timed out after ${STATUS_MS_MAX / 1000} s`)),
-        STATUS_MS_MAX,
-      );
+      const fail = () => resolve({ kind: 'failed', text: `${this.name} did not answer: ${problem}` });
+      // A request that still waits for a proxy has no socket, and does not close when it is destroyed.
+      const giveUp = (reason: string) => {
+        problem = reason;
+        fail();
+        request.destroy();
+      };
+      let timer = setTimeout(() => giveUp(`timed out after ${STATUS_MS_MAX / 1000} s`), STATUS_MS_MAX);
+      // The agent would pass the refusal of a tunnel on as the receiver's answer.
+      request.on('proxyConnect', ({ statusCode = 200 }: { statusCode?: number }) => {
+        if (statusCode !== 200) giveUp(`the proxy refused the connection with status ${statusCode}`);
+      });
       request.on('response', (response) => {
-        answer = answerOf(origin, response);
+        answer = answerOf(this.name, response);
         // A failure must start the back-off at once. A success waits for its connection, which bounds their number.
         if (answer.kind !== 'accepted') resolve(answer);
         clearTimeout(timer);
@@ -75,7 +96,8 @@ export class Receiver {
       });
       request.on('close', () => {
         clearTimeout(timer);
-        resolve(answer ?? { kind: 'failed', text: `${origin} did not answer: ${problem}` });
+        if (answer === undefined) fail();
+        else resolve(answer);
       });
       request.end(body);
     });
@@ -86,14 +108,23 @@ export class Receiver {
   }
 }
 
-function answerOf(origin: string, { statusCode: status = 0, headers }: http.IncomingMessage): Answer {
-  const text = `${origin} answered ${status}`;
+function proxyAgent(url: URL, proxy: URL): http.Agent {
+  if (url.protocol === 'http:') return new HttpProxyAgent(proxy, AGENT_OPTIONS);
+  const agent = new HttpsProxyAgent(proxy, AGENT_OPTIONS);
+  // Opening a tunnel may take longer than a connection may be idle.
+  agent.connectOpts.timeout = STATUS_MS_MAX;
+  return agent;
+}
+
+function answerOf(name: string, { statusCode: status = 0, headers }: http.IncomingMessage): Answer {
+  const text = `${name} answered ${status}`;
   if (status >= 200 && status < 300) return { kind: 'accepted', text };
-  if (status === 410) return { kind: 'gone', text };
+  if (status === 410) return { kind: 'wrong-url', text: `${text}: it wants no more messages` };
+  // The receiver may have acted before it redirected, so each retry could repeat the action.
+  if (status >= 300 && status < 400)
+    return { kind: 'wrong-url', text: `${text}, a redirect: --url must be an address that answers with 2xx` };
   const retryAfterMs = parseRetryAfter(headers, Date.now());
   if (REFUSALS.includes(status)) return { kind: 'refused', text, retryAfterMs };
-  if (status < 400)
-    return { kind: 'failed', text: `${text}, a redirect: give --url the final address`, retryAfterMs };
   const isThrottled = status === 429 || (status === 503 && retryAfterMs !== undefined);
   return { kind: isThrottled ? 'throttled' : 'failed', text, retryAfterMs };
 }

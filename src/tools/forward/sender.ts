@@ -18,7 +18,7 @@ export class Sender {
   #lastFailedId: string | undefined;
   #acceptedCount = 0;
 
-  /** @param stop the sender aborts it when the receiver is gone */
+  /** @param stop the sender aborts it when the receiver is gone or redirects */
   constructor(receiver: Receiver, shared: SharedState, log: ForwardLog, stop: AbortController) {
     this.#receiver = receiver;
     this.#shared = shared;
@@ -61,11 +61,11 @@ export class Sender {
     this.#pauseUntil(await this.#shared.pausedUntilMs());
     if (!this.#backOff.isValid(permit)) return 'later';
     const answer = await this.#receiver.post(message);
-    if (answer.kind === 'gone') {
+    if (answer.kind === 'wrong-url') {
       this.#stop.abort(
         new RingfoldError(
           'INVALID_ARGUMENT',
-          `${answer.text}: it wants no more messages. They wait until you start again with a working --url`,
+          `${answer.text}. The messages wait until you start again with a working --url`,
         ),
       );
       return 'later';

@@ -127,14 +127,15 @@ it('parks a refused message, and sends it with the same id on request', async ()
   expect(receiver.accepted[1]!.id).toBe(receiver.requests[0]!.id);
 });
 
-it('stops at 410, and keeps the message', async () => {
+it.each([410, 302])('stops at %i, and keeps the message', async (status) => {
   const { receiver, forward, tag, tags } = await start();
-  receiver.answer = () => 410;
+  receiver.answer = () => status;
   await tag('ana', 'vip');
   expect(await forward().ended).toMatchObject({
     exitCode: 2,
-    stderr: expect.stringContaining('answered 410'),
+    stderr: expect.stringContaining(`answered ${status}`),
   });
+  expect(receiver.requests).toHaveLength(1);
   receiver.answer = () => 204;
   forward();
   await expect.poll(tags).toEqual(['vip']);
@@ -184,6 +185,20 @@ it('keeps a removal through downtime and refusals, until it is accepted', async 
   await expect
     .poll(() => receiver.accepted.slice(2).map(({ data }) => data))
     .toEqual([1, 2].map((lastRevision) => ({ ...removal, lastRevision })));
+});
+
+it('stops if a removal is answered with a redirect, and keeps it', async () => {
+  const { client, receiver, forward, tag, tags } = await start();
+  receiver.answer = ({ type }) => (type === 'ringfold.removed' ? 302 : 204);
+  await tag('ana', 'vip');
+  const { ended } = forward();
+  await expect.poll(tags).toEqual(['vip']);
+  await client.remove('ana');
+  expect(await ended).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('redirect') });
+  expect(receiver.requests).toHaveLength(2);
+  receiver.answer = () => 204;
+  forward();
+  await expect.poll(tags).toContain('ringfold.removed');
 });
 
 it('sends all removals if the cluster refuses its checkpoint', async () => {

@@ -1,9 +1,11 @@
 import { once } from 'node:events';
-import { createServer, type ServerResponse } from 'node:http';
+import { createServer, type RequestListener, type ServerResponse } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { Webhook } from 'standardwebhooks';
 import { onTestFinished } from 'vitest';
+import { CERTIFICATES } from '../../support/certificates.js';
 
 export const SECRET = `whsec_${Buffer.alloc(32, 7).toString('base64')}`;
 
@@ -15,6 +17,7 @@ export interface Received {
     person: object;
     customerDigests: string[];
     customerDigest?: string;
+    aggregate?: string;
   };
 }
 
@@ -26,7 +29,9 @@ export class TestReceiver {
   answer: (message: Received, response: ServerResponse) => number | undefined = () => 204;
   url = '';
   readonly #webhook = new Webhook(SECRET);
-  readonly #server = createServer(async (request, response) => {
+  readonly #server;
+  readonly #scheme: string;
+  readonly #receive: RequestListener = async (request, response) => {
     const body = await text(request).catch(() => undefined);
     if (body === undefined) return;
     const message = this.#webhook.verify(body, request.headers as Record<string, string>) as Received;
@@ -35,15 +40,19 @@ export class TestReceiver {
     if (status === undefined) return;
     if (status < 300) this.accepted.push(message);
     response.writeHead(status).end();
-  });
+  };
 
-  constructor() {
+  constructor(scheme: 'http' | 'https' = 'http') {
+    const { certificate: cert, privateKey: key } = CERTIFICATES.node;
+    this.#scheme = scheme;
+    this.#server =
+      scheme === 'http' ? createServer(this.#receive) : createSecureServer({ cert, key }, this.#receive);
     onTestFinished(() => this.stop());
   }
 
   async listen(port = 0): Promise<this> {
     await once(this.#server.listen(port, '127.0.0.1'), 'listening');
-    this.url = `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/secret-path`;
+    this.url = `${this.#scheme}://127.0.0.1:${(this.#server.address() as AddressInfo).port}/secret-path`;
     return this;
   }
 

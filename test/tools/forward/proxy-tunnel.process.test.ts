@@ -1,0 +1,31 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, it } from 'vitest';
+import { TestProxy } from './test-proxy.js';
+import { SECRET, TestReceiver } from './test-receiver.js';
+
+const ROOT = join(import.meta.dirname, '../../..');
+
+it("reaches an HTTPS receiver through HTTPS_PROXY, and checks the receiver's certificate", async () => {
+  const receiver = await new TestReceiver('https').listen();
+  receiver.answer = (_, response) => (response.req.headers['x-key'] === 'hidden' ? 204 : 401);
+  const proxy = await TestProxy.start(receiver.url);
+  const words = [join(ROOT, 'bin/ringfold.js'), 'forward', 'crm', '--url', receiver.url, '--test'];
+  const sendTrusting = (authority: string) =>
+    promisify(execFile)(process.execPath, words, {
+      env: {
+        RINGFOLD_WEBHOOK_SECRET: SECRET,
+        RINGFOLD_WEBHOOK_HEADERS: 'X-Key: hidden',
+        HTTPS_PROXY: `http://${proxy.host}`,
+        NODE_EXTRA_CA_CERTS: join(ROOT, `test/support/certificates/${authority}.pem`),
+      },
+    });
+  expect((await sendTrusting('authority')).stdout).toContain('answered 204');
+  expect(proxy.requests).toMatchObject([{ method: 'CONNECT', url: new URL(receiver.url).host }]);
+  expect(proxy.requests[0]!.headers).not.toHaveProperty('x-key');
+  await expect(sendTrusting('other-authority')).rejects.toMatchObject({
+    stderr: expect.stringContaining('certificate'),
+  });
+  expect(receiver.requests).toHaveLength(1);
+});
