@@ -34,7 +34,7 @@ it(`${EVENTS} events arrive in order, while the receiver fails and forwarders an
     else if (Date.now() < (pausedUntilMs ?? 0)) requestsInPause++;
     else if (random.below(100) === 0) {
       failures++;
-      return random.pick([302, 429, 500, 503]);
+      return random.pick([502, 429, 500, 503]);
     } else {
       arrived.add(id);
       return 204;

@@ -305,7 +305,8 @@ class SubscribedRemoval(_Message):
     removal: StreamRemoval
     partition: int
     cursor: bytes
-    def __init__(self, *, removal: StreamRemoval | None = ..., partition: int | None = ..., cursor: bytes | None = ...) -> None: ...
+    continues: bool
+    def __init__(self, *, removal: StreamRemoval | None = ..., partition: int | None = ..., cursor: bytes | None = ..., continues: bool | None = ...) -> None: ...
 
 class RemoveRequest(_Message):
     customer_id: str
