@@ -143,14 +143,18 @@ describe('the report of a benchmark', () => {
     expect(firstTable?.split('\n').slice(2)).toHaveLength(11);
   });
 
-  it('is the source of the rates and ratios in the README', () => {
+  it('is the source of the figures in the README', () => {
     const [published, readme] = ['bench/RESULTS.md', 'README.md'].map((file) =>
       readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8'),
     );
-    const paragraph = readme!.split('\n\n').find((text) => text.includes('lookups a second'));
-    const figures = paragraph?.match(/\d+[,.]\d+/g) ?? [];
+    const figuresOfTable = (page: string, words: string) =>
+      page
+        .split('\n\n')
+        .find((text) => text.includes(words))
+        ?.match(/\d+[,.]\d+|\d{3,}/g) ?? [];
+    const figures = figuresOfTable(readme!, 'lookups a second');
     expect(figures).not.toEqual([]);
-    expect(figures.filter((figure) => !published!.includes(`| ${figure} (`))).toEqual([]);
+    expect(figuresOfTable(published!, 'Lookups, one node')).toEqual(expect.arrayContaining(figures));
   });
 });
 

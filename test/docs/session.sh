@@ -76,7 +76,7 @@ start_cluster() {
   start_background cluster '\bhealthy\b' "$CLONE/bin/ringfold.js" cluster "$@"
 }
 
-# add_alice: appends the two events of the README, a registration and order A-1.
+# add_alice: appends a registration and order A-1.
 add_alice() {
   "$CLONE/bin/ringfold.js" append alice registered '{"name":"Alice","email":"alice@example.com"}'
   "$CLONE/bin/ringfold.js" append alice order-placed \

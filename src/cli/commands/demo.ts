@@ -95,7 +95,7 @@ const SUGGESTIONS: readonly [purpose: string, words: readonly string[]][] = [
   ['Why she counts as a lapsed buyer:', ['segments', 'why', 'lapsed', ANA.customerId]],
   [
     'Persons enter segments, some only because time passes:',
-    ['tail', '--aggregate', '$segments', '--type', 'entered', '--limit', '5'],
+    ['tail', '--aggregate', '$segments', '--type', 'entered', '--limit', '3'],
   ],
 ];
 

@@ -13,9 +13,9 @@ export interface Website {
   readonly writeKey: string;
 }
 
-const VISIT_EVERY_MS = 3000;
+const VISIT_EVERY_MS = 2000;
 /** Eight hours of visits. The node keeps everything in memory. */
-const VISITS_MAX = 9600;
+const VISITS_MAX = 14_400;
 const OUTCOMES: readonly Outcome[] = ['looks', 'looks', 'fills-cart', 'fills-cart', 'orders'];
 const SOURCE = 'shop';
 
