@@ -5,7 +5,6 @@ import {
   type GrpcPeerTransportOptions,
   grpcPeerTransport,
 } from './adapters/grpc-peer/grpc-peer-transport.js';
-import type { PeerTls } from './adapters/grpc-peer/tls.js';
 import { makeHashringRing } from './adapters/hashring-ring.js';
 import { familyOf } from './adapters/swim/resolve-host.js';
 import { swimMembership } from './adapters/swim/swim-membership.js';
@@ -127,7 +126,9 @@ function peerTransport(
   keys: readonly Uint8Array[],
 ): PeerTransport {
   const system = { clock: systemClock, random: systemRandom, logger };
-  return grpcPeerTransport({ ...system, listen: addresses.peer, self, keys, tls: peerTls(security.tls) });
+  // Nodes authenticate each other by certificate only if certificate authorities are configured.
+  const tls = security.tls?.isMutual ? security.tls : undefined;
+  return grpcPeerTransport({ ...system, listen: addresses.peer, self, keys, tls });
 }
 
 export function advertisedAddress({ advertise }: Config, bound: string): string {
@@ -140,12 +141,4 @@ async function resolveAddress(address: string): Promise<string | undefined> {
   if (parsed === undefined) return undefined;
   const found = await familyOf(parsed.host);
   return found === undefined ? undefined : formatHostPort({ host: found.host, port: parsed.port });
-}
-
-/** Nodes authenticate each other by certificate only if certificate authorities are configured. */
-function peerTls(tls: Security['tls']): PeerTls | undefined {
-  const certificateAuthorities = tls?.certificateAuthorities;
-  return tls === undefined || certificateAuthorities === undefined
-    ? undefined
-    : { ...tls, certificateAuthorities };
 }

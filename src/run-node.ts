@@ -71,9 +71,11 @@ export async function runNode(
   }
   const readLog =
     config.readLog === '' ? undefined : await ReadLogFile.open(config.readLog, systemClock, logger);
+  security.tls?.start(logger);
   try {
     return await openAndServe({ config, addresses, security, model, logger, readLog }, openMemory);
   } catch (error) {
+    security.tls?.stop();
     await readLog?.close();
     throw error;
   }
@@ -129,6 +131,7 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
     logger,
     model,
     publicPorts: publicPortsOf(config, security),
+    tls: security.tls,
     softwareVersion: SOFTWARE_VERSION,
   };
   const opened = await backend.open(parts, (error) => void onFatal(error).catch(() => undefined));
@@ -152,6 +155,7 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
   let stopping: Promise<void> | undefined;
   const stopServing = async () => {
     setServing(running, false);
+    security.tls?.stop();
     await node.handOver(HAND_OVER_MS);
     await shutDown(node, running, backend).finally(() => readLog?.close());
   };
@@ -317,7 +321,7 @@ function publicPortsOf(config: Config, { tls }: Security): NodeParts['publicPort
   const addresses = [config.listen, config.httpListen, config.controlHttpListen || config.controlListen];
   const hosts = addresses.flatMap((address) => parseHostPort(address)?.host ?? []);
   if (hosts.every(isLoopback)) return undefined;
-  return { hasTls: tls !== undefined, needsCertificates: tls?.certificateAuthorities !== undefined };
+  return { hasTls: tls !== undefined, needsCertificates: tls?.isMutual === true };
 }
 
 /** Closes the ports first, so that accepted calls finish before the store closes. */

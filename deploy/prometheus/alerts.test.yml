@@ -270,6 +270,35 @@ tests:
           - { labels: '{alertname="RingfoldEventsUnreadable", job="ringfold-back"}', value: 1 }
           - { labels: '{alertname="RingfoldRolloutUnfinished", job="ringfold-stuck"}', value: 1 }
 
+  - name: certificates of an hour and of 90 days are renewed in time
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_certificate_expiry_timestamp_seconds{job="ringfold-hour-good", instance="a", option="--tls-cert"}', values: 3600x39 6000x30 }
+      - { series: 'ringfold_certificate_lifetime_seconds{job="ringfold-hour-good", instance="a", option="--tls-cert"}', values: 3600x70 }
+      - { series: 'ringfold_certificate_expiry_timestamp_seconds{job="ringfold-long-good", instance="a", option="--tls-cert"}', values: 1296000x70 }
+      - { series: 'ringfold_certificate_lifetime_seconds{job="ringfold-long-good", instance="a", option="--tls-cert"}', values: 7776000x70 }
+    promql_expr_test:
+      - { expr: *fired, eval_time: 70m, exp_samples: [] }
+
+  - name: certificates of an hour and of 90 days are not renewed
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_certificate_expiry_timestamp_seconds{job="ringfold-hour-late", instance="a", option="--tls-cert"}', values: 3600x70 }
+      - { series: 'ringfold_certificate_lifetime_seconds{job="ringfold-hour-late", instance="a", option="--tls-cert"}', values: 3600x70 }
+      - { series: 'ringfold_certificate_expiry_timestamp_seconds{job="ringfold-long-late", instance="a", option="--tls-cert"}', values: 1123200x70 }
+      - { series: 'ringfold_certificate_lifetime_seconds{job="ringfold-long-late", instance="a", option="--tls-cert"}', values: 7776000x70 }
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 45m
+        exp_samples:
+          - { labels: '{alertname="RingfoldCertificateExpiring", job="ringfold-long-late", instance="a", option="--tls-cert"}', value: 1 }
+      - expr: *fired
+        eval_time: 70m
+        exp_samples:
+          - { labels: '{alertname="RingfoldCertificateExpiring", job="ringfold-long-late", instance="a", option="--tls-cert"}', value: 1 }
+          - { labels: '{alertname="RingfoldCertificateExpiring", job="ringfold-hour-late", instance="a", option="--tls-cert"}', value: 1 }
+          - { labels: '{alertname="RingfoldCertificateExpired", job="ringfold-hour-late", instance="a", option="--tls-cert"}', value: 1 }
+
   - name: backups are old in one cluster, missing in one whose node restarts, and good in a third
     interval: 1m
     input_series:

@@ -244,6 +244,28 @@ groups:
           summary: A segment of {{ $labels.job }} does not fit the model, so nobody enters or leaves it.
           description: Run `ringfold status` to see the segment and the reason. Define it again, or delete it.
 
+  - name: ringfold-certificates
+    rules:
+      - alert: RingfoldCertificateExpiring
+        # As in `ringfold status`: the last fifth of the lifetime, and at most 14 days.
+        expr: |
+          ringfold_certificate_expiry_timestamp_seconds - time() > 0
+          < clamp_max(ringfold_certificate_lifetime_seconds / 5, 14 * 86400)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The certificate in {{ $labels.option }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
+          description: Replace the file; no restart is needed. If you have, `ringfold status` says why it is not in use.
+
+      - alert: RingfoldCertificateExpired
+        expr: ringfold_certificate_expiry_timestamp_seconds <= time()
+        labels:
+          severity: critical
+        annotations:
+          summary: The certificate in {{ $labels.option }} on {{ $labels.instance }} has expired, so new connections fail.
+          description: Replace the file; no restart is needed. If you have, the node's log says why it is not in use.
+
   - name: ringfold-backups
     rules:
       - alert: RingfoldBackupTooOld

@@ -1,22 +1,19 @@
-import { readFile } from 'node:fs/promises';
 import { RingfoldError } from '../core/errors.js';
 import { isLoopback, parseHostPort } from '../lib/host-port.js';
 import type { Logger } from '../ports/logger.js';
+import { NodeTls, type TlsPaths } from './node-tls.js';
+import { systemClock } from './system-clock.js';
 
-export interface SecurityOptions {
+export interface SecurityOptions extends TlsPaths {
   /** In base64. */
   gossipKey: readonly string[];
-  /** Paths; empty for none. */
-  tlsCert: string;
-  tlsKey: string;
-  tlsCa: string;
   insecure: boolean;
 }
 
 export interface Security {
   /** 32 bytes each: the first is used, all are accepted. */
   keys: readonly Uint8Array[];
-  tls: { certificate: Buffer; privateKey: Buffer; certificateAuthorities?: Buffer } | undefined;
+  tls: NodeTls | undefined;
 }
 
 const KEY_BYTES = 32;
@@ -31,21 +28,17 @@ export async function readSecurity(
   open: { gossip: string; peer: string } | undefined,
 ): Promise<Security> {
   const keys = options.gossipKey.map(readKey);
-  const tls = await readTls(options);
+  const tls = await NodeTls.open(options, systemClock);
   if (open !== undefined && !options.insecure) {
     refuseUnprotected('gossip', open.gossip, keys.length > 0);
-    refuseUnprotected(
-      'the node-to-node port',
-      open.peer,
-      keys.length > 0 || tls?.certificateAuthorities !== undefined,
-    );
+    refuseUnprotected('the node-to-node port', open.peer, keys.length > 0 || tls?.isMutual === true);
   }
   return { keys, tls };
 }
 
 /** An operator who sets a certificate expects all traffic to be encrypted, but the peer port has only mutual TLS. */
 export function warnOfPlainPeerPort({ tls }: Security, address: string, logger: Logger): void {
-  if (tls === undefined || tls.certificateAuthorities !== undefined || isLocal(address)) return;
+  if (tls === undefined || tls.isMutual || isLocal(address)) return;
   logger.warn(
     { address },
     'traffic between nodes is not encrypted, although --tls-cert is set. To encrypt it, set --tls-ca on all nodes',
@@ -66,26 +59,6 @@ function readKey(text: string, at: number): Uint8Array {
   );
 }
 
-async function readTls({ tlsCert, tlsKey, tlsCa }: SecurityOptions): Promise<Security['tls']> {
-  if (tlsCert === '' && tlsKey === '' && tlsCa === '') return undefined;
-  if (tlsCert === '' || tlsKey === '')
-    throw invalid('--tls-cert and --tls-key go together: set both or neither');
-  const [certificate, privateKey] = await Promise.all([
-    readPem('--tls-cert', tlsCert),
-    readPem('--tls-key', tlsKey),
-  ]);
-  if (tlsCa === '') return { certificate, privateKey };
-  return { certificate, privateKey, certificateAuthorities: await readPem('--tls-ca', tlsCa) };
-}
-
-async function readPem(option: string, path: string): Promise<Buffer> {
-  try {
-    return await readFile(path);
-  } catch (cause) {
-    throw invalid(`${option} cannot be read: ${(cause as Error).message}`, cause);
-  }
-}
-
 function refuseUnprotected(what: string, address: string, isProtected: boolean): void {
   if (isProtected || isLocal(address)) return;
   throw invalid(
@@ -94,6 +67,6 @@ function refuseUnprotected(what: string, address: string, isProtected: boolean):
   );
 }
 
-function invalid(message: string, cause?: unknown): RingfoldError {
-  return new RingfoldError('INVALID_CONFIGURATION', message, { cause });
+function invalid(message: string): RingfoldError {
+  return new RingfoldError('INVALID_CONFIGURATION', message);
 }

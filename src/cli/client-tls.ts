@@ -1,7 +1,10 @@
 import { Option } from 'commander';
 import type { TlsOptions } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
+import type { TlsPem } from '../lib/pem.js';
+import { canBeReadAgain, TlsWatcher } from '../lib/tls-watcher.js';
 import { readTextFile } from '../tools/input/text-file.js';
+import type { NoteWriter } from '../tools/terminal/note-writer.js';
 import type { TlsFiles } from '../tools/terminal/session.js';
 
 /**
@@ -30,8 +33,16 @@ export function tlsFilesOf(
   return { ca: named('ca'), cert: named('cert'), key: named('key') };
 }
 
-/** Returns undefined for a plain connection. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
-export async function readTlsFiles({ ca, cert, key }: TlsFiles): Promise<TlsOptions | undefined> {
+/**
+ * Returns undefined for a plain connection. Until `ended`, new connections use renewed files.
+ * @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE
+ */
+export async function followTlsFiles(
+  files: TlsFiles,
+  notes: NoteWriter,
+  ended: AbortSignal,
+): Promise<TlsOptions | undefined> {
+  const { ca, cert, key } = files;
   if (ca === undefined) {
     if (cert === undefined && key === undefined) return undefined;
     throw new RingfoldError(
@@ -39,6 +50,22 @@ export async function readTlsFiles({ ca, cert, key }: TlsFiles): Promise<TlsOpti
       '--cert and --key need --ca: without it the connection is not encrypted',
     );
   }
+  const first = await readTlsFiles(files);
+  if (!canBeReadAgain([ca, cert, key])) return first;
+  const watcher = new TlsWatcher(first, () => readTlsFiles(files));
+  ended.addEventListener('abort', () => watcher.stop());
+  watcher.start({
+    onRefused: (reason) =>
+      void notes
+        .prose(
+          `warning: the TLS files have changed, but the command keeps its earlier certificates: ${reason}`,
+        )
+        .catch(() => undefined),
+  });
+  return { ...first, reload: () => watcher.current };
+}
+
+async function readTlsFiles({ ca, cert, key }: TlsFiles): Promise<TlsPem> {
   const read = async (path: string | undefined) =>
     path === undefined ? undefined : readTextFile(path, FILE_BYTES_MAX);
   const [certificateAuthorities, certificate, privateKey] = await Promise.all([ca, cert, key].map(read));

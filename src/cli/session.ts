@@ -1,23 +1,27 @@
 import { setMaxListeners } from 'node:events';
 import type { Command } from 'commander';
 import picocolors from 'picocolors';
+import type { TlsOptions } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
 import { EXIT, type ExitCode } from '../tools/terminal/exit-codes.js';
 import { LineWriter } from '../tools/terminal/line-writer.js';
 import { NoteWriter } from '../tools/terminal/note-writer.js';
 import type { Session } from '../tools/terminal/session.js';
 import { columnsOf, type Terminal } from '../tools/terminal/terminal.js';
-import { readTlsFiles } from './client-tls.js';
+import { followTlsFiles } from './client-tls.js';
 import type { Connect, ProgramParts } from './program-parts.js';
 import { settingsOf } from './settings.js';
 
-function openSession(command: Command, terminal: Terminal, connect: Connect): Session {
+function openSession(command: Command, terminal: Terminal, connect: Connect, ended: AbortSignal): Session {
   const settings = settingsOf(command, terminal);
   const stopped = AbortSignal.any([terminal.interrupted, terminal.outputFailed]);
   // An import has dozens of requests in flight, each with a listener. That is not a leak.
   setMaxListeners(0, stopped);
+  const notes = new NoteWriter(terminal.stderr, stopped, terminal.stdout.isTTY);
+  let tlsOptions: Promise<TlsOptions | undefined> | undefined;
   const connectOptions = async (address: string) => {
-    const tls = await readTlsFiles(settings.tlsFiles);
+    tlsOptions ??= followTlsFiles(settings.tlsFiles, notes, ended);
+    const tls = await tlsOptions;
     // There is no flag for it: other users of the machine can read a command line.
     const token = terminal.environment.RINGFOLD_TOKEN;
     return { address, ...(tls !== undefined && { tls }), ...(token !== undefined && { token }) };
@@ -28,7 +32,7 @@ function openSession(command: Command, terminal: Terminal, connect: Connect): Se
     colours: picocolors.createColors(settings.colours),
     stopped,
     out: new LineWriter(terminal.stdout, stopped, terminal.stdout.isTTY),
-    notes: new NoteWriter(terminal.stderr, stopped, terminal.stdout.isTTY),
+    notes,
     columnsMax: terminal.stdout.isTTY ? columnsOf(terminal.stdout) : undefined,
     callOptions: {
       signal: stopped,
@@ -61,7 +65,8 @@ export function setAction<Options, Words extends unknown[] = []>(
   action: Action<Options, Words>,
 ): void {
   command.action(async (...received: unknown[]) => {
-    const session = openSession(command, parts.terminal, parts.connect);
+    const ended = new AbortController();
+    const session = openSession(command, parts.terminal, parts.connect, ended.signal);
     // Commander passes the arguments, then the options and the command itself.
     const words = received.slice(0, -2) as Words;
     if (session.settings.json) session.notes.hold();
@@ -69,6 +74,8 @@ export function setAction<Options, Words extends unknown[] = []>(
       parts.finish((await action(session, command.opts() as Options, ...words)) ?? EXIT.ok);
     } catch (thrown) {
       throw withNotes(thrown, session.notes.takeHeld());
+    } finally {
+      ended.abort();
     }
     await session.notes.release();
   });

@@ -19,6 +19,11 @@ export interface TlsOptions {
   /** A client certificate and its private key, for nodes that ask for one. */
   certificate?: string | Uint8Array | undefined;
   privateKey?: string | Uint8Array | undefined;
+  /**
+   * For certificates that are renewed while the client runs. It is called at the start and for each new connection, and
+   * its fields replace those above. If it later throws or returns unusable ones, the client keeps the earlier ones.
+   */
+  reload?: (() => Omit<TlsOptions, 'reload'>) | undefined;
 }
 
 export interface ConnectOptions {

@@ -103,7 +103,7 @@ export const OPTIONS = {
   ),
   tlsCert: optionalText(
     'path',
-    'Certificate of this node (PEM), for the client, control and HTTP ports. The peer port uses it only with --tls-ca.',
+    'Certificate of this node (PEM), for the client, control and HTTP ports. The peer port uses it only with --tls-ca. Renewed files need no restart.',
   ),
   tlsKey: optionalText('path', 'Private key of --tls-cert (PEM).'),
   tlsCa: optionalText(

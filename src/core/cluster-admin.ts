@@ -1,6 +1,7 @@
 /** The control plane in domain types: what a cluster reports to operators and smart clients. */
 
 import type { BackupAdmin } from './backup-admin.js';
+import type { TlsStatus } from './certificate-status.js';
 import type { MemberAddresses, MemberStatus, RecordedBackup } from './cluster/record.js';
 import type { CallContext } from './customer-store.js';
 import type { ModelSummary } from './model/model-summary.js';
@@ -117,6 +118,8 @@ export interface NodeView {
   readonly modelStatus?: ModelStatus;
   /** Absent if there are none, or the node is too old to report them. */
   readonly stalledJobs?: readonly StalledJob[];
+  /** Absent without TLS, or if the node is too old to report it. */
+  readonly tls?: TlsStatus;
 }
 
 /** Background work on one partition that keeps failing. The node goes on trying. */

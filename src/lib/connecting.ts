@@ -24,19 +24,29 @@ interface Credentials<Args extends unknown[]> {
  * packets would keep the process alive for 130 s after the channel was closed, and a hung node would be awaited for
  * ever. With these credentials an attempt fails after CONNECT_MS_MAX, ends when its channel is closed, and never keeps
  * the process alive.
+ *
+ * @param latest gives the credentials for each new connection, if certificates are renewed
  */
 export function boundConnecting<Args extends unknown[], Bound extends Credentials<Args>>(
   credentials: Bound,
+  latest: () => Bound = () => credentials,
 ): Bound {
-  const create = credentials._createSecureConnector.bind(credentials);
-  credentials._createSecureConnector = (...args) => bounded(create(...args));
-  return credentials;
+  const bound = Object.create(credentials) as Bound;
+  bound._createSecureConnector = (...args) =>
+    bounded(credentials._createSecureConnector(...args), (socket) =>
+      withoutAddressAsName(latest()._createSecureConnector(...args)).connect(socket),
+    );
+  return bound;
 }
 
-function bounded(connector: Connector): Connector {
+/** SNI takes names only (RFC 6066), and Node.js warns about addresses. The certificate must still name the host. */
+function withoutAddressAsName(connector: Connector): Connector {
   const { connectionOptions } = connector;
-  // SNI takes names only (RFC 6066), and Node.js warns about addresses. The certificate must still name the host.
   if (isIP(connectionOptions?.servername ?? '') !== 0) delete connectionOptions!.servername;
+  return connector;
+}
+
+function bounded(connector: Connector, connect: Connector['connect']): Connector {
   const attempts = new Set<Socket>();
   const begin = (socket: Socket) => {
     socket.unref();
@@ -51,6 +61,7 @@ function bounded(connector: Connector): Connector {
     socket.once('close', () => attempts.delete(socket));
   };
   return Object.assign(Object.create(connector) as Connector, {
+    connect,
     waitForReady: () =>
       new Promise<void>((resolve, reject) => {
         connector.waitForReady().then(() => withSocketMadeAfter(resolve, begin), reject);

@@ -13,6 +13,7 @@ const WRITE_SECONDS = [
 ];
 const BATCH_BYTES = [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576, 4_194_304, 16_777_216];
 
+const CERTIFICATE = { option: '`--tls-cert`, or `--tls-ca` for its authority that expires last' };
 const ERROR_CODE = 'an error code';
 const REPLICA = {
   partition: 'number, or `cluster`',
@@ -39,6 +40,16 @@ export const NODE_METRICS = {
   leaderlessPartitions: gauge(
     'ringfold_leaderless_partitions',
     'Partitions for which this node knows no working leader. Absent until the node has joined.',
+  ),
+  certificateExpiry: gauge(
+    'ringfold_certificate_expiry_timestamp_seconds',
+    'When the certificate in use expires. Absent without TLS.',
+    CERTIFICATE,
+  ),
+  certificateLifetime: gauge(
+    'ringfold_certificate_lifetime_seconds',
+    'Time from the start of its validity to the end. Absent without TLS.',
+    CERTIFICATE,
   ),
 
   modelInfo: gauge('ringfold_model_info', 'Always 1. The label identifies the model.', {

@@ -43,6 +43,7 @@ export interface NodeAdminOptions {
   modelReport: ModelReport;
   /** Undefined when the data ports listen on loopback. */
   publicPorts: { hasTls: boolean; needsCertificates: boolean } | undefined;
+  tls: { readonly status: NodeView['tls'] } | undefined;
   clock: Clock;
   stopping: AbortSignal;
 }
@@ -135,7 +136,7 @@ export class NodeAdmin implements ClusterAdmin {
   }
 
   describeThisNode(): NodeView {
-    const { softwareVersion, model, modelReport, views, consumers, jobs } = this.options;
+    const { softwareVersion, model, modelReport, views, consumers, jobs, tls } = this.options;
     const { nodeId, catalog, admin } = this.engine;
     return {
       nodeId,
@@ -149,6 +150,7 @@ export class NodeAdmin implements ClusterAdmin {
       consumers: consumers.progress,
       stalledJobs: jobs.stalled,
       ...this.exposure(),
+      ...(tls && { tls: tls.status }),
       ...(admin.database && { database: admin.database }),
     };
   }

@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events';
 import type { Calls } from '../api/calls.js';
 import { PEER_CALLS } from '../api/peer-calls.js';
 import type { AccessAdmin } from '../core/access/access-admin.js';
+import { expiryText, isExpired, type TlsStatus } from '../core/certificate-status.js';
 import type { ClusterRecord } from '../core/cluster/record.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
 import type { CustomerReader } from '../core/customer-reading.js';
@@ -102,6 +103,8 @@ export interface NodeParts {
   softwareVersion: string;
   /** How the data ports that other machines can reach are protected. Absent when there are none. */
   publicPorts?: { hasTls: boolean; needsCertificates: boolean };
+  /** Absent without TLS. */
+  tls?: { readonly status: TlsStatus };
   jobObserver?: JobObserver;
 }
 
@@ -314,6 +317,7 @@ export class RingfoldNode {
       jobs: this.jobs,
       softwareVersion: parts.softwareVersion,
       publicPorts: parts.publicPorts,
+      tls: parts.tls,
     });
 
     // ---- dispatch
@@ -429,7 +433,11 @@ export class RingfoldNode {
     if (this.isHandingOver) reasons.push('the node is stopping');
     if (this.record === undefined) reasons.push('the node does not belong to a cluster yet; it is joining');
     reasons.push(...this.engine.unreadyReasons);
-    const isPartlyReady = !this.isHandingOver && this.record !== undefined && this.engine.isPartlyReady;
+    // Nobody can open a connection, so the node must get no callers.
+    const expired = this.parts.tls?.status.certificates.filter(isExpired) ?? [];
+    reasons.push(...expired.map(expiryText));
+    const isReachable = !this.isHandingOver && expired.length === 0;
+    const isPartlyReady = isReachable && this.record !== undefined && this.engine.isPartlyReady;
     return { isReady: reasons.length === 0, isPartlyReady, reasons };
   }
 
@@ -446,6 +454,7 @@ export class RingfoldNode {
       isReady: this.readiness.isReady,
       cluster: record && { members: this.engine.admin.members(), partitions: this.map.inOrder.length },
       consumers: this.consumers.progress,
+      tls: this.parts.tls?.status,
       backupAgeMs: this.admin.lastBackup?.ageMs,
       intake: this.localStore.intakeNumbers,
       waitingAppendBytes: this.localStore.waitingAppendBytes,

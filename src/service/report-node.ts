@@ -12,6 +12,7 @@ export interface NodeNumbers {
   cluster: ClusterNumbers | undefined;
   /** Undefined until a backup is recorded. */
   backupAgeMs: number | undefined;
+  tls?: NodeView['tls'];
   waitingAppendBytes: number;
   intake: IntakeNumbers;
   consumers: readonly ConsumerProgress[];
@@ -39,6 +40,7 @@ export function reportNode(report: Report, numbers: NodeNumbers): void {
   report(NODE_METRICS.nodeInfo, 1, labels);
   report(NODE_METRICS.ready, Number(numbers.isReady));
   reportCluster(report, numbers);
+  reportTls(report, numbers);
   if (numbers.backupAgeMs !== undefined) report(NODE_METRICS.backupAgeSeconds, numbers.backupAgeMs / 1000);
   report(NODE_METRICS.waitingAppendBytes, numbers.waitingAppendBytes);
   report(NODE_METRICS.foldCacheHits, foldCache.hits);
@@ -58,6 +60,13 @@ function reportCluster(report: Report, { cluster }: NodeNumbers): void {
     if (status !== 'removed')
       report(NODE_METRICS.memberUp, Number(health === 'alive' || health === 'suspect'), { member });
   report(NODE_METRICS.partitions, cluster.partitions);
+}
+
+function reportTls(report: Report, { tls }: NodeNumbers): void {
+  for (const { option, expiresAtMs, lifetimeMs } of tls?.certificates ?? []) {
+    report(NODE_METRICS.certificateExpiry, expiresAtMs / 1000, { option });
+    report(NODE_METRICS.certificateLifetime, lifetimeMs / 1000, { option });
+  }
 }
 
 function reportModel(report: Report, { status, outdatedLookups }: NodeNumbers['model']): void {

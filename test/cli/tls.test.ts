@@ -26,6 +26,7 @@ describe('a command that is given certificates', () => {
     certificateAuthorities: authority.toString(),
     certificate: client.certificate.toString(),
     privateKey: client.privateKey.toString(),
+    reload: expect.any(Function),
   };
 
   it('connects with them to the data port', async () => {
@@ -35,7 +36,6 @@ describe('a command that is given certificates', () => {
 
   it('connects with them to every control port', async () => {
     const { connections } = await run(['status', ...flags(await files())], { adminAt: new FakeMembers().at });
-    // All at once: each has to read the files before.
     expect(connections.map(({ address }) => address).sort()).toEqual([
       '10.0.0.2:7401',
       '10.0.0.3:7401',

@@ -103,21 +103,25 @@ function unknownNamesIn(query: string, series: readonly Labels[]): string[] {
   return unknown.map((name) => `${name} in ${query}`);
 }
 
-/** Starts a node that has a backup, accounts and a consumer. Returns the token of Prometheus. */
+/** Starts a node that has TLS, a backup, accounts and a consumer. Returns the token of Prometheus. */
 async function startUsedNode(): Promise<{ node: NodeProcess; token: string }> {
   const directory = await temporaryDirectory();
-  const node = await startRingfold(join(directory, 'data'), { args: ['--partitions', '2'] });
-  const backup = await runRingfold('backup', join(directory, 'backup'), '--control', node.controlAddress);
+  const pem = (name: string) => `test/support/certificates/${name}.pem`;
+  const args = ['--partitions', '2', '--tls-cert', pem('node'), '--tls-key', pem('node-key')];
+  const node = await startRingfold(join(directory, 'data'), { args });
+  const control = ['--control', node.controlAddress, '--ca', pem('authority')];
+  const backup = await runRingfold('backup', join(directory, 'backup'), ...control);
   expect(backup.exitCode, backup.stderr).toBe(0);
 
-  await using anybody = connectAdmin(node.controlAddress);
+  const tls = { certificateAuthorities: readFileSync(pem('authority')) };
+  await using anybody = connectAdmin({ address: node.controlAddress, tls });
   const all = ['*'];
   const rights = { operate: true, read: all, append: all, remove: all, consumers: all };
   const rootToken = (await anybody.access.grant('root', rights)).token!;
-  await using admin = connectAdmin({ address: node.controlAddress, token: rootToken });
+  await using admin = connectAdmin({ address: node.controlAddress, token: rootToken, tls });
   const token = (await admin.access.grant('prometheus', {})).token!;
 
-  const client = connect({ address: node.address, token: rootToken });
+  const client = connect({ address: node.address, token: rootToken, tls });
   onTestFinished(() => client.close());
   client.consume('mail', () => undefined);
   return { node, token };

@@ -1,23 +1,31 @@
+import { generateKeyPairSync } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { join } from 'node:path';
 import nodeTls, { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { connect, connectAdmin } from '../../src/client/connect.js';
 import type { TlsOptions } from '../../src/client/types.js';
+import type { NodePem } from '../../src/lib/tls-watcher.js';
 import { startControlServer, startGrpcServer } from '../../src/server/grpc/grpc-server.js';
 import type { GrpcServer } from '../../src/server/grpc/plane.js';
-import type { ServerTls } from '../../src/server/server-tls.js';
 import { adminHandlers } from '../../src/service/handlers.js';
-import { CERTIFICATES } from '../support/certificates.js';
+import { CERTIFICATES, fixedTls } from '../support/certificates.js';
 import { FakeClusterAdmin } from '../support/fake-cluster-admin.js';
 import { FakeCustomerStore } from '../support/fake-customer-store.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
+import { startRealNode } from '../support/real-node.js';
 import { RecordingLogger } from '../support/recording-logger.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { WAIT_MS_MAX } from '../support/wait-until.js';
 
 const { authority, otherAuthority, node, client, stranger } = CERTIFICATES;
 const certificateAuthorities = authority;
 const garbage = Buffer.from('-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n');
+const otherKind = Buffer.from(
+  generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }),
+);
 const open: GrpcServer[] = [];
 afterEach(async () => {
   await Promise.all(open.splice(0).map((server) => server.close(0)));
@@ -26,7 +34,7 @@ afterEach(async () => {
 /** Of both planes: how to serve it, and how to ask it something. */
 const PLANES = {
   'the data port': {
-    start: (tls?: ServerTls) =>
+    start: (tls?: NodePem) =>
       startGrpcServer({ dispatcher: dispatcherOf(new FakeCustomerStore()), ...listening(tls) }),
     async ask(address: string, tls?: TlsOptions, deadlineMs = WAIT_MS_MAX): Promise<void> {
       await using connected = connect({ address, tls, deadlineMs });
@@ -34,7 +42,7 @@ const PLANES = {
     },
   },
   'the control port': {
-    start: (tls?: ServerTls) =>
+    start: (tls?: NodePem) =>
       startControlServer({
         dispatcher: dispatcherOf(adminHandlers(new FakeClusterAdmin())),
         ...listening(tls),
@@ -46,12 +54,17 @@ const PLANES = {
   },
 };
 
-function listening(tls?: ServerTls) {
-  return { listen: '127.0.0.1:0', logger: new RecordingLogger(), clock: systemClock, tls };
+function listening(tls?: NodePem) {
+  return {
+    listen: '127.0.0.1:0',
+    logger: new RecordingLogger(),
+    clock: systemClock,
+    tls: tls && fixedTls(tls),
+  };
 }
 
 describe.each(Object.entries(PLANES))('%s', (_name, { start, ask }) => {
-  const serve = async (tls?: ServerTls) => {
+  const serve = async (tls?: NodePem) => {
     const server = await start(tls);
     open.push(server);
     return server;
@@ -115,20 +128,27 @@ describe.each(Object.entries(PLANES))('%s', (_name, { start, ask }) => {
     await ask(address);
     await expectCutOff(address, { certificateAuthorities });
   });
+});
 
-  it.each<[string, ServerTls]>([
-    ['a key of another certificate', { ...node, privateKey: client.privateKey }],
-    ['a certificate that is none', { ...node, certificate: Buffer.from('no certificate') }],
-    ['a certificate that is cut off', { ...node, certificate: node.certificate.subarray(0, 200) }],
-    ['a key that is none', { ...node, privateKey: Buffer.alloc(0) }],
-    ['authorities that are none', { ...node, certificateAuthorities: Buffer.from('none') }],
-    ['authorities that are garbage', { ...node, certificateAuthorities: garbage }],
-  ])('does not start with %s', async (_what, tls) => {
-    await expect(serve(tls)).rejects.toMatchObject({
-      name: 'RingfoldError',
-      code: 'INVALID_CONFIGURATION',
-      message: expect.stringMatching(/^the certificate/),
-    });
+it.each<[string, NodePem]>([
+  ['a key of another certificate', { ...node, privateKey: client.privateKey }],
+  ['a key of another algorithm', { ...node, privateKey: otherKind }],
+  ['a certificate that is none', { ...node, certificate: Buffer.from('no certificate') }],
+  ['a certificate that is cut off', { ...node, certificate: node.certificate.subarray(0, 200) }],
+  ['a key that is none', { ...node, privateKey: Buffer.alloc(0) }],
+  ['authorities that are none', { ...node, certificateAuthorities: Buffer.from('none') }],
+  ['authorities that are garbage', { ...node, certificateAuthorities: garbage }],
+])('a node does not start with %s', async (_what, pem) => {
+  const directory = await temporaryDirectory();
+  const fileOf = (name: keyof NodePem) => {
+    writeFileSync(join(directory, name), pem[name] ?? authority);
+    return join(directory, name);
+  };
+  const files = { tlsCert: fileOf('certificate'), tlsKey: fileOf('privateKey') };
+  await expect(startRealNode({ ...files, tlsCa: fileOf('certificateAuthorities') })).rejects.toMatchObject({
+    name: 'RingfoldError',
+    code: 'INVALID_CONFIGURATION',
+    message: expect.stringMatching(/^the certificate/),
   });
 });
 
@@ -145,6 +165,13 @@ describe.each([
     ['authorities that are garbage', { certificateAuthorities: garbage }, 'cannot be used'],
     ['a number', { certificateAuthorities: 7 }, 'this is 7'],
     ['a misspelt option', { certificatAuthorities: authority }, 'did you mean certificateAuthorities?'],
+    ['a reload that is no function', { reload: true }, 'must be a function'],
+    ['a reload that gives a promise', { reload: async () => client }, 'not a promise'],
+    [
+      'a reload that gives a file name',
+      { reload: () => ({ certificateAuthorities: 'ca.crt' }) },
+      'read first',
+    ],
     ['a yes', true, 'expected an object'],
   ])('refuses %s', (_what, tls, message) => {
     expect(() => make({ address, tls: tls as TlsOptions })).toThrow(

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { NodePem, TlsSource } from '../../src/lib/tls-watcher.js';
 
 /** Made by certificates/make.sh. */
 export const CERTIFICATES = {
@@ -11,6 +12,11 @@ export const CERTIFICATES = {
   /** Signed by the other authority. */
   stranger: { certificate: pem('stranger'), privateKey: pem('stranger-key') },
 };
+
+/** Certificates that are never renewed. */
+export function fixedTls(current: NodePem): TlsSource {
+  return { current, follow: (listener) => listener(current) };
+}
 
 function pem(name: string): Buffer {
   return readFileSync(join(import.meta.dirname, 'certificates', `${name}.pem`));

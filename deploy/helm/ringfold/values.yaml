@@ -25,7 +25,7 @@ tls:
   # Turns on TLS. A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. The certificate must be valid for
   # servers and clients, and name ringfold.NAMESPACE.svc.cluster.local and *.ringfold-nodes.NAMESPACE.svc.cluster.local.
   # On PostgreSQL, the second name is *.NAMESPACE.pod.cluster.local, and the cluster's DNS must have such records.
-  # Nodes read it when they start, so restart them after a renewal.
+  # Nodes and forwarders use a renewed Secret without a restart.
   existingSecret: ""
   # Clients and nodes must show a certificate from ca.crt. Without this, traffic between nodes is not encrypted.
   mutual: true

@@ -1,5 +1,6 @@
 import { RingfoldError } from '../../core/errors.js';
 import { assert } from '../../lib/assert.js';
+import type { TlsSource } from '../../lib/tls-watcher.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type {
@@ -18,7 +19,7 @@ import type { LinkSlot } from './link-slot.js';
 import { PEER_BOUNDS, type PeerBounds } from './peer-bounds.js';
 import { PeerLinks } from './peer-links.js';
 import { RepeatedWarnings } from './repeated-warnings.js';
-import { linkCredentials, type PeerTls } from './tls.js';
+import { linkCredentials } from './tls.js';
 
 export interface GrpcPeerTransportOptions {
   /** `host:port`; port 0 lets the system choose. */
@@ -33,7 +34,7 @@ export interface GrpcPeerTransportOptions {
    */
   keys: readonly Uint8Array[];
   /** Encrypts, and authenticates both sides by certificates. It can replace the keys or add to them. */
-  tls?: PeerTls;
+  tls?: TlsSource;
   clock: Clock;
   logger: Logger;
   random: Random;
@@ -44,7 +45,7 @@ export interface GrpcPeerTransportOptions {
 
 /**
  * Nodes talk over gRPC: one stream for each peer and direction, on a connection of its own, and another for bulk.
- * @throws INVALID_CONFIGURATION for keys or certificates that cannot be used
+ * @throws INVALID_CONFIGURATION for keys that cannot be used
  */
 export function grpcPeerTransport(options: GrpcPeerTransportOptions): PeerTransport {
   return new GrpcPeerTransport(options);

@@ -4,6 +4,7 @@ import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { type ConnectionOptions, createSecureContext } from 'node:tls';
 import { RingfoldError } from '../../core/errors.js';
+import { canBeReadAgain } from '../../lib/tls-watcher.js';
 
 export interface Server {
   /** A name, an IP address, or the directory of a Unix socket. */
@@ -27,6 +28,8 @@ export interface ConnectionSettings {
   readonly channelBinding: 'disable' | 'prefer' | 'require';
   /** Undefined: no TLS. */
   readonly tls: ConnectionOptions | undefined;
+  /** Reads the files of `tls` again. @throws INVALID_CONFIGURATION */
+  readonly reloadTls: () => ConnectionOptions | undefined;
   /** Whether a server without TLS is accepted. */
   readonly allowsPlainText: boolean;
 }
@@ -85,6 +88,8 @@ export function connectionSettings(url: string, environment: Environment): Conne
     throw invalid('channel_binding must be one of disable, prefer, require');
   if (channelBinding === 'require' && mode === 'disable')
     throw invalid('channel_binding=require needs TLS, which sslmode=disable turns off');
+  const tls = mode === 'disable' ? undefined : tlsOf(mode, given);
+  const hasFiles = tls !== undefined && canBeReadAgain([given.sslrootcert, given.sslcert, given.sslkey]);
   return {
     servers: serversOf(given),
     user,
@@ -96,7 +101,8 @@ export function connectionSettings(url: string, environment: Environment): Conne
     connectTimeoutMs: Number(timeout) * 1000 || CONNECT_TIMEOUT_MS,
     keepAliveMs: keepAliveMsOf(given),
     channelBinding,
-    tls: mode === 'disable' ? undefined : tlsOf(mode, given),
+    tls,
+    reloadTls: () => (hasFiles ? tlsOf(mode, given) : tls),
     allowsPlainText: SSL_MODES.indexOf(mode) < SSL_MODES.indexOf('require') && channelBinding !== 'require',
   };
 }

@@ -1,5 +1,5 @@
 import { isIP, type Socket } from 'node:net';
-import { checkServerIdentity } from 'node:tls';
+import { type ConnectionOptions, checkServerIdentity } from 'node:tls';
 import pg from 'pg';
 import { answerWithin } from './answer-within.js';
 import { ChannelBoundClient } from './channel-bound-client.js';
@@ -27,10 +27,12 @@ export class ServerConnector {
   readonly #sessions = new Set<Session>();
   /** Logins that the server has begun and not finished in time, as when a system catalog is locked. */
   #stalledCount = 0;
+  #tls: ConnectionOptions | undefined;
 
   constructor(settings: ConnectionSettings, server: Server) {
     this.#settings = settings;
     this.#server = server;
+    this.#tls = settings.tls;
   }
 
   /** Throws the driver's errors. */
@@ -81,6 +83,18 @@ export class ServerConnector {
     session.disconnect();
   }
 
+  /** Like libpq, it reads the certificates for each login. */
+  #latestTls(): ConnectionOptions | undefined {
+    try {
+      const tls = this.#settings.reloadTls();
+      // A file in ~/.postgresql that is missing for a moment must not turn off the check of the server.
+      if (tls?.ca !== undefined || this.#tls?.ca === undefined) this.#tls = tls;
+    } catch {
+      // A renewal may be half done. The earlier certificates serve until the files fit again.
+    }
+    return this.#tls;
+  }
+
   #newClient(withTls: boolean): pg.Client {
     const settings = this.#settings;
     const { host, port } = this.#server;
@@ -97,7 +111,7 @@ export class ServerConnector {
       database: settings.database,
       options: settings.options,
       password: () => passwordFor(settings, this.#server),
-      ssl: withTls && { ...identity, ...settings.tls },
+      ssl: withTls && { ...identity, ...this.#latestTls() },
       enableChannelBinding: settings.channelBinding !== 'disable',
       application_name: settings.applicationName,
       keepAlive: settings.keepAliveMs !== undefined,

@@ -82,6 +82,7 @@ async function start(
   parts: ProgramParts,
 ): Promise<ExitCode> {
   const { interrupted, stdin } = session.terminal;
+  session.terminal.ignoreReloadSignal?.();
   if (untilStdinEnds !== true) return serve(session, flags, parts, interrupted);
   try {
     // Watch stdin from the start: it may end before the node is up.

@@ -39,6 +39,9 @@ export type FindingKind =
   | 'consumer_parked'
   | 'backups_left'
   | 'ports_unprotected'
+  | 'certificate_expiring'
+  | 'certificate_expired'
+  | 'certificate_refused'
   | 'database_unavailable'
   | 'database_unsafe'
   | 'upgrade_waits';

@@ -7,6 +7,7 @@ import type { Finding, FindingKind } from './finding.js';
 import { modelFindings } from './model-findings.js';
 import { numberRanges } from './number-ranges.js';
 import { otherBackups } from './other-backups.js';
+import { tlsFindings } from './tls-findings.js';
 import { criticalZoneWarnings } from './zone-findings.js';
 
 export type { Finding, FindingKind };
@@ -32,6 +33,7 @@ export function findingsOf(status: ClusterStatus, idOf: (nodeId: string) => stri
     ...(outages.length === 0 && !isOnDatabase ? tolerance(status) : []),
     ...zones(status, isOnDatabase),
     ...ports(status, idOf),
+    ...tlsFindings(status, idOf),
     ...upgrades(status),
     ...otherBackups(status),
   ];

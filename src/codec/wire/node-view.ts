@@ -1,3 +1,4 @@
+import type { TlsStatus } from '../../core/certificate-status.js';
 import type {
   ConsumerProgress,
   DatabaseStatus,
@@ -37,6 +38,7 @@ function nodeViewToWire(view: NodeView): ringfold.v1.IDescribeNodeResponse {
     portsLack: view.portsLack?.slice(),
     consumers: view.consumers?.slice(),
     stalledJobs: view.stalledJobs?.slice(),
+    tls: view.tls && { ...view.tls, certificates: view.tls.certificates.slice() },
     database: view.database && { ...view.database, warnings: view.database.warnings.slice() },
   };
 }
@@ -56,7 +58,21 @@ function nodeViewFromWire(message: ringfold.v1.DescribeNodeResponse): NodeView {
     ...(message.consumers.length > 0 && { consumers: message.consumers.map(consumerProgressFromWire) }),
     ...(message.stalledJobs.length > 0 && { stalledJobs: message.stalledJobs.map(stalledJobFromWire) }),
     ...(message.modelStatus && { modelStatus: modelStatusFromWire(message.modelStatus) }),
+    ...(message.tls && { tls: tlsStatusFromWire(message.tls) }),
     ...(message.database && { database: databaseStatusFromWire(message.database) }),
+  };
+}
+
+function tlsStatusFromWire(message: ringfold.v1.ITlsStatus): TlsStatus {
+  const { certificates, refusal } = message as ringfold.v1.TlsStatus;
+  return {
+    refusal,
+    certificates: certificates.map(({ option, expiresAtMs, remainingMs, lifetimeMs }) => ({
+      option,
+      expiresAtMs: Number(expiresAtMs),
+      remainingMs: Number(remainingMs),
+      lifetimeMs: Number(lifetimeMs),
+    })),
   };
 }
 

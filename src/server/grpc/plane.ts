@@ -8,6 +8,7 @@ import { HealthImplementation } from 'grpc-health-check';
 import { type Gate, OPEN_GATE } from '../../core/access/gate.js';
 import { RingfoldError } from '../../core/errors.js';
 import { formatHostPort } from '../../lib/host-port.js';
+import type { TlsSource } from '../../lib/tls-watcher.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { CallEnvironment } from '../call-environment.js';
@@ -15,7 +16,7 @@ import { OpenCalls } from '../call-environment.js';
 import { addressToBind } from '../listen.js';
 import { MemoryBudget } from '../memory-budget.js';
 import { OpenPort } from '../open-port.js';
-import { type ServerTls, serverCredentials } from '../server-tls.js';
+import { serverCredentials } from '../server-tls.js';
 import { checkLargeSender } from './call-context.js';
 import { GRPC_MESSAGE_BYTES_MAX, meterCalls } from './call-meter.js';
 import { renewConnections } from './connection-renewal.js';
@@ -37,7 +38,7 @@ export interface ListenOptions {
   logger: Logger;
   clock: Clock;
   /** Default: no encryption. */
-  tls?: ServerTls;
+  tls?: TlsSource;
   /** Default: no access control. */
   gate?: Gate;
   /** Shared by all ports of a node. Default: one for this port alone. */

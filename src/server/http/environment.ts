@@ -2,12 +2,12 @@ import type { Calls } from '../../api/calls.js';
 import type { ClusterView, MemberView, NodeView } from '../../core/cluster-admin.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { Model } from '../../core/model/model.js';
+import type { TlsSource } from '../../lib/tls-watcher.js';
 import type { Catalog, Ownership } from '../../ports/engine.js';
 import type { IdentityProvider } from '../../ports/identity-provider.js';
 import type { NodeSessions } from '../../service/access/node-sessions.js';
 import type { Admission } from '../admission.js';
 import type { CallEnvironment } from '../call-environment.js';
-import type { ServerTls } from '../server-tls.js';
 import type { HttpLimits } from './limits.js';
 
 /** What the handlers of an HTTP port work with. */
@@ -18,7 +18,7 @@ export interface HttpEnvironment extends CallEnvironment {
   softwareVersion: string;
   /** Default: the ids of feeds are never compressed. */
   engine?: { catalog: Pick<Catalog, 'record'>; ownership: Pick<Ownership, 'map'> };
-  tls?: ServerTls;
+  tls?: TlsSource;
   /** Names of this node, besides `localhost` and IP addresses. */
   hosts: readonly string[];
   /** Origins whose pages may call the API. Undefined: the port has no such option. */

@@ -6,6 +6,7 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { RingfoldError } from '../../core/errors.js';
 import { formatHostPort } from '../../lib/host-port.js';
+import { secureContextOptions } from '../../lib/tls-watcher.js';
 import { OpenCalls } from '../call-environment.js';
 import { addressToBind } from '../listen.js';
 import { MemoryBudget } from '../memory-budget.js';
@@ -146,15 +147,14 @@ function createProtocolServer({ tls, limits }: PortEnvironment): Server {
     keepAliveTimeout: limits.idleMsMax,
   };
   if (tls === undefined) return createServer(options).setTimeout(limits.idleMsMax);
-  return createSecureServer({
+  const server = createSecureServer({
     ...options,
-    cert: tls.certificate,
-    key: tls.privateKey,
-    ca: tls.certificateAuthorities,
-    requestCert: tls.certificateAuthorities !== undefined,
+    requestCert: tls.current.certificateAuthorities !== undefined,
     rejectUnauthorized: true,
     handshakeTimeout: limits.arrivalMsMax,
-  }).setTimeout(limits.idleMsMax);
+  });
+  tls.follow((pem) => server.setSecureContext(secureContextOptions(pem)));
+  return server.setTimeout(limits.idleMsMax);
 }
 
 /** The answers that are not sent yet, by connection and in order. */

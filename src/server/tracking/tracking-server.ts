@@ -1,6 +1,7 @@
 import { Tracker, type TrackerParts } from '../../features/tracking/tracker.js';
 import type { DeliveryParts } from '../../features/webhooks/delivery-writer.js';
 import { WebhookReceiver } from '../../features/webhooks/webhook-receiver.js';
+import type { NodePem, TlsSource } from '../../lib/tls-watcher.js';
 import { type HttpServer, type PortOptions, serveHttp } from '../http/http-server.js';
 import { TRACKING_HEADERS, type TrackingServices, trackingRoutes } from './tracking-routes.js';
 import { type SecretSources, WebhookSecrets } from './webhook-secrets.js';
@@ -23,7 +24,17 @@ export function startTrackingServer(options: TrackingServerOptions): Promise<Htt
   });
   metrics.onScrape((report) => keys.deliveries.scrape(report));
   const routes = trackingRoutes({ ...options, webhooks, tracker: new Tracker(options) });
-  // Browsers have no client certificate.
-  const tls = options.tls && { ...options.tls, certificateAuthorities: undefined };
+  const tls = options.tls && withoutAuthorities(options.tls);
   return serveHttp({ ...options, tls, refusalHeaders: TRACKING_HEADERS }, async () => routes);
+}
+
+/** Browsers have no client certificate. */
+function withoutAuthorities(tls: TlsSource): TlsSource {
+  const pairOf = ({ certificate, privateKey }: NodePem) => ({ certificate, privateKey });
+  return {
+    get current() {
+      return pairOf(tls.current);
+    },
+    follow: (listener) => tls.follow((pem) => listener(pairOf(pem))),
+  };
 }

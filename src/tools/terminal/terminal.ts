@@ -1,3 +1,5 @@
+import { isatty } from 'node:tty';
+
 /** A command's streams, environment and signals. Tests supply their own. */
 export interface Terminal {
   readonly stdin: InputStream;
@@ -10,6 +12,8 @@ export interface Terminal {
   readonly outputFailed: AbortSignal;
   /** The clock that decides when a line of progress is due. */
   readonly monotonicMs: () => number;
+  /** From now on SIGHUP ends the process only if its terminal has closed. Tools send it to a server to reload it. */
+  readonly ignoreReloadSignal?: () => void;
 }
 
 export type InputStream = NodeJS.ReadableStream & { isTTY?: boolean };
@@ -39,7 +43,18 @@ export function processTerminal(): Terminal {
     interrupted: watchSignals(),
     outputFailed: watchOutput(),
     monotonicMs: () => performance.now(),
+    ignoreReloadSignal,
   };
+}
+
+function ignoreReloadSignal(): void {
+  const terminals = [process.stdout.fd, process.stderr.fd].filter(isatty);
+  process.on('SIGHUP', function onHangUp() {
+    // The descriptor of a closed terminal no longer counts as one.
+    if (terminals.every(isatty)) return;
+    process.off('SIGHUP', onHangUp);
+    process.kill(process.pid, 'SIGHUP');
+  });
 }
 
 function watchSignals(): AbortSignal {

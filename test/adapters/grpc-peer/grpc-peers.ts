@@ -4,13 +4,13 @@ import {
 } from '../../../src/adapters/grpc-peer/grpc-peer-transport.js';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { PeerTransport } from '../../../src/ports/peer-transport.js';
-import { CERTIFICATES } from '../../support/certificates.js';
+import { CERTIFICATES, fixedTls } from '../../support/certificates.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
 import { seededRandom } from '../../support/seeds.js';
 
 export const TEST_KEY = new Uint8Array(32).fill(7);
 
-export const NODE_TLS = { ...CERTIFICATES.node, certificateAuthorities: CERTIFICATES.authority };
+export const NODE_TLS = fixedTls({ ...CERTIFICATES.node, certificateAuthorities: CERTIFICATES.authority });
 
 /** Small, so that a test reaches them soon. */
 export const SMALL_BOUNDS = {

@@ -10,7 +10,7 @@ import {
 import { afterEach, describe, expect, test } from 'vitest';
 import type { PeerBounds } from '../../../src/adapters/grpc-peer/peer-bounds.js';
 import { encodeHello, PART } from '../../../src/codec/peer-link.js';
-import { CERTIFICATES } from '../../support/certificates.js';
+import { CERTIFICATES, fixedTls } from '../../support/certificates.js';
 import { collect, take } from '../../support/collect.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
 import { TcpProxy } from '../../support/tcp-proxy.js';
@@ -111,7 +111,7 @@ describe('who does not belong is refused, and both logs say why', () => {
   });
 
   test('a certificate of another authority, or none', async () => {
-    const stranger = { ...CERTIFICATES.stranger, certificateAuthorities: CERTIFICATES.authority };
+    const stranger = fixedTls({ ...CERTIFICATES.stranger, certificateAuthorities: CERTIFICATES.authority });
     optionsOf = { n1: { keys: [], tls: stranger }, n2: { keys: [], tls: NODE_TLS }, n3: { keys: [] } };
     const [one, other] = await nodes.pair();
     const third = await nodes.start('n3');
@@ -125,18 +125,6 @@ describe('who does not belong is refused, and both logs say why', () => {
     introduce(good, other);
     expect(numberOf(await good.transport.call(N2, numbered(4), UNHURRIED))).toBe(4);
     expect(other.frames).toEqual([]);
-  });
-
-  test('certificates that cannot be used are refused before anything starts', () => {
-    const garbage = Buffer.from('-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n');
-    const unusable = [
-      { ...NODE_TLS, certificate: garbage },
-      { ...NODE_TLS, privateKey: CERTIFICATES.client.privateKey },
-      { ...NODE_TLS, certificateAuthorities: garbage },
-    ];
-    for (const tls of unusable) {
-      expect(() => grpcPeer({ nodeId: 'n1', tls })).toThrow(/cannot be used/);
-    }
   });
 
   test('a key and certificates together: both must be right', async () => {

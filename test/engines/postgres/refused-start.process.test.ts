@@ -7,6 +7,7 @@ import { RingfoldError } from '../../../src/core/errors.js';
 import type { StartNodeOptions } from '../../../src/embedded.js';
 import { CERTIFICATES } from '../../support/certificates.js';
 import { collect } from '../../support/collect.js';
+import { CertificateFiles } from '../../support/issued-certificates.js';
 import { newSchemaName } from '../../support/postgres-node.js';
 import { giveToServer, installedPostgres, PostgresServer, sql } from '../../support/postgres-server.js';
 import { startRealNode } from '../../support/real-node.js';
@@ -222,6 +223,24 @@ describe.runIf(programs)('starting a node on PostgreSQL', () => {
       expect(await connects(as('client'))).toBe('encrypted');
       expect(await refusal(urlOf('certified'))).toMatch(/^INVALID_CONF.*client certificate.*sslcert/);
       expect(await refusal(as('client', 'stranger'))).toMatch(/^INVALID_CONF.*sslkey/);
+    });
+
+    it('reads the certificate again for each login, and keeps the old one while the files do not fit', async () => {
+      const { client, node: renewed, authority: certificateAuthorities } = CERTIFICATES;
+      const files = await CertificateFiles.of({ ...client, certificateAuthorities });
+      const query = `sslcert=${files.paths.certificate}&sslkey=${files.paths.privateKey}`;
+      await using _ = await startRealNode({ postgres: urlOf('certified', query), partitions: 1 });
+      const sessions = "from pg_stat_ssl join pg_stat_activity using (pid) where usename = 'certified'";
+      const namesAfterReconnecting = async () => {
+        await sql(server.url, `select pg_terminate_backend(pid, 10000) ${sessions}`);
+        const names = () => sql(server.url, `select distinct client_dn ${sessions}`);
+        await expect.poll(names).not.toEqual([]);
+        return await names();
+      };
+      files.rename('certificate', renewed.certificate);
+      expect(await namesAfterReconnecting()).toEqual([{ client_dn: '/CN=Ringfold test client' }]);
+      files.rename('privateKey', renewed.privateKey);
+      expect(await namesAfterReconnecting()).toEqual([{ client_dn: '/CN=Ringfold test node' }]);
     });
 
     it('signs in only with channel binding if that is required', async () => {

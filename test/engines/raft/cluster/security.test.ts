@@ -83,12 +83,12 @@ describe('a node that others reach', () => {
 describe('certificates', () => {
   it('are read from their files', async () => {
     const { tls } = await read(MUTUAL);
-    expect(tls).toEqual({
+    expect(tls?.current).toEqual({
       certificate: await readFile(pem('node')),
       privateKey: await readFile(pem('node-key')),
       certificateAuthorities: await readFile(pem('authority')),
     });
-    expect((await read(CERTIFICATE)).tls).not.toHaveProperty('certificateAuthorities');
+    expect((await read(CERTIFICATE)).tls?.current).not.toHaveProperty('certificateAuthorities');
     expect((await read({})).tls).toBeUndefined();
   });
 

@@ -1,0 +1,21 @@
+import { expiryText, isExpired, isRenewalLate } from '../../core/certificate-status.js';
+import { printable } from '../../lib/printable.js';
+import type { ClusterStatus } from './cluster-status.js';
+import type { Finding } from './finding.js';
+
+/** Certificates that have expired or soon will, and changed files that a node cannot use. */
+export function tlsFindings({ members }: ClusterStatus, idOf: (nodeId: string) => string): Finding[] {
+  return members.flatMap(({ member, node }) => {
+    if (node?.tls === undefined) return [];
+    const where = `on node ${idOf(member.nodeId)}`;
+    const findings = node.tls.certificates.filter(isRenewalLate).map((certificate): Finding => {
+      const message = `${where}, ${printable(expiryText(certificate))}. Replace the file; no restart is needed`;
+      return isExpired(certificate)
+        ? { severity: 'problem', kind: 'certificate_expired', message }
+        : { severity: 'warning', kind: 'certificate_expiring', message };
+    });
+    if (node.tls.refusal === '') return findings;
+    const message = `the changed TLS files ${where} are not in use: ${printable(node.tls.refusal)}`;
+    return [...findings, { severity: 'warning', kind: 'certificate_refused', message }];
+  });
+}
