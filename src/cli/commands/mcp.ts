@@ -1,6 +1,7 @@
 import type { Readable, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import type { Command } from 'commander';
+import { RingfoldError } from '../../core/errors.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import type { ProgramParts } from '../program-parts.js';
@@ -26,12 +27,22 @@ async function serve(session: Session, version: string): Promise<ExitCode> {
   const { serveStdio, StdioServerTransport } = await import('@modelcontextprotocol/server/stdio');
   const { mcpServer } = await import('../../tools/mcp/server.js');
   const { stdin, stdout } = session.terminal;
-  await session.withClient(async (client) => {
-    const transport = new StdioServerTransport(stdin as Readable, stdout as Writable);
-    const served = serveStdio(() => mcpServer(client, version, session.callOptions), { transport });
-    // An assistant ends the server by closing its input, or by a signal.
-    await finished(stdin, { writable: false, signal: session.stopped }).catch(() => undefined);
-    await served.close();
-  });
+  await checkSettings(session);
+  const transport = new StdioServerTransport(stdin as Readable, stdout as Writable);
+  const served = serveStdio(() => mcpServer(session.withClient, version, session.callOptions), { transport });
+  // An assistant ends the server by closing its input, or by a signal.
+  await finished(stdin, { writable: false, signal: session.stopped }).catch(() => undefined);
+  await served.close();
   return EXIT.ok;
+}
+
+/** A wrong address or certificate file ends the command. A stopped node does not: assistants start their servers only once. */
+async function checkSettings({ withClient, notes }: Session): Promise<void> {
+  try {
+    await withClient(async () => undefined);
+  } catch (thrown) {
+    const { code, message } = RingfoldError.from(thrown);
+    if (code !== 'UNAVAILABLE') throw thrown;
+    await notes.prose(`warning: ${message}. The tools fail until a node runs there`);
+  }
 }

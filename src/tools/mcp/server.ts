@@ -1,6 +1,8 @@
 import { type CallToolResult, McpServer } from '@modelcontextprotocol/server';
-import type { CallOptions, Client } from '../../client/types.js';
+import type { CallOptions } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { Session } from '../terminal/session.js';
+import { lenient } from './lenient-input.js';
 import { person, search, timeline, why } from './person-tools.js';
 import { model, segments } from './store-tools.js';
 import type { Answer } from './tool.js';
@@ -16,21 +18,24 @@ const INSTRUCTIONS =
   'Amounts with a currency, such as "EUR 49.90", are in major units, even in fields whose names end in Minor. ' +
   `Conditions of segments and their values are in minor units. If \`model\` says masked, personal fields are hidden. ${NOTICE}`;
 
-/** Every tool goes through the client, so the node applies its account's rights and masks, and logs the reads. */
+/**
+ * Every tool goes through the client, so the node applies its account's rights and masks, and logs the reads. Each call
+ * connects anew, so it fails at once while no node runs.
+ */
 export function mcpServer(
-  client: Client,
+  withClient: Session['withClient'],
   version: string,
   { deadlineMs = DEADLINE_MS }: CallOptions,
 ): McpServer {
   const server = new McpServer({ name: 'ringfold', version }, { instructions: INSTRUCTIONS });
   const annotations = { readOnlyHint: true, openWorldHint: false };
-  for (const [name, { description, input: inputSchema, run }] of Object.entries(TOOLS))
+  for (const [name, { description, input: schema, run }] of Object.entries(TOOLS))
     server.registerTool(
       name,
-      { description, inputSchema, annotations },
+      { description, inputSchema: lenient(schema), annotations },
       async (input, { mcpReq: { signal } }) => {
         try {
-          return resultOf(await run(client, input, { deadlineMs, signal }));
+          return resultOf(await withClient((client) => run(client, input, { deadlineMs, signal })));
         } catch (thrown) {
           const { code, message } = RingfoldError.from(thrown);
           // A failed fold can quote an event.

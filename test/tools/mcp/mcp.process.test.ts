@@ -3,10 +3,12 @@ import { join } from 'node:path';
 import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { expect, it, onTestFinished } from 'vitest';
+import { freeAddress } from '../../../bench/free-ports.js';
 import { connectAdmin } from '../../../src/client/index.js';
 import { UNDATED_AT_MS } from '../../../src/lib/undated.js';
 import { codeBlocks } from '../../docs/markdown.js';
 import { membersOf } from '../../features/reports/law/readers.js';
+import { startRealNode } from '../../support/real-node.js';
 import { finished, spawnRingfold } from '../../support/ringfold-process.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { TrackedShop } from '../../support/tracked-shop.js';
@@ -32,7 +34,7 @@ async function openShop(readLog?: string): Promise<TrackedShop> {
   return shop;
 }
 
-async function assistantOf(shop: TrackedShop, env: Record<string, string> = {}) {
+async function assistantOf(shop: { node: { address: string } }, env: Record<string, string> = {}) {
   const client = new Client({ name: 'test', version: '1' });
   const [settings] = codeBlocks('docs/guides/connect-an-assistant.md');
   const here = settings!.text.replace('/opt/ringfold', '.').replace('127.0.0.1:7400', shop.node.address);
@@ -145,4 +147,68 @@ it('the server ends when its input does', async () => {
     exitCode: 0,
     stdout: '',
   });
+});
+
+it('starts while no node runs, and its tools fail only while there is none', async () => {
+  const address = await freeAddress();
+  const { client, call } = await assistantOf({ node: { address } });
+  const noNode = { error: 'UNAVAILABLE', message: expect.stringContaining('no node is running there') };
+  expect((await client.listTools()).tools).toHaveLength(6);
+  for (let round = 0; round < 2; round++) {
+    expect(await call('model')).toEqual(noNode);
+    await using _ = await startRealNode({
+      listen: address,
+      httpListen: 'off',
+      controlHttpListen: 'off',
+      partitions: 1,
+    });
+    expect((await call('model')).aggregates).toContain('customer');
+  }
+});
+
+it.each([
+  ['--address', 'no address'],
+  ['--ca', '/not/there'],
+])('does not start with %s %s', async (...words) => {
+  expect(await finished(spawnRingfold(['mcp', ...words]))).toMatchObject({ exitCode: 2, stdout: '' });
+});
+
+it('takes arguments as they are meant, and still lists and checks their types', async () => {
+  const shop = await openShop();
+  await shop.client.append('1001', { type: 'registered', data: {} });
+  const { client, call } = await assistantOf(shop);
+  const preview = { did: 'page', aggregate: 'activity' };
+  const search = { index: 'name', text: 'Ann' };
+  const pairs: [tool: string, sent: object, meant: object][] = [
+    ['timeline', { customerId, page: '1', aggregate: null }, { customerId }],
+    ['timeline', { customerId, page: '2' }, { customerId, page: 2 }],
+    ['timeline', { customerId: 1001, page: null }, { customerId: '1001' }],
+    ['search', { ...search, prefix: 'true' }, { ...search, prefix: true }],
+    ['search', { ...search, prefix: 'false' }, search],
+    ['why', { customerId, path: '', segment: 'buyers' }, { customerId, segment: 'buyers' }],
+    ['segments', { preview: JSON.stringify(preview), members: null }, { preview }],
+    ['segments', { preview: 'null', members: 'buyers' }, { members: 'buyers' }],
+  ];
+  for (const [tool, sent, meant] of pairs) {
+    const answer = await call(tool, meant);
+    expect(answer).not.toHaveProperty('error');
+    expect(await call(tool, sent), JSON.stringify(sent)).toEqual(answer);
+  }
+  for (const wrong of [
+    { page: 'two' },
+    { page: '0' },
+    { customerId: null },
+    { customerId: 2 ** 60 },
+    { pages: 1 },
+  ]) {
+    const { content } = await client.callTool({ name: 'timeline', arguments: { customerId, ...wrong } });
+    expect(Object(content[0]).text).toMatch(new RegExp(`validation error.*${Object.keys(wrong)[0]}`));
+  }
+  expect((await client.listTools()).tools.find(({ name }) => name === 'timeline')!.inputSchema).toMatchObject(
+    {
+      properties: { customerId: { type: 'string' }, page: { type: 'integer', default: 1 } },
+      required: ['customerId'],
+      additionalProperties: false,
+    },
+  );
 });
