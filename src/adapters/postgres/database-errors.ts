@@ -1,11 +1,15 @@
 import pg from 'pg';
-import { DatabaseError } from '../../ports/sql-database.js';
+import { DatabaseError, READ_CONNECTIONS } from '../../ports/sql-database.js';
 
 /** As PostgreSQL's own error for a write to a standby. */
 export const READ_ONLY = '25006';
 /** No rule of pg_hba.conf admits the connection, or the user does not exist. */
 export const NOT_ADMITTED = '28000';
 const DISK_FULL = '53100';
+/** A pooler admits a client without a free session on the server, and makes its first statement wait for one. */
+export const AFTER_LOGIN = 'after the login';
+/** Beside those for reads, one each for leases, writes and the watchdog. */
+const NODE_SESSIONS = READ_CONNECTIONS + 3;
 
 /** What to do about errors that waiting does not mend, by SQLSTATE. */
 const MISCONFIGURATIONS: Readonly<Record<string, string>> = {
@@ -29,7 +33,8 @@ const REMEDIES: Readonly<Record<string, string>> = {
 export function databaseError(thrown: unknown, location: string, wasSent: boolean): DatabaseError {
   const sqlState = thrown instanceof pg.DatabaseError ? (thrown.code ?? '') : '';
   const reason = reasonOf(thrown);
-  const remedy = REMEDIES[sqlState] ?? (wasSent ? undefined : connectionRemedy(reason));
+  const remedy =
+    REMEDIES[sqlState] ?? poolerRemedy(reason) ?? (wasSent ? undefined : connectionRemedy(reason));
   // Class 08 comes from a pooler whose own connection broke, and class 57 may interrupt a commit.
   const isRefusal = sqlState !== '' && !/^(08|57|58|XX)/.test(sqlState);
   return new DatabaseError(
@@ -45,6 +50,16 @@ export function databaseError(thrown: unknown, location: string, wasSent: boolea
 
 /** A pooler, the driver and OpenSSL give no SQLSTATE of their own for these. */
 const OF_SETTINGS = /password|SASL|authenticat|certificate|SSL|no such (database|user)/i;
+
+/** pgbouncer gives all its errors one SQLSTATE, and names the setting in the text. */
+function poolerRemedy(reason: string): string | undefined {
+  if (reason.includes('max_client_conn')) return "Raise the pooler's max_client_conn";
+  if (!reason.includes('query_wait_timeout') && !reason.endsWith(AFTER_LOGIN)) return undefined;
+  return (
+    'Behind a pooler such as pgbouncer, its pool is probably full: set pool_mode = transaction, or raise ' +
+    `default_pool_size to ${NODE_SESSIONS} for each node. Otherwise check that the server runs`
+  );
+}
 
 function connectionRemedy(reason: string): string {
   if (/channel binding/.test(reason)) return 'Have the server use TLS and scram-sha-256';

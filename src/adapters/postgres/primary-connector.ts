@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import type { DatabaseError } from '../../ports/sql-database.js';
-import { answerWithin } from './answer-within.js';
+import { answerWithin, NoAnswer } from './answer-within.js';
 import { type ConnectionSettings, serverText } from './connection-url.js';
-import { databaseError, READ_ONLY } from './database-errors.js';
+import { AFTER_LOGIN, databaseError, READ_ONLY } from './database-errors.js';
 import { ServerConnector } from './server-connector.js';
 import type { Session } from './session.js';
 
@@ -100,7 +100,7 @@ export class PrimaryConnector {
         if (ageMs <= performance.now() - startedAtMs) break;
       } catch (thrown) {
         session.disconnect();
-        throw thrown;
+        throw thrown instanceof NoAnswer ? new Error(`${thrown.message} ${AFTER_LOGIN}`) : thrown;
       }
     }
     throw Object.assign(new pg.DatabaseError('the server is read-only', 0, 'error'), { code: READ_ONLY });
