@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { expiryText, isExpired, isRenewalLate, type TlsStatus } from '../core/certificate-status.js';
 import { RingfoldError } from '../core/errors.js';
+import { expiryText, isExpired, isRenewalLate, type TlsStatus } from '../lib/certificate-status.js';
 import { certificatesIn, checkTlsPem, type Validity, validityOf } from '../lib/pem.js';
 import { canBeReadAgain, type NodePem, type TlsSource, TlsWatcher } from '../lib/tls-watcher.js';
 import type { Clock } from '../ports/clock.js';

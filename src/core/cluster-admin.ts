@@ -1,7 +1,7 @@
 /** The control plane in domain types: what a cluster reports to operators and smart clients. */
 
+import type { TlsStatus } from '../lib/certificate-status.js';
 import type { BackupAdmin } from './backup-admin.js';
-import type { TlsStatus } from './certificate-status.js';
 import type { MemberAddresses, MemberStatus, RecordedBackup } from './cluster/record.js';
 import type { CallContext } from './customer-store.js';
 import type { ModelSummary } from './model/model-summary.js';

@@ -155,7 +155,7 @@ export class NodeAdmin implements ClusterAdmin {
     };
   }
 
-  private exposure(): Pick<NodeView, 'portsLack'> {
+  exposure(): Pick<NodeView, 'portsLack'> {
     const { publicPorts } = this.options;
     if (publicPorts === undefined) return {};
     const isOpen = !publicPorts.needsCertificates && this.engine.catalog.record?.accounts.length === 0;

@@ -2,7 +2,6 @@ import { setMaxListeners } from 'node:events';
 import type { Calls } from '../api/calls.js';
 import { PEER_CALLS } from '../api/peer-calls.js';
 import type { AccessAdmin } from '../core/access/access-admin.js';
-import { expiryText, isExpired, type TlsStatus } from '../core/certificate-status.js';
 import type { ClusterRecord } from '../core/cluster/record.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
 import type { CustomerReader } from '../core/customer-reading.js';
@@ -10,6 +9,7 @@ import { FEATURE_LEVEL } from '../core/feature-levels.js';
 import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
 import type { PartitionMap } from '../core/partition-map.js';
+import { unprotectedText } from '../core/port-protection.js';
 import { AccessReports } from '../features/access-report/access-reports.js';
 import { Directory } from '../features/directory/directory.js';
 import { DIRECTORY_LIMITS } from '../features/directory/limits.js';
@@ -22,6 +22,7 @@ import { withReservedAggregates } from '../features/reserved-aggregates.js';
 import { WriteKeys } from '../features/tracking/write-keys.js';
 import { DeletionRequests } from '../features/webhooks/deletion-requests.js';
 import type { DeliveryParts } from '../features/webhooks/delivery-writer.js';
+import { expiryText, isExpired, type TlsStatus } from '../lib/certificate-status.js';
 import { Semaphore } from '../lib/semaphore.js';
 import { ErasureRounds } from '../partition/erasure/erasure-job.js';
 import { type JobObserver, JobRunner } from '../partition/jobs.js';
@@ -473,6 +474,11 @@ export class RingfoldNode {
     await this.engine.start(addresses);
     for (const ticker of this.tickers) ticker.start();
     this.jobs.start();
+    // Only the cluster's record says whether there are accounts.
+    void this.joined.then(() => {
+      for (const lack of this.admin.exposure().portsLack ?? [])
+        this.parts.logger.warn({}, unprotectedText('this node', lack));
+    });
   }
 
   /** Call before `close`, so that nobody waits for a failover. The node is not ready from now on. */

@@ -45,6 +45,10 @@ const NUMBERS: Numbers = {
   isStoreStopped: true,
   storeFreeBytes: 91,
   backupAgeMs: 1500,
+  tls: {
+    certificates: [{ option: '--tls-cert', expiresAtMs: 9000, remainingMs: 2000, lifetimeMs: 7000 }],
+    refusal: '',
+  },
   mailboxes: [1, 5, 2],
   waitingAppendBytes: 1001,
   intake: { waitingEvents: 7, stages: [{ name: 'mask', counts: { passed: 3 } }] },

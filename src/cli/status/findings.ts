@@ -1,5 +1,6 @@
 import type { ConsumerProgress } from '../../core/cluster-admin.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
+import { PORT_PROTECTIONS, unprotectedText } from '../../core/port-protection.js';
 import { groupBy } from '../../lib/group-by.js';
 import { counted, printable } from '../../lib/printable.js';
 import type { ClusterStatus, MemberStatusView } from './cluster-status.js';
@@ -271,13 +272,12 @@ function derived({ members }: ClusterStatus): Finding[] {
 }
 
 function ports({ members }: ClusterStatus, idOf: (nodeId: string) => string): Finding[] {
-  const remedies = { 'access control': 'See `ringfold help access`', TLS: 'Use --tls-cert and --tls-key' };
-  return Object.entries(remedies).flatMap(([lack, remedy]): Finding[] => {
+  return PORT_PROTECTIONS.flatMap((lack): Finding[] => {
     const ids = members
       .filter(({ node }) => node?.portsLack?.includes(lack))
       .map(({ member }) => idOf(member.nodeId));
     const nodes = `${ids.length === 1 ? 'node' : 'nodes'} ${ids.join(', ')}`;
-    const message = `other machines can reach the data on ${nodes} without ${lack}. ${remedy}`;
+    const message = unprotectedText(nodes, lack);
     return ids.length === 0 ? [] : [{ severity: 'warning', kind: 'ports_unprotected', message }];
   });
 }

@@ -1,4 +1,4 @@
-import { expiryText, isExpired, isRenewalLate } from '../../core/certificate-status.js';
+import { expiryText, isExpired, isRenewalLate } from '../../lib/certificate-status.js';
 import { printable } from '../../lib/printable.js';
 import type { ClusterStatus } from './cluster-status.js';
 import type { Finding } from './finding.js';

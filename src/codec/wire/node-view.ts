@@ -1,4 +1,3 @@
-import type { TlsStatus } from '../../core/certificate-status.js';
 import type {
   ConsumerProgress,
   DatabaseStatus,
@@ -8,6 +7,7 @@ import type {
   ReplicaStatus,
   StalledJob,
 } from '../../core/cluster-admin.js';
+import type { TlsStatus } from '../../lib/certificate-status.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { describeNodeRequestFromWire, describeNodeRequestToWire } from './admin-requests.js';

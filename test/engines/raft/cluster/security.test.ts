@@ -2,9 +2,12 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readSecurity, type SecurityOptions } from '../../../../src/adapters/cluster-security.js';
+import { connectAdmin } from '../../../../src/client/index.js';
 import { RingfoldError } from '../../../../src/core/errors.js';
+import type { StartNodeOptions } from '../../../../src/embedded.js';
 import { startRealNode } from '../../../support/real-node.js';
 import { RecordingLogger } from '../../../support/recording-logger.js';
+import { temporaryDirectory } from '../../../support/temporary-directory.js';
 
 const NONE: SecurityOptions = { gossipKey: [], tlsCert: '', tlsKey: '', tlsCa: '', insecure: false };
 const LOOPBACK = { gossip: '127.0.0.1:7403', peer: '127.0.0.1:7402' };
@@ -124,5 +127,35 @@ describe('certificates', () => {
   it('that are not there are told by their option and path', async () => {
     const message = await refused({ ...CERTIFICATE, tlsKey: '/no/such/key.pem' });
     expect(message).toMatch(/^--tls-key cannot be read: ENOENT.*\/no\/such\/key\.pem/);
+  });
+});
+
+describe('the start', () => {
+  const PUBLIC = { listen: '0.0.0.0:0', advertise: '127.0.0.1', partitions: 1 };
+
+  /** What a node that starts with these options says that its ports lack. */
+  async function warnedOf(options: StartNodeOptions): Promise<string[]> {
+    const logger = new RecordingLogger();
+    await using _ = await startRealNode({ ...PUBLIC, ...options, logger });
+    return logger.lines.flatMap((line) => /^warn: other machines .* without (.*?)\./.exec(line)?.[1] ?? []);
+  }
+
+  it.each([
+    [{}, ['access control', 'TLS']],
+    [CERTIFICATE, ['access control']],
+    [MUTUAL, []],
+    [{ listen: '127.0.0.1:0' }, []],
+  ])('warns of ports that other machines can reach unprotected: %#', async (options, lacks) => {
+    expect(await warnedOf(options)).toEqual(lacks);
+  });
+
+  it('does not warn of access control once there are accounts', async () => {
+    const store = { ephemeral: false, dataDir: await temporaryDirectory() };
+    {
+      await using node = await startRealNode({ ...store, partitions: 1 });
+      await using admin = connectAdmin(node.controlAddress);
+      await admin.access.grant('ops', { operate: true });
+    }
+    expect(await warnedOf(store)).toEqual(['TLS']);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isRenewalLate } from '../../src/core/certificate-status.js';
+import { isRenewalLate } from '../../src/lib/certificate-status.js';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
