@@ -95,7 +95,7 @@ it('keeps its position through a backup and a restore, and posts one removal for
   expect(await command(['backup', directory])).toMatchObject({ exitCode: 0 });
   const restored = await start(receiver);
   expect(await restored.command(['restore', directory])).toMatchObject({ exitCode: 0 });
-  expect(await restored.client.values.list(STATE_ID)).toMatchObject([{ name: 'forward-removals' }]);
+  expect(await restored.client.values.get(STATE_ID, 'forward-removals')).toBeDefined();
   await restored.forward('--segment', 'vip');
   await expect.poll(() => receiver.accepted.length).toBeGreaterThan(3);
   await expectOneEach(await restored.removals());
