@@ -69,7 +69,6 @@ function Deletions() {
   );
 }
 
-/** It never shows a key's text, not even the public one of a browser. */
 function KeyCard({ of: { name, isBrowser, webhook, deliveries } }: { of: Key }) {
   const rejected = useResource<{ messages: Notice[] }>(`${KEYS}/${name}/rejected`, REFRESHING);
   const warned = useResource<{ warnings: Notice[] }>(`${KEYS}/${name}/warnings`, REFRESHING);

@@ -132,7 +132,7 @@ describe.skipIf(BROWSER_PATH === undefined)('recent events and forwarders in the
     });
     const admin = connectAdmin(node.controlAddress);
     onTestFinished(() => admin.close());
-    const { key } = await admin.writeKeys.create('site', { isBrowser: true });
+    const { key } = await admin.writeKeys.create('site');
     await askHttp(node.trackingUrl!, 'POST /v1/track', {
       json: { writeKey: key, anonymousId: 'device', event: 'Seen', timestamp: 'yesterday' },
     });
