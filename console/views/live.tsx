@@ -89,7 +89,12 @@ function Row({ event, onChoose }: { event: RecordedEvent; onChoose(field: Field)
         <time class="muted" dateTime={event.recordedAt} title={new Date(event.recordedAt).toLocaleString()}>
           {timeOrDayText(event.recordedAt)}
         </time>
-        <button type="button" class="value" onClick={() => choose('customerId')}>
+        <button
+          type="button"
+          class="value customer"
+          title={printable(event.customerId)}
+          onClick={() => choose('customerId')}
+        >
           {printable(event.customerId)}
         </button>
         <button type="button" class="value" onClick={() => choose('type')}>

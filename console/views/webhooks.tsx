@@ -1,3 +1,4 @@
+import { useState } from 'preact/hooks';
 import { inWords, numberText, printable, timeText } from '../format.js';
 import { ForOperators } from '../parts/for-operators.js';
 import { Card, Empty, Figures, Heading, Progress, Table, withCode } from '../parts/page.js';
@@ -8,6 +9,7 @@ import type { Deletion, Key, Notice } from '../webhook-types.js';
 import { ForwardersCard, useForwardingConsumers } from './forwarders.js';
 
 const KEYS = 'cluster/write-keys';
+const FIRST_NOTICES = 5;
 const REFRESHING = { refreshMs: 5000 };
 
 export function WebhooksView() {
@@ -82,8 +84,8 @@ function KeyCard({ of: { name, isBrowser, webhook, deliveries } }: { of: Key }) 
       {deliveries && <DeliveryFigures of={deliveries} />}
       {!deliveries && isQuiet && <p class="none spaced">No recent rejections or warnings.</p>}
       {(rejected.error ?? warned.error) && <Progress of={rejected.error ? rejected : warned} />}
-      <Notices title="Rejected" subject={subject} notices={rejected.value?.messages} />
-      <Notices title="Warning" subject={subject} notices={warned.value?.warnings} />
+      <Notices kind="Rejected" subject={subject} notices={rejected.value?.messages} />
+      <Notices kind="Warning" subject={subject} notices={warned.value?.warnings} />
     </Card>
   );
 }
@@ -98,17 +100,37 @@ function DeliveryFigures({ of: { lastAt, counts } }: { of: NonNullable<Key['deli
   );
 }
 
-function Notices({ title, subject, notices = [] }: { title: string; subject: string; notices?: Notice[] }) {
+interface NoticesProps {
+  kind: 'Rejected' | 'Warning';
+  subject: string;
+  notices?: Notice[];
+}
+
+function Notices({ kind, subject, notices = [] }: NoticesProps) {
+  const [showsAll, setShowsAll] = useState(false);
   if (notices.length === 0) return null;
+  const shown = showsAll ? notices : notices.slice(0, FIRST_NOTICES);
   return (
-    <Table
-      rows={notices}
-      keyOf={(notice) => JSON.stringify(notice)}
-      columns={{
-        [title]: ({ at }) => timeText(at),
-        Reason: ({ detail }) => <span>{withCode(printable(detail))}</span>,
-        [subject]: ({ excerpt }) => <code>{printable(excerpt)}</code>,
-      }}
-    />
+    <div class="notices">
+      <Table
+        rows={shown}
+        keyOf={(notice) => JSON.stringify(notice)}
+        columns={{
+          Received: ({ at }) => (
+            <>
+              <span class={kind === 'Rejected' ? 'badge problem' : 'badge warning'}>{kind}</span>{' '}
+              {timeText(at)}
+            </>
+          ),
+          Reason: ({ detail }) => <span>{withCode(printable(detail))}</span>,
+          [subject]: ({ excerpt }) => <code>{printable(excerpt)}</code>,
+        }}
+      />
+      {shown.length < notices.length && (
+        <button type="button" class="link" onClick={() => setShowsAll(true)}>
+          Show all {notices.length}
+        </button>
+      )}
+    </div>
   );
 }

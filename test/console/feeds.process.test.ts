@@ -133,9 +133,11 @@ describe.skipIf(BROWSER_PATH === undefined)('recent events and forwarders in the
     const admin = connectAdmin(node.controlAddress);
     onTestFinished(() => admin.close());
     const { key } = await admin.writeKeys.create('site');
-    await askHttp(node.trackingUrl!, 'POST /v1/track', {
-      json: { writeKey: key, anonymousId: 'device', event: 'Seen', timestamp: 'yesterday' },
-    });
+    const order = { event: 'Order Completed', properties: { order_id: 'A-1', products: 'unreadable' } };
+    for (const message of [{ event: 'Seen', timestamp: 'yesterday' }, order])
+      await askHttp(node.trackingUrl!, 'POST /v1/track', {
+        json: { writeKey: key, userId: 'ana', ...message },
+      });
     await expect.poll(() => client.consumers.list()).toHaveLength(1);
 
     const page = await openConsole(browser, 'consumers', { url });
@@ -143,7 +145,7 @@ describe.skipIf(BROWSER_PATH === undefined)('recent events and forwarders in the
     await card(page, 'to-crm').getByRole('link', { name: 'vip' }).click();
     await card(page, 'Forwarders').getByRole('link', { name: 'to-crm' }).waitFor();
     await page.getByRole('link', { name: 'Webhooks' }).click();
-    await card(page, 'site').getByText('yesterday').first().waitFor();
+    for (const kind of ['Rejected', 'Warning']) await card(page, 'site').getByText(kind).first().waitFor();
     await card(page, 'Forwarders').getByText('people who enter the segment vip').waitFor();
     for (const text of [key!, 'is connected']) expect(await page.content()).not.toContain(text);
   });

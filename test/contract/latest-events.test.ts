@@ -14,7 +14,7 @@ import { type Database, newDatabase, openNode } from './engine.js';
 import { SteppedClock } from './stepped-clock.js';
 
 /** More than the first round reads of one partition. */
-const BUSY_APPENDS = 140;
+const BUSY_APPENDS = 20;
 
 let database: Database;
 let clock: SteppedClock;

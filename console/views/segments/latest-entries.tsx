@@ -16,6 +16,7 @@ const PAUSE_FACTOR = 20;
 interface Entry {
   readonly event: RecordedEvent;
   readonly name: string | undefined;
+  readonly email: string | undefined;
 }
 
 /** A mask hides which segment an event is about. */
@@ -62,6 +63,7 @@ export function LatestEntries({ segment: { name, definedAt } }: { segment: Segme
                   <strong>{name ?? printable(event.customerId)}</strong>
                 </a>
               ),
+              Email: ({ email }) => email,
               Entered: ({ event }) => (
                 <>
                   <time dateTime={event.recordedAt}>{timeText(event.recordedAt)}</time>{' '}
@@ -89,5 +91,6 @@ async function searchEntries(segment: string, definedAt: string) {
 
 async function entryOf(event: RecordedEvent): Promise<Entry[]> {
   const person = await ask<Person>(personPath(event.customerId)).catch(unlessMissing);
-  return person === undefined ? [] : [{ event, name: profileText(person.state, 'name') }];
+  if (person === undefined) return [];
+  return [{ event, name: profileText(person.state, 'name'), email: profileText(person.state, 'email') }];
 }

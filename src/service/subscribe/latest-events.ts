@@ -18,12 +18,17 @@ import { OMITTED_MARK } from '../../core/stream/history-marks.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 
-/** @limit http Latest appends that `/v1/feed/latest` searches, shared evenly by the partitions. The answer has `isComplete: false`. */
-export const SEARCHED_ENTRIES_MAX = 32_768;
+/** @limit http Latest log entries that `/v1/feed/latest` searches, shared evenly by the partitions. The answer has `isComplete: false`. */
+export const SEARCHED_ENTRIES_MAX = 262_144;
 /** @limit http Time for which `/v1/feed/latest` searches. The answer has `isComplete: false`. */
 export const SEARCH_MS_MAX = 3000;
-/** Each round reads everything again, so the rounds grow fast. */
-const ROUND_ENTRIES = [SEARCHED_ENTRIES_MAX / 64, SEARCHED_ENTRIES_MAX / 8, SEARCHED_ENTRIES_MAX];
+/** Each round reads everything again, so the rounds grow fast. The first is short, so that even a busy node finishes it. */
+const ROUND_ENTRIES = [64, 512, 4096, 32_768, SEARCHED_ENTRIES_MAX];
+/**
+ * The last round is for an idle store, whose log ends in checkpoints of consumers, which cost nothing to pass. It would
+ * not finish if the rounds before it have taken longer than this.
+ */
+const BEFORE_LAST_ROUND_MS_MAX = SEARCH_MS_MAX / 8;
 /** A node below feature level 7 refuses a cursor without its history mark. */
 const ENDS_OF_SEARCH = new Set(['DEADLINE_EXCEEDED', 'INVALID_CHECKPOINT']);
 
@@ -59,11 +64,14 @@ export async function latestEvents(
   const { aggregateTypes, eventTypes } = request;
   const filter = { partitions: [], aggregateTypes, eventTypes, removals: true, redactions: true };
   const now = await firstCheckpoint(source.subscribe({ ...filter, start: { kind: 'now' } }, context));
-  const deadlineMs = Math.min(context.deadlineMs, clock.monotonicMs() + SEARCH_MS_MAX);
+  const startedAtMs = clock.monotonicMs();
+  const deadlineMs = Math.min(context.deadlineMs, startedAtMs + SEARCH_MS_MAX);
   const searching = { ...context, deadlineMs };
   let found: LatestEvents = { events: [], checkpoint: now, isComplete: false };
   try {
     for (const entryCount of ROUND_ENTRIES) {
+      const spentMs = clock.monotonicMs() - startedAtMs;
+      if (entryCount === SEARCHED_ENTRIES_MAX && spentMs > BEFORE_LAST_ROUND_MS_MAX) break;
       const round = new Round(request, now, entryCount);
       const start = { kind: 'checkpoint', checkpoint: round.start } as const;
       found = await round.read(
