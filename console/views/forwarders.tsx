@@ -1,5 +1,5 @@
 /** A forwarder is a consumer that has the values of `ringfold forward`. */
-import { CHECKPOINT_VALUE, SEGMENT_VALUE, stateCustomerId } from '../../src/tools/forward/state-names.js';
+import { CHECKPOINT_VALUE, SEGMENT_VALUE, stateCustomerId } from '../../src/core/forwarder-state.js';
 import {
   ask,
   type Consumer,

@@ -33,9 +33,6 @@ export const SUPPRESSION_AGGREGATES: readonly string[] = [RULE_AGGREGATE, DIGEST
 /** Begins the ids of hidden customers, in which Ringfold keeps data of its own. */
 export const HIDDEN_ID_PREFIX = '$ringfold/';
 
-/** Begins the ids under which `ringfold forward` keeps its values. Callers can use these ids, but lists omit them. */
-export const FORWARDER_ID_PREFIX = 'ringfold-forward/';
-
 /**
  * Checks the target of a caller's write. Values of the wrong type pass, and later checks name them.
  * @throws INVALID_ARGUMENT

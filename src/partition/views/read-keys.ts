@@ -1,5 +1,6 @@
 import { decodePosting, decodeTotal } from '../../codec/derived-rows.js';
 import { decodeCustomerRecord } from '../../codec/rows.js';
+import { FORWARDER_ID_PREFIX } from '../../core/forwarder-state.js';
 import { customerHash } from '../../core/hash.js';
 import {
   comparePlaces,
@@ -12,7 +13,7 @@ import {
 } from '../../core/key-pages.js';
 import type { Key } from '../../core/model/derived.js';
 import { decodeKey, encodeKey, selectKeys } from '../../core/model/ordered-key.js';
-import { FORWARDER_ID_PREFIX, HIDDEN_ID_PREFIX, isReserved } from '../../core/reserved.js';
+import { HIDDEN_ID_PREFIX, isReserved } from '../../core/reserved.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
 import {

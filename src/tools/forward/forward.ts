@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
+import { SEGMENT_VALUE } from '../../core/forwarder-state.js';
 import { onAbort } from '../../lib/on-abort.js';
 import type { Session } from '../terminal/session.js';
 import { forwardEvents } from './forward-events.js';
@@ -10,7 +11,6 @@ import type { Receiver } from './receiver.js';
 import { RemovalFeed } from './removal-feed.js';
 import { Sender } from './sender.js';
 import { SharedState } from './shared-state.js';
-import { SEGMENT_VALUE } from './state-names.js';
 
 /**
  * Sends events and removals to the receiver. If either stops, so does the other.

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { CallOptions, Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { CHECKPOINT_VALUE, PAUSE_VALUE, SEGMENT_VALUE, stateCustomerId } from './state-names.js';
+import { CHECKPOINT_VALUE, PAUSE_VALUE, SEGMENT_VALUE, stateCustomerId } from '../../core/forwarder-state.js';
 
 interface Pause {
   /** A digest of the URL, so that a new receiver does not inherit the pause. */

@@ -1,5 +1,7 @@
-/** Where a forwarder keeps its state. The console reads it too, so this module needs nothing of Node.js. */
-import { FORWARDER_ID_PREFIX } from '../../core/reserved.js';
+/** Where a forwarder keeps its state. The console reads it too, so this module has no imports. */
+
+/** Begins the ids under which `ringfold forward` keeps its values. Callers can use these ids, but lists omit them. */
+export const FORWARDER_ID_PREFIX = 'ringfold-forward/';
 
 export const CHECKPOINT_VALUE = 'forward-removals';
 export const PAUSE_VALUE = 'forward-pause';
