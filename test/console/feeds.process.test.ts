@@ -133,7 +133,10 @@ describe.skipIf(BROWSER_PATH === undefined)('recent events and forwarders in the
     const admin = connectAdmin(node.controlAddress);
     onTestFinished(() => admin.close());
     const { key } = await admin.writeKeys.create('site');
-    const order = { event: 'Order Completed', properties: { order_id: 'A-1', products: 'unreadable' } };
+    const order = {
+      event: 'Order Completed',
+      properties: { order_id: 'A-1', total: 5, currency: 'EUR', products: 'unreadable' },
+    };
     for (const message of [{ event: 'Seen', timestamp: 'yesterday' }, order])
       await askHttp(node.trackingUrl!, 'POST /v1/track', {
         json: { writeKey: key, userId: 'ana', ...message },

@@ -16,7 +16,6 @@ const PAUSE_FACTOR = 20;
 interface Entry {
   readonly event: RecordedEvent;
   readonly name: string | undefined;
-  readonly email: string | undefined;
 }
 
 /** A mask hides which segment an event is about. */
@@ -63,11 +62,12 @@ export function LatestEntries({ segment: { name, definedAt } }: { segment: Segme
                   <strong>{name ?? printable(event.customerId)}</strong>
                 </a>
               ),
-              Email: ({ email }) => email,
+              // No address is shown, because the profile's may not be the one that the segment's consents cover.
+              Customer: ({ event }) => printable(event.customerId),
               Entered: ({ event }) => (
                 <>
-                  <time dateTime={event.recordedAt}>{timeText(event.recordedAt)}</time>{' '}
-                  <span class="muted">{BACKFILL_CAUSES.get(rawText(valueAt(event.data, 'cause')))}</span>
+                  <time dateTime={event.recordedAt}>{timeText(event.recordedAt)}</time>
+                  <small>{BACKFILL_CAUSES.get(rawText(valueAt(event.data, 'cause')))}</small>
                 </>
               ),
             }}
@@ -92,5 +92,5 @@ async function searchEntries(segment: string, definedAt: string) {
 async function entryOf(event: RecordedEvent): Promise<Entry[]> {
   const person = await ask<Person>(personPath(event.customerId)).catch(unlessMissing);
   if (person === undefined) return [];
-  return [{ event, name: profileText(person.state, 'name'), email: profileText(person.state, 'email') }];
+  return [{ event, name: profileText(person.state, 'name') }];
 }
