@@ -2,9 +2,11 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
+import { customer } from '../../src/core/model/index.js';
 import { run } from '../support/command-line.js';
 import { FakeClient } from '../support/fake-client.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { thrownBy } from '../support/thrown-by.js';
 
 const APPEND_ID = '7c0e6a3e-52a1-4f7e-9a39-0f6d5c1e2b11';
 
@@ -14,6 +16,17 @@ describe('ringfold append', () => {
     expect(result).toMatchObject({ exitCode: 0, stderr: '' });
     expect(result.stdout).toBe(`appended  alice revision 0  append id ${APPEND_ID}\n`);
     expect(result.client.log).toMatchObject([{ customerId: 'alice', type: 'tagged', data: { tag: 'vip' } }]);
+  });
+
+  it('suggests --aggregate activity for an unknown event, before it lists the known ones', async () => {
+    const client = new FakeClient();
+    client.refuse = () => thrownBy(() => customer.check('signed-up', undefined, {}));
+    const { stderr } = await run(['append', 'alice', 'signed-up', '{}'], { client });
+    const [first, second] = stderr.split('\n');
+    expect(first).toBe(
+      "error: 'customer' has no event 'signed-up'. To store any event, add `--aggregate activity`. (UNKNOWN_EVENT)",
+    );
+    expect(second).toMatch(/^ +'customer' has: registered, /);
   });
 
   it('takes every option', async () => {

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Command } from 'commander';
 import type { AppendResult, Expected, NewEvent } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
+import { ACTIVITY, ACTIVITY_ADVICE } from '../../core/model/check-event.js';
 import { counted, printable } from '../../lib/printable.js';
 import { parseCount, parseExpected, parseTime, parseUuid } from '../../tools/input/arguments.js';
 import { readEventsFile } from '../../tools/input/events-file.js';
@@ -75,7 +76,7 @@ async function append(
   const appended = await session.withClient((client) => {
     return client
       .append(customerId, events, { ...session.callOptions, aggregate, expected, appendId })
-      .catch((thrown) => Promise.reject(withAppendId(thrown, appendId)));
+      .catch((thrown) => Promise.reject(withAdvice(thrown, appendId)));
   });
   // If the id was generated here, only the client's own retry can have repeated it.
   const result = { ...appended, repeated: appended.repeated && options.appendId !== undefined };
@@ -138,10 +139,16 @@ function refuseBeside(option: string, others: Readonly<Record<string, unknown>>)
   );
 }
 
-/** When the outcome is unknown, the user needs the id to retry safely. */
-function withAppendId(thrown: unknown, appendId: string): unknown {
-  if (!(thrown instanceof RingfoldError) || !thrown.retryable) return thrown;
+/** Names the option that helps. */
+function withAdvice(thrown: unknown, appendId: string): unknown {
+  if (!(thrown instanceof RingfoldError)) return thrown;
   const { code, message, details, retryAfterMs, cause } = thrown;
+  if (code === 'UNKNOWN_EVENT') {
+    const advice = `To store any event, add \`--aggregate ${ACTIVITY}\`.\n`;
+    return new RingfoldError(code, message.replace(ACTIVITY_ADVICE, advice), { details, cause });
+  }
+  if (!thrown.retryable) return thrown;
+  // The outcome is unknown, so the user needs the id to retry safely.
   const advice = `Repeat it with --append-id ${appendId}: it is appended only once.`;
   return new RingfoldError(code, `${message}\n${advice}`, {
     details: { ...details, appendId },

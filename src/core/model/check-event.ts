@@ -3,6 +3,7 @@ import { shorten } from '../../lib/shorten.js';
 import { similarName } from '../../lib/similar-name.js';
 import { RingfoldError } from '../errors.js';
 import { compiledSchema } from './compiled-schema.js';
+import { expectedFields } from './expected-fields.js';
 import { type JsonValue, NotJsonError, toJson } from './json.js';
 import {
   EVENT_NAME,
@@ -21,12 +22,16 @@ const EVENT_TYPES_LENGTH_MAX = 1000;
 
 /** The built-in aggregate that takes any event. */
 export const ACTIVITY = 'activity';
+/** Points newcomers to the aggregate that needs no model. The command line says it in its own terms. */
+export const ACTIVITY_ADVICE = `The aggregate '${ACTIVITY}' takes any event. `;
 
 interface Issue {
   readonly path: readonly PropertyKey[];
   readonly message: string;
   /** Fields that a strict schema does not know. */
   readonly keys?: readonly string[];
+  /** The type that the value should have. */
+  readonly expected?: string;
 }
 
 /** Implements `Aggregate.check`. */
@@ -42,7 +47,7 @@ export function checkEvent(
   const sentVersion = version ?? known.defaultVersion ?? known.version;
   try {
     const current = upcastChecked(events, known, sentVersion, data);
-    return { version: known.version, data: parse(events, known, current) };
+    return { version: known.version, data: parse(events, known, current, sentVersion) };
   } catch (thrown) {
     throw version === undefined && known.version > 1 ? withAssumedVersion(thrown, sentVersion) : thrown;
   }
@@ -67,11 +72,10 @@ function checkUnlisted(events: KnownEvents, known: KnownEvent): void {
 function unknownEvent(events: KnownEvents, type: string): RingfoldError {
   const names = [...events.byType.keys()];
   const meant = similarName(type, names);
-  // Points newcomers to the aggregate that needs no model.
-  const other = events.aggregateType === ACTIVITY ? '' : `; the aggregate '${ACTIVITY}' takes any event`;
+  const other = events.aggregateType === ACTIVITY ? '' : ACTIVITY_ADVICE;
   const advice =
     meant === undefined
-      ? `It has: ${shorten(names.join(', '), EVENT_TYPES_LENGTH_MAX)}${other}`
+      ? `${other}'${events.aggregateType}' has: ${shorten(names.join(', '), EVENT_TYPES_LENGTH_MAX)}`
       : `Did you mean '${meant}'?`;
   return new RingfoldError(
     'UNKNOWN_EVENT',
@@ -108,7 +112,7 @@ function upcastChecked(events: KnownEvents, known: KnownEvent, version: number, 
   }
 }
 
-function parse(events: KnownEvents, known: KnownEvent, data: unknown): JsonValue {
+function parse(events: KnownEvents, known: KnownEvent, data: unknown, sentVersion: number): JsonValue {
   let issues: readonly Issue[];
   try {
     const parsed = compiledSchema(known.schema).safeParse(data);
@@ -122,32 +126,36 @@ function parse(events: KnownEvents, known: KnownEvent, data: unknown): JsonValue
     }
     issues = [{ path: thrown.path, message: thrown.message }];
   }
-  throw invalidEvent(events, known, issues);
+  // The schema describes only the newest version.
+  const needsFields = sentVersion === known.version && issues.some(isAboutFields);
+  throw invalidEvent(events, known, issues, { fields: needsFields ? expectedFields(known.schema) : '' });
+}
+
+/** Any other issue names a field, and says what its value must be. */
+function isAboutFields({ path, message, keys, expected }: Issue): boolean {
+  return path.length === 0 || keys !== undefined || expected === 'object' || MISSING.test(message);
 }
 
 function invalidEvent(
   events: KnownEvents,
   known: KnownEvent,
   issues: readonly Issue[],
-  { failedIn, cause }: { failedIn?: FailedIn; cause?: unknown } = {},
+  { fields, failedIn, cause }: { fields?: string; failedIn?: FailedIn; cause?: unknown } = {},
 ): RingfoldError {
   const described = issues.slice(0, ISSUES_SHOWN_MAX).map((issue) => describeIssue(issue, known));
   const more = issues.length - described.length;
-  const list = described.map(issueText).join('; ');
-  return new RingfoldError(
-    'INVALID_EVENT',
-    `event '${known.type}' is not valid: ${list}${more > 0 ? `; and ${more} more` : ''}`,
-    {
-      details: {
-        aggregate: events.aggregateType,
-        eventType: known.type,
-        path: described[0]?.path ?? '',
-        reason: described[0]?.reason ?? '',
-        ...(failedIn && { failedIn }),
-      },
-      cause,
+  const list = [...described.map(issueText), ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
+  const advice = fields ? `${list.endsWith('?') ? '' : '.'} It takes ${fields}` : '';
+  return new RingfoldError('INVALID_EVENT', `event '${known.type}' is not valid: ${list}${advice}`, {
+    details: {
+      aggregate: events.aggregateType,
+      eventType: known.type,
+      path: described[0]?.path ?? '',
+      reason: described[0]?.reason ?? '',
+      ...(failedIn && { failedIn }),
     },
-  );
+    cause,
+  });
 }
 
 /** Joins path and reason: `tag is missing`, but `tag: Invalid input` for zod's own messages. */

@@ -67,6 +67,8 @@ describe('activity', () => {
   it('is what an unknown event of the customer is referred to', () => {
     const error = thrownBy(() => customer.check('page-viewed', undefined, {}));
     expect(error.code).toBe('UNKNOWN_EVENT');
-    expect(error.message).toMatch(/; the aggregate 'activity' takes any event$/);
+    expect(error.message).toMatch(
+      /^'customer' has no event 'page-viewed'\. The aggregate 'activity' takes any event\. 'customer' has: registered, /,
+    );
   });
 });

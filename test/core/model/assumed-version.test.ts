@@ -13,7 +13,9 @@ const cart = defineAggregate({
 });
 
 it('a refusal names the version only if it was assumed, and there are several', () => {
-  expect(() => cart.check('added', undefined, {})).toThrow('quantity is missing (read as version 2;');
-  expect(() => cart.check('added', 2, {})).toThrow(/quantity is missing$/);
-  expect(() => cart.check('removed', undefined, {})).toThrow(/quantity is missing$/);
+  expect(() => cart.check('added', undefined, {})).toThrow(
+    'quantity is missing. It takes {quantity} (read as version 2;',
+  );
+  expect(() => cart.check('added', 2, {})).toThrow(/quantity is missing\. It takes \{quantity\}$/);
+  expect(() => cart.check('removed', undefined, {})).toThrow(/quantity is missing\. It takes \{quantity\}$/);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { defineAggregate } from '../../../src/core/model/index.js';
+import { customer, defineAggregate } from '../../../src/core/model/index.js';
 import { JSON_DEPTH_MAX } from '../../../src/core/model/json.js';
 import { thrownBy } from '../../support/thrown-by.js';
 
@@ -52,7 +52,9 @@ describe('checking an event', () => {
 
   it('says which member is missing', () => {
     const error = thrownBy(() => profile.check('name-changed', 3, { family: 'Lovelace' }));
-    expect(error.message).toBe("event 'name-changed' is not valid: given is missing");
+    expect(error.message).toBe(
+      "event 'name-changed' is not valid: given is missing. It takes {given, family}",
+    );
   });
 
   it('drops undefined members and keeps everything else', () => {
@@ -115,6 +117,37 @@ describe('invalid data is INVALID_EVENT', () => {
     expect(error.message).toContain('Unrecognized key: "famly". Did you mean "family"?');
     expect(error.details).toMatchObject({ aggregate: 'profile', eventType: 'name-changed', path: 'given' });
     expect(error.details.reason).toContain('Too small');
+  });
+
+  it.each([
+    ['a missing field', { orderId: 'A-1' }],
+    ['an unknown field', { orderId: 'A-1', total: { amountMinor: 1, currency: 'EUR' }, colour: 'red' }],
+    ['a number in place of an object', { orderId: 'A-1', total: 100 }],
+    ['data that is no object', 7],
+  ])('with the expected fields after %s', (_, data) => {
+    const { message } = thrownBy(() => customer.check('order-placed', undefined, data));
+    expect(message).toMatch(
+      /\. It takes \{orderId, itemCount, total: \{amountMinor, currency\}, items\?: \[\{sku\?, .*\}$/,
+    );
+  });
+
+  it('without the fields if only a value is wrong, or if the sender wrote another version', () => {
+    const wrongValue = thrownBy(() => profile.check('name-changed', 3, { given: 1, family: 'Lovelace' }));
+    expect(wrongValue.message).not.toContain('It takes');
+    expect(thrownBy(() => profile.check('name-changed', 1, 'Ada')).message).not.toContain('It takes');
+  });
+
+  it('with a bounded list of fields, also for a huge or recursive schema', () => {
+    const fields = Object.fromEntries(Array.from({ length: 500 }, (_, at) => [`field${at}`, z.string()]));
+    const tree: z.ZodType = z.strictObject({ name: z.string(), children: z.array(z.lazy(() => tree)) });
+    const odd = defineAggregate({
+      type: 'odd',
+      stateVersion: 1,
+      initial: null,
+      events: { huge: { schema: z.strictObject(fields), fold: same }, tree: { schema: tree, fold: same } },
+    });
+    expect(thrownBy(() => odd.check('huge', undefined, {})).message.length).toBeLessThan(700);
+    expect(thrownBy(() => odd.check('tree', undefined, {})).message).toContain('It takes {name, children');
   });
 
   it('with at most five issues spelled out', () => {
