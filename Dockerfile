@@ -17,6 +17,8 @@ WORKDIR /ringfold
 COPY --from=build /ringfold/node_modules node_modules
 COPY --from=build /ringfold/dist dist
 COPY package.json LICENSE ./
+# Help texts and hints name pages of the manual.
+COPY docs docs
 COPY scripts/healthcheck.mjs scripts/
 # A volume that is made from this one takes its owner.
 RUN ln -s /ringfold/dist/main.js /usr/local/bin/ringfold && mkdir /data && chown node:node /data

@@ -13,6 +13,7 @@ import {
 } from './config/options.js';
 import { RingfoldError } from './core/errors.js';
 import { checkInputDepth } from './lib/exact-json.js';
+import { withManualPaths } from './lib/manual-paths.js';
 import { shorten } from './lib/shorten.js';
 import { similarName } from './lib/similar-name.js';
 
@@ -61,7 +62,8 @@ export function parseConfig(sources: ConfigSources): Config {
 /** @throws INVALID_CONFIGURATION when options conflict */
 function fitting(config: Config): Config {
   const conflicts = conflictsOf(config).map(
-    ({ option, message }) => new RingfoldError('INVALID_CONFIGURATION', message, { details: { option } }),
+    ({ option, message }) =>
+      new RingfoldError('INVALID_CONFIGURATION', withManualPaths(message), { details: { option } }),
   );
   if (conflicts.length > 0) throw allOf(conflicts);
   return config;

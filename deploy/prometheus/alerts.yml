@@ -84,7 +84,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value | humanizePercentage }} of the appends to {{ $labels.job }} fail."
-          description: The dashboard shows the error codes, and docs/reference/errors.md says what to do about each.
+          description: The dashboard shows the error codes, and Ringfold's manual says what to do about each.
 
       - alert: RingfoldLookupsFailing
         expr: |
@@ -95,7 +95,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value | humanizePercentage }} of the lookups in {{ $labels.job }} fail."
-          description: The dashboard shows the error codes, and docs/reference/errors.md says what to do about each.
+          description: The dashboard shows the error codes, and Ringfold's manual says what to do about each.
 
   - name: ringfold-storage
     rules:
@@ -137,7 +137,7 @@ groups:
           severity: warning
         annotations:
           summary: Node {{ $labels.instance }} has a damaged replica of partition {{ $labels.partition }}.
-          description: Check the disk. If the cluster does not replace the replica, see docs/reference/recovery.md.
+          description: Check the disk. If the cluster does not replace the replica, see `ringfold help recover`.
 
       - alert: RingfoldTooManyOpenFiles
         expr: process_open_fds / process_max_fds > 0.8 and on (job, instance) ringfold_ready
@@ -233,7 +233,7 @@ groups:
           severity: warning
         annotations:
           summary: Nodes of {{ $labels.job }} have run with --previous-model for a day, so retention is paused.
-          description: Finish the rollout or take it back, as in docs/guides/change-a-model.md.
+          description: Finish the rollout or take it back, as Ringfold's guide to changing a model shows.
 
       - alert: RingfoldSegmentFailed
         expr: max by (job, namespace) (ringfold_failed_segments) > 0
@@ -287,4 +287,4 @@ groups:
           severity: warning
         annotations:
           summary: Cluster {{ $labels.job }} has never been backed up.
-          description: Set up backups as in docs/guides/back-up-and-restore.md.
+          description: Set up backups. See `ringfold help backup`.

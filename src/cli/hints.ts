@@ -10,7 +10,8 @@ const HINTS: Readonly<Record<ErrorCode, string>> = {
   REQUEST_TOO_LARGE: 'send less at once; docs/reference/limits.md has the limits',
   UNKNOWN_AGGREGATE: 'for an aggregate of your own, start the node with your --model',
   UNKNOWN_EVENT: 'check --aggregate; for an event of your own, start the node with your --model',
-  INVALID_EVENT: 'see docs/reference/customer-model.md, or the schema in your --model file',
+  INVALID_EVENT:
+    'the built-in events are in docs/reference/customer-model.md; yours are in your --model file',
   INVALID_CHECKPOINT: 'to start again, delete the checkpoint and use --from-beginning',
   INVALID_SESSION_TOKEN: 'use the exact token that this cluster returned, or none',
   REVISION_CONFLICT: 'the customer has changed: check it with `ringfold get`, then append again',

@@ -1,6 +1,7 @@
 import { CommanderError } from 'commander';
 import picocolors from 'picocolors';
 import { RingfoldError } from '../core/errors.js';
+import { withManualPaths } from '../lib/manual-paths.js';
 import { printable, printableLines } from '../lib/printable.js';
 import { wrapWords } from '../lib/wrap-words.js';
 import { fileError } from '../tools/input/text-file.js';
@@ -86,8 +87,9 @@ function plainUsage(message: string): string {
 }
 
 function writeJson(stream: OutputStream, error: RingfoldError, exitCode: number, style: ErrorStyle): void {
-  const { code, message, retryable, details } = error;
-  const hint = hintOf(error, style);
+  const { code, retryable, details } = error;
+  const message = withManualPaths(error.message);
+  const hint = withManualPaths(hintOf(error, style));
   const shown = { code, message, ...(hint !== '' && { hint }), retryable, exitCode, details };
   stream.write(`${printable(JSON.stringify({ error: shown }))}\n`);
 }
@@ -95,12 +97,12 @@ function writeJson(stream: OutputStream, error: RingfoldError, exitCode: number,
 function writeText(stream: OutputStream, error: RingfoldError, style: ErrorStyle): void {
   const colours = picocolors.createColors(style.colours);
   const paragraph = (text: string) => wrapWords(text, columnsOf(stream) - INDENT.length).join(`\n${INDENT}`);
-  const [first, ...rest] = error.message.split('\n').map(printable);
+  const [first, ...rest] = withManualPaths(error.message).split('\n').map(printable);
   const code = `(${error.code})`;
   const what = paragraph(`${first} ${code}`).slice(0, -code.length);
   stream.write(`${colours.red('error:')} ${what}${colours.dim(code)}\n`);
   for (const line of rest) stream.write(`${INDENT}${paragraph(line)}\n`);
-  const hint = hintOf(error, style);
+  const hint = withManualPaths(hintOf(error, style));
   if (hint !== '') stream.write(`${colours.dim('hint:')}  ${paragraph(printableLines(hint))}\n`);
   if (style.verbose) stream.write(`${printableLines(traceOf(error))}\n`);
 }

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { withManualPaths } from '../lib/manual-paths.js';
 import { LineWriter } from '../tools/terminal/line-writer.js';
 import { processTerminal, type Terminal } from '../tools/terminal/terminal.js';
 import { createProgram } from './program.js';
@@ -28,6 +29,7 @@ export async function runCommandLine(parts: RunParts, words: readonly string[]):
     },
     words[2],
   );
+  showManualPathsInHelp(program);
   try {
     await program.parseAsync(words);
     await new LineWriter(terminal.stdout, terminal.outputFailed).flush();
@@ -37,6 +39,15 @@ export async function runCommandLine(parts: RunParts, words: readonly string[]):
   return terminal.outputFailed.aborted
     ? reportOutputFailure(terminal, errorStyleOf(program, terminal))
     : exitCode;
+}
+
+function showManualPathsInHelp(command: Command): void {
+  const { writeOut, writeErr } = command.configureOutput();
+  command.configureOutput({
+    writeOut: (text) => writeOut!(withManualPaths(text)),
+    writeErr: (text) => writeErr!(withManualPaths(text)),
+  });
+  command.commands.forEach(showManualPathsInHelp);
 }
 
 function errorStyleOf(program: Command, terminal: Terminal): ErrorStyle {

@@ -1,3 +1,4 @@
+import { withManualPaths } from '../../lib/manual-paths.js';
 import { counted, printable } from '../../lib/printable.js';
 import type { BadLines } from '../../tools/import/bad-lines.js';
 import {
@@ -65,14 +66,20 @@ async function printJson(session: Session, file: string, report: ImportReport): 
   const { totals, warnings, preview, consumers, reconciliation, badLines } = report;
   await session.out.line(
     JSON.stringify({
-      ...summaryJson(file, totals, warnings),
+      ...summaryJson(file, totals, warnings.map(withManualPaths)),
       ...(preview && previewJson(preview)),
       ...(consumers.length > 0 && { consumers }),
       reconciliation: reconciliationJson(reconciliation),
     }),
   );
   for (const { lineNumber, error, text } of badLines.reports) {
-    const badLine = { file, line: lineNumber, code: error.code, message: error.message, text };
+    const badLine = {
+      file,
+      line: lineNumber,
+      code: error.code,
+      message: withManualPaths(error.message),
+      text,
+    };
     await session.notes.line(JSON.stringify({ badLine }));
   }
 }

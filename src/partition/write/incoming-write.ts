@@ -164,7 +164,7 @@ function parsed(bytes: Uint8Array, what: string): unknown {
   try {
     return toJson(parseJson(bytes, what));
   } catch {
-    const message = `${what} is not JSON that can be stored exactly; see "What an event may hold" in docs/reference/client.md`;
+    const message = `${what} is not JSON that can be stored exactly: look for bad syntax, a duplicate field, deep nesting, or a long number that should be text`;
     throw new RingfoldError('INVALID_EVENT', message);
   }
 }

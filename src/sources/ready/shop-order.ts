@@ -140,7 +140,7 @@ export function moneyIn(record: MappedRecord, names: Names, currency: string): M
   const amountMinor = record.agreed(
     names,
     (text) => moneyOf(record.parseAmount(text, currency), currency).amountMinor,
-    'if these are the amounts of lines, write a mapping that adds them up (docs/reference/import-mappings.md)',
+    'if these are the amounts of lines, write a file for --mapping that adds them up',
   );
   return amountMinor === undefined ? undefined : { amountMinor, currency };
 }

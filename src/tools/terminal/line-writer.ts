@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { RingfoldError } from '../../core/errors.js';
+import { withManualPaths } from '../../lib/manual-paths.js';
 import { printableLines } from '../../lib/printable.js';
 import { wrapWords } from '../../lib/wrap-words.js';
 import { columnsOf, type OutputStream } from './terminal.js';
@@ -55,7 +56,7 @@ export class LineWriter {
 
   /** Writes text wrapped to the terminal's width. @throws CANCELLED like `line` */
   async prose(text: string): Promise<void> {
-    await this.line(wrapWords(text, columnsOf(this.#stream)).join('\n'));
+    await this.line(wrapWords(withManualPaths(text), columnsOf(this.#stream)).join('\n'));
   }
 
   /** Resolves when all output has left this process. @throws CANCELLED if it cannot be written */

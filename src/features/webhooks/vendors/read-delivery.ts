@@ -72,7 +72,7 @@ function meaningOf(source: DeliverySource, envelope: Envelope, payload: Payload,
   if (mapped !== undefined && (mapped.kind !== 'ignored' || !relevant.test(topic))) return mapped;
   if (!relevant.test(topic))
     return { kind: 'ignored', reason: 'topic', message: 'only a --mapping reads this topic' };
-  const message = `Ringfold does not read the topic ${shown(topic)}, which is about money, consent or identity. See docs/reference/webhook-vendors.md for the topics that have the same facts, and unsubscribe from this one.`;
+  const message = `Ringfold does not read the topic ${shown(topic)}, which is about money, consent or identity. Subscribe to the topics that Ringfold's manual lists for this vendor, and unsubscribe from this one.`;
   return { kind: 'unread', message };
 }
 
