@@ -10,6 +10,7 @@ import type { AggregateDefinition, AppendableEvent, DefinedAggregate, ReadableEv
 import { foldEvent } from './fold-event.js';
 import { FoldGuard } from './fold-guard.js';
 import { NotJsonError, toJson } from './json.js';
+import type { KeepLiterals } from './keep-literals.js';
 import type { KnownEvents } from './known-events.js';
 import { defaultVersionsOf, isNewest, knownEvent, newestShape, rulesOf } from './known-events.js';
 
@@ -33,7 +34,7 @@ import { defaultVersionsOf, isNewest, knownEvent, newestShape, rulesOf } from '.
  * @throws INVALID_MODEL naming the place in the definition and what is wrong there
  */
 export function defineAggregate<const Type extends string, State, Schemas extends Record<string, unknown>>(
-  definition: AggregateDefinition<Type, State, Schemas>,
+  definition: AggregateDefinition<Type, State, Schemas, KeepLiterals<State>>,
 ): DefinedAggregate<Type, State, AppendableEvent<Schemas>, ReadableEvent<Schemas>> {
   return aggregateOf(checkDefinition(definition), new FoldGuard());
 }

@@ -19,13 +19,14 @@ import type { Key, ProjectedEvent, Projection } from './derived.js';
 import { type CalledFor, derivedFailure, eventContext } from './derived-failure.js';
 import { fingerprintOf } from './fingerprint.js';
 import { FoldGuard } from './fold-guard.js';
+import type { KeepLiterals } from './keep-literals.js';
 import { checkKey } from './ordered-key.js';
 
 /** A hundred years. */
 const EXPIRES_AFTER_MS_MAX = 100 * 366 * 24 * 60 * 60 * 1000;
 
-/** What `defineProjection` takes. `Total` is inferred from `initial` alone. */
-export type ProjectionDefinition<Of extends Aggregate, Type extends string, Total> = {
+/** What `defineProjection` takes. `Total` is inferred from `initial` alone. `Hint` only guides that: leave it out. */
+export type ProjectionDefinition<Of extends Aggregate, Type extends string, Total, Hint = never> = {
   /** 1 to 64 of `A-Z a-z 0-9 _ -`. `ringfold projection` takes this name. */
   name: string;
   /** Raise it when a function, or the content of events or states, changes. Nodes then rebuild the projection. */
@@ -38,19 +39,19 @@ export type ProjectionDefinition<Of extends Aggregate, Type extends string, Tota
    * Returns the key's total after one more event, at most 64 KiB as JSON. Undefined drops the key, which then starts
    * from `initial` again. It must be pure and synchronous, and must not change its arguments.
    */
-  add: (total: NoInfer<Total>, event: EventFrom<Of, Type>) => NoInfer<Total> | undefined;
+  add: (total: NoInfer<Total>, event: EventFrom<Of, Type>) => NoInfer<Total> | Hint | undefined;
   /** Drops a key and its total this long after its last event. Default: never. */
   expiresAfterMs?: number;
-} & (ByKey<NoInfer<Total>, EventFrom<Of, Type>> | ByCustomer);
+} & (ByKey<NoInfer<Total>, EventFrom<Of, Type>, Hint> | ByCustomer);
 
-interface ByKey<Total, Event> {
+interface ByKey<Total, Event, Hint> {
   /** Returns the key that the event counts for: a text, a number or a list of them. Undefined skips the event. */
   key: (event: Event) => Key | undefined;
   /**
    * Combines two totals. Each partition counts its own customers, and reads merge these totals in any order. The result
    * must equal the total of counting all events in one place.
    */
-  merge: (a: Total, b: Total) => Total;
+  merge: (a: Total, b: Total) => Total | Hint;
 }
 
 /** Each customer has its own total, which is removed with the customer. */
@@ -106,7 +107,7 @@ export function defineProjection<
   Of extends Aggregate,
   Total,
   const Type extends EventTypeOf<Of> = EventTypeOf<Of>,
->(definition: ProjectionDefinition<Of, Type, Total>): DefinedProjection<Total> {
+>(definition: ProjectionDefinition<Of, Type, Total, KeepLiterals<Total>>): DefinedProjection<Total> {
   return define(definition) as DefinedProjection<Total>;
 }
 

@@ -1,8 +1,16 @@
 import type { ZodType, z } from 'zod';
 import type { Aggregate, FoldedEvent, Retain } from './aggregate.js';
 
-/** What `defineAggregate` takes. `Schemas` is inferred from the events' schemas, `State` from `initial` alone. */
-export interface AggregateDefinition<Type extends string, State, Schemas extends Record<string, unknown>> {
+/**
+ * What `defineAggregate` takes. `Schemas` is inferred from the events' schemas, `State` from `initial` alone. `Hint`
+ * only guides that inference: leave it out.
+ */
+export interface AggregateDefinition<
+  Type extends string,
+  State,
+  Schemas extends Record<string, unknown>,
+  Hint = never,
+> {
   /** 1 to 64 of `A-Z a-z 0-9 _ -`. It is part of every stored event's key: never change it. */
   type: Type;
   /** Raise it whenever a fold or the state's shape changes: stored folded states of another version are ignored. */
@@ -13,7 +21,7 @@ export interface AggregateDefinition<Type extends string, State, Schemas extends
    * The events by name: 1 to 128 bytes without spaces at the ends. Names are stored with the events, so never change or
    * drop one. The name `*` stands for all events that are not listed.
    */
-  events: EventDefinitions<NoInfer<State>, Schemas>;
+  events: EventDefinitions<NoInfer<State>, Schemas, NoInfer<State> | Hint>;
   /**
    * The number of events between stored folded states, 1 to 10,000; default 8. A lower number means faster cold lookups
    * and more writes.
@@ -38,17 +46,17 @@ export interface AggregateDefinition<Type extends string, State, Schemas extends
    * With `retain`: converts a state of an earlier `stateVersion` to the current one, because its events may be gone. It
    * must be pure, like a fold.
    */
-  upgradeState?: (state: UpgradedState, fromVersion: number) => NoInfer<State>;
+  upgradeState?: (state: UpgradedState, fromVersion: number) => NoInfer<State> | Hint;
 }
 
 /** A state in the shape of an earlier version of the model. It is `any` so that authors can annotate it. */
 // biome-ignore lint/suspicious/noExplicitAny: as said above
 type UpgradedState = any;
 
-export type EventDefinitions<State, Schemas extends Record<string, unknown>> = {
+export type EventDefinitions<State, Schemas extends Record<string, unknown>, Folded> = {
   [Name in keyof Schemas]: Name extends '*'
-    ? UnlistedEventsDefinition<State, SchemaOf<Schemas[Name]>>
-    : EventDefinition<State, Name & string, SchemaOf<Schemas[Name]>>;
+    ? UnlistedEventsDefinition<State, SchemaOf<Schemas[Name]>, Folded>
+    : EventDefinition<State, Name & string, SchemaOf<Schemas[Name]>, Folded>;
 };
 
 /** An event without a schema accepts any data. */
@@ -81,11 +89,11 @@ export interface EventDefinition<State, Name extends string, Schema extends ZodT
 export type Allow<State, Event> = (state: State, event: Event) => true | string;
 
 /** Defines the events that are not listed. They keep the version that they were appended with, by default 1. */
-export interface UnlistedEventsDefinition<State, Schema extends ZodType> {
+export interface UnlistedEventsDefinition<State, Schema extends ZodType, Folded = State> {
   /** The schema for the data of all unlisted events. Default: any JSON. */
   schema?: Schema;
   /** Like the fold of a listed event. `event.type` is the event's name. */
-  fold: (state: State, event: EventOfType<string, z.output<Schema>>) => State;
+  fold: (state: State, event: EventOfType<string, z.output<Schema>>) => Folded;
   /** Decides whether an unlisted event may be appended. */
   allow?: Allow<State, EventOfType<string, z.output<Schema>>>;
 }

@@ -7,6 +7,7 @@ import type {
   ReadableEvent,
   SchemaOf,
 } from './definition.js';
+import type { KeepLiterals } from './keep-literals.js';
 
 interface TypedData {
   readonly type: string;
@@ -69,13 +70,8 @@ export interface ExtensionDefinition<State, Stored extends TypedData, Fields, Sc
   };
 }
 
-type Changes<Fields> = Partial<Fields> | KeepLiterals;
-
-/** No value has this type. Without it, the compiler widens the result of `() => ({ tier: 'gold' })` to a string. */
-interface KeepLiterals {
-  readonly '~never': never;
-  readonly [field: string]: '' | 0 | true | KeepLiterals;
-}
+/** Until `Fields` is inferred, it has its default, without any keys. */
+type Changes<Fields> = Partial<Fields> | KeepLiterals<keyof Fields>;
 
 type BuiltInEventExtensions<State, Fields, Stored extends TypedData> = {
   [Event in Stored as Event['type']]?: BuiltInEventExtension<
