@@ -1,4 +1,5 @@
 import type { ProfileDecision } from '../../core/shop/profile/decide.js';
+import type { UnusableFields } from '../../core/shop/profile/fields.js';
 import { TRAITS_BYTES_MAX, TRAITS_MAX } from '../../core/shop/profile/traits.js';
 import { shorten } from '../../lib/shorten.js';
 
@@ -21,12 +22,34 @@ export interface FieldWarning {
 
 /** Returns no warning if there are no paths. */
 export function fieldWarning(code: FieldWarning['code'], paths: readonly string[]): FieldWarning[] {
-  if (paths.length === 0) return [];
+  return paths.length === 0 ? [] : [{ code, message: sentenceOf(CAUSES[code], paths) }];
+}
+
+/**
+ * Imports flatten an object, and statements do not. A statement that is sent again after an upgrade would set new
+ * traits, and they could take the places of traits that fit today.
+ */
+export function leftOutWarning({ leftOut, objectTraits }: UnusableFields): FieldWarning[] {
+  if (objectTraits.length === 0) return fieldWarning('left-out', leftOut);
+  const objects = new Set(objectTraits);
+  const others = fieldWarning(
+    'left-out',
+    leftOut.filter((path) => !objects.has(path)),
+  );
+  const sentences = [
+    ...others.map(({ message }) => message),
+    sentenceOf('Objects are not traits, so these are left out', objectTraits),
+    'Send each field as a trait of its own, such as company_name for company.name.',
+  ];
+  return [{ code: 'left-out', message: sentences.join(' ') }];
+}
+
+function sentenceOf(cause: string, paths: readonly string[]): string {
   const named = paths
     .slice(0, NAMED_FIELDS_MAX)
     .map((path) => JSON.stringify(shorten(path, PATH_LENGTH_MAX)));
   const rest = paths.length > named.length ? ` and ${paths.length - named.length} more` : '';
-  return [{ code, message: `${CAUSES[code]}: ${named.join(', ')}${rest}.` }];
+  return `${cause}: ${named.join(', ')}${rest}.`;
 }
 
 export function unstoredWarnings({ surplus, unsupported }: ProfileDecision): FieldWarning[] {

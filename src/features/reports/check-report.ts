@@ -7,6 +7,7 @@ import { buyerNames } from '../../core/shop/buyer-names.js';
 import { ORDER_ITEMS_MAX } from '../../core/shop/customer-events.js';
 import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import type { ProfileStatement } from '../../core/shop/profile/decide.js';
+import type { UnusableFields } from '../../core/shop/profile/fields.js';
 import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
 import { STATED_TAGS_MAX } from '../../core/shop/profile/tags.js';
 import { TRAITS_MAX } from '../../core/shop/profile/traits.js';
@@ -46,8 +47,7 @@ export interface CheckedProfile extends Pick<ParsedReport, 'source' | 'import'> 
 
 export type CheckedReport = ({ readonly sale: SaleReport } | CheckedProfile) & {
   readonly customer: IdentifyRequest;
-  /** The paths of unusable side fields. */
-  readonly leftOut: readonly string[];
+  readonly unusable: UnusableFields;
 };
 
 /** @throws INVALID_ARGUMENT that names the field (details: `path`) */
@@ -66,7 +66,7 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
     );
   if (Object(json).import?.tags?.names?.length > STATED_TAGS_MAX)
     throw invalid('import.tags', `must have at most ${STATED_TAGS_MAX} tags`);
-  const { report, leftOut } = withUsableSideFields(json);
+  const { report, unusable } = withUsableSideFields(json);
   const { data, error } = (compiledSchema(reportSchema) as typeof reportSchema).safeParse(report);
   if (data === undefined) throw schemaError(error.issues);
   checkCharacters(data);
@@ -101,7 +101,7 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
       occurredAtMs: registeredAtMs ?? asOfMs,
       isPassive: registeredAtMs === undefined,
     };
-    return { source, import: data.import, statement, customer, leftOut };
+    return { source, import: data.import, statement, customer, unusable };
   }
   const { sale, atMs } = saleOf(data, nowMs);
   const customer = {
@@ -109,7 +109,7 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
     occurredAtMs: atMs ?? UNDATED_AT_MS,
     isPassive: Boolean(refund) || atMs === undefined,
   };
-  return { sale, customer, leftOut };
+  return { sale, customer, unusable };
 }
 
 function fieldCountOf(value: unknown): number {

@@ -15,7 +15,7 @@ import { reportOf } from '../../core/shop/sales/sale-report.js';
 import { forCustomer } from '../identity/for-customer.js';
 import { recordNamedSale } from '../identity/related-customers.js';
 import { InnerContext } from '../own-streams.js';
-import { fieldWarning } from '../profiles/warnings.js';
+import { leftOutWarning } from '../profiles/warnings.js';
 import { checkReport } from './check-report.js';
 import type { SalesParts } from './parts.js';
 import { reportProfile } from './report-profile.js';
@@ -45,7 +45,7 @@ export class Reporter {
             context,
           )
         : await reportProfile(this.#parts, checked, checked.customer, context);
-    return { ...result, warnings: [...result.warnings, ...fieldWarning('left-out', checked.leftOut)] };
+    return { ...result, warnings: [...result.warnings, ...leftOutWarning(checked.unusable)] };
   }
 
   /** Stores a report whose fields and times are already checked. With `keepsAddress`, it completes the profile. */

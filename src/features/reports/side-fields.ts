@@ -1,6 +1,6 @@
 /** A side field never costs a report: it is mended, or left out and named. Money, consent and ids are never touched. */
 import { customerEvents, ITEM_NAME_LENGTH_MAX } from '../../core/shop/customer-events.js';
-import { readProfile, textOf } from '../../core/shop/profile/fields.js';
+import { readProfile, textOf, type UnusableFields } from '../../core/shop/profile/fields.js';
 import { shorten } from '../../lib/shorten.js';
 import { paymentSchema } from './report-schema.js';
 
@@ -9,9 +9,9 @@ type Fields = Record<string, unknown>;
 const itemSchema = customerEvents.orderItemized.shape.items.element;
 
 /** Whatever else is wrong stays, for the schema to refuse. */
-export function withUsableSideFields(json: unknown): { report: unknown; leftOut: string[] } {
+export function withUsableSideFields(json: unknown): { report: unknown; unusable: UnusableFields } {
   const leftOut: string[] = [];
-  if (!isFields(json)) return { report: json, leftOut };
+  if (!isFields(json)) return { report: json, unusable: { leftOut, objectTraits: [] } };
   const report = { ...json };
   const { order, payment, profile } = json;
   if (isFields(order) && Array.isArray(order.items)) {
@@ -27,9 +27,12 @@ export function withUsableSideFields(json: unknown): { report: unknown; leftOut:
     const { name, email, phone, address, traits, ...rest } = profile;
     const usable = readProfile({ name, email, phone, address, traits });
     report.profile = { ...rest, ...usable.profile };
-    return { report, leftOut: leftOut.concat(usable.leftOut) };
+    return {
+      report,
+      unusable: { leftOut: leftOut.concat(usable.leftOut), objectTraits: usable.objectTraits },
+    };
   }
-  return { report, leftOut };
+  return { report, unusable: { leftOut, objectTraits: [] } };
 }
 
 function usableItem(given: unknown, path: string, leftOut: string[]): Fields[] {

@@ -8,7 +8,7 @@ import { type RejectionReason, TRACKING_SOURCE } from '../../core/write-keys.js'
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import type { Digest } from '../../ports/digest.js';
 import { ANY, STREAM_EXISTS } from '../own-streams.js';
-import { fieldWarning, unstoredWarnings } from '../profiles/warnings.js';
+import { leftOutWarning, unstoredWarnings } from '../profiles/warnings.js';
 import { linkAlias } from './alias.js';
 import type { Message } from './message.js';
 import type { OrderMessage } from './order-message.js';
@@ -117,7 +117,7 @@ export class MessageWriter {
       throw asRejection(thrown, 'refused-by-model');
     });
     if (outcome.isRepeat) return { written: 'repeated', warnings: [] };
-    const warnings = [...fieldWarning('left-out', traits.leftOut), ...unstoredWarnings(outcome)];
+    const warnings = [...leftOutWarning(traits), ...unstoredWarnings(outcome)];
     return { written: 'stored', warnings: warnings.map(profileWarning) };
   }
 

@@ -1,6 +1,6 @@
 /** Reads the traits of an identify message as a statement about a profile. */
 import type { ProfileStatement } from '../../core/shop/profile/decide.js';
-import { readProfile, type StatedProfile } from '../../core/shop/profile/fields.js';
+import { readProfile, type StatedProfile, type UnusableFields } from '../../core/shop/profile/fields.js';
 import { hasEmptyPart, withEmptyParts } from '../../core/shop/profile/partial-address.js';
 import { MomentError } from '../../lib/moment.js';
 import { type Fields, isFields, type Message } from './message.js';
@@ -9,15 +9,13 @@ import { EARLIEST_MS, momentOf } from './message-time.js';
 /** A Unix time below this is in seconds: as milliseconds it would lie in 1973. */
 const UNIX_SECONDS_MAX = 1e11;
 
-export interface Traits {
+export interface Traits extends UnusableFields {
   readonly profile: StatedProfile;
   readonly createdAtMs: number | undefined;
   /** The message has a time of registration, which may be unreadable. */
   readonly namesRegistration: boolean;
   /** What the event in `activity` keeps: all but the contact data that the profile has taken. */
   readonly others: Fields;
-  /** The paths of unusable fields. */
-  readonly leftOut: readonly string[];
 }
 
 /** Segment's specification reserves some names, and allows them in camel case and in snake case. */
@@ -38,7 +36,11 @@ export function readTraits(given: Fields): Traits {
   const [first, last] = [textOf(firstName ?? first_name), textOf(lastName ?? last_name)];
   // Half a name must not replace a whole one.
   const wholeName = textOf(name) ?? (first && last ? `${first} ${last}` : name);
-  const { profile, leftOut } = readProfile({
+  const {
+    profile,
+    leftOut: unusable,
+    objectTraits,
+  } = readProfile({
     name: wholeName,
     email,
     phone,
@@ -48,13 +50,20 @@ export function readTraits(given: Fields): Traits {
   const created = [createdAt, created_at].find((value) => isFields(value) || textOf(value) !== undefined);
   const createdAtMs = timeOf(created);
   const namesRegistration = created !== undefined;
-  if (createdAtMs === undefined && namesRegistration) leftOut.push('createdAt');
+  const leftOut = createdAtMs === undefined && namesRegistration ? [...unusable, 'createdAt'] : unusable;
   // An older cluster, or a model's own customer, keeps no partial address in the profile.
   const isPartial = !!profile.address && hasEmptyPart(withEmptyParts(profile.address));
   const others = Object.entries(given).filter(
     ([field]) => field === 'traits' || !Object.hasOwn(profile, field) || (field === 'address' && isPartial),
   );
-  return { profile, createdAtMs, namesRegistration, others: Object.fromEntries(others), leftOut };
+  return {
+    profile,
+    createdAtMs,
+    namesRegistration,
+    others: Object.fromEntries(others),
+    leftOut,
+    objectTraits,
+  };
 }
 
 export function statementOf({ profile, createdAtMs }: Traits, message: Message): ProfileStatement {

@@ -1,8 +1,9 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import type { ReportedProfile } from '../../../src/client/index.js';
+import { connectAdmin, type ReportedProfile } from '../../../src/client/index.js';
 import { customer, sanitize } from '../../../src/core/model/index.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
+import { run } from '../../support/command-line.js';
 import { runAt } from '../../support/real-node.js';
 import { TrackedShop } from '../../support/tracked-shop.js';
 
@@ -40,6 +41,17 @@ describe('an identify message', () => {
     await shop.post('batch', { batch });
     expect(await shop.activity(id)).toHaveLength(20);
     expect(await typesOf()).toEqual(['registered', 'traits-changed']);
+  });
+
+  it('says that an object is no trait, and what to send instead', async () => {
+    await identify(1, { plan: 'pro', company: { id: 'co-acme', name: 'Acme' } });
+    expect((await stateOf()).profile.traits).toEqual({ plan: 'pro' });
+    const { stdout } = await run(['write-key', 'warnings', 'shop'], {
+      adminAt: () => connectAdmin(shop.node.controlAddress),
+    });
+    expect(stdout.replace(/\s+/g, ' ')).toContain(
+      'Objects are not traits, so these are left out: "traits.company". Send each field as a trait of its own, such as company_name for company.name.',
+    );
   });
 
   it('loses to a later repeat, and stays in the history', async () => {
@@ -223,7 +235,8 @@ describe('bad input', () => {
       headers: { 'content-type': 'application/json' },
       body: `{"source":"crm","customerId":"${id}","profile":{"name":"<b>","phone":"ask me","traits":${traits}}}`,
     });
-    const names = '"phone", "traits.__proto__", "traits.a.b", "traits.firm"';
+    const names =
+      '"phone", "traits.__proto__", "traits.a.b". Objects are not traits, so these are left out: "traits.firm".';
     expect(await response.json()).toMatchObject({
       warnings: [{ code: 'left-out', message: expect.stringContaining(names) }],
     });

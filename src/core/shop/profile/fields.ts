@@ -72,10 +72,16 @@ export interface StatedProfile {
 
 const CONTACT_READERS = { name: readName, email: readEmail, phone: readPhone, address: readAddress };
 
+export interface UnusableFields {
+  /** The paths of the fields. */
+  readonly leftOut: readonly string[];
+  /** The paths among them of traits whose value is an object. */
+  readonly objectTraits: readonly string[];
+}
+
 /** Returns the usable part of a profile, and the paths of the rest. Empty contact data states nothing. */
-export function readProfile(given: Partial<Record<keyof StatedProfile, unknown>>): {
+export function readProfile(given: Partial<Record<keyof StatedProfile, unknown>>): UnusableFields & {
   profile: StatedProfile;
-  leftOut: string[];
 } {
   const contact: Record<string, unknown> = {};
   const leftOut: string[] = [];
@@ -91,7 +97,17 @@ export function readProfile(given: Partial<Record<keyof StatedProfile, unknown>>
       if (usable[part] === undefined && !isEmpty(Object(value)[part])) leftOut.push(`address.${part}`);
   }
   const { traits, leftOut: names } = readTraits(Object(given.traits));
-  return { profile: { ...contact, traits }, leftOut: [...leftOut, ...names.map((name) => `traits.${name}`)] };
+  const pathOf = (name: string) => `traits.${name}`;
+  const objects = names.filter((name) => isObject(Object(given.traits)[name]));
+  return {
+    profile: { ...contact, traits },
+    leftOut: [...leftOut, ...names.map(pathOf)],
+    objectTraits: objects.map(pathOf),
+  };
+}
+
+function isObject(value: unknown): boolean {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 export function textOf(value: unknown): string | undefined {
