@@ -1,8 +1,16 @@
 import type { Identifiers, Person, PersonLookupOptions } from '../client/people-types.js';
 import type { Client } from '../client/types.js';
+import { isContactKind } from '../core/doubtful-customers.js';
 import { RingfoldError } from '../core/errors.js';
+import type { Identifier } from '../core/people.js';
 import { printable } from '../lib/printable.js';
 import type { Session } from '../tools/terminal/session.js';
+import { ringfoldWords } from './output/ringfold-words.js';
+import { shellWord } from './output/shell-command.js';
+
+/** Advice must not hold up the answer for long. */
+const ADVICE_DEADLINE_MS = 3000;
+const NAMED_CUSTOMERS_MAX = 5;
 
 const KIND_AND_VALUE = /^([A-Za-z][\w-]*)=(.+)$/s;
 
@@ -36,7 +44,8 @@ export async function findPerson(
   include?: PersonLookupOptions['include'],
 ): Promise<Person | undefined> {
   const person = await personNamed(client, who, { ...session.callOptions, aggregate, include });
-  if (person === undefined && !session.settings.json) await session.notes.prose(printable(nobodyText(who)));
+  if (person === undefined && !session.settings.json)
+    await session.notes.prose(printable(await nobodyText(session, client, who)));
   return person;
 }
 
@@ -52,8 +61,47 @@ export async function personNamed(
   );
 }
 
-function nobodyText(who: string): string {
-  if (looksLikeIdentifier(who))
-    return `Nobody has the identifier ${who}. To search the profiles too, use \`ringfold find\`.`;
-  return `There is no customer ${who}.${who.includes('@') ? ` To look up an address, write email=${who}` : ''}`;
+async function nobodyText(session: Session, client: Client, who: string): Promise<string> {
+  const isIdentifier = looksLikeIdentifier(who);
+  const nobody = isIdentifier ? `Nobody has the identifier ${who}.` : `There is no customer ${who}.`;
+  const { kind, value } = identifierIn(who);
+  const canBeInProfile = isIdentifier ? isContactKind(kind) : who.includes('@');
+  const options = { ...session.callOptions, deadlineMs: ADVICE_DEADLINE_MS };
+  const identifier = shellWord(`${kind}=${value}`);
+  const search = isIdentifier ? `${nobody} To search the profiles too, use \`ringfold find\`.` : nobody;
+  if (!canBeInProfile) return search;
+  try {
+    if (!isIdentifier && (await client.person({ [kind]: value }, options)) !== undefined)
+      return `${nobody} To look up an address, write ${identifier}`;
+    const found = await client.find(kind, value, { ...options, limit: NAMED_CUSTOMERS_MAX + 1 }).toArray();
+    const ids = found.map(({ customerId }) => customerId);
+    return `${nobody} ${profilesText(ringfoldWords(session.terminal), ids, identifier)}`;
+  } catch (thrown) {
+    if (RingfoldError.from(thrown).code === 'CANCELLED') throw thrown;
+    // The account may not search, or the index is not ready.
+    return search;
+  }
+}
+
+/** `append` stores an address in the profile, and does not make it an identifier. */
+function profilesText(ringfold: string, ids: readonly string[], identifier: string): string {
+  const [id, ...others] = ids;
+  if (id === undefined) return 'No profile has it either.';
+  if (others.length > 0) {
+    const named =
+      ids.slice(0, NAMED_CUSTOMERS_MAX).join(', ') + (ids.length > NAMED_CUSTOMERS_MAX ? ', …' : '');
+    return `Several profiles have it: ${named}. Look at each with \`${ringfold} person\` and its id.`;
+  }
+  return (
+    `The profile of ${id} has it: see \`${ringfold} person ${id.startsWith('-') ? '-- ' : ''}${shellWord(id)}\`. ` +
+    `If it is verified, make it an identifier: \`${ringfold} identify ${shellWord(`customerId=${id}`)} ${identifier}\``
+  );
+}
+
+/** Reads a word that is not `KIND=VALUE` as an email address. */
+export function identifierIn(who: string): Identifier {
+  const [kind, value] = Object.entries(
+    looksLikeIdentifier(who) ? parseIdentifiers([who]) : { email: who },
+  )[0]!;
+  return { kind, value: String(value) };
 }

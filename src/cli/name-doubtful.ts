@@ -8,12 +8,11 @@ import {
   knownIdsOf,
 } from '../core/doubtful-customers.js';
 import { RingfoldError } from '../core/errors.js';
-import type { Identifier } from '../core/people.js';
 import { isProvisional } from '../core/provisional-marks.js';
 import { IDENTITY_AGGREGATE } from '../core/reserved.js';
 import { printable } from '../lib/printable.js';
 import type { Session } from '../tools/terminal/session.js';
-import { looksLikeIdentifier, parseIdentifiers } from './find-person.js';
+import { identifierIn, looksLikeIdentifier } from './find-person.js';
 
 /** A person may have thousands of sales. */
 const RELATED_DEADLINE_MS = 60_000;
@@ -92,13 +91,6 @@ async function withAddress(client: Client, { callOptions }: Session, customerId:
   const address =
     Object(person?.state).profile?.email ?? identifiers.find(({ kind }) => kind === 'email')?.value;
   return address && address !== customerId ? `${customerId} (${address})` : customerId;
-}
-
-function identifierIn(who: string): Identifier {
-  const [kind, value] = Object.entries(
-    looksLikeIdentifier(who) ? parseIdentifiers([who]) : { email: who },
-  )[0]!;
-  return { kind, value: String(value) };
 }
 
 function searchOf({ callOptions }: Session, client: Client): CustomerSearch {

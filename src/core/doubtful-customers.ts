@@ -96,3 +96,8 @@ export async function addressRivalry(
 export function knownIdsOf(customers: readonly Pick<PersonCustomer, 'customerId' | 'kind'>[]): string[] {
   return customers.filter(({ kind }) => kind !== 'anonymous').map(({ customerId }) => customerId);
 }
+
+/** Whether a profile can have an identifier of this kind. The index of the same name finds it there. */
+export function isContactKind(kind: string | undefined): boolean {
+  return kind === 'email' || kind === 'phone';
+}
