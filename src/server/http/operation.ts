@@ -66,6 +66,8 @@ export interface Operation extends Description {
   readonly parameters: z.ZodObject;
   /** `parameters` as JSON Schema. */
   readonly parameterSchemas: ReadonlyMap<string, z.core.JSONSchema.JSONSchema>;
+  /** The error for a missing one quotes its description. */
+  readonly requiredParameters: readonly string[];
   readonly body?: z.ZodType;
   readonly answer?: z.ZodType;
   checkRights?(caller: Caller, parameters: object): void;
@@ -77,6 +79,11 @@ export function operation<Shape extends z.ZodRawShape, Body = undefined, Answer 
 ): Operation {
   const shape: z.ZodRawShape = definition.parameters;
   const parameters = z.object(definition.isStream ? shape : { ...shape, deadlineMs });
-  const { properties = {} } = z.toJSONSchema(parameters, { io: 'input' });
-  return { ...definition, parameters, parameterSchemas: new Map(Object.entries(properties)) } as Operation;
+  const { properties = {}, required: requiredParameters = [] } = z.toJSONSchema(parameters, { io: 'input' });
+  return {
+    ...definition,
+    parameters,
+    requiredParameters,
+    parameterSchemas: new Map(Object.entries(properties)),
+  } as Operation;
 }

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { ALL } from '../../core/access/account.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
-import { doubtfulCustomers } from '../../core/doubtful-customers.js';
+import { doubtfulCustomers, isContactKind } from '../../core/doubtful-customers.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { parsePath } from '../../core/model/path-text.js';
@@ -63,7 +63,7 @@ function getPerson({ calls }: HttpEnvironment): Operation {
         orderLimit,
       };
       const { person, aggregates, segments, orders } = await calls.getPersonOverview(request, context);
-      found(person);
+      found(person, by ?? (id.includes('@') ? 'email' : undefined));
       return {
         id: person.personId,
         version: versionOf(person),
@@ -176,7 +176,7 @@ function removePerson({ calls }: HttpEnvironment): Operation {
     rights: "`--remove '*'` and `--read customer`",
     parameters: {
       ...CUSTOMER,
-      version: z.string().describe('The `version` of the person as you have seen it.'),
+      version: z.string().describe('Read the person first, and pass its `version`.'),
       ...RECEIPT,
     },
     answer: schemas.RemovedPerson,
@@ -215,9 +215,16 @@ export function whoOf(id: string, by: string | undefined): PersonRequest['who'] 
   return id;
 }
 
-export function found<Found extends Pick<Person, 'personId'>>(person: Found): Found {
-  if (person.personId === '') throw new HttpRefusal(404, 'there is no such person');
-  return person;
+/**
+ * Only names the search of the profiles. It asks every partition, and programs often look up persons who do not exist.
+ * @param kind the kind of identifier that the caller has meant
+ */
+export function found<Found extends Pick<Person, 'personId'>>(person: Found, kind?: string): Found {
+  if (person.personId !== '') return person;
+  const advice = isContactKind(kind)
+    ? `. by=${kind} finds only identifiers. To search the profiles, use GET /v1/customers?index=${kind}&key=VALUE`
+    : '';
+  throw new HttpRefusal(404, `there is no such person${advice}`);
 }
 
 function expectationOf({ customers }: Person) {

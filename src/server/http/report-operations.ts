@@ -93,6 +93,7 @@ function listOrders({ calls }: HttpEnvironment): Operation {
     async run({ id, by, limit, pageToken = '' }, { context }) {
       const { customerIds: _, ...page } = found(
         await calls.listOrders({ who: whoOf(id, by), limit, pageToken }, context),
+        by,
       );
       return { ...page, orders: page.orders.map(orderJson), nextPageToken: page.nextPageToken || undefined };
     },

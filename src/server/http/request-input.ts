@@ -53,6 +53,11 @@ export function readParameters(
     } else if (name in given) throw invalid(`the parameter ${name} is given twice`);
     else given[name] = typed(text, schema.type);
   }
+  const missing = operation.requiredParameters.find((name) => !(name in given));
+  if (missing !== undefined)
+    throw invalid(
+      `the query lacks the parameter "${missing}". ${parameterSchemas.get(missing)!.description}`,
+    );
   return checked(operation.parameters, given, 'the parameter');
 }
 
@@ -79,7 +84,8 @@ function checked<Value>(schema: z.ZodType<Value>, value: unknown, what: string):
   const result = schema.safeParse(value);
   if (result.success) return result.data;
   const { path, message } = mostSpecific(result.error.issues[0]!);
-  if (message.includes('expected nonoptional')) throw invalid(`${what} lacks "${jsonPath(path)}"`);
+  if (path.length > 0 && message.endsWith('received undefined'))
+    throw invalid(`${what} lacks "${jsonPath(path)}"`);
   const place = path.length === 0 ? what : `${what} "${jsonPath(path)}"`;
   throw invalid(shorten(`${place} is wrong: ${message.replace('Invalid input: ', '')}`, REASON_LENGTH_MAX));
 }
