@@ -124,6 +124,9 @@ export interface SegmentExplanation {
   readonly reason: Reason | undefined;
 }
 
+/** @limit segments Customers in the sample of a preview. The count is then an estimate. */
+export const SAMPLED_CUSTOMERS_MAX = 2000;
+
 export interface SegmentPreview {
   /** The customers in the sample. */
   readonly sampled: number;
@@ -132,6 +135,7 @@ export interface SegmentPreview {
   /** All customers. It is an estimate unless the sample has them all. */
   readonly customers: number;
   readonly estimate: number;
+  /** False if there are over 2,000 customers, or if the node could not evaluate them all in half of the deadline. */
   readonly isExact: boolean;
   /** The customers in the sample whose person could not be evaluated. They count as not matching. */
   readonly failed: number;

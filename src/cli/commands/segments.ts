@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Command, InvalidArgumentError } from 'commander';
 import type { Client, Condition, Segment, SegmentReason } from '../../client/index.js';
+import { SAMPLED_CUSTOMERS_MAX } from '../../core/segments.js';
 import { csvLine } from '../../lib/csv-line.js';
 import { ageText } from '../../lib/duration.js';
 import { counted, printable } from '../../lib/printable.js';
@@ -219,6 +220,8 @@ async function preview(session: Session, _: object, file: string): Promise<ExitC
     ? personsText(matching)
     : `about ${personsText(estimate)}: ${matching} in a sample of ${sampled} customers`;
   await session.out.line(session.settings.json ? JSON.stringify(found) : text);
+  if (!isExact && found.customers <= SAMPLED_CUSTOMERS_MAX)
+    await session.notes.prose('The time ran out. For an exact count, allow more, such as --deadline 60s.');
   if (failed > 0)
     await session.notes.prose(
       `Left out: ${counted(failed, 'customer')} that could not be evaluated, ` +

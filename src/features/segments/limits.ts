@@ -24,8 +24,9 @@ export const SEGMENT_LIMITS = {
   pageTraitsBytesMax: 2 * 1024 * 1024,
   /** @limit segments Time by which the count and the list of members can lag. The segment's `problem` then says so. */
   behindMsMax: 60_000,
-  /** @limit segments Customers in the sample of a preview. The count is then an estimate. */
-  sampledCustomersMax: 2000,
-  /** @limit segments Time for the sample of a preview. The sample is smaller. */
+  /**
+   * @limit segments Time for the sample of a preview. The sample is smaller. If all customers fit into the sample, the
+   * preview may take half of the call's deadline.
+   */
   previewMsMax: 2000,
 } as const;

@@ -2,10 +2,12 @@
 
 import type { CallContext } from '../../core/customer-store.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../core/hash.js';
+import { LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
-import type { SegmentPreview } from '../../core/segments.js';
+import { SAMPLED_CUSTOMERS_MAX, type SegmentPreview } from '../../core/segments.js';
 import { batchesOf } from '../../lib/batches.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
+import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { PersonMembers, storedPerson } from '../identity/person-reading.js';
 import { evaluate } from './evaluate.js';
@@ -13,7 +15,7 @@ import { SEGMENT_LIMITS } from './limits.js';
 import { type FactSources, isDataFailure, PersonFacts } from './person-facts.js';
 import type { Rule } from './rule.js';
 
-const PAGE_CUSTOMERS = 200;
+const BATCH_CUSTOMERS = 200;
 /** Persons that one call evaluates at once. Other calls get their turn in between. */
 const AT_ONCE = 16;
 
@@ -45,16 +47,29 @@ export async function preview(
       return (await evaluate(rule, new PersonFacts(sources, new PersonMembers(person.members), reading)))
         .holds;
     });
-  let [sampled, matching, failed, share] = [0, 0, 0, 1];
-  for await (const { customerIds, isLast } of samplePages(sources, context)) {
-    const results = await inTurns(sources, customerIds, (id) => counts(id).catch(unlessDataFailure), context);
-    sampled += results.length;
-    matching += results.filter(Boolean).length;
-    failed += results.filter((result) => result === undefined).length;
-    share = isLast ? 1 : (customerHash('', customerIds.at(-1)!) + 1) / HASH_SPACE_SIZE;
-  }
-  const [customers, estimate] = [Math.round(sampled / share), Math.round(matching / share)];
-  return { sampled, matching, customers, estimate, isExact: share === 1, failed };
+  const { clock } = sources.parts;
+  const startMs = clock.monotonicMs();
+  const { customerIds, isEverybody } = await drawSample(sources, context);
+  // An exact count is worth a longer wait. The other half of the time is for the batch that is under way.
+  const exactMs = isEverybody ? (context.deadlineMs - startMs) / 2 : 0;
+  const results: (boolean | undefined)[] = [];
+  for (const batch of batchesUntil(
+    clock,
+    customerIds,
+    startMs + Math.max(SEGMENT_LIMITS.previewMsMax, exactMs),
+  ))
+    results.push(...(await inTurns(sources, batch, (id) => counts(id).catch(unlessDataFailure), context)));
+  const sampled = results.length;
+  const matching = results.filter(Boolean).length;
+  const failed = results.filter((result) => result === undefined).length;
+  const isExact = isEverybody && sampled === customerIds.length;
+  const scale = isExact
+    ? 1
+    : isEverybody
+      ? customerIds.length / sampled
+      : HASH_SPACE_SIZE / (customerHash('', customerIds[sampled - 1]!) + 1);
+  const [customers, estimate] = [Math.round(sampled * scale), Math.round(matching * scale)];
+  return { sampled, matching, customers, estimate, isExact, failed };
 }
 
 export async function sampledStates(
@@ -80,19 +95,36 @@ export async function* sampledStatePages(
     );
     return found.status === 'found' ? parseJsonBytes(found.state) : undefined;
   };
-  for await (const { customerIds } of samplePages(sources, context))
-    yield await inTurns(sources, customerIds, (id) => stateOf(id).catch(unlessDataFailure), context);
+  const { clock } = sources.parts;
+  const untilMs = clock.monotonicMs() + SEGMENT_LIMITS.previewMsMax;
+  for (const batch of batchesUntil(clock, (await drawSample(sources, context)).customerIds, untilMs))
+    yield await inTurns(sources, batch, (id) => stateOf(id).catch(unlessDataFailure), context);
 }
 
-async function* samplePages({ parts: { streams, clock } }: FactSources, context: CallContext) {
-  const untilMs = clock.monotonicMs() + SEGMENT_LIMITS.previewMsMax;
+async function drawSample({ parts: { streams } }: FactSources, context: CallContext) {
+  const customerIds: string[] = [];
   let pageToken = '';
-  for (let count = 0; count < SEGMENT_LIMITS.sampledCustomersMax; count += PAGE_CUSTOMERS) {
-    const request = { index: undefined, keys: {}, isDescending: false, limit: PAGE_CUSTOMERS, pageToken };
-    const page = await streams.calls.find(request, context);
+  do {
+    // A full page may have a token although nobody follows, so only one more customer proves that there are more.
+    const limit = Math.min(SAMPLED_CUSTOMERS_MAX + 1 - customerIds.length, LIMITS.pageItemsMax);
+    const page = await streams.calls.find(
+      { index: undefined, keys: {}, isDescending: false, limit, pageToken },
+      context,
+    );
+    customerIds.push(...page.customers.map(({ customerId }) => customerId));
     pageToken = page.nextPageToken;
-    yield { customerIds: page.customers.map(({ customerId }) => customerId), isLast: pageToken === '' };
-    if (pageToken === '' || clock.monotonicMs() >= untilMs) return;
+  } while (pageToken !== '' && customerIds.length <= SAMPLED_CUSTOMERS_MAX);
+  return {
+    customerIds: customerIds.slice(0, SAMPLED_CUSTOMERS_MAX),
+    isEverybody: customerIds.length <= SAMPLED_CUSTOMERS_MAX,
+  };
+}
+
+/** Yields the first batch however late it is. */
+function* batchesUntil(clock: Clock, customerIds: readonly string[], untilMs: number) {
+  for (const batch of batchesOf(customerIds, BATCH_CUSTOMERS)) {
+    yield batch;
+    if (clock.monotonicMs() >= untilMs) return;
   }
 }
 

@@ -40,6 +40,7 @@ async function withSegment(condition: Condition) {
   await opened.append('ana', anEvent('registered', { name: 'Ana' }), anOrder('1'));
   return {
     ...opened,
+    shared,
     part,
     segments,
     evaluate: (customerId: string, backfill?: Backfill) =>
@@ -74,6 +75,40 @@ describe('the list of members', () => {
     await expect.poll(members).toMatchObject([{ name: 'Ana' }]);
     fail('get', 'FOLD_FAILED', isCustomer);
     expect(await members()).toMatchObject(expected);
+  });
+});
+
+describe('a preview of 606 customers on a busy node', () => {
+  const DEADLINE_MS = 1_000_000;
+
+  it('is exact within half of its deadline, and an estimate after that', async () => {
+    const { append, calls, clock, shared } = await withSegment(BY_STATE);
+    await Promise.all(Array.from({ length: 605 }, (_, at) => append(`c-${at}`, anOrder('1'))));
+    const startMs = clock.monotonicMs();
+    const evaluated = new Set<string>();
+    let eachMs = 0;
+    const { get } = calls;
+    calls.get = (request, context) => {
+      if (isCustomer(request)) evaluated.add(request.customerId);
+      return get(request, context);
+    };
+    const segments = new NodeSegments({
+      ...shared,
+      parts: { ...shared.parts, clock: { ...clock, monotonicMs: () => startMs + evaluated.size * eachMs } },
+      progress: async () => ({ parts: [], counts: [] }),
+    });
+    const previewWith = (customerMs: number) => {
+      eachMs = customerMs;
+      evaluated.clear();
+      const context = { ...anyCall, deadlineMs: startMs + DEADLINE_MS };
+      return segments.previewSegment({ condition: JSON.stringify(BY_STATE) }, context);
+    };
+    expect(await previewWith(DEADLINE_MS / 1500)).toMatchObject({ isExact: true, estimate: 606 });
+    expect(await previewWith(DEADLINE_MS / 700)).toMatchObject({
+      isExact: false,
+      sampled: 400,
+      customers: 606,
+    });
   });
 });
 
