@@ -98,7 +98,10 @@ export type Expected = 'any' | 'no_stream' | 'stream_exists' | RevisionInput;
 export interface AppendOptions extends CallOptions {
   /** Default `customer`. */
   aggregate?: string | undefined;
-  /** A UUID as text. Default: a new one. Repeating an append with the same id returns the first result. */
+  /**
+   * A UUID, or another unique text, which is hashed into one like HTTP's `Idempotency-Key`. Default: a new UUID.
+   * Repeating an append with the same id returns the first result.
+   */
   appendId?: string | undefined;
   /** The condition that the stream must meet. Default `any`. */
   expected?: Expected | undefined;

@@ -27,6 +27,8 @@ export const LIMITS = {
   restoredVersionMax: 2 ** 48,
   /** The end of the year 9999. An event may have occurred any time before that, and the difference is stored. */
   restoredTimeMsMax: 253_402_300_799_999,
+  /** @limit common Size of an append id or `Idempotency-Key` that is no UUID, in UTF-8. `INVALID_ARGUMENT`. */
+  appendKeyBytesMax: 255,
   /** @limit common Events in one append. `REQUEST_TOO_LARGE`. Send several appends. */
   eventsPerAppendMax: 1000,
   /**

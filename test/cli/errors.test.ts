@@ -188,7 +188,7 @@ describe('the command line', () => {
     [['transfer-leader', 'x', 'y'], "error: partition 'x' is invalid. A partition is"],
     [['events', 'alice', '--limit', '0'], 'It must be a whole number of at least 1.'],
     [['append', 'alice', 'tagged', '--expected', 'nothing'], 'It must be any, no_stream, stream_exists, or'],
-    [['append', 'alice', 'tagged', '--append-id', '7'], 'It must be a UUID like'],
+    [['append', 'alice', 'tagged', '--append-id', ''], 'It must have 1 to 255 bytes'],
     [['tail', '--checkpoint', 'x', '--from-beginning'], 'cannot be used with --'],
     [['import', 'x', '--format', 'xml'], 'Allowed choices are jsonl, json, csv, xlsx, cdnow.'],
   ])('%j is wrong', async (words, message) => {

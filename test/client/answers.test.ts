@@ -39,6 +39,12 @@ const event = {
 };
 
 describe('answers of the client', () => {
+  it("keep their revisions exactly in a copy, with the manual's replacer", () => {
+    const copy = { ...lookup({ status: 'removed', revision: Number.MAX_SAFE_INTEGER, sessionToken: 's' }) };
+    const json = JSON.stringify(copy, (_, value) => (typeof value === 'bigint' ? Number(value) : value));
+    expect(json).toBe('{"status":"removed","revision":9007199254740991,"sessionToken":"s"}');
+  });
+
   it('are JSON with revisions and times as text', () => {
     const roundTrip = (answer: unknown) => JSON.parse(JSON.stringify(answer));
     const iso = '2023-05-06T00:00:00.000Z';

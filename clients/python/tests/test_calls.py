@@ -231,7 +231,7 @@ class Calls(IsolatedAsyncioTestCase):
             self.fails("REQUEST_TOO_LARGE", client.append(who, tagged("x" * 5_000_000))),
             self.fails("INVALID_ARGUMENT", client.append(who, [])),
             self.fails("INVALID_ARGUMENT", client.append(who, tagged("a"), expected=True)),
-            self.fails("INVALID_ARGUMENT", client.append(who, tagged("a"), append_id="order-1")),
+            self.fails("INVALID_ARGUMENT", client.append(who, tagged("a"), append_id="")),
             self.fails("INVALID_ARGUMENT", client.get("")),
             self.fails("INVALID_ARGUMENT", client.get(who, at_revision=2**53)),
             self.fails("INVALID_ARGUMENT", client.get(who, at_time=datetime(2020, 1, 1))),

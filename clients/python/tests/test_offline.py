@@ -13,6 +13,7 @@ from ringfold import ConflictError, RingfoldError, Tls, connect
 from ringfold import _messages as pb
 from ringfold._errors import from_status
 from ringfold._identifiers import customer_hash, new_append_id
+from ringfold._requests import append_id
 from ringfold._routes import Routes
 from ringfold._target import Target, parse_target
 
@@ -29,6 +30,20 @@ class Offline(TestCase):
     def test_append_ids_are_distinct_uuids_of_version_7(self) -> None:
         ids = {UUID(bytes=new_append_id()) for _ in range(1000)}
         self.assertEqual([one.version for one in ids], [7] * 1000)
+
+    def test_a_text_gives_the_append_id_that_http_gives(self) -> None:
+        for text, expected in [
+            ("evt_123", "a404468e-8bb9-8ce1-92e1-187db3836205"),
+            (' "evt_123" ', "a404468e-8bb9-8ce1-92e1-187db3836205"),
+            ("größe-1", "4e1af40d-9142-80bb-a19a-a7df9df774db"),
+            ("7C0E6A3E-52A1-4F7E-9A39-0F6D5C1E2B11", "7c0e6a3e-52a1-4f7e-9a39-0f6d5c1e2b11"),
+            ('"7c0e6a3e-52a1-4f7e-9a39-0f6d5c1e2b11"', "7c0e6a3e-52a1-4f7e-9a39-0f6d5c1e2b11"),
+            ("7c0e6a3e52a14f7e9a390f6d5c1e2b11", "7c0e6a3e-52a1-4f7e-9a39-0f6d5c1e2b11"),
+        ]:
+            self.assertEqual(str(UUID(bytes=append_id(text))), expected)
+        self.assertEqual(len(append_id("k" * 255)), 16)
+        for refused in ["", '""', "k" * 256, "ö" * 128, "a\ud83d"]:
+            self.assertRaises(RingfoldError, append_id, refused)
 
     def test_routes_follow_splits_and_departures(self) -> None:
         routes = Routes()

@@ -4,7 +4,7 @@ import type { AppendResult, Expected, NewEvent } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { ACTIVITY, ACTIVITY_ADVICE } from '../../core/model/check-event.js';
 import { counted, printable } from '../../lib/printable.js';
-import { parseCount, parseExpected, parseTime, parseUuid } from '../../tools/input/arguments.js';
+import { parseAppendId, parseCount, parseExpected, parseTime } from '../../tools/input/arguments.js';
 import { readEventsFile } from '../../tools/input/events-file.js';
 import { checkArgumentText, readJsonArgument } from '../../tools/input/json-argument.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -34,9 +34,9 @@ export function addAppendCommand(program: Command, parts: ProgramParts): void {
     .option('--events <file>', 'append all events in this file atomically; - reads stdin')
     .option('--aggregate <type>', "the customer's aggregate", 'customer')
     .option(
-      '--append-id <uuid>',
-      'id of this append; a repeat with the same id changes nothing (default: a new id)',
-      parseUuid,
+      '--append-id <id>',
+      'a UUID or another unique text; a repeat with the same id changes nothing (default: a new id)',
+      parseAppendId,
     )
     .option(
       '--expected <revision>',

@@ -6,9 +6,11 @@ import type {
   ProposedEvent,
   StreamEvents,
 } from '../../core/customer-store.js';
+import { LIMITS } from '../../core/limits.js';
 import { checkCustomerId, checkEventType } from '../../core/names.js';
+import { keyedUuid } from '../../lib/keyed-uuid.js';
 import { randomUuid } from '../../lib/random-uuid.js';
-import { timedUuid, uuidBytes, uuidText } from '../../lib/uuid.js';
+import { timedUuid, uuidBytes } from '../../lib/uuid.js';
 import { checkFieldNames, checkText, invalid, revisionNumber, shown, timeMs } from '../check-arguments.js';
 import type { AppendItem, Expected, NewEvent } from '../types.js';
 import { jsonBytes, metadataBytes } from './json-bytes.js';
@@ -102,9 +104,13 @@ function eventVersion(version: number | undefined, place: string): number | unde
 /** Default: a new one. @throws INVALID_ARGUMENT */
 export function appendIdBytes(appendId: string | undefined): Uint8Array {
   if (appendId === undefined) return timedUuid(randomUuid(), Date.now());
-  const bytes = typeof appendId === 'string' ? uuidBytes(appendId) : undefined;
+  const { appendKeyBytesMax } = LIMITS;
+  const isText = typeof appendId === 'string' && appendId.isWellFormed();
+  const bytes = isText
+    ? (uuidBytes(appendId) ?? keyedUuid(Buffer.from(appendId), appendKeyBytesMax))
+    : undefined;
   if (bytes === undefined) {
-    throw invalid(`appendId must be a UUID like ${uuidText(randomUuid())}, not ${shown(appendId)}`);
+    throw invalid(`appendId must be a text of 1 to ${appendKeyBytesMax} bytes, not ${shown(appendId)}`);
   }
   return bytes;
 }

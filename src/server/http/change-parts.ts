@@ -1,12 +1,11 @@
 /** What appends and writes share: conditions, append ids, events and revisions. */
 
-import { createHash } from 'node:crypto';
 import { checkEventCount } from '../../codec/wire/append.js';
 import type { AppendResult, ExpectedRevision, ProposedEvent } from '../../core/customer-store.js';
+import { LIMITS } from '../../core/limits.js';
 import { checkEventType } from '../../core/names.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
-import { uuidBytes } from '../../lib/uuid.js';
-import { HTTP_LIMITS } from './limits.js';
+import { keyedUuid } from '../../lib/keyed-uuid.js';
 import type { Call } from './operation.js';
 import { invalid } from './request-input.js';
 import { timeMsOf } from './request-parts.js';
@@ -37,17 +36,12 @@ export function expectationOf(call: Call): ExpectedRevision {
   return { kind: 'exact', revision: Number(digits) };
 }
 
-/** A key that is no UUID is hashed into one of version 8 (RFC 9562). This mapping must never change. */
 export function appendIdOf(call: Call): Uint8Array {
-  const key = call.header('idempotency-key')?.replace(/^"(.*)"$/, '$1');
+  const key = call.header('idempotency-key');
   if (key === undefined) return NO_BYTES;
-  if (key === '' || key.length > HTTP_LIMITS.idempotencyKeyLengthMax)
-    throw invalid(`Idempotency-Key must have 1 to ${HTTP_LIMITS.idempotencyKeyLengthMax} characters`);
-  const given = uuidBytes(key);
-  if (given !== undefined) return given;
-  const id = createHash('sha256').update(key, 'latin1').digest().subarray(0, 16);
-  id[6] = (id[6]! & 0x0f) | 0x80;
-  id[8] = (id[8]! & 0x3f) | 0x80;
+  // Node.js reads each byte of a header as one character.
+  const id = keyedUuid(Buffer.from(key, 'latin1'), LIMITS.appendKeyBytesMax);
+  if (id === undefined) throw invalid(`Idempotency-Key must have 1 to ${LIMITS.appendKeyBytesMax} bytes`);
   return id;
 }
 

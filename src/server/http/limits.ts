@@ -16,8 +16,6 @@ export const HTTP_LIMITS = {
   feedsMax: 256,
   /** @limit http Size of the events or states in one page. The page takes no further events or states. */
   pageBytesMax: 1024 * 1024,
-  /** @limit http Length of an `Idempotency-Key`. Status 400. */
-  idempotencyKeyLengthMax: 255,
 };
 
 export type HttpLimits = typeof HTTP_LIMITS;

@@ -1,9 +1,11 @@
 import { InvalidArgumentError } from 'commander';
 import type { Expected } from '../../client/types.js';
 import type { ExpectedVersion } from '../../client/value-types.js';
+import { LIMITS } from '../../core/limits.js';
 import { parseDurationMs } from '../../lib/duration.js';
+import { keyedUuid } from '../../lib/keyed-uuid.js';
 import { MomentError, parseMoment } from '../../lib/moment.js';
-import { uuidBytes } from '../../lib/uuid.js';
+import { uuidText } from '../../lib/uuid.js';
 
 /**
  * Parsers for options. Commander turns what they throw into a usage error that names the option.
@@ -77,11 +79,12 @@ export function parseTime(text: string): Date {
   }
 }
 
-export function parseUuid(text: string): string {
-  if (uuidBytes(text) === undefined) {
-    throw new InvalidArgumentError('It must be a UUID like 7c0e6a3e-52a1-4f7e-9a39-0f6d5c1e2b11.');
-  }
-  return text.toLowerCase();
+/** Returns the UUID that is stored. */
+export function parseAppendId(text: string): string {
+  const uuid = keyedUuid(Buffer.from(text), LIMITS.appendKeyBytesMax);
+  if (uuid === undefined)
+    throw new InvalidArgumentError(`It must have 1 to ${LIMITS.appendKeyBytesMax} bytes.`);
+  return uuidText(uuid);
 }
 
 /** For options that may be given several times. */

@@ -137,7 +137,7 @@ describe('arguments that are wrong', () => {
     ],
     ['a revision beyond 2^53', 'ada', { expected: 2n ** 60n }, 'expected must be a whole number'],
     ['an unknown expectation', 'ada', { expected: 'nothing' }, 'stream_exists or a revision, not'],
-    ['an append id that is none', 'ada', { appendId: '123' }, 'appendId must be a UUID like'],
+    ['an append id that is none', 'ada', { appendId: 123 }, 'appendId must be a text of 1 to 255 bytes'],
     ['a deadline in the past', 'ada', { deadlineMs: 0 }, 'deadlineMs must be above 0'],
     ['a long aggregate', 'ada', { aggregate: 'a'.repeat(65) }, 'the aggregate type has 65 bytes'],
   ])('are refused: %s', async (_what, customerId, options, message) => {

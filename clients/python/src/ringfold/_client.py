@@ -112,6 +112,8 @@ class Client:
         """Appends events atomically and durably. Raises ConflictError if the stream is not as `expected`.
 
         The client's own retries are applied once. To make yours safe as well, pass the same `append_id`.
+        It is a UUID, or another unique text, which is hashed like HTTP's `Idempotency-Key`. Unlike HTTP,
+        this client takes every spelling that `uuid.UUID` reads as a UUID, such as 32 hex digits.
         """
         request = pb.AppendRequest(
             customer_id=customer_id,

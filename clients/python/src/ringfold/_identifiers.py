@@ -1,10 +1,15 @@
-"""Hashes of customer ids, and new append ids: see docs/reference/protocol.md."""
+"""Hashes of customer ids, and append ids: see docs/reference/protocol.md."""
 
 import hashlib
+import re
 import secrets
 import struct
 import time
+from uuid import UUID
 
+APPEND_KEY_BYTES_MAX = 255
+
+_UUID_TEXT = re.compile(rb"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
 _MASK = 0xFFFFFFFF
 _PRIME_1, _PRIME_2, _PRIME_3, _PRIME_4, _PRIME_5 = 2654435761, 2246822519, 3266489917, 668265263, 374761393
 
@@ -19,6 +24,24 @@ def new_append_id() -> bytes:
     milliseconds, nanoseconds = divmod(time.time_ns(), 1_000_000)
     high = milliseconds << 16 | 0x7000 | nanoseconds * 4096 // 1_000_000
     return struct.pack(">QQ", high, 1 << 63 | secrets.randbits(62))
+
+
+def keyed_append_id(text: str) -> bytes | None:
+    """The id that the text has as HTTP's `Idempotency-Key`. None if it is empty, too long or ill-formed."""
+    try:
+        key = text.encode().strip(b" \t")
+    except UnicodeEncodeError:
+        return None
+    if len(key) >= 2 and key[:1] == key[-1:] == b'"':
+        key = key[1:-1]
+    if not 1 <= len(key) <= APPEND_KEY_BYTES_MAX:
+        return None
+    if _UUID_TEXT.fullmatch(key):
+        return UUID(key.decode()).bytes
+    hashed = bytearray(hashlib.sha256(key).digest()[:16])
+    hashed[6] = hashed[6] & 0x0F | 0x80
+    hashed[8] = hashed[8] & 0x3F | 0x80
+    return bytes(hashed)
 
 
 def customer_hash(customer_id: str, space: str = "") -> int:

@@ -2,12 +2,13 @@
 
 import json
 from collections.abc import Sequence
+from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from uuid import UUID
 
 from . import _messages as pb
 from ._errors import RingfoldError, invalid
-from ._identifiers import new_append_id
+from ._identifiers import APPEND_KEY_BYTES_MAX, keyed_append_id, new_append_id
 from ._types import Append, Consistency, DeleteValue, Event, Expected, Key, KeyRange, PutValue
 
 REQUEST_BYTES_MAX = 1024 * 1024
@@ -57,10 +58,12 @@ def milliseconds(moment: datetime | None, name: str) -> int | None:
 def append_id(given: UUID | str | None) -> bytes:
     if given is None:
         return new_append_id()
-    try:
+    with suppress(ValueError):
         return UUID(str(given)).bytes
-    except ValueError:
-        raise invalid(f"append_id must be a UUID, not {given!r}; uuid.uuid5 makes one from a text") from None
+    keyed = keyed_append_id(given) if isinstance(given, str) else None
+    if keyed is None:
+        raise invalid(f"append_id must be a text of 1 to {APPEND_KEY_BYTES_MAX} bytes, not {given!r}")
+    return keyed
 
 
 def consistency(given: Consistency | None, session_token: str | None) -> int:

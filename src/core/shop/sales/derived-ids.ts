@@ -23,7 +23,7 @@ export function derivedId(sha256: Sha256, name: string): string {
   return uuidText(uuid);
 }
 
-/** Whether an import may have derived the id. Consumers and HTTP's `Idempotency-Key` use this UUID version too. */
+/** Whether an import may have derived the id. Consumers and append ids that callers give as text use this UUID version too. */
 export function isDerivedId(appendId: string): boolean {
   return appendId[14] === '8';
 }
