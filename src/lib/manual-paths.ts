@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, sep } from 'node:path';
 
-export const MANUAL_PAGE = /(?<![\w./\\-])docs\/[\w/-]+\.md\b/g;
+export const MANUAL_PAGE = /(?<![\w./\\-])docs\/[\w/-]+\.[a-z]+\b/g;
 
 /** Replaces each page's name by a path that opens it from the working directory. */
 export function withManualPaths(text: string): string {

@@ -42,5 +42,6 @@ describe.each([
 
 it("leaves the name of a user's own file as it is", async () => {
   vi.spyOn(process, 'cwd').mockReturnValue('/another/project');
-  expect(await printed(['import', 'docs/mine.md'])).toMatch(/ docs\/mine\.md/);
+  const file = join('docs', 'orders.csv');
+  expect(await printed(['import', file])).toContain(` ${file}`);
 });

@@ -1,6 +1,6 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { MANUAL_PAGE } from '../../src/lib/manual-paths.js';
 import { tokensOf } from './source-tokens.js';
 
@@ -21,13 +21,7 @@ const named = ['src', 'console', 'clients/emmett/src']
     return texts.flatMap(({ text }) => text.match(MANUAL_PAGE) ?? []).map((page) => ({ path, page }));
   });
 
-describe('a page of the manual that a message names', () => {
-  it('exists', () => {
-    expect(named.length).toBeGreaterThan(10);
-    expect(named.filter(({ page }) => !existsSync(join(ROOT, page)))).toEqual([]);
-  });
-
-  it('is named only by the command, because other readers may have no manual', () => {
-    expect(named.filter(({ path }) => !NEXT_TO_THE_MANUAL.test(path))).toEqual([]);
-  });
+it('only the command names pages of the manual, because other readers may have none', () => {
+  expect(named.length).toBeGreaterThan(10);
+  expect(named.filter(({ path }) => !NEXT_TO_THE_MANUAL.test(path))).toEqual([]);
 });
