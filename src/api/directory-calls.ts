@@ -5,7 +5,17 @@
 import { listPersonsCodec, searchCodec } from '../codec/wire/directory.js';
 import { getPersonOverviewCodec } from '../codec/wire/person-overview.js';
 import { CUSTOMER } from '../core/access/caller.js';
-import { call } from './call.js';
+import type { ListPersonsRequest, PersonPage } from '../core/directory.js';
+import { ACTIVITY } from '../core/model/check-event.js';
+import { call, type Filter } from './call.js';
+
+/** No mask covers `lastSeenAt`, but it comes from an aggregate that the list needs no right for. */
+const filterLastSeen: Filter<ListPersonsRequest, Promise<PersonPage>> =
+  (listPersons, access) => async (request, context) => {
+    const page = await listPersons(request, context);
+    if (access.callerOf(context.principal)?.has('read', ACTIVITY) !== false) return page;
+    return { ...page, persons: page.persons.map(({ lastSeenAt: _, ...person }) => person) };
+  };
 
 export const DIRECTORY_CALLS = {
   listPersons: call({
@@ -13,6 +23,7 @@ export const DIRECTORY_CALLS = {
     codec: listPersonsCodec,
     route: 'any_node',
     right: (caller) => caller.need('read', CUSTOMER),
+    filter: filterLastSeen,
   }),
 
   // It is a call of its own because an older node would ignore new fields of `getPerson`.

@@ -41,6 +41,8 @@ export interface ListedPerson {
   readonly email?: string;
   readonly phone?: string;
   readonly traits?: Traits;
+  /** The time of the latest event of the built-in `activity`, in the format of `momentText`. */
+  readonly lastSeenAt?: string;
   /** Only a device or browser is known. */
   readonly anonymous?: boolean;
   /** The state cannot be computed. */

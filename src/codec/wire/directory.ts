@@ -60,7 +60,7 @@ function clamped(sumMinor: number): number {
 }
 
 function personToWire(person: ListedPerson): ringfold.v1.ListPersonsResponse.IPerson {
-  const { name, email, phone, orders, lastOrderAt, spend = [] } = person;
+  const { name, email, phone, lastSeenAt, orders, lastOrderAt, spend = [] } = person;
   return {
     personId: person.id,
     customerIds: [...person.customerIds],
@@ -68,6 +68,7 @@ function personToWire(person: ListedPerson): ringfold.v1.ListPersonsResponse.IPe
     email,
     phone,
     traits: JSON.stringify(person.traits),
+    lastSeenAtMs: lastSeenAt === undefined ? undefined : Date.parse(lastSeenAt),
     isAnonymous: person.anonymous,
     isUnreadable: person.unreadable,
     orders,
@@ -83,7 +84,7 @@ function personToWire(person: ListedPerson): ringfold.v1.ListPersonsResponse.IPe
 
 function personFromWire(message: ringfold.v1.ListPersonsResponse.IPerson): ListedPerson {
   const person = message as ringfold.v1.ListPersonsResponse.Person;
-  const { orders, lastOrderAtMs } = person;
+  const { lastSeenAtMs, orders, lastOrderAtMs } = person;
   const spend = (person.spend as ringfold.v1.ListPersonsResponse.Spend[]).map(
     ({ currency, orderedMinor, paidMinor, netSalesMinor }) => ({
       currency,
@@ -99,6 +100,7 @@ function personFromWire(message: ringfold.v1.ListPersonsResponse.IPerson): Liste
     email: person.email || undefined,
     phone: person.phone || undefined,
     traits: person.traits ? JSON.parse(person.traits) : undefined,
+    lastSeenAt: lastSeenAtMs == null ? undefined : momentText(lastSeenAtMs),
     anonymous: person.isAnonymous || undefined,
     unreadable: person.isUnreadable || undefined,
     orders: orders ?? undefined,

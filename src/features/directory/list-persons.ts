@@ -13,6 +13,7 @@ import { TimeSlice } from '../../ports/time-slice.js';
 import type { Reading } from '../reading/reading.js';
 import { type Audience, everybody, membersOf } from './audience.js';
 import type { Censuses } from './censuses.js';
+import { withLastSeen } from './last-seen.js';
 import { withNetSales } from './net-sales.js';
 import type { Order, Place } from './order.js';
 import type { CallerParts } from './parts.js';
@@ -91,9 +92,9 @@ async function readRows(
     within(parts.clock, ORDERS_MS_MAX, parts.uncheckedCalls().listOrders(request, reading));
   const read = ({ id }: Place) =>
     parts.readings.run(context, async (reading) => {
-      const row = (await audience.has(id, reading))
-        ? await readRow(parts, id, reading, audience.rule)
-        : undefined;
+      const row = await withLastSeen(parts.model, reading, async () =>
+        (await audience.has(id, reading)) ? await readRow(parts, id, reading, audience.rule) : undefined,
+      );
       return row && withNetSales(row, (request) => listOrders(request, reading));
     });
   let [readCount, sizeBytes] = [0, 0];

@@ -62,8 +62,8 @@ export class PinnedStreams {
   readonly #context: CallContext;
   readonly #contents = new Map<Pin, Content>();
   readonly #neededStates: Set<string>;
-  /** The aggregates whose states an earlier attempt has needed too late. */
-  readonly #eagerTypes: readonly string[];
+  /** The aggregates whose states an earlier attempt has needed too late, or that the work has announced. */
+  readonly #eagerTypes: string[];
   #keptBytes = 0;
   #isEnded = false;
 
@@ -74,6 +74,11 @@ export class PinnedStreams {
     this.#context = context;
     this.#neededStates = neededStates;
     this.#eagerTypes = [...neededStates];
+  }
+
+  /** Every customer that is pinned from now on brings this state along. */
+  fetchEagerly(aggregateType: string): void {
+    this.#eagerTypes.push(aggregateType);
   }
 
   /** No later check would notice an erasure. So a history that is still being sent gets its pages from the owners. */

@@ -65,6 +65,11 @@ export class Reading extends InnerContext {
     this.#attempt.streams.wanted = streams;
   }
 
+  /** As `want`, for a state that is needed whatever the parts of the work want, and also if their results are cached. */
+  alwaysWantState(aggregateType: string): void {
+    this.#attempt.streams.fetchEagerly(aggregateType);
+  }
+
   /** Pins a stream now, so that it shares a call to its owner with the customers that are read first. */
   expect(customerId: string, aggregateType: string): void {
     const { streams } = this.#attempt;

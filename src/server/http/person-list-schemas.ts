@@ -15,6 +15,9 @@ export const ListedPerson = named(
     email: z.string().optional(),
     phone: z.string().optional(),
     traits,
+    lastSeenAt: time
+      .optional()
+      .describe('The time of the latest event of the built-in `activity`. It needs `--read activity`.'),
     anonymous: z.boolean().optional().describe('Only a device or browser is known.'),
     unreadable: z
       .boolean()

@@ -23,6 +23,8 @@ const FIRST_PAGE: ListPersonsRequest = {
   limit: 10,
 };
 
+const visit = (day: string) => ({ type: 'page', data: {}, occurredAt: new Date(day) });
+
 async function startShop(readLog?: string): Promise<GuardedNode> {
   const shop = await startGuardedNode({ readLog });
   const { root } = shop;
@@ -35,6 +37,7 @@ async function startShop(readLog?: string): Promise<GuardedNode> {
   await root.append('ben', [ordered('B-1', 300, 'EUR', '2026-03-01'), paid('B-1', 300)]);
   await root.append('cy', [ordered('C-1', 10), ordered('C-2', 10)]);
   await root.append('dee', { type: 'registered', data: {} });
+  await root.append('dee', visit('2026-04-01'), { aggregate: 'activity' });
   // The first count may outlast a request.
   const isCounted = async () =>
     (await list(shop, shop.rootToken, { partial: true })).countedAtMs !== undefined;
@@ -116,6 +119,20 @@ it('hides contact details from a masked account', async () => {
   const [masked] = (await list(shop, token)).persons;
   expect(masked).toMatchObject({ id: 'ana', orders: 1, name: undefined, email: undefined, phone: undefined });
   expect((await search(shop, token, ANA.email)).customers).toEqual([]);
+});
+
+it('says when any customer of a person was last seen, to accounts that may read activity', async () => {
+  const own = await startShop();
+  onTestFinished(own.stop);
+  await own.root.append('ana', visit('2026-05-01'), { aggregate: 'activity' });
+  await own.root.append('phone', [visit('2026-06-01'), visit('2026-01-01')], { aggregate: 'activity' });
+  await own.root.link('ana', 'phone');
+  const lastSeen = async (token: string) =>
+    (await list(own, token)).persons.slice(0, 4).map(({ lastSeenAt }) => lastSeenAt?.slice(0, 10));
+  const analyst = await own.grant('analyst', { read: ['customer', 'activity'], masked: true });
+  expect(await lastSeen(analyst)).toEqual(['2026-06-01', undefined, undefined, '2026-04-01']);
+  const support = await own.grant('support', { read: ['customer'] });
+  expect(await lastSeen(support)).toEqual(Array(4).fill(undefined));
 });
 
 it('logs the persons of a page as reads of the caller, and neither the count nor the text of a search', async () => {

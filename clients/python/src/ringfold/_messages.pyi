@@ -1025,7 +1025,8 @@ class ListPersonsResponse(_Message):
         last_order_at_ms: int
         spend: Sequence[ListPersonsResponse.Spend]
         traits: str
-        def __init__(self, *, person_id: str | None = ..., customer_ids: Sequence[str] | None = ..., name: str | None = ..., email: str | None = ..., phone: str | None = ..., is_anonymous: bool | None = ..., is_unreadable: bool | None = ..., orders: int | None = ..., last_order_at_ms: int | None = ..., spend: Sequence[ListPersonsResponse.Spend] | None = ..., traits: str | None = ...) -> None: ...
+        last_seen_at_ms: int
+        def __init__(self, *, person_id: str | None = ..., customer_ids: Sequence[str] | None = ..., name: str | None = ..., email: str | None = ..., phone: str | None = ..., is_anonymous: bool | None = ..., is_unreadable: bool | None = ..., orders: int | None = ..., last_order_at_ms: int | None = ..., spend: Sequence[ListPersonsResponse.Spend] | None = ..., traits: str | None = ..., last_seen_at_ms: int | None = ...) -> None: ...
     persons: Sequence[ListPersonsResponse.Person]
     next_page_token: str
     count: int
