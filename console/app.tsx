@@ -72,14 +72,20 @@ function Shell() {
     // The link that had the focus is gone with its view.
     if (document.activeElement === document.body) main.current?.focus({ preventScroll: true });
   }, [place]);
+  const nav = useRef<HTMLElement>(null);
+  // On a phone the sections scroll sideways.
+  useLayoutEffect(() => {
+    nav.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
+  }, [route.view]);
+  const caller = account && [user, account, rights?.masked && 'masked'].filter(Boolean).join(' · ');
   return (
     <>
       <header class="top">
         <a class="brand" href={linkTo('customers')}>
           <img src="icon.svg" alt="" />
-          Ringfold
+          <span>Ringfold</span>
         </a>
-        <nav aria-label="Sections">
+        <nav ref={nav} aria-label="Sections">
           {sections.map(([view, name]) => (
             <a key={view} href={linkTo(view)} aria-current={view === route.view ? 'page' : undefined}>
               {name}
@@ -88,13 +94,7 @@ function Shell() {
         </nav>
         <SearchBox route={route} />
         <div class="row account">
-          {account !== undefined && (
-            <span class="badge">
-              {user !== undefined && `${user} · `}
-              {account}
-              {rights?.masked && ' · masked'}
-            </span>
-          )}
+          {caller && <span class="badge">{caller}</span>}
           {(hasSession || hasToken()) && (
             <button type="button" onClick={leave}>
               Sign out
@@ -121,6 +121,7 @@ function Shell() {
       <footer>
         Ringfold {softwareVersion} · <a href="openapi.json">OpenAPI</a>
         {rights === undefined && ' · Access control is off'}
+        {caller && <span class="caller"> · Signed in as {caller}</span>}
       </footer>
     </>
   );
