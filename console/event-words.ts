@@ -1,7 +1,7 @@
 /** Events in plain words. Any field may be missing, because masks omit fields. */
 import { localMoneyText } from '../src/lib/money.js';
 import type { RecordedEvent } from '../src/server/http/schemas.js';
-import { counted, inWords, printable, rawText, valueAt } from './format.js';
+import { counted, inWords, plainText, printable, rawText, timeText, valueAt } from './format.js';
 
 export interface EventWords {
   readonly title: string;
@@ -184,8 +184,13 @@ function amountText(money: unknown, factor: number): string | undefined {
   return isMoney ? localMoneyText(amountMinor * factor || 0, currency) : undefined;
 }
 
-export function traitText(value: unknown): string {
-  return printable([value].flat().map(rawText).join(', ')) || '(empty)';
+export function traitText(value: unknown, timeAs = timeText): string {
+  return (
+    [value]
+      .flat()
+      .map((one) => plainText(one, timeAs))
+      .join(', ') || '(empty)'
+  );
 }
 
 export function addressText(address: unknown): string | undefined {

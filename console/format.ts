@@ -1,5 +1,6 @@
 import { pathText } from '../src/core/model/path-text.js';
 import { currencyOf, type Field, isTime, rawText, valueAt } from '../src/lib/json-fields.js';
+import { parseMoment } from '../src/lib/moment.js';
 import { localMoneyText } from '../src/lib/money.js';
 import { printable } from '../src/lib/printable.js';
 import { UNDATED_AT_MS, UNDATED_TEXT } from '../src/lib/undated.js';
@@ -10,13 +11,31 @@ export { shorten } from '../src/lib/shorten.js';
 export { pathText, printable };
 
 const DATE_TIME = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
+/** A date without a time is the same day in every time zone. */
+const UTC_DAY = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeZone: 'UTC' });
+const RELATIVE = new Intl.RelativeTimeFormat(undefined, { numeric: 'always' });
+const UNITS_MS = { day: 86_400_000, hour: 3_600_000, minute: 60_000 } as const;
+/** An older time is shown as its date. */
+const RECENT_MS = 7 * UNITS_MS.day;
 
 export function fieldText(field: Field): string {
   const { value } = field;
   if (isTime(field)) return timeText(value as number);
   const currency = currencyOf(field);
-  if (currency === undefined) return value === '' ? '""' : printable(rawText(value));
+  if (currency === undefined) return value === '' ? '""' : plainText(value);
   return localMoneyText(value as number, currency);
+}
+
+/** Text that holds an ISO date, or a time with its zone, appears as other times do. */
+export function plainText(value: unknown, timeAs = timeText): string {
+  const text = rawText(value);
+  if (!/^\d{4}-\d\d-\d\d/.test(text)) return printable(text);
+  try {
+    const date = parseMoment(text);
+    return text.includes(':') ? timeAs(date.getTime()) : UTC_DAY.format(date);
+  } catch {
+    return printable(text);
+  }
 }
 
 /** Such as the name: from the profile, or from the top of a state of another model. */
@@ -35,6 +54,14 @@ export function dayText(time: string | number): string {
   return date.getTime() === UNDATED_AT_MS
     ? UNDATED_TEXT
     : date.toLocaleDateString(undefined, { dateStyle: 'medium' });
+}
+
+/** `3 hours ago`. A sender's clock may be a little ahead, which counts as now. */
+export function agoText(time: string | number, nowMs = Date.now()): string {
+  const ageMs = nowMs - new Date(time).getTime();
+  if (ageMs >= RECENT_MS || ageMs < -UNITS_MS.hour) return dayText(time);
+  const unit = (['day', 'hour', 'minute'] as const).find((name) => ageMs >= UNITS_MS[name]);
+  return unit === undefined ? 'just now' : RELATIVE.format(-Math.floor(ageMs / UNITS_MS[unit]), unit);
 }
 
 export function peopleText(count: number): string {

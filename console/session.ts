@@ -58,6 +58,11 @@ export function hasBuiltInCustomer(session: Session): boolean {
   return aggregateOf(session, 'customer')?.builtIn ?? false;
 }
 
+/** Whether the account may read `activity`, and no model file has replaced it. */
+export function maySeeActivity(session: Session): boolean {
+  return may(session, 'read', 'activity') && (aggregateOf(session, 'activity')?.builtIn ?? false);
+}
+
 export function aggregateOf({ model }: Session, aggregate: string) {
   return model.aggregates.find(({ name }) => name === aggregate);
 }

@@ -90,11 +90,14 @@ function itemsText(data: unknown): string | undefined {
   return texts.join(', ') + (items.length > ITEMS_MAX ? ` and ${items.length - ITEMS_MAX} more` : '');
 }
 
+/** A nested field has its whole path, such as `company.name`, but without the positions in lists. */
 function labelOf(field: Field): string {
   const { path, parent } = field;
   if (path[0] === 'actor') return 'by';
+  const outer = path.slice(1, -1).filter((name) => !/^\d+$/.test(name));
   const isAmount = path.length > 2 && path.at(-1) === 'amountMinor' && currencyOf(field) !== undefined;
-  return isAmount || Array.isArray(parent) ? printable(path.at(-2)!) : fieldLabel(field);
+  const own = outer.length > 0 && (isAmount || Array.isArray(parent)) ? [] : [fieldLabel(field)];
+  return [...outer.map(printable), ...own].join('.');
 }
 
 export function JsonButton({ title, value }: { title: string; value: unknown }) {

@@ -9,7 +9,7 @@ import { SaveAll } from '../parts/save-all.js';
 import { Share, type Shared } from '../parts/share.js';
 import { useResource } from '../resource.js';
 import { linkTo, type Route, withQuery } from '../route.js';
-import { may, useSession } from '../session.js';
+import { hasBuiltInCustomer, may, useSession } from '../session.js';
 import { PersonList } from './person-list.js';
 
 const PAGE_ROWS_MAX = 50;
@@ -150,7 +150,12 @@ function CustomerTable({
   customers?: readonly FoundCustomer[];
   hasMatches: boolean;
 }) {
+  const session = useSession();
   if (customers.length === 0) return null;
+  // The columns do not depend on the rows, which change with every key that the user types.
+  const hidesContact = session.rights?.masked && hasBuiltInCustomer(session);
+  const contact = ({ state }: FoundCustomer) =>
+    [profileText(state, 'email'), profileText(state, 'phone')].filter(Boolean).join(' · ') || undefined;
   const match = ({ index = 'id', customerId, key = customerId, state }: FoundCustomer) => {
     const text = printable(rawText(key));
     const isShownBeside = [
@@ -165,7 +170,7 @@ function CustomerTable({
     );
   };
   return (
-    <div class="card people">
+    <div class="card people found">
       <Table
         rows={customers}
         keyOf={({ customerId, key }) => rawText([customerId, key])}
@@ -174,8 +179,7 @@ function CustomerTable({
             <PersonLink customer={customer} name={profileText(customer.state, 'name')} />
           ),
           ...(hasMatches && { 'Found by': match }),
-          Email: ({ state }) => profileText(state, 'email'),
-          Phone: ({ state }) => profileText(state, 'phone'),
+          ...(!hidesContact && { Contact: contact }),
           'Last change': ({ recordedAt }) => recordedAt && timeText(recordedAt),
         }}
       />

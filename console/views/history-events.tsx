@@ -117,7 +117,7 @@ function EventList({ events, at, onChoose }: Choice & { events: readonly Recorde
             </time>
             <JsonButton title={`Event ${event.revision}`} value={event} />
           </div>
-          <EventFields event={event} />
+          <EventFields event={{ ...event, actor: undefined }} />
         </li>
       ))}
     </ol>

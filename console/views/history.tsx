@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { ask, type Customer, type EventPage, type RecordedEvent, type Stream, streamPath } from '../api.js';
 import { literal } from '../export-text.js';
@@ -12,6 +13,7 @@ import { historyLink, type Route, replaceRoute } from '../route.js';
 import { AppendEvent, RemoveCustomer } from './history-changes.js';
 import { type Revisions, Story, useStory, Why } from './history-events.js';
 import { LinkedHistory } from './history-linked.js';
+import { useStreams } from './person/use-streams.js';
 
 const REFRESH_MS = 5000;
 /** Browsers limit how often a page may change its URL, so the link follows the slider after a pause. */
@@ -20,14 +22,15 @@ const LINK_DELAY_MS = 150;
 export function HistoryView({ route: { subject: customerId, query } }: { route: Route }) {
   const stream = { customerId, aggregate: query.get('aggregate') ?? 'customer' };
   const revisions = useResource('revisions', { load: () => loadRevisions(stream), refreshMs: REFRESH_MS });
-  if (revisions.value)
-    return <History stream={stream} query={query} revisions={revisions} {...revisions.value} />;
+  const { filled } = useStreams(customerId, revisions.value === null);
+  const tabs = <CustomerTabs {...stream} filled={filled} />;
+  if (revisions.value) return <History {...{ stream, query, revisions, tabs }} {...revisions.value} />;
   return (
     <>
       <Heading title={printable(customerId)}>
         <AppendEvent stream={stream} onDone={revisions.reload} />
       </Heading>
-      <CustomerTabs {...stream} />
+      {tabs}
       <Progress of={revisions} />
       {revisions.value === null && <LinkedHistory stream={stream} />}
     </>
@@ -44,9 +47,15 @@ function History({
   stream,
   query,
   revisions,
+  tabs,
   first,
   last,
-}: Revisions & { stream: Stream; query: URLSearchParams; revisions: Resource<unknown> }) {
+}: Revisions & {
+  stream: Stream;
+  query: URLSearchParams;
+  revisions: Resource<unknown>;
+  tabs: ComponentChildren;
+}) {
   const why = query.get('why') ?? undefined;
   const linked = /^\d+$/.test(query.get('at') ?? '') ? Number(query.get('at')) : last;
   const [showsOnlyChanges, setOnlyChanges] = useState(false);
@@ -90,7 +99,7 @@ function History({
         <AppendEvent stream={stream} onDone={showLatest} />
         <RemoveCustomer stream={stream} onDone={showLatest} />
       </Heading>
-      <CustomerTabs {...stream} />
+      {tabs}
       <Progress of={revisions} />
       <Slider
         first={first}
@@ -165,7 +174,10 @@ function Slider({
         {event && (
           <>
             <EventType type={event.type} />
-            <span class="muted">{timeText(event.occurredAt)}</span>
+            <span class="muted">
+              {timeText(event.occurredAt)}
+              {event.actor && ` by ${printable(event.actor)}`}
+            </span>
           </>
         )}
       </div>

@@ -44,10 +44,11 @@ export function personExport(order: Order, segment: string | undefined): AllRows
   return { pages, compare: (one: Placed, other: Placed) => comparePlaces(one[PLACE], other[PLACE], order) };
 }
 
-/** Amounts are in whole units, with a column for each currency. */
+/** Amounts are in whole units, with a column for each currency. A list without sales has no columns for them. */
 function rowOf(person: ListedPerson, currencies: readonly string[]): object {
-  const { id, name, email, phone, orders, lastOrderAt, spend = [], customerIds } = person;
-  const row: Record<string, unknown> = { id, name, email, phone, orders, lastOrderAt };
+  const { id, name, email, phone, orders, lastOrderAt, lastSeenAt, spend = [], customerIds } = person;
+  const row: Record<string, unknown> = { id, name, email, phone };
+  if (currencies.length > 0 || spend.length > 0) Object.assign(row, { orders, lastOrderAt });
   const netSales: Record<string, unknown> = {};
   for (const currency of new Set([...currencies, ...spend.map((sums) => sums.currency)])) {
     const sums = spend.find((one) => one.currency === currency);
@@ -58,6 +59,6 @@ function rowOf(person: ListedPerson, currencies: readonly string[]): object {
       sums?.netSalesMinor === undefined ? undefined : sums.netSalesMinor / unit;
   }
   row.linkedCustomers = customerIds.filter((other) => other !== id).join(', ');
-  // Net sales and traits come last, because spreadsheets may refer to the other columns by position.
-  return Object.assign(row, netSales, { [TRAITS]: person.traits });
+  // Net sales, the last visit and traits come last, because spreadsheets may refer to the other columns by position.
+  return Object.assign(row, netSales, lastSeenAt && { lastSeenAt }, { [TRAITS]: person.traits });
 }

@@ -1,15 +1,18 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { ApiError, ask, type PersonPage } from '../api.js';
 import { literal, printingEach } from '../export-text.js';
-import { printable, sentence, timeText } from '../format.js';
+import { peopleText, printable, sentence, timeText } from '../format.js';
 import { Empty, Heading, Pager, Progress } from '../parts/page.js';
 import { SaveAll } from '../parts/save-all.js';
 import { commandFor, Share, Snippet } from '../parts/share.js';
 import { useResource } from '../resource.js';
 import { linkTo, navigate, type Query, withQuery } from '../route.js';
-import { useSession } from '../session.js';
+import { maySeeActivity, useSession } from '../session.js';
+import { ColumnChoice, useColumns } from './column-choice.js';
+import { forgetSurveys, loadSurvey } from './load-survey.js';
+import { FIGURES } from './person-columns.js';
 import { personExport } from './person-export.js';
-import { FIGURES, isByAmount, PersonTable } from './person-table.js';
+import { isByAmount, PersonTable } from './person-table.js';
 
 const PAGE_ROWS = 50;
 const POLL_MS = 1000;
@@ -17,6 +20,7 @@ const DEFAULT_SORT = 'last-order';
 
 /** Everybody, or the members of a segment. Linked customers are one row. */
 export function PersonList({ query }: { query: URLSearchParams }) {
+  const session = useSession();
   const [segment, currency, page] = ['segment', 'currency', 'page'].map(
     (name) => query.get(name) || undefined,
   );
@@ -37,7 +41,8 @@ export function PersonList({ query }: { query: URLSearchParams }) {
     load: async (key) => {
       const recount = wantsRecount.current ? '&recount' : '';
       wantsRecount.current = false;
-      return { ...(await ask<PersonPage>(`${key}&partial${recount}`)), segment };
+      const page = await ask<PersonPage>(`${key}&partial${recount}`);
+      return { ...page, segment, survey: await loadSurvey(session, segment, page) };
     },
   });
   // The rows of another segment must not stand under this one's name while it loads.
@@ -49,11 +54,14 @@ export function PersonList({ query }: { query: URLSearchParams }) {
   }, [value]);
   const recount = () => {
     wantsRecount.current = true;
+    forgetSurveys();
     list.reload();
   };
   const order = { sort, descending, currency: currency ?? value?.currency };
   const currencies = [...new Set([...(value?.currencies ?? []), ...(currency ? [currency] : [])])];
-  const hasFigures = value?.persons.some(({ orders }) => orders !== undefined) ?? false;
+  const hasSales = Boolean(value?.currencies.length);
+  const fields = { hasSales, hasLastSeen: maySeeActivity(session) };
+  const columns = useColumns(value, fields, sort === DEFAULT_SORT ? undefined : sort);
   // Without the names, the list still works. It reports any failure that concerns the chosen segment.
   const { segments = [] } = useResource<{ segments: { name: string }[] }>('segments').value ?? {};
   const segmentNames = [...new Set([...segments.map(({ name }) => name), ...(segment ? [segment] : [])])];
@@ -62,6 +70,7 @@ export function PersonList({ query }: { query: URLSearchParams }) {
   return (
     <>
       <Heading title="Customers" about={value && <Count page={value} segment={segment} recount={recount} />}>
+        {Boolean(value?.persons.length) && <ColumnChoice {...columns} />}
         {!isTooLarge && (
           <SaveAll name={segment ?? 'customers'} label="Export CSV" {...personExport(order, segment)} />
         )}
@@ -97,7 +106,7 @@ export function PersonList({ query }: { query: URLSearchParams }) {
             </select>
           </label>
         )}
-        {hasFigures && (
+        {hasSales && (
           <label class="sort-choice">
             Sort by
             <select value={link({})} onChange={({ currentTarget }) => navigate(currentTarget.value)}>
@@ -128,13 +137,19 @@ export function PersonList({ query }: { query: URLSearchParams }) {
         </p>
       )}
       {value !== undefined && value.countedAt === undefined && (
-        <p class="notice warning">The count is not finished, so this list and its order are incomplete.</p>
+        <p class={value.persons.length === 0 ? 'loading' : 'muted'} role="status">
+          {value.persons.length === 0
+            ? 'Loading…'
+            : 'The list and its order are incomplete until the count ends.'}
+        </p>
       )}
       {value?.persons.length === 0 && value.countedAt !== undefined && (
         <Nobody isAll={segment === undefined && value.count === 0} recount={recount} />
       )}
       {value !== undefined && value.persons.length > 0 && (
-        <PersonTable persons={value.persons} order={order} hasFigures={hasFigures} link={link} />
+        <div class="card">
+          <PersonTable persons={value.persons} columns={columns.shown} sorting={{ order, link }} />
+        </div>
       )}
       <Pager current={page} next={value?.nextPageToken} linkOf={(page) => link({ page })} />
     </>
@@ -151,12 +166,12 @@ function Count({
   recount(): void;
 }) {
   const { count, countedAt, countingPercent } = page;
-  const people = `${count.toLocaleString()} ${count === 1 ? 'person' : 'people'}`;
+  if (count === 0 && countedAt === undefined) return <>Counting…</>;
   const counting = countingPercent === undefined ? '' : ` · counting, ${countingPercent} %`;
   return (
     <>
       <strong class="count">
-        {people}
+        {peopleText(count)}
         {segment !== undefined && ` in ${printable(segment)}`}
       </strong>
       {countedAt === undefined ? ' so far' : ` as of ${timeText(countedAt)}`}

@@ -49,7 +49,7 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
     );
     const page = await open('');
     await page.keyboard.type('/A-17\n');
-    await tabTo(page, page.getByRole('link', { name: 'History of customer' }));
+    await tabTo(page, page.getByRole('link', { name: 'Customer history' }));
     await page.keyboard.press('Enter');
     await page.getByRole('button', { name: 'placed €49.90' }).waitFor();
     await tabTo(page, page.getByRole('slider'));
@@ -78,7 +78,7 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
     await textsOf(page.locator('.note')).toEqual(['\\u001b[2J', '\\u202e']);
     expect(await page.locator('main img, main b').count()).toBe(0);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
-    await page.getByRole('link', { name: 'History of customer' }).click();
+    await page.getByRole('link', { name: 'Customer history' }).click();
     await page.locator('.story').getByText('\\u001b[2J\\u000d\\u000a\\u202e').waitFor();
     expect(await page.locator('main img, main b').count()).toBe(0);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);

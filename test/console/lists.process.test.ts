@@ -78,10 +78,15 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
   it('counts, sorts and exports all people, by keyboard', async () => {
     const page = await open('customers');
     await textsOf(page.locator('.count')).toEqual(['1,102 people']);
+    await firstRow(page).toEqual(['Buyer 1100', '€11.00', '1', 'Jan 4, 2023']);
+    await tabTo(page, button(page, 'Columns'));
+    await page.keyboard.press('Enter');
+    for (const name of ['Ordered', 'Paid']) await page.getByRole('checkbox', { name }).press('Space');
+    await page.keyboard.press('Escape');
     await firstRow(page).toEqual(['Buyer 1100', '€11.00', '€11.00', '€11.00', '1', 'Jan 4, 2023']);
     await tabTo(page, page.getByRole('link', { name: 'Ordered' }));
     await page.keyboard.press('Enter');
-    await firstRow(page).toEqual(['=Ana Lima', '€13.00', '€13.00', '–', '2', 'Jan 2, 2019']);
+    await firstRow(page).toEqual(['=Ana Lima', '€13.00', '€13.00', '', '2', 'Jan 2, 2019']);
     const lines = await exported(page);
     expect(lines).toHaveLength(1103);
     expect([...lines.slice(0, 3), lines.at(-1)]).toEqual([
@@ -92,7 +97,7 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
     ]);
     await tabTo(page, page.getByLabel('Sort amounts in'));
     await page.keyboard.press('ArrowDown');
-    await firstRow(page).toEqual(['Ken', '¥4,800', '¥5,000', '–', '1', 'Jan 1, 2018']);
+    await firstRow(page).toEqual(['Ken', '¥4,800', '¥5,000', '', '1', 'Jan 1, 2018']);
   });
 
   it('filters by a segment, and exports only its members', async () => {

@@ -98,7 +98,7 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     ]);
     await textsOf(page.locator('.items li')).toEqual(['2 × Kettle €30.00']);
     await card(page, 'Values').getByText('€7.00').waitFor();
-    await button(card(page, 'Spend'), '€42.50').click();
+    await button(card(page, 'Key figures'), '€42.50').click();
     await textsOf(page.getByRole('dialog').locator('.headline > strong')).toEqual(['€30.00', '€12.50']);
     await page.keyboard.press('Escape');
     await button(page, 'Registered').click();
@@ -119,15 +119,14 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     const rows = card(page, 'Orders').locator('tbody tr');
     await textsOf(rows.first().locator('td:nth-child(n+3)')).toEqual([
       '€500.00',
-      '–',
       '€20.00',
       '€480.00',
       'append',
     ]);
-    await textsOf(card(page, 'Spend').locator('dl > :nth-child(-n+3) dd')).toEqual([
+    await textsOf(card(page, 'Key figures').locator('dl > :nth-child(-n+3) dd')).toEqual([
       '€485.00',
       '€505.00',
-      '–€20.00 refunded',
+      '€20.00',
     ]);
     await textsOf(page.locator('.entry', { hasText: 'Copy, not counted' }).locator('s')).toEqual(['€500.00']);
     await button(page, 'Show older orders').click();
@@ -171,7 +170,7 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     }
     await button(card(page, 'Wallet'), 'Show events').click();
     await titlesOf(page).toEqual(['Filled', 'Filled']);
-    await page.getByRole('link', { name: 'History of subscription' }).click();
+    await page.getByRole('link', { name: 'Subscription history' }).click();
     await titlesOf(page).toEqual(['Subscribed']);
     await linesOf(page, 'Subscription').toContain('pro');
     await page.getByRole('link', { name: 'oda-2' }).click();
@@ -380,7 +379,7 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await analyst.getByText('may not read customer details').waitFor();
     const append = ['customer:note-added', 'customer:phone-changed'];
     const agent = await signIn(await guarded.grant('agent', { read: ['customer'], append, links: true }));
-    await textsOf(agent.getByRole('button', changes)).toEqual(['Add note', 'Edit', 'Link']);
+    await textsOf(agent.getByRole('button', changes)).toEqual(['Add note', 'Edit', 'Link a customer']);
     await submit(agent, 'Add note', { Note: 'Called' });
     await titlesOf(agent).toEqual(['Note by agent', 'Note', 'Registered']);
     await button(agent, 'Edit contact details').click();

@@ -1,7 +1,7 @@
 import Papa from 'papaparse';
 import { describe, expect, it } from 'vitest';
 import { csvLines } from '../../console/export-text.js';
-import { fieldText, timeText } from '../../console/format.js';
+import { agoText, fieldText, timeText } from '../../console/format.js';
 import { quantileMs } from '../../console/rates.js';
 
 describe('the console', () => {
@@ -23,6 +23,25 @@ describe('the console', () => {
     expect(fieldText({ path: ['registeredAtMs'], value: 1 })).toBe('date unknown');
     expect(timeText('1970-01-01T00:00:00.001Z')).toBe('date unknown');
     expect(fieldText({ path: ['points'], value: 1 })).toBe('1');
+  });
+
+  it('shows a text as a time only if it names one moment or one day', () => {
+    const shown = (value: string) => fieldText({ path: ['trialEnd'], value });
+    expect(shown('2027-01-14T09:30:00+02:00')).toBe(timeText('2027-01-14T07:30:00Z'));
+    expect(shown('2027-01-14')).toBe('Jan 14, 2027');
+    for (const text of ['2027-02-31', '2027-01-14T09:30:00', '2027-01-14-a', '2027'])
+      expect(shown(text)).toBe(text);
+  });
+
+  it.each([
+    ['2027-01-14T12:00:30Z', 'just now'],
+    ['2027-01-14T11:58:30Z', '1 minute ago'],
+    ['2027-01-13T12:00:01Z', '23 hours ago'],
+    ['2027-01-08T12:00:00Z', '6 days ago'],
+    ['2026-06-01T12:00:00Z', 'Jun 1, 2026'],
+    ['2027-06-01T12:00:00Z', 'Jun 1, 2027'],
+  ])('says of %s: %s', (time, text) => {
+    expect(agoText(time, Date.parse('2027-01-14T12:00:00Z'))).toBe(text);
   });
 
   it("shows money in its currency's unit, and other numbers as they are", () => {

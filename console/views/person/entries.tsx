@@ -67,7 +67,7 @@ function Entry({ event, openId, onDone, copies }: EntryProps & { event: Recorded
           </p>
         )}
         {details === undefined ? (
-          <EventFields event={event} />
+          <EventFields event={{ data: event.data }} />
         ) : (
           details.map((text, line) => (
             <p key={line} class={type === 'note-added' ? 'note' : 'muted'}>

@@ -14,6 +14,11 @@ export interface PersonProps {
   onDone(outcome?: Outcome): void;
 }
 
+export interface FormProps extends PersonProps {
+  /** The text of the button. The default needs the title of a card beside it. */
+  short?: string;
+}
+
 function useEvents(person: LoadedPerson, type: string) {
   const session = useSession();
   const append = useAppend();
@@ -65,12 +70,12 @@ export function AddNote({ person, onDone }: PersonProps) {
   );
 }
 
-export function AddTag({ person, onDone }: PersonProps) {
+export function AddTag({ person, onDone, short = 'Add' }: FormProps) {
   const { isAllowed, add } = useEvents(person, 'tagged');
   return (
     <Change
       label="Add tag"
-      short="Add"
+      short={short}
       question="Add a tag"
       isAllowed={isAllowed}
       run={(form) => add({ tag: textOf(form, 'tag') })}
@@ -101,7 +106,7 @@ export function RemoveTag({ person, onDone, tag }: PersonProps & { tag: string }
   );
 }
 
-export function RecordConsent({ person, onDone }: PersonProps) {
+export function RecordConsent({ person, onDone, short = 'Record' }: FormProps) {
   const { isAllowed, addConsent } = useEvents(person, 'consent-given');
   const purposes = new Set([...Object.keys(person.builtIn?.consents ?? {}), ...COMMON_PURPOSES]);
   const record = (form: FormData) =>
@@ -109,7 +114,7 @@ export function RecordConsent({ person, onDone }: PersonProps) {
   return (
     <Change
       label="Record consent"
-      short="Record"
+      short={short}
       question="Record a consent"
       isAllowed={isAllowed}
       run={record}

@@ -7,7 +7,7 @@ import { Card, Failure } from '../../parts/page.js';
 import { useResource } from '../../resource.js';
 import { customerLink, withQuery } from '../../route.js';
 import { mayChange, useSession } from '../../session.js';
-import type { PersonProps } from './forms.js';
+import type { FormProps, PersonProps } from './forms.js';
 
 const CUSTOMERS_AT_FIRST = 8;
 const MATCHES_MAX = 6;
@@ -31,17 +31,14 @@ export function LinkedCustomers(props: PersonProps) {
       </Card>
     );
   const { customers } = linked;
+  if (customers.length === 1) return null;
   return (
     <Card title="Linked customers" aside={<Link {...props} linked={linked} />}>
-      {customers.length === 1 ? (
-        <p class="none">Not linked to another customer.</p>
-      ) : (
-        <ul class="lines">
-          {customers.slice(0, showsAll ? undefined : CUSTOMERS_AT_FIRST).map((customer) => (
-            <LinkedCustomer key={customer.customerId} {...props} linked={linked} customer={customer} />
-          ))}
-        </ul>
-      )}
+      <ul class="lines">
+        {customers.slice(0, showsAll ? undefined : CUSTOMERS_AT_FIRST).map((customer) => (
+          <LinkedCustomer key={customer.customerId} {...props} linked={linked} customer={customer} />
+        ))}
+      </ul>
       {!showsAll && customers.length > CUSTOMERS_AT_FIRST && (
         <p class="none">
           <button type="button" class="link" onClick={() => setShowsAll(true)}>
@@ -138,7 +135,7 @@ function Reason() {
   );
 }
 
-function Link({ linked, person, onDone }: LinkProps) {
+export function Link({ linked, person, onDone, short = 'Link' }: LinkProps & FormProps) {
   const link = async (form: FormData): Promise<Outcome> => {
     const otherId = form.get('other');
     if (typeof otherId !== 'string') throw new Error('find the other customer, and choose it');
@@ -154,7 +151,7 @@ function Link({ linked, person, onDone }: LinkProps) {
   return (
     <Change
       label="Link a customer"
-      short="Link"
+      short={short}
       action="Link"
       question="Link another customer to this person"
       isAllowed={mayChange(useSession(), 'links')}

@@ -13,12 +13,13 @@ const PAGE_ORDERS_MAX = 500;
 
 export function useOrders(person: LoadedPerson) {
   const [count, setCount] = useState(ORDERS_AT_FIRST);
-  const hasSales = person.isMerged && Object.keys(person.builtIn?.spend ?? {}).length > 0;
+  const spend = Object.values(person.builtIn?.spend ?? {});
+  const hasSales = person.isMerged && spend.length > 0;
   const load = async () => (hasSales ? await loadNewest(person.customerId, count) : null);
   const newest = useResource(String(count), { load });
   useLayoutEffect(newest.reload, [person]);
   const showOlder = () => newest.isCurrent && setCount(count + ORDERS_PER_STEP);
-  return { newest, showOlder };
+  return { newest, showOlder, spend };
 }
 
 async function loadNewest(customerId: string, count: number): Promise<OrderPage> {
@@ -34,11 +35,13 @@ async function loadNewest(customerId: string, count: number): Promise<OrderPage>
   return all;
 }
 
-export function Orders({ newest, showOlder }: ReturnType<typeof useOrders>) {
+export function Orders({ newest, showOlder, spend }: ReturnType<typeof useOrders>) {
   const { value: page, error } = newest;
   if (!page?.orders.length && error === undefined) return null;
   const sum = (amountMinor: number, { currency }: Order) =>
     amountMinor === 0 ? <span class="muted">–</span> : localMoneyText(amountMinor, currency);
+  // The person's sums decide, so that older orders bring no new columns.
+  const has = (name: 'paidMinor' | 'refundedMinor') => spend.some((sums) => sums[name] !== 0);
   return (
     <Card title="Orders" aside={page && <span class="muted">{counted(page.orderCount, 'order')}</span>}>
       <Progress of={newest} />
@@ -55,8 +58,8 @@ export function Orders({ newest, showOlder }: ReturnType<typeof useOrders>) {
             Order: (order) => <OrderName order={order} />,
             Placed: ({ placedAt }) => placedAt && dayText(placedAt),
             Total: (order) => sum(order.totalMinor, order),
-            Paid: (order) => sum(order.paidMinor, order),
-            Refunded: (order) => sum(order.refundedMinor, order),
+            ...(has('paidMinor') && { Paid: (order: Order) => sum(order.paidMinor, order) }),
+            ...(has('refundedMinor') && { Refunded: (order: Order) => sum(order.refundedMinor, order) }),
             'Net sales': ({ netSalesMinor, currency }) => (
               <strong>{localMoneyText(netSalesMinor, currency)}</strong>
             ),

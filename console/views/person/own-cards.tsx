@@ -2,13 +2,14 @@
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { ask, type Person, personPath, unlessMissing } from '../../api.js';
-import { inWords, pathText, printable, shorten } from '../../format.js';
+import { inWords, pathText, printable, shorten, valueAt } from '../../format.js';
 import { Card, Progress } from '../../parts/page.js';
 import { useResource } from '../../resource.js';
 import { withQuery } from '../../route.js';
 import { aggregateOf, may, useSession } from '../../session.js';
 import { type LoadedPerson, loadOwnState } from './load-person.js';
-import { addedState, stateLines } from './state-lines.js';
+import { NamedCustomers } from './named-customers.js';
+import { addedState, NO_VALUE, stateLines } from './state-lines.js';
 import { type StateSource, Why } from './why.js';
 
 const LINES_AT_FIRST = 15;
@@ -33,10 +34,11 @@ export function OwnState({ person }: { person: LoadedPerson }) {
 /** The fields that an extension adds to the built-in customer. */
 export function AddedFields({ person }: { person: LoadedPerson }) {
   const names = aggregateOf(useSession(), 'customer')?.addedFields ?? [];
-  if (names.length === 0 || person.state === undefined) return null;
+  const state = addedState(person.state, names);
+  if (stateLines(state).every(({ text }) => text === NO_VALUE)) return null;
   return (
     <Card title="More details">
-      <StateValues {...person} state={addedState(person.state, names)} />
+      <StateValues {...person} state={state} />
     </Card>
   );
 }
@@ -95,6 +97,7 @@ function StateValues({ state, ...source }: HeldState) {
               <Why person={source} name={name} path={path}>
                 {shorten(text, TEXT_LENGTH_MAX)}
               </Why>
+              <NamedCustomers name={path.at(-1) ?? ''} value={valueAt(state, ...path)} />
             </dd>
           </div>
         ))}

@@ -13,13 +13,16 @@ import { AppendEvent } from '../history-changes.js';
 import { Membership } from '../segments/membership.js';
 import { SaveAccessReport } from './access-report.js';
 import { Erase } from './erasure.js';
+import { FirstEntries } from './first-entries.js';
 import { AddNote, type PersonProps } from './forms.js';
+import { KeyFigures } from './key-figures.js';
 import { LinkedCustomers } from './links.js';
 import { type LoadedPerson, loadPerson } from './load-person.js';
 import { Orders, useOrders } from './orders.js';
 import { AddedFields, AggregateCard, OwnState } from './own-cards.js';
-import { Consents, Contact, Spending, Tags, Traits } from './summary.js';
+import { Consents, Contact, Tags, Traits } from './summary.js';
 import { Timeline, useTimeline } from './timeline.js';
+import { useStreams } from './use-streams.js';
 import { Values } from './values.js';
 
 /** The page of a customer and everyone who is linked to it. */
@@ -49,7 +52,7 @@ export function PersonView({ customerId }: { customerId: string }) {
               <AppendEvent stream={{ customerId, aggregate: 'customer' }} onDone={() => onDone()} />
             )}
           </Heading>
-          <CustomerTabs customerId={customerId} />
+          <CustomerTabs customerId={customerId} filled={loaded.value === null ? [] : undefined} />
           <Progress of={{ ...loaded, value: person }} />
           {loaded.value === null && (
             <Empty title="No events">
@@ -73,6 +76,7 @@ function Overview({
   const { customerId, state, builtIn } = person;
   const timeline = useTimeline(person);
   const orders = useOrders(person);
+  const { filled, activity } = useStreams(customerId, person);
   const id = printable(customerId);
   const hasSummary = hasBuiltInCustomer(session) && may(session, 'read', 'customer');
   return (
@@ -90,14 +94,14 @@ function Overview({
         <SaveAccessReport {...props} />
         <Erase person={person} onDone={onErased} />
       </Heading>
-      <CustomerTabs customerId={customerId} />
+      <CustomerTabs customerId={customerId} filled={filled} />
       {progress}
       {warningsOf(person).map((text) => (
         <p key={text} class="notice warning">
           {text}
         </p>
       ))}
-      {builtIn && <Spending person={person} state={builtIn} sales={orders.newest.value ?? undefined} />}
+      <KeyFigures person={person} activity={activity} sales={orders.newest.value ?? undefined} />
       <Orders {...orders} />
       <div class="overview">
         <div class="stack">
@@ -127,6 +131,7 @@ function Overview({
           )}
           <LinkedCustomers {...props} />
           <Values person={person} />
+          <FirstEntries {...props} hasSummary={hasSummary} />
         </div>
         <Timeline {...props} timeline={timeline} copies={orders.newest.value?.copies} />
       </div>

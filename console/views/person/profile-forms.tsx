@@ -6,7 +6,7 @@ import { inWords, printable, rawText, sentence, valueAt } from '../../format.js'
 import { Change } from '../../parts/dialog.js';
 import type { Outcome } from '../../parts/outcome.js';
 import { mayAppend, useSession } from '../../session.js';
-import { type PersonProps, textOf } from './forms.js';
+import { type FormProps, type PersonProps, textOf } from './forms.js';
 import { type LoadedPerson, loadAgain, loadOwnProfiles, loadPerson, profileOf } from './load-person.js';
 import {
   ADDRESS_FIELDS,
@@ -47,7 +47,7 @@ function useProfile(person: LoadedPerson, fields: readonly string[]) {
   return { isAllowed: editable.length > 0, editable, save };
 }
 
-export function EditContact({ person, onDone }: PersonProps) {
+export function EditContact({ person, onDone, short = 'Edit' }: FormProps) {
   const { isAllowed, editable, save } = useProfile(person, CONTACT_PARTS);
   const run = (form: FormData) =>
     save(
@@ -57,7 +57,7 @@ export function EditContact({ person, onDone }: PersonProps) {
   return (
     <Change
       label="Edit contact details"
-      short="Edit"
+      short={short}
       action="Save"
       question="Edit the contact details"
       {...{ isAllowed, run, onDone }}
@@ -91,7 +91,7 @@ function ContactFields({ profile, editable }: { profile: Profile; editable: read
 }
 
 /** Without a name, it adds a trait. */
-export function EditTrait({ person, onDone, name }: PersonProps & { name?: string }) {
+export function EditTrait({ person, onDone, name, short = 'Add' }: FormProps & { name?: string }) {
   const { isAllowed, save } = useProfile(person, ['traits']);
   const run = (form: FormData) => {
     const value = traitValueOf(textOf(form, 'type') as TraitType, textOf(form, 'value'));
@@ -99,7 +99,7 @@ export function EditTrait({ person, onDone, name }: PersonProps & { name?: strin
   };
   const words =
     name === undefined
-      ? { label: 'Add trait', short: 'Add', question: 'Add a trait' }
+      ? { label: 'Add trait', short, question: 'Add a trait' }
       : {
           label: `Edit trait ${printable(name)}`,
           short: 'Edit',

@@ -10,6 +10,8 @@ import {
   rawText,
 } from '../../format.js';
 
+export const NO_VALUE = '–';
+
 export interface StateLine {
   readonly name: string;
   readonly path: readonly string[];
@@ -41,5 +43,5 @@ function linesOf(field: Field, labels: readonly string[]): StateLine[] {
 
 function valueText(field: Field): string {
   if (typeof field.value === 'boolean') return field.value ? 'Yes' : 'No';
-  return ['null', '""', '[]', '{}'].includes(JSON.stringify(field.value)) ? '–' : fieldText(field);
+  return ['null', '""', '[]', '{}'].includes(JSON.stringify(field.value)) ? NO_VALUE : fieldText(field);
 }

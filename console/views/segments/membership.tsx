@@ -35,6 +35,7 @@ export function Membership({ person }: { person: LoadedPerson }) {
   // A failed segment cannot say who its members are, so it is never hidden among the others.
   const others = all.filter(({ name, status }) => !own.includes(name) && status !== 'failed');
   const shown = [...all.filter((segment) => !others.includes(segment)), ...(showsOthers ? others : [])];
+  if (all.length === 0 && loaded.error === undefined) return null;
   return (
     <Card
       title="Segments"

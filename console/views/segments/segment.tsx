@@ -1,15 +1,16 @@
 import { ask, type Segment, type SegmentMembers, segmentPath } from '../../api.js';
 import { literal, printingEach, TRAITS } from '../../export-text.js';
-import { peopleText, printable, sentence, shorten, timeText } from '../../format.js';
+import { peopleText, sentence, timeText } from '../../format.js';
 import { rowsOf } from '../../pages.js';
 import { Change } from '../../parts/dialog.js';
-import { Card, Heading, Pager, Progress, Table, withCode } from '../../parts/page.js';
+import { Card, Heading, Pager, Progress, withCode } from '../../parts/page.js';
 import { SaveAll } from '../../parts/save-all.js';
 import { Share } from '../../parts/share.js';
 import { type Resource, useResource } from '../../resource.js';
-import { customerLink, linkTo, navigate, withQuery } from '../../route.js';
+import { linkTo, navigate, withQuery } from '../../route.js';
 import { mayChange, useSession } from '../../session.js';
 import { ForwardersCard, useForwardingConsumers } from '../forwarders.js';
+import { MemberTable } from '../member-table.js';
 import type { Choices } from './choices.js';
 import { draftWords } from './condition-words.js';
 import { type Condition, type Draft, draftOf } from './draft.js';
@@ -17,7 +18,6 @@ import { LatestEntries, maySeeEntries } from './latest-entries.js';
 import { modelChoices } from './use-choices.js';
 
 const PAGE_ROWS_MAX = 50;
-const IDS_LENGTH_MAX = 80;
 const CLOCK = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium' });
 /** An older time is shown with its date. */
 const RECENT_MS = 3_600_000;
@@ -152,7 +152,7 @@ function Members({ segment: { name, version, count }, page }: { segment: Segment
     <>
       <Card
         title="Members"
-        aside={<a href={linkTo('customers', '', { segment: name })}>Show with spend and orders</a>}
+        aside={<a href={linkTo('customers', '', { segment: name })}>Open in Customers</a>}
       >
         <Progress of={list} />
         {members?.length === 0 && (
@@ -161,21 +161,7 @@ function Members({ segment: { name, version, count }, page }: { segment: Segment
           </p>
         )}
         {members !== undefined && members.length > 0 && (
-          <div class="people">
-            <Table
-              rows={members}
-              keyOf={({ personId }) => personId}
-              columns={{
-                Person: ({ personId, name }) => (
-                  <a class="person" href={customerLink({ customerId: personId })}>
-                    <strong>{printable(name ?? personId)}</strong>
-                  </a>
-                ),
-                Email: ({ email }) => email && printable(email),
-                Customers: ({ customerIds }) => shorten(printable(customerIds.join(', ')), IDS_LENGTH_MAX),
-              }}
-            />
-          </div>
+          <MemberTable segment={name} members={members} isWhole={members.length >= count} />
         )}
       </Card>
       <Pager current={page} next={nextPageToken} linkOf={(page) => linkTo('segments', name, { page })} />
