@@ -13,7 +13,7 @@ import { CertificateFiles, type Issued, serialOf, TestAuthority } from '../suppo
 import { hasProgram } from '../support/not-tested.js';
 import { startRealNode } from '../support/real-node.js';
 import { RecordingLogger } from '../support/recording-logger.js';
-import { runRingfold, spawnRingfold, startRingfold } from '../support/ringfold-process.js';
+import { finished, runRingfold, spawnRingfold, startRingfold } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -205,6 +205,23 @@ describe.skipIf(!hasProgram('openssl', 'version'))('renewed certificates', () =>
     expect(await metric('expiry_timestamp_seconds')).toBeGreaterThan(expiresAtMs / 1000);
     expect(await findingsAt(node, files.read())).toEqual([]);
   });
+});
+
+it('a node reads certificates from pipes only once', async () => {
+  const pipes = (prefix: string, name: string) =>
+    Object.entries({ cert: name, key: `${name}-key`, ca: 'authority' })
+      .map(([flag, file]) => `${prefix}${flag} <(cat test/support/certificates/${file}.pem)`)
+      .join(' ');
+  const through = (flags: string) => ['bash', '-c', `exec "$@" ${flags}`, 'bash'];
+  const wrapper = through(pipes('--tls-', 'node'));
+  const node = await startRingfold(await temporaryDirectory(), { args: ['--partitions', '1'], wrapper });
+  // The watcher would have refused the empty pipes by then.
+  const settledAtMs = Date.now() + 4000;
+  await waitUntil(() => Date.now() > settledAtMs, 'several polls');
+  const status = spawnRingfold(['status', '--control', node.controlAddress], through(pipes('--', 'client')));
+  const { exitCode, stdout } = await finished(status);
+  expect(exitCode).toBe(0);
+  expect(stdout + node.log()).not.toContain('TLS files');
 });
 
 describe('SIGHUP', () => {
