@@ -19,6 +19,7 @@ import { widerAppendRight } from '../../core/access/narrow-rights.js';
 import { ROLES, type Role } from '../../core/access/roles.js';
 import { RingfoldError } from '../../core/errors.js';
 import { parseDurationMs } from '../../lib/duration.js';
+import { withManualPaths } from '../../lib/manual-paths.js';
 import { printable } from '../../lib/printable.js';
 import { EXIT } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -286,7 +287,7 @@ async function show(
       JSON.stringify({
         ...accountJson(account),
         token,
-        warnings: warnings.length > 0 ? warnings : undefined,
+        warnings: warnings.length > 0 ? warnings.map(withManualPaths) : undefined,
       }),
     );
   await notes.prose(`account '${account.name}': ${rightTexts(account).join('; ')}`);
