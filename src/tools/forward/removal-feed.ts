@@ -133,12 +133,13 @@ export class RemovalFeed {
 }
 
 /**
- * Chooses among the streams that one call has removed from one customer. Any message makes the receiver erase the customer,
- * but it needs the last revision of each forwarded stream to tell a late event from that of a customer who has returned.
+ * Chooses among the streams that one call has removed from one customer. A receiver may act only on `customer`, and needs
+ * the last revision of each forwarded stream to tell a late event from that of a customer who has returned.
  */
-function announced(streams: readonly StreamRemoval[], forwarded: readonly string[]): StreamRemoval[] {
-  const needed = streams.filter(({ aggregate }) => forwarded.includes(aggregate));
-  return needed.length > 0
-    ? needed
-    : [streams.find(({ aggregate }) => aggregate === 'customer') ?? streams[0]!];
+function announced(
+  streams: readonly StreamRemoval[],
+  forwarded: readonly string[],
+): readonly StreamRemoval[] {
+  const needed = streams.filter(({ aggregate }) => aggregate === 'customer' || forwarded.includes(aggregate));
+  return needed.length > 0 ? needed : streams;
 }

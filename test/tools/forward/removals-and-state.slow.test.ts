@@ -71,24 +71,26 @@ async function startWithPerson() {
   for (const id of ['guest', 'without-events']) await client.link('ana', id);
   await client.append('ana', TAG);
   await expect.poll(() => receiver.accepted).toMatchObject([{ type: 'entered' }]);
-  const expectOneEach = async (removals: string[]) => {
+  const expectNoRepeats = async (removals: string[]) => {
     const { event, customerDigests } = receiver.accepted[0]!.data;
     expect(customerDigests).toHaveLength(3);
-    expect(removals.map((one) => one.split(' ')[0])).toEqual(customerDigests.toSorted());
     expect(removals).toContain(removalsOf([event.customerId, '$segments'])[0]);
+    const others = removals.filter((one) => !one.endsWith(' $segments'));
+    expect(others).toEqual(removalsOf(['ana', 'customer'], ['guest', 'customer']));
+    expect([...new Set(removals.map((one) => one.split(' ')[0]))]).toEqual(customerDigests.toSorted());
   };
   const removePerson = async () => await client.persons.remove((await client.person('ana'))!);
-  return { ...started, receiver, stop, removePerson, expectOneEach };
+  return { ...started, receiver, stop, removePerson, expectNoRepeats };
 }
 
-it('posts one removal for each customer of a person', async () => {
-  const { removePerson, removals, expectOneEach } = await startWithPerson();
+it('posts the removal of each customer of a person, and of the forwarded stream', async () => {
+  const { removePerson, removals, expectNoRepeats } = await startWithPerson();
   await removePerson();
-  await expectOneEach(await removals());
+  await expectNoRepeats(await removals());
 });
 
-it('keeps its position through a backup and a restore, and posts one removal for each customer', async () => {
-  const { receiver, stop, removePerson, command, expectOneEach } = await startWithPerson();
+it('keeps its position through a backup and a restore, and posts the same removals', async () => {
+  const { receiver, stop, removePerson, command, expectNoRepeats } = await startWithPerson();
   await stop();
   await removePerson();
   const directory = await temporaryDirectory();
@@ -97,8 +99,8 @@ it('keeps its position through a backup and a restore, and posts one removal for
   expect(await restored.command(['restore', directory])).toMatchObject({ exitCode: 0 });
   expect(await restored.client.values.get(STATE_ID, 'forward-removals')).toBeDefined();
   await restored.forward('--segment', 'vip');
-  await expect.poll(() => receiver.accepted.length).toBeGreaterThan(3);
-  await expectOneEach(await restored.removals());
+  await expect.poll(() => receiver.accepted.length).toBeGreaterThan(4);
+  await expectNoRepeats(await restored.removals());
 });
 
 it('posts a removal for each forwarded stream, because each has its own revisions', async () => {
