@@ -145,9 +145,7 @@ describe('a terminal of 80 columns', () => {
 
   it('has room for the help of every command', async () => {
     const help = (await run(['--help'], { columns: 80 })).stdout;
-    const commands = [...help.split('\nCommands:\n')[1]!.matchAll(/^ {2}([a-z][a-z-]+) /gm)].map(
-      ([, name]) => name!,
-    );
+    const commands = [...help.matchAll(/^ {2}([a-z][a-z-]+) /gm)].map(([, name]) => name!);
     expect(commands).toContain('start');
     for (const command of commands) {
       const { stdout } = await run([command, '--help'], { columns: 80 });
@@ -212,7 +210,7 @@ describe('the command line', () => {
     }
     const commands = [...stdout.matchAll(/^ {2}([a-z-]+) {2,}[A-Z]/gm)].map((match) => match[1]!);
     const names =
-      'start cluster append report get events find customers projection sql why person identify link unlink identifiers segments mcp tail forward consumers values remove redact import export backup restore removals generate rehearse status access write-key drain undrain transfer-leader partitions upgrade recover postgres help';
+      'demo start cluster generate report append import identify link unlink identifiers values person get events why find customers segments projection sql mcp tail forward consumers export remove redact backup restore removals status access write-key rehearse upgrade drain undrain transfer-leader partitions recover postgres help';
     expect(commands.join(' ')).toBe(names);
     expect(linesTooLong(stdout)).toEqual([]);
     for (const command of commands.slice(0, -1)) {
