@@ -152,7 +152,7 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
         ],
       });
 
-      await press(link('Mia Lindqvist'));
+      await press(card(page, 'Members').getByRole('link', { name: 'Mia Lindqvist' }));
       await press(button(page, 'lapsed-regulars: Why?'));
       await textsOf(dialog.locator('.evidence strong')).toEqual(['£1,000.50', 'Given', '0 times']);
     },
