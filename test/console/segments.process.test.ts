@@ -100,7 +100,7 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
       await type(page.getByRole('searchbox'), 'lindq');
       await page.getByRole('heading', { name: 'Results for “lindq”' }).waitFor();
       await press(link('Mia Lindqvist'));
-      await button(card(page, 'Spend'), '£1,009.50').waitFor();
+      await button(card(page, 'Key figures'), '£1,009.50').waitFor();
 
       await press(button(page, 'Add note'));
       await type(dialog.getByLabel('Note'), 'The guest is her brother.');
@@ -109,7 +109,7 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
 
       await press(button(page, 'Unlink c2'));
       await press(button(dialog, 'Unlink'));
-      await button(card(page, 'Spend'), '£1,000.50').waitFor();
+      await button(card(page, 'Key figures'), '£1,000.50').waitFor();
 
       await press(link('Segments'));
       await press(button(page, 'New segment'));
