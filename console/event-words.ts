@@ -126,7 +126,7 @@ const WORDINGS: Record<string, Record<string, Wording>> = {
   $identity: {
     linked: (field) => [
       phrase('Linked to', field('customerId')),
-      after('Same', field('by')),
+      after('Same', field('by') === 'anonymous' ? 'device' : field('by')),
       field('evidence'),
     ],
     unlinked: (field) => [phrase('Unlinked from', field('customerId')), field('evidence')],

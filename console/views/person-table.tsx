@@ -1,4 +1,5 @@
 import { type Order, SUM_BY_SORT } from '../../src/features/directory/order.js';
+import { shorten } from '../../src/lib/shorten.js';
 import type { ListedPerson } from '../api.js';
 import { printable } from '../format.js';
 import { PersonLink } from '../parts/person-link.js';
@@ -68,15 +69,18 @@ function Head({ column, sorting }: Pick<PersonTableProps, 'sorting'> & { column:
   );
 }
 
+/** The rest of a generated id tells the reader nothing. */
+const ANONYMOUS_ID_LENGTH_MAX = 14;
+
 function Who({ person: { id, name, customerIds, anonymous, unreadable } }: { person: ListedPerson }) {
+  const title = name === undefined && anonymous ? 'Anonymous visitor' : name && printable(name);
   const remarks = [
-    name !== undefined && printable(id),
+    title !== undefined && printable(anonymous ? shorten(id, ANONYMOUS_ID_LENGTH_MAX) : id),
     customerIds.length > 1 && `${customerIds.length} linked customers`,
-    anonymous && 'anonymous visitor',
     unreadable && 'cannot be read',
   ];
   return (
-    <PersonLink customer={{ customerId: id, aggregate: 'customer' }} name={name && printable(name)}>
+    <PersonLink customer={{ customerId: id, aggregate: 'customer' }} name={title}>
       {remarks.filter(Boolean).join(' · ')}
     </PersonLink>
   );

@@ -61,7 +61,9 @@ export class Shoppers {
 
   /** Each has its own email address, because an address would link two of them. */
   newProfile(): Profile {
-    const person = inventPerson(this.prng);
+    let person = inventPerson(this.prng);
+    // A machine without Japanese fonts would show these names as boxes.
+    while (person.market.country === 'JP') person = inventPerson(this.prng);
     let email = inventEmail(this.prng, person);
     while (this.#emails.has(email)) email = inventEmail(this.prng, person);
     this.#emails.add(email);

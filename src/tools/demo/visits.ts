@@ -32,7 +32,7 @@ export async function keepVisiting(
   // The first visits are already under way, so that a cart is left within seconds.
   let startMs = Date.now() - VISIT_MS_MAX;
   for (let count = 0; count < VISITS_MAX && !signal.aborted; count++) {
-    const userId = shoppers.prng.chance(0.5) ? shoppers.prng.pick(accountIds) : undefined;
+    const userId = shoppers.prng.chance(0.7) ? shoppers.prng.pick(accountIds) : undefined;
     const visit = new LiveVisit(website, shoppers, userId, signal)
       .run(startMs)
       .catch((thrown) => failed.abort(thrown))

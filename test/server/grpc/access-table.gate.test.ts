@@ -78,6 +78,7 @@ const DATA: Record<string, Row<Client>> = {
     'GET /v1/feed?aggregate=customer',
   ],
   'subscribe to all': [[...READERS, 'other'], (client) => first(client.subscribe()), 'GET /v1/feed'],
+  'latest events': [READERS, undefined, 'GET /v1/feed/latest?aggregate=customer'],
   'subscribe to links': [READERS, (client) => first(client.subscribe({ aggregates: ['$identity'] }))],
   getPersonOverview: [
     READERS,
