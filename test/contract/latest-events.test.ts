@@ -93,6 +93,27 @@ it('reads further back only if it must, and says when its time has run out', asy
   expect(await textsAfter(sample)).toEqual(['later']);
 });
 
+it('keeps what a round has found in the partitions that it has finished in time', async () => {
+  const ids = [...'abcdefghijklmnop'];
+  for (const id of ids) await note(id, id);
+  const finished: string[] = [];
+  const source: LatestSource = {
+    async *subscribe(request, context) {
+      for await (const step of node.store.subscribe(request, context)) {
+        if (finished.length >= ids.length / 2) throw new RingfoldError('DEADLINE_EXCEEDED', 'late');
+        finished.push(...step.events.map(({ event }) => textOf(event)));
+        yield step;
+      }
+    },
+  };
+  const sample = await latest({ limit: ids.length }, source);
+  expect(sample.isComplete).toBe(false);
+  expect(sample.events.length).toBeGreaterThan(0);
+  expect(textsOf(sample)).toEqual(ids.filter((id) => textsOf(sample).includes(id)).reverse());
+  for (const id of ids) await note(id, 'later');
+  expect(await textsAfter(sample)).toEqual(ids.map(() => 'later'));
+});
+
 it('has no removed event and no redacted text', async () => {
   for (const id of ['ana', 'bo', 'cy']) await note(id, id);
   await node.store.remove(aRemove('ana'), anyCall);

@@ -8,6 +8,7 @@ import type {
   CallContext,
   RecordedEvent,
   StreamRemoval,
+  SubscribedEvent,
   SubscribeRequest,
   SubscriptionStep,
 } from '../../core/customer-store.js';
@@ -24,10 +25,9 @@ export const SEARCHED_ENTRIES_MAX = 262_144;
 export const SEARCH_MS_MAX = 3000;
 /** Each round reads everything again, so the rounds grow fast. The first is short, so that even a busy node finishes it. */
 const ROUND_ENTRIES = [64, 512, 4096, 32_768, SEARCHED_ENTRIES_MAX];
-/**
- * The last round is for an idle store, whose log ends in checkpoints of consumers, which cost nothing to pass. It would
- * not finish if the rounds before it have taken longer than this.
- */
+/** A round of this size that passes few events shows that the log ends in other entries, such as a segment's backfill. */
+const PROBE_ENTRIES = 4096;
+/** After this time, the last round would only add work for a node that is busy already. */
 const BEFORE_LAST_ROUND_MS_MAX = SEARCH_MS_MAX / 8;
 /** A node below feature level 7 refuses a cursor without its history mark. */
 const ENDS_OF_SEARCH = new Set(['DEADLINE_EXCEEDED', 'INVALID_CHECKPOINT']);
@@ -49,6 +49,10 @@ export interface LatestEvents {
   readonly isComplete: boolean;
 }
 
+interface Found extends Omit<LatestEvents, 'events'> {
+  readonly events: readonly SubscribedEvent[];
+}
+
 export interface LatestSource {
   /** Checks the caller's rights, and applies its masks. */
   subscribe(request: SubscribeRequest, context: CallContext): AsyncIterable<SubscriptionStep>;
@@ -67,24 +71,29 @@ export async function latestEvents(
   const startedAtMs = clock.monotonicMs();
   const deadlineMs = Math.min(context.deadlineMs, startedAtMs + SEARCH_MS_MAX);
   const searching = { ...context, deadlineMs };
-  let found: LatestEvents = { events: [], checkpoint: now, isComplete: false };
+  let found: Found = { events: [], checkpoint: now, isComplete: false };
+  let round: Round | undefined;
   try {
+    let isSparse = false;
     for (const entryCount of ROUND_ENTRIES) {
-      const spentMs = clock.monotonicMs() - startedAtMs;
-      if (entryCount === SEARCHED_ENTRIES_MAX && spentMs > BEFORE_LAST_ROUND_MS_MAX) break;
-      const round = new Round(request, now, entryCount);
+      const isLast = entryCount === SEARCHED_ENTRIES_MAX;
+      // The last round may finish only some partitions, but that is better than another empty round of all.
+      if (isSparse && !isLast) continue;
+      if (isLast && !isSparse && clock.monotonicMs() - startedAtMs > BEFORE_LAST_ROUND_MS_MAX) break;
+      round = new Round(request, now, entryCount);
       const start = { kind: 'checkpoint', checkpoint: round.start } as const;
       found = await round.read(
         source.subscribe({ ...filter, start }, searching),
         new TimeSlice(clock, searching),
       );
       if (found.isComplete) break;
+      isSparse = entryCount === PROBE_ENTRIES && round.seenCount < request.limit;
     }
   } catch (thrown) {
-    // An unfinished round has no place from which a subscription could go on, so the round before it counts.
     if (!ENDS_OF_SEARCH.has(RingfoldError.from(thrown).code)) throw thrown;
+    found = round!.completedBy(found);
   }
-  return found;
+  return { ...found, events: found.events.map(({ event }) => event) };
 }
 
 async function firstCheckpoint(steps: AsyncIterable<SubscriptionStep>): Promise<string> {
@@ -99,13 +108,17 @@ function callerHasGone(): RingfoldError {
 /** Reads the last entries of every partition, and keeps the newest matching events. */
 class Round {
   readonly start: string;
+  /** The events that the round has got, also those that do not match. */
+  seenCount = 0;
+  /** The checkpoint after the last step that was read. */
+  #checkpoint: string | undefined;
   readonly #request: LatestRequest;
   /** Each partition's index when the search began. */
   readonly #endIndexes = new Map<number, number>();
   /** For each partition that is not read from its beginning: the time of the oldest event seen. */
   readonly #reachedMs = new Map<number, number>();
   /** Newest first. */
-  #events: RecordedEvent[] = [];
+  #events: SubscribedEvent[] = [];
   /** Once the list is full, the time of its last event. */
   #cutoffMs = Number.NEGATIVE_INFINITY;
 
@@ -124,7 +137,7 @@ class Round {
     this.start = encodeCheckpoint({ clusterId, cursors });
   }
 
-  async read(steps: AsyncIterable<SubscriptionStep>, slices: TimeSlice): Promise<LatestEvents> {
+  async read(steps: AsyncIterable<SubscriptionStep>, slices: TimeSlice): Promise<Found> {
     let isWhole = true;
     for await (const { removals = [], events, checkpoint, caughtUp } of steps) {
       for (const { removal, partition, cursor } of removals) {
@@ -132,8 +145,9 @@ class Round {
         const isNew = reachedIndex(decodeCursor(cursor)) > (this.#endIndexes.get(partition) ?? 0);
         if (isNew && this.#drop(removal)) isWhole = false;
       }
-      for (const { event, partition } of events) this.#see(event, partition);
+      for (const item of events) this.#see(item);
       this.#trim();
+      this.#checkpoint = checkpoint;
       if (caughtUp) {
         const isDeepEnough = [...this.#reachedMs.values()].every((atMs) => atMs <= this.#cutoffMs);
         return { events: this.#events, checkpoint, isComplete: isWhole && isDeepEnough };
@@ -143,18 +157,43 @@ class Round {
     throw callerHasGone();
   }
 
-  #see(event: RecordedEvent, partition: number): void {
+  /** Ends an unfinished round. A feed cannot go on from the middle of a partition's past, so there the earlier round counts. */
+  completedBy(earlier: Found): Found {
+    if (this.#checkpoint === undefined) return earlier;
+    const { cursors: own } = decodeCheckpoint(this.#checkpoint);
+    const { clusterId, cursors } = decodeCheckpoint(earlier.checkpoint);
+    // After a split, a partition's number stands for other customers.
+    if (own.size !== this.#endIndexes.size || cursors.size !== own.size) return earlier;
+    const finished = new Map(
+      [...own].filter(([partition, encoded]) => {
+        const { fromIndex, scan } = decodeCursor(encoded);
+        return scan === undefined && fromIndex >= this.#endIndexes.get(partition)!;
+      }),
+    );
+    this.#events = [
+      ...this.#events.filter(({ partition }) => finished.has(partition)),
+      ...earlier.events.filter(({ partition }) => !finished.has(partition)),
+    ];
+    this.#trim();
+    const checkpoint = encodeCheckpoint({ clusterId, cursors: new Map([...cursors, ...finished]) });
+    return { events: this.#events, checkpoint, isComplete: false };
+  }
+
+  #see(item: SubscribedEvent): void {
+    const { event, partition } = item;
+    this.seenCount++;
     const reachedMs = this.#reachedMs.get(partition);
     if (reachedMs !== undefined) this.#reachedMs.set(partition, Math.min(reachedMs, event.recordedAtMs));
-    if (event.recordedAtMs >= this.#cutoffMs && this.#request.matches(event)) this.#events.unshift(event);
+    if (event.recordedAtMs >= this.#cutoffMs && this.#request.matches(event)) this.#events.unshift(item);
   }
 
   /** The sort is stable, so a stream's events of one millisecond stay in order. */
   #trim(): void {
     const { limit, sizeBytesMax } = this.#request;
-    this.#events.sort((one, other) => other.recordedAtMs - one.recordedAtMs);
+    this.#events.sort((one, other) => other.event.recordedAtMs - one.event.recordedAtMs);
     let sizeBytes = 0;
-    for (const [at, { data, metadata, recordedAtMs }] of this.#events.entries()) {
+    for (const [at, { event }] of this.#events.entries()) {
+      const { data, metadata, recordedAtMs } = event;
       sizeBytes += data.length + metadata.length;
       if (at + 1 < limit && sizeBytes < sizeBytesMax) continue;
       this.#events.length = at + 1;
@@ -167,7 +206,7 @@ class Round {
   #drop({ customerHash: hash, aggregateType, lastRevision, isRedaction }: StreamRemoval): boolean {
     const countBefore = this.#events.length;
     this.#events = this.#events.filter(
-      (event) =>
+      ({ event }) =>
         event.aggregateType !== aggregateType ||
         (isRedaction ? event.revision !== lastRevision : event.revision > lastRevision) ||
         customerHash('', event.customerId) !== hash,
