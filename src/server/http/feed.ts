@@ -51,7 +51,13 @@ const PARAMETERS = {
 };
 type FeedParameters = z.output<z.ZodObject<typeof PARAMETERS>>;
 
-const FieldValue = z.array(z.unknown()).min(2);
+const FieldValue = z
+  .array(z.unknown())
+  .min(2)
+  .refine(
+    (list) => list.slice(0, -1).every((name) => typeof name === 'string' || typeof name === 'number'),
+    'the path must have only names and numbers',
+  );
 
 export function feedOperations(environment: HttpEnvironment): Operation[] {
   return [followEvents(environment), listLatestEvents(environment)];

@@ -92,6 +92,11 @@ it('finds the latest events by a value only if the account may see it', async ()
   expect(await found('masked')).toMatchObject({ events: [], isComplete: true });
 });
 
+it('refuses a path in `where` that has an object for a name', async () => {
+  const request = `GET /v1/feed/latest?where=${encodeURIComponent('[{"toString":1},1]')}`;
+  expect((await askHttp(guarded.node.httpUrl!, request, bearer(tokens.get('reader')!))).status).toBe(400);
+});
+
 it('ends the feed of a revoked token, and refuses an expired one', async () => {
   const url = guarded.node.httpUrl!;
   const feed = await openHttp(url, 'GET /v1/feed', bearer(await guarded.grant('brief', { read: ['*'] })));
