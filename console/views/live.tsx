@@ -52,7 +52,7 @@ export function LiveView({ route }: { route: Route }) {
         ))}
       </div>
       {isSample && (
-        <p class="muted">Only the most recent events were searched, so some earlier ones may be missing.</p>
+        <p class="muted">Only a part of the stored events was searched, so some may be missing.</p>
       )}
       {events.length === 0 ? (
         status === 'live' && (
@@ -130,12 +130,19 @@ function useTail(filters: readonly Field[], isHeld: boolean) {
   useEffect(() => {
     const leaving = new AbortController();
     let kept: readonly RecordedEvent[] | undefined;
+    let hasErased = false;
     const listener: FeedListener = {
       onStatus,
       onSkip: () => setSkipped(true),
       onLatest({ events, isComplete }) {
         // The pointer may rest where the list appears, which must not keep it empty.
         if (kept === undefined) setShown(events);
+        else if (hasErased) {
+          // Erasures often come together, and no message reports those between the old feed and this list.
+          const current = new Set(events.map(rawText));
+          setShown((shown) => shown.filter((event) => current.has(rawText(event))));
+        }
+        hasErased = false;
         kept = events;
         setSample(!isComplete);
       },
@@ -144,6 +151,7 @@ function useTail(filters: readonly Field[], isHeld: boolean) {
       },
       onErasure(isErased) {
         const without = (events: readonly RecordedEvent[]) => events.filter((event) => !isErased(event));
+        hasErased = true;
         kept = without(kept!);
         setShown(without);
       },

@@ -62,6 +62,18 @@ describe.skipIf(BROWSER_PATH === undefined)('recent events and forwarders in the
     await rows.toEqual(['text [redacted]']);
   });
 
+  it('takes data out of a paused Live that is erased while the list is loaded again', async () => {
+    const { client, url } = await start();
+    for (const id of ['ana', 'bo']) await client.append(id, { type: 'note-added', data: { text: id } });
+    const page = await openConsole(browser, 'live', { url });
+    const rows = textsOf(page.locator('.tail .fields'));
+    await rows.toHaveLength(2);
+    await button(page, 'Pause').click();
+    await page.route(/feed\/latest/, (route) => client.remove('bo').then(() => route.continue()));
+    await client.redact('ana', 0, 'text');
+    await rows.toEqual([]);
+  });
+
   it('offers the names of tracked events, and hints at one that differs only in case', async () => {
     const { client, url } = await start();
     const track = (id: string, types: string[]) =>
