@@ -6,9 +6,12 @@ import { leavesOf, pathText, printable, rawText } from './format.js';
 /** With more, nested values stay JSON instead of getting a column each. */
 const FLAT_COLUMNS_MAX = 200;
 
-/** The key of a row's traits, which get the last columns. No field of the data can have it. */
+/** The key of a row's traits, which get columns after those of its fields. No field of the data can have it. */
 export const TRAITS = Symbol('traits');
 const traitsOf = (row: { [TRAITS]?: Record<string, unknown> }) => row[TRAITS];
+/** The key of an object whose fields get the last columns. */
+export const AFTER_TRAITS = Symbol('after traits');
+const lastRecord = (row: { [AFTER_TRAITS]?: object }) => nestedRecord(row[AFTER_TRAITS] ?? {});
 
 /** RFC 4180, a line at a time. A million flattened rows, or their text, would not fit into a page's memory. */
 export function* csvLines(rows: readonly object[]): Generator<string> {
@@ -22,10 +25,15 @@ export function* csvLines(rows: readonly object[]): Generator<string> {
   const columns = isFlat ? flatColumns : columnsOf(nestedRecord);
   const traits = new TraitColumns();
   for (const row of rows) traits.add(Object.keys(traitsOf(row) ?? {}));
-  yield lineOf([...columns, ...traits.heads]);
+  const lastColumns = columnsOf(lastRecord);
+  yield lineOf([...columns, ...traits.heads, ...lastColumns]);
   for (const row of rows) {
     const record = isFlat ? flatRecord(row) : nestedRecord(row);
-    yield lineOf([...columns.map((name) => record.get(name)), ...traits.cellsOf(traitsOf(row))]);
+    yield lineOf([
+      ...columns.map((name) => record.get(name)),
+      ...traits.cellsOf(traitsOf(row)),
+      ...lastColumns.map((name) => lastRecord(row).get(name)),
+    ]);
   }
 }
 

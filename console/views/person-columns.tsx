@@ -116,7 +116,7 @@ export interface ListFields {
 }
 
 /**
- * Returns the columns in their order. Only the survey decides which are shown by default.
+ * Returns the columns in their order. The survey decides which are shown by default, but it never hides a row's money.
  * @param persons the current page, which may have further fields to offer
  * @param chosenKeys columns that the user has chosen, which are offered even if they are empty
  */
@@ -139,7 +139,12 @@ export function offeredColumns(
     ),
   ].sort((one, other) => one.localeCompare(other));
   const traits = hasTraits ? [...new Set([...best, ...otherTraits])] : [];
-  const sorts = survey.hasOnlyPayments ? ['paid'] : ['net-sales', 'orders', 'last-order'];
+  const showsOrders = !survey.hasOnlyPayments || persons.some(({ orders }) => orders);
+  const showsPaid = survey.hasOnlyPayments || persons.some(hasPaidWithoutOrder);
+  const sorts = [
+    ...(showsOrders ? ['net-sales', 'orders', 'last-order'] : []),
+    ...(showsPaid ? ['paid'] : []),
+  ];
   return [
     ...offer(EMAIL, survey.hasEmails),
     ...offer(PHONE, survey.hasPhones, survey.hasPhones && !survey.hasEmails),
@@ -149,6 +154,11 @@ export function offeredColumns(
       offer({ ...figure, key: figure.sort, kind: 'figure' }, true, sorts.includes(figure.sort)),
     ),
   ];
+}
+
+/** Net sales lack such payments, as those for a subscription. */
+function hasPaidWithoutOrder(person: ListedPerson): boolean {
+  return paymentsOf(person).some(({ paidMinor, orderedMinor }) => paidMinor > orderedMinor);
 }
 
 /** Tracking reports refunds but no payments, so a negative sum does not say what was paid. */

@@ -7,7 +7,7 @@ import {
 } from '../../src/features/directory/order.js';
 import { decimalsOf } from '../../src/lib/money.js';
 import type { ListedPerson, PersonPage } from '../api.js';
-import { TRAITS } from '../export-text.js';
+import { AFTER_TRAITS, TRAITS } from '../export-text.js';
 import { askPatiently, pagesOf, pause } from '../pages.js';
 import type { AllRows } from '../parts/save-all.js';
 import { withQuery } from '../route.js';
@@ -44,11 +44,10 @@ export function personExport(order: Order, segment: string | undefined): AllRows
   return { pages, compare: (one: Placed, other: Placed) => comparePlaces(one[PLACE], other[PLACE], order) };
 }
 
-/** Amounts are in whole units, with a column for each currency. A list without sales has no columns for them. */
+/** Amounts are in whole units, with a column for each currency. */
 function rowOf(person: ListedPerson, currencies: readonly string[]): object {
   const { id, name, email, phone, orders, lastOrderAt, lastSeenAt, spend = [], customerIds } = person;
-  const row: Record<string, unknown> = { id, name, email, phone };
-  if (currencies.length > 0 || spend.length > 0) Object.assign(row, { orders, lastOrderAt });
+  const row: Record<string, unknown> = { id, name, email, phone, orders, lastOrderAt };
   const netSales: Record<string, unknown> = {};
   for (const currency of new Set([...currencies, ...spend.map((sums) => sums.currency)])) {
     const sums = spend.find((one) => one.currency === currency);
@@ -59,6 +58,9 @@ function rowOf(person: ListedPerson, currencies: readonly string[]): object {
       sums?.netSalesMinor === undefined ? undefined : sums.netSalesMinor / unit;
   }
   row.linkedCustomers = customerIds.filter((other) => other !== id).join(', ');
-  // Net sales, the last visit and traits come last, because spreadsheets may refer to the other columns by position.
-  return Object.assign(row, netSales, lastSeenAt && { lastSeenAt }, { [TRAITS]: person.traits });
+  // Newer columns come after older ones, because spreadsheets may refer to columns by position.
+  return Object.assign(row, netSales, {
+    [TRAITS]: person.traits,
+    [AFTER_TRAITS]: lastSeenAt && { lastSeenAt },
+  });
 }

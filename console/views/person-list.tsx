@@ -59,7 +59,8 @@ export function PersonList({ query }: { query: URLSearchParams }) {
   };
   const order = { sort, descending, currency: currency ?? value?.currency };
   const currencies = [...new Set([...(value?.currencies ?? []), ...(currency ? [currency] : [])])];
-  const hasSales = Boolean(value?.currencies.length);
+  // The rows are newer than the count, which has found the currencies.
+  const hasSales = Boolean(value?.currencies.length || value?.persons.some(({ spend }) => spend?.length));
   const fields = { hasSales, hasLastSeen: maySeeActivity(session) };
   const columns = useColumns(value, fields, sort === DEFAULT_SORT ? undefined : sort);
   // Without the names, the list still works. It reports any failure that concerns the chosen segment.

@@ -65,7 +65,7 @@ describe.skipIf(BROWSER_PATH === undefined)('the console of an application witho
     expect(await widths(page)).toEqual(before);
     const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Export CSV').click()]);
     expect(readFileSync(await download.path(), 'utf8').trim()).toMatch(
-      /^id,name,email,phone,linkedCustomers,lastSeenAt,traits\./,
+      /^id,name,email,phone,orders,lastOrderAt,linkedCustomers,(traits\.\w+,)+lastSeenAt\r\n/,
     );
   });
 
@@ -131,6 +131,18 @@ describe.skipIf(BROWSER_PATH === undefined)('the console of an application witho
     await button(page, 'More').click();
     await page.getByRole('link', { name: 'Activity history' }).click();
     await button(page, 'Append event').waitFor();
+  });
+
+  it('shows the payments on a later page, although the first page has no payer', async () => {
+    const data = { amount: { amountMinor: 900, currency: 'EUR' } };
+    await app.root.append('zoe', { type: 'payment-received', data });
+    const page = await open('customers');
+    await page.getByText('as of').waitFor();
+    await button(page, 'Refresh').click();
+    await textsOf(page.locator('.count')).toEqual([`${COMPANIES + USERS + 1} people`]);
+    await nextPage(page);
+    await nextPage(page);
+    await textsOf(page.locator('tbody .amount')).toEqual(['€9.00']);
   });
 
   it('has a header of two rows on a phone, with the open section in view', async () => {
