@@ -33,10 +33,10 @@ try {
     awaited: [/Counted among|Estimated:/],
   });
   await save('docs/images/console.png', {
-    url: `${controlHttpUrl}/#/customers/ana`,
-    height: 620,
+    url: `${controlHttpUrl}/#/customers/ana?aggregate=customer&at=6`,
+    height: 580,
     colorScheme: 'light',
-    awaited: ['Matcha', 'Why?'],
+    awaited: ['Lindenallee', 'Matcha'],
   });
 } finally {
   demo.kill();

@@ -58,7 +58,7 @@ export function RemoveCustomer({ stream, onDone }: ChangeProps) {
   };
   return (
     <Change
-      label="Remove"
+      label={isWhole ? 'Remove this customer' : 'Remove this stream'}
       question={`Remove ${id} for good?`}
       isDangerous
       isAllowed={may(session, 'remove', stream.aggregate)}

@@ -158,7 +158,7 @@ describe('ringfold start', () => {
   partitions  64
 
 Try, in another terminal:
-  ringfold append alice registered '{"name":"Alice"}' --address 127.0.0.1:7500
+  ringfold append alice tagged '{"tag":"vip"}' --address 127.0.0.1:7500
   ringfold get alice --address 127.0.0.1:7500
   ringfold tail --from-beginning --address 127.0.0.1:7500
   ringfold status --control 127.0.0.1:7501

@@ -98,7 +98,7 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
     await dialog.getByLabel('Data').fill('{"name":"Bo"}');
     await button(dialog, 'Append event').click();
     await textsOf(page.locator('h1')).toEqual(['Bo']);
-    await button(page, 'Remove').click();
+    await button(page, 'Remove this customer').click();
     await page.keyboard.type('b\n');
     await dialog.getByRole('alert').waitFor();
     expect((await askHttp(node.httpUrl!, 'GET /v1/customers/bo')).status).toBe(200);
@@ -153,7 +153,8 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
     await page.getByLabel('Token').fill(token);
     await page.keyboard.press('Enter');
     for (const text of ['by root', 'registeredAt']) await page.getByText(text).waitFor();
-    for (const name of ['Append event', 'Remove']) expect(await button(page, name).count()).toBe(0);
+    for (const name of ['Append event', 'Remove this customer', 'Remove this stream'])
+      expect(await button(page, name).count()).toBe(0);
     await textsOf(page.getByLabel('Sections').getByRole('link')).toEqual(['Customers', 'Segments', 'Live']);
     await button(page, 'Share').click();
     await page.getByRole('dialog').waitFor();

@@ -89,7 +89,7 @@ async function visit({ notes }: Session, shop: OpenShop, signal: AbortSignal): P
 
 const SUGGESTIONS: readonly [purpose: string, words: readonly string[]][] = [
   [
-    'A guest, a device and an account are one person:',
+    'A guest, a device and a user are one person:',
     ['person', `email=${ANA.email}`, '--segments', '--orders', '3'],
   ],
   ['Why she counts as a lapsed buyer:', ['segments', 'why', 'lapsed', ANA.customerId]],

@@ -90,7 +90,7 @@ export function suggestions(nodes: readonly LocalNode[], ringfold: string): stri
   if (first === undefined || last === undefined) return '';
   const lines = [
     'Try, in another terminal:',
-    `  ${ringfold} append alice registered '{"name":"Alice"}' --address ${shellWord(first.address)}`,
+    `  ${ringfold} append alice tagged '{"tag":"vip"}' --address ${shellWord(first.address)}`,
     `  ${ringfold} get alice --address ${shellWord(last.address)}`,
     `  ${ringfold} status --control ${shellWord(first.controlAddress)}`,
   ];

@@ -98,7 +98,7 @@ function suggestions(
   if (node.clusterId === '') return `To see when it has joined:\n  ${ringfold} status${control}`;
   const lines = [
     'Try, in another terminal:',
-    `  ${ringfold} append alice registered '{"name":"Alice"}'${at}`,
+    `  ${ringfold} append alice tagged '{"tag":"vip"}'${at}`,
     `  ${ringfold} get alice${at}`,
     `  ${ringfold} tail --from-beginning${at}`,
     `  ${ringfold} status${control}`,

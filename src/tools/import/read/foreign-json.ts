@@ -28,7 +28,7 @@ export function foreignJsonReason(record: object): string | undefined {
   if (fields.length === 0) return undefined;
   return (
     `it is no event, and no ready mapping knows it. It looks like ${kindOf(record)} with the fields ` +
-    `${shorten(fields.join(', '), 200)}. Describe them in a file for --mapping, as docs/reference/import-mappings.md shows`
+    `${shorten(fields.join(', '), 200)}. Describe them in a file for --mapping, as docs/guides/import-files.md shows`
   );
 }
 

@@ -102,7 +102,7 @@ function unknownTable(
     const message = `${fileName}: the mapping ${needing.name} needs the columns ${missing.join(', ')}; ${shown}`;
     return new RingfoldError('INVALID_ARGUMENT', message);
   }
-  const advice = 'Describe them in a file for --mapping, as docs/reference/import-mappings.md shows';
+  const advice = 'Describe them in a file for --mapping, as docs/guides/import-files.md shows';
   return new RingfoldError(
     'INVALID_ARGUMENT',
     `${fileName}: unknown kind of table; ${shown}. ${advice}${nearMissOf(header, mappings)}`,
