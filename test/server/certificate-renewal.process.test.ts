@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freeAddress } from '../../bench/free-ports.js';
@@ -250,6 +251,23 @@ describe('SIGHUP', () => {
     terminal.kill('SIGKILL');
     await waitUntil(() => !isRunning(pid), 'the end of the node');
   });
+
+  it.skipIf(!hasProgram('script'))(
+    'ends a node whose output is redirected when its terminal closes',
+    async () => {
+      const log = join(await temporaryDirectory(), 'log');
+      const start = `exec ${process.execPath} dist/main.js start --json --ephemeral --listen 127.0.0.1:0 --log-level error`;
+      writeFileSync(log, '');
+      const terminal = spawn('script', ['--quiet', '--command', `${start} > ${log} 2>&1`, '/dev/null']);
+      onTestFinished(() => void terminal.kill('SIGKILL'));
+      const pidInLog = () => Number(/"pid":(\d+)\}/.exec(readFileSync(log, 'utf8'))?.[1]);
+      await waitUntil(() => pidInLog() > 0, 'the banner');
+      const pid = pidInLog();
+      onTestFinished(() => void (isRunning(pid) && process.kill(pid, 'SIGKILL')));
+      terminal.kill('SIGKILL');
+      await waitUntil(() => !isRunning(pid), 'the end of the node');
+    },
+  );
 });
 
 const ANY_CALL = { principal: '', deadlineMs: Number.POSITIVE_INFINITY };

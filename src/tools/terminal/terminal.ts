@@ -48,7 +48,8 @@ export function processTerminal(): Terminal {
 }
 
 function ignoreReloadSignal(): void {
-  const terminals = [process.stdout.fd, process.stderr.fd].filter(isatty);
+  // Under `> log 2>&1`, only standard input is still the terminal.
+  const terminals = [0, 1, 2].filter(isatty);
   process.on('SIGHUP', function onHangUp() {
     // The descriptor of a closed terminal no longer counts as one.
     if (terminals.every(isatty)) return;
