@@ -2,9 +2,9 @@ import { RingfoldError } from '../../core/errors.js';
 
 /** RFC 9110, section 5, without the values that are not ASCII. */
 const HEADER = /^([\w!#$%&'*+.^`|~-]+):[ \t]*([!-~][\t -~]*)$/;
-/** The signature or the framing of a request depends on these. */
+/** The signature or the framing of a request depends on these. Through a proxy, `Host` would replace the URL's host. */
 const OWN_NAMES =
-  /^(webhook-(id|timestamp|signature)|content-(length|encoding)|transfer-encoding|connection|upgrade|expect|trailer)$/;
+  /^(webhook-(id|timestamp|signature)|content-(length|encoding)|host|transfer-encoding|connection|upgrade|expect|trailer)$/;
 
 /**
  * Parses `RINGFOLD_WEBHOOK_HEADERS`, which has one `Name: value` on each line. Returns the names in lower case.

@@ -102,6 +102,7 @@ it.each([
   ['RINGFOLD_WEBHOOK_HEADERS', 'A: b\nX-Key: hidden\u20ac', 'line 2'],
   ['RINGFOLD_WEBHOOK_HEADERS', 'X-Key: ', 'line 1'],
   ['RINGFOLD_WEBHOOK_HEADERS', 'Webhook-Id: hidden', 'only Ringfold can set'],
+  ['RINGFOLD_WEBHOOK_HEADERS', 'Host: hidden.example', 'only Ringfold can set'],
   ['RINGFOLD_WEBHOOK_HEADERS', 'X-Key: hidden\nx-key: hidden', 'give each header once'],
   ['HTTP_PROXY', 'socks5://ana:hidden@PROXY', 'HTTP_PROXY must be'],
   ['http_proxy', 'http://ana:hidden%@PROXY', 'http_proxy must be'],
