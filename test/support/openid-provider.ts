@@ -20,6 +20,8 @@ export class TestProvider {
   fault: { claims?: object; key?: KeyObject } | undefined;
   /** `oidc-provider` takes a secret in either way. Okta and Authelia take only the registered one. */
   registeredMethod: 'client_secret_basic' | 'client_secret_post' | undefined;
+  /** Refuses the other method with these headers and no OAuth error, as a gateway before the provider may. */
+  plainRefusal: Record<string, string> | undefined;
   tokenRequests = 0;
   /** Replaces the `error_description` of a refused token request. */
   explain: ((parameters: object, authorization: string) => string) | undefined;
@@ -51,6 +53,7 @@ export class TestProvider {
   reset(configuration: Configuration = {}): void {
     [this.claims, this.fault, this.outage] = [{}, undefined, undefined];
     [this.registeredMethod, this.tokenRequests, this.explain] = [undefined, 0, undefined];
+    this.plainRefusal = undefined;
     const key = newSigningKey();
     const provider = new Provider(this.nodeOptions.oidcIssuer, {
       clients: [
@@ -83,7 +86,8 @@ export class TestProvider {
       if (method === (this.registeredMethod ?? method)) await next();
       else {
         context.status = 401;
-        context.body = { error: 'invalid_client', error_description: `${method} is not registered` };
+        if (this.plainRefusal !== undefined) context.set(this.plainRefusal);
+        else context.body = { error: 'invalid_client', error_description: `${method} is not registered` };
       }
       const body = Object(context.body);
       if (this.explain !== undefined && body.error !== undefined) {

@@ -36,7 +36,9 @@ export class FailureReasons {
 
 /** Whether the token endpoint has refused Ringfold's own credentials (RFC 6749, section 5.2). */
 export function isClientRefusal(thrown: unknown): boolean {
-  return Object(thrown).status === 401 || CLIENT_REFUSALS.includes(oauthErrorOf(thrown).error);
+  // If the body is no OAuth error, the library passes the response as the cause.
+  const { status } = Object(thrown).cause instanceof Response ? Object(thrown).cause : Object(thrown);
+  return status === 401 || CLIENT_REFUSALS.includes(oauthErrorOf(thrown).error);
 }
 
 function oauthErrorOf(thrown: unknown): { error?: unknown; error_description?: unknown } {

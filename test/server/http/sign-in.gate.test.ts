@@ -199,6 +199,15 @@ describe('a sign-in at the provider', () => {
     }
   });
 
+  it('tries the other method after a 401 without an OAuth error', async () => {
+    provider.plainRefusal = { 'www-authenticate': 'Basic realm="provider"' };
+    for (const method of ['client_secret_basic', 'client_secret_post'] as const) {
+      provider.registeredMethod = method;
+      expect(await new Visitor().signIn()).toMatchObject({ status: 204 });
+      provider.plainRefusal = {};
+    }
+  });
+
   it("logs the provider's reason without the secrets that it quotes", async () => {
     const oidcClientSecret = 'wrong: se/cret';
     const visitor = new Visitor(await startWith({ oidcClientSecret }, '--domain example.com'));
