@@ -89,7 +89,8 @@ export function connectionSettings(url: string, environment: Environment): Conne
   if (channelBinding === 'require' && mode === 'disable')
     throw invalid('channel_binding=require needs TLS, which sslmode=disable turns off');
   const tls = mode === 'disable' ? undefined : tlsOf(mode, given);
-  const hasFiles = tls !== undefined && canBeReadAgain([given.sslrootcert, given.sslcert, given.sslkey]);
+  const authorityFile = given.sslrootcert === 'system' ? undefined : given.sslrootcert;
+  const hasFiles = tls !== undefined && canBeReadAgain([authorityFile, given.sslcert, given.sslkey]);
   return {
     servers: serversOf(given),
     user,

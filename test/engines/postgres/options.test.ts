@@ -1,8 +1,11 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connectionSettings } from '../../../src/adapters/postgres/connection-url.js';
 import { parseConfig } from '../../../src/config.js';
 import { CERTIFICATES } from '../../support/certificates.js';
+import { TestAuthority } from '../../support/issued-certificates.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { thrownBy } from '../../support/thrown-by.js';
 
 const SHOP = 'postgres://shop:hunter2@db/orders';
@@ -72,6 +75,23 @@ describe('the URL of --postgres', () => {
     ],
   ])('sets up TLS (%#)', (query, allowsPlainText, tls) => {
     expect(connectionSettings(`${SHOP}?${query}`, {})).toMatchObject({ allowsPlainText, tls });
+  });
+
+  it('does not look for a file named by sslrootcert=system', async () => {
+    const [authority, before] = [await TestAuthority.create(), process.cwd()];
+    process.chdir(await temporaryDirectory());
+    onTestFinished(() => process.chdir(before));
+    mkdirSync('system');
+    const renew = () => {
+      const { certificate, privateKey } = authority.issue();
+      writeFileSync('crt', certificate);
+      writeFileSync('key', privateKey);
+      return certificate;
+    };
+    renew();
+    const { reloadTls } = connectionSettings(`${SHOP}?sslrootcert=system&sslcert=crt&sslkey=key`, {});
+    const renewed = renew();
+    expect(reloadTls()?.cert).toEqual(renewed);
   });
 
   it.each([
