@@ -65,6 +65,7 @@ export function feedOperations(environment: HttpEnvironment): Operation[] {
 
 function listLatestEvents(environment: HttpEnvironment): Operation {
   const { calls, clock, limits } = environment;
+  let searches = 0;
   return operation({
     id: 'listLatestEvents',
     method: 'GET',
@@ -96,7 +97,14 @@ function listLatestEvents(environment: HttpEnvironment): Operation {
         limit,
         sizeBytesMax: limits.pageBytesMax,
       };
-      const { events, checkpoint, isComplete } = await latestEvents(calls, clock, request, context);
+      // Each search can use a processor for seconds, and appends wait for their turn among them.
+      if (searches >= limits.searchesMax) {
+        const message = `this port runs at most ${limits.searchesMax} searches for the latest events at a time; try again`;
+        throw new RingfoldError('RESOURCE_EXHAUSTED', message);
+      }
+      searches++;
+      const searched = latestEvents(calls, clock, request, context).finally(() => searches--);
+      const { events, checkpoint, isComplete } = await searched;
       const ids = new FeedIds(undefined, () => canShorten(environment));
       return { events: events.map(eventJson), checkpoint: ids.afterStep(checkpoint), isComplete };
     },

@@ -14,6 +14,8 @@ export const HTTP_LIMITS = {
   deadlineMsMax: 60_000,
   /** @limit http Open feeds. Status 429. */
   feedsMax: 256,
+  /** @limit http Running searches of `/v1/feed/latest`. Status 429. */
+  searchesMax: 8,
   /** @limit http Size of the events or states in one page. The page takes no further events or states. */
   pageBytesMax: 1024 * 1024,
 };

@@ -11,6 +11,7 @@ import { encodeCheckpoint } from '../../../src/codec/checkpoint.js';
 import { parseConfig } from '../../../src/config.js';
 import { OPEN_GATE } from '../../../src/core/access/gate.js';
 import type { CustomerStore } from '../../../src/core/customer-store.js';
+import { RingfoldError } from '../../../src/core/errors.js';
 import { createModel } from '../../../src/core/model/model.js';
 import { startHttpPorts } from '../../../src/http-ports.js';
 import { NO_BYTES, utf8Bytes } from '../../../src/lib/bytes.js';
@@ -136,6 +137,23 @@ describe('an HTTP port', () => {
     });
     expect(sentMebibytes).toBeLessThan(32);
     expect((await askHttp(url, 'GET /v1/feed?limit=1')).status).toBe(200);
+  });
+
+  it('limits the searches for the latest events, and frees the place of one that fails', async () => {
+    const failures: (() => void)[] = [];
+    async function* subscribe() {
+      yield await new Promise<never>((_, reject) =>
+        failures.push(() => reject(new RingfoldError('UNAVAILABLE', 'no leader'))),
+      );
+    }
+    const { url } = await serve({ limits: { searchesMax: 1 } }, { subscribe });
+    for (const round of [1, 2]) {
+      const running = askHttp(url, 'GET /v1/feed/latest');
+      await waitUntil(() => failures.length === round);
+      expect((await askHttp(url, 'GET /v1/feed/latest')).status).toBe(429);
+      failures.at(-1)!();
+      expect((await running).status).toBe(503);
+    }
   });
 
   it('answers what is under way when it closes, and does not wait for silent connections', async () => {
