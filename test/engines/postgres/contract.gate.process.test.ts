@@ -1,10 +1,13 @@
-/** Runs test/contract on PostgreSQL. A pooler allows least, so the usual run goes through one. */
+/**
+ * Runs test/contract on PostgreSQL. A pooler allows least, so the usual run goes through one. It has time only for the
+ * files that test the engine. newest.process.test.ts and the thorough mode run all of them.
+ */
 import { describe, it, onTestFinished } from 'vitest';
 import { findProgram } from '../../../bench/server-process.js';
 import { reportNotInstalled } from '../../support/not-tested.js';
 import { installedPostgres, startPgbouncer } from '../../support/postgres-server.js';
 import { isThorough } from '../../support/thorough.js';
-import { passContract, SUITE, startServer } from './run-contract.js';
+import { ENGINE_FILES, passContract, SUITE, startServer } from './run-contract.js';
 
 const given = process.env.RINGFOLD_TEST_POSTGRES;
 const installed = installedPostgres();
@@ -15,7 +18,7 @@ describe('the contract suite passes', () => {
   it.runIf(installed && pgbouncer)('through pgbouncer', SUITE, async () => {
     const pooler = await startPgbouncer(pgbouncer!, await startServer(installed!));
     onTestFinished(() => pooler.stop());
-    await passContract(pooler.url);
+    await passContract(pooler.url, {}, isThorough ? undefined : ENGINE_FILES);
   });
 
   if (isThorough || given || !pgbouncer) {

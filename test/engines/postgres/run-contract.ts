@@ -22,15 +22,25 @@ export async function startServer(programs: string): Promise<PostgresServer> {
   return server;
 }
 
-/** Runs all of test/contract on this database, and fails if a test fails or is left out. */
-export async function passContract(url: string, variables: Record<string, string> = {}): Promise<void> {
+const ALL_FILES = readdirSync(join(ROOT, 'test/contract')).filter((name) => name.endsWith('.test.ts'));
+/** These features reach the engine only through calls that the other files test. */
+const ABOVE_THE_ENGINE =
+  /^(access-report|directory|explain|extension-faults|histories|identify|masks|persons|previous-model|replaced-model|reports|rules|segment-.*|stages|tracked-orders|tracking|webhooks)\.test/;
+export const ENGINE_FILES = ALL_FILES.filter((name) => !ABOVE_THE_ENGINE.test(name));
+
+/** Runs files of test/contract on this database, and fails if a test fails or is left out. */
+export async function passContract(
+  url: string,
+  variables: Record<string, string> = {},
+  files = ALL_FILES,
+): Promise<void> {
   const report = join(await temporaryDirectory(), 'report.json');
   const schemaCount = async () => (await sql(url, 'select from pg_namespace')).length;
   const schemasBefore = await schemaCount();
   const options = ['--project=quick', '--reporter=dot', '--reporter=json', `--outputFile=${report}`];
   const vitest = spawn(
     process.execPath,
-    ['node_modules/vitest/vitest.mjs', 'run', ...options, 'test/contract/'],
+    ['node_modules/vitest/vitest.mjs', 'run', ...options, ...files.map((name) => `test/contract/${name}`)],
     {
       cwd: ROOT,
       env: { ...process.env, RINGFOLD_TEST_ENGINE: 'postgres', RINGFOLD_TEST_POSTGRES: url, ...variables },
@@ -41,7 +51,6 @@ export async function passContract(url: string, variables: Record<string, string
   expect(exitCode, stdout + stderr).toBe(0);
 
   const results: JsonTestResults = JSON.parse(readFileSync(report, 'utf8'));
-  const files = readdirSync(join(ROOT, 'test/contract')).filter((name) => name.endsWith('.test.ts'));
   expect(results.testResults).toHaveLength(files.length);
   expect(results.numPassedTests).toBe(results.numTotalTests);
   expect(await schemaCount()).toBeGreaterThan(schemasBefore);

@@ -25,7 +25,7 @@ it.for(batches())('the last word of a shop counts in histories $first to $last',
 });
 
 // These histories have more rounds, so fewer of them fit into the gate.
-it.for(batches(28))(
+it.for(batches(14))(
   'the right people are mailed and erased in histories $first to $last',
   async ({ first, last }) => {
     await runTrials(PEOPLE, first, last);

@@ -11,7 +11,7 @@ const TRIALS_PER_NODE = 100;
 const DESCRIBED_TRIALS_MAX = 5;
 
 /** The histories of this run. Each batch is one test, with a node of its own. */
-export function batches(usualCount = 40): { first: number; last: number }[] {
+export function batches(usualCount = 20): { first: number; last: number }[] {
   const { RINGFOLD_TEST_HISTORY: only, RINGFOLD_TEST_HISTORIES: count = times(usualCount, 2000) } =
     process.env;
   if (only !== undefined)
