@@ -23,7 +23,7 @@ Examples:
   $ ringfold identify email=alice@example.com
   $ ringfold identify customerId=alice email=alice@example.com anonymous=5f1c
 
-It stores identifiers and links, and no profile: append that yourself.`;
+It stores identifiers and links, and no profile: send that with \`report\`.`;
 
 async function identify(session: Session, _: object, words: string[]): Promise<ExitCode> {
   const ids = parseIdentifiers(words);
