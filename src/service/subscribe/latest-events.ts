@@ -108,7 +108,7 @@ function callerHasGone(): RingfoldError {
 /** Reads the last entries of every partition, and keeps the newest matching events. */
 class Round {
   readonly start: string;
-  /** The events that the round has got, also those that do not match. */
+  /** The number of events read so far, whether or not they match. */
   seenCount = 0;
   /** The checkpoint after the last step that was read. */
   #checkpoint: string | undefined;
