@@ -20,6 +20,12 @@ import type { RowReader } from './rows/row-reader.js';
 import { movedOn } from './split/moved-on.js';
 import type { Outcome } from './write/outcome.js';
 
+/** The reads and writes of single customers that a node's partitions have served, also for its own features. */
+export interface ServedCounts {
+  reads: number;
+  writes: number;
+}
+
 /** What the copies of all partitions on a node share. */
 export interface CopyEnvironment {
   storage: PartitionStorage;
@@ -28,6 +34,7 @@ export interface CopyEnvironment {
   clock: Clock;
   digest: Digest;
   customerCache: CustomerRecordCache;
+  served: ServedCounts;
   tailSizeBytesMax: number;
   feedStepEventsMax?: number;
   featureLevel: () => number;
@@ -94,6 +101,15 @@ export class PartitionCopy implements RowReader {
   get log(): PartitionLog<LogEntry, Outcome> {
     assert(this.attachedLog !== undefined, 'a partition has a log before it is used');
     return this.attachedLog;
+  }
+
+  countRead(): void {
+    this.operations++;
+    this.environment.served.reads++;
+  }
+
+  countWrites(count: number): void {
+    this.environment.served.writes += count;
   }
 
   /** Whether the copy is intact and its log takes entries. */

@@ -143,6 +143,18 @@ export const NODE_METRICS = {
     'Time from the arrival of a removal to its answer.',
     WRITE_SECONDS,
   ),
+  customerReads: counter(
+    'ringfold_customer_reads_total',
+    'Reads of one customer that this node has served, also for features such as tracking and segments.',
+  ),
+  customerWrites: counter(
+    'ringfold_customer_writes_total',
+    'Writes of one customer that this node has put into its logs, also for those features.',
+  ),
+  segmentEvaluations: counter(
+    'ringfold_segment_evaluations_total',
+    'Evaluations of a person that keep the lists of members up to date. The scan of a build is not counted.',
+  ),
   subscriptions: counter('ringfold_subscriptions_total', 'Ended subscriptions, by result.', {
     result: `\`abandoned\` (by the caller), \`complete\` (by the node), or ${ERROR_CODE}`,
   }),

@@ -150,6 +150,8 @@ export class RingfoldNode {
   private readonly directory: Directory;
   private readonly jobs: JobRunner;
   private readonly tickers: readonly Ticker[];
+  readonly #segments: SegmentService;
+  readonly #served = { reads: 0, writes: 0 };
   private readonly stopping = new AbortController();
   private isHandingOver = false;
   private isRestorationPending = false;
@@ -203,6 +205,7 @@ export class RingfoldNode {
         truncationIntervalMs: settings.truncationIntervalMs,
         foldCache: this.foldCache,
         customerCache: new ByteBoundedCache(settings.customerCacheBytes),
+        served: this.#served,
         tailSizeBytesMax: settings.tailBytesPerPartition,
         feedStepEventsMax: settings.feedStepEventsMax,
         timeSlice: new SharedTimeSlice(clock),
@@ -278,6 +281,7 @@ export class RingfoldNode {
     const salesParts = { calls, people: this.people, model: parts.model, catalog, clock, digest };
     this.sales = new SaleWriter(salesParts);
     const segments = new SegmentService(engine, local, this.people);
+    this.#segments = segments;
     this.directory = new Directory({
       uncheckedCalls: () => this.store,
       readings,
@@ -460,6 +464,8 @@ export class RingfoldNode {
       intake: this.localStore.intakeNumbers,
       waitingAppendBytes: this.localStore.waitingAppendBytes,
       foldCache: this.foldCache,
+      served: this.#served,
+      segmentEvaluations: this.#segments.evaluationCount,
       proxiedRequests: this.proxiedRequests,
       watches: this.watches,
       model: this.modelReport,

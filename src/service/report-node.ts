@@ -1,4 +1,5 @@
 import type { ConsumerProgress, MemberView, NodeView } from '../core/cluster-admin.js';
+import type { ServedCounts } from '../partition/copy.js';
 import type { Report } from '../ports/metrics.js';
 import { NODE_METRICS } from '../ports/node-metrics.js';
 import type { IntakeNumbers } from './intake/intake.js';
@@ -17,6 +18,8 @@ export interface NodeNumbers {
   intake: IntakeNumbers;
   consumers: readonly ConsumerProgress[];
   foldCache: { readonly hits: number; readonly misses: number; readonly sizeBytes: number };
+  served: Readonly<ServedCounts>;
+  segmentEvaluations: number;
   proxiedRequests: number;
   model: Pick<ModelReport, 'status' | 'outdatedLookups'>;
   /** States in the near caches of clients. */
@@ -46,6 +49,9 @@ export function reportNode(report: Report, numbers: NodeNumbers): void {
   report(NODE_METRICS.foldCacheHits, foldCache.hits);
   report(NODE_METRICS.foldCacheMisses, foldCache.misses);
   report(NODE_METRICS.foldCacheBytes, foldCache.sizeBytes);
+  report(NODE_METRICS.customerReads, numbers.served.reads);
+  report(NODE_METRICS.customerWrites, numbers.served.writes);
+  report(NODE_METRICS.segmentEvaluations, numbers.segmentEvaluations);
   reportModel(report, numbers.model);
   reportIntake(report, numbers.intake);
   reportConsumers(report, numbers.consumers);

@@ -54,6 +54,8 @@ const NUMBERS: Numbers = {
   intake: { waitingEvents: 7, stages: [{ name: 'mask', counts: { passed: 3 } }] },
   consumers: [MAIL],
   foldCache: { hits: 11, misses: 12, sizeBytes: 13 },
+  served: { reads: 14, writes: 15 },
+  segmentEvaluations: 16,
   replicas: [replica(0, 'leader'), replica(1, 'follower'), replica(2, 'follower', 4)],
   clusterReplica: replica(0, 'leader'),
   movesInProgress: 21,

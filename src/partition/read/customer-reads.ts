@@ -117,13 +117,9 @@ export class CustomerReads {
     const { copy } = this;
     const { customerId } = wanted;
     this.checkHere(hash);
-    copy.operations++;
+    copy.countRead();
     const lookUp = (aggregateType: string) =>
-      this.getApplied(
-        { customerId, aggregateType, consistency: 'eventual', sessionToken: '' },
-        hash,
-        context,
-      );
+      this.#lookUp({ customerId, aggregateType, consistency: 'eventual', sessionToken: '' }, hash, context);
     const reading = copy.guard(() =>
       readCustomer(copy, customerAddress('', customerId, hash), wanted, lookUp),
     );
@@ -167,7 +163,7 @@ export class CustomerReads {
     await barrier;
     copy.checkServing();
     this.checkHere(hash);
-    copy.operations++;
+    copy.countRead();
     const scope = new PartitionScope(copy);
     trace?.begin('reading');
     try {
@@ -269,7 +265,15 @@ export class CustomerReads {
     context: ReadContext | undefined,
   ): GetResult | Promise<GetResult> {
     this.checkHere(hash);
-    this.copy.operations++;
+    this.copy.countRead();
+    return this.#lookUp(request, hash, context);
+  }
+
+  #lookUp(
+    request: PlacedRead<GetRequest>,
+    hash: number,
+    context: ReadContext | undefined,
+  ): GetResult | Promise<GetResult> {
     const { customerId, aggregateType, asOf } = request;
     const aggregate = this.model.aggregate(aggregateType);
     const cached = asOf === undefined ? this.lookups.cache.get(customerId, aggregateType) : undefined;
@@ -342,7 +346,7 @@ export class CustomerReads {
   ): GetValuesResult | undefined | Promise<GetValuesResult | undefined> {
     const { copy } = this;
     this.checkHere(hash);
-    copy.operations++;
+    copy.countRead();
     const room = context?.room;
     room?.check();
     const address = customerAddress('', request.customerId, hash);

@@ -124,6 +124,7 @@ export class EntryRuns {
   private offer(run: readonly Proposal[]): void {
     const { clock } = this.copy;
     const proposedAtMs = clock.monotonicMs();
+    this.copy.countWrites(run.length);
     for (const { call } of run) call.context.trace?.begin('replicating', proposedAtMs);
     void this.copy.log.proposeAll(run.map(entryOf), run.map(contextOf)).then((outcomes) => {
       const appliedAtMs = clock.monotonicMs();

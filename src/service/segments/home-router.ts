@@ -26,6 +26,8 @@ type EngineParts = Pick<Engine, 'nodeId' | 'catalog' | 'ownership' | 'peers'>;
  * each other's changes without end.
  */
 export class HomeRouter {
+  /** The evaluations that have begun on this node. */
+  evaluationCount = 0;
   readonly #engine: EngineParts;
   readonly #parts: ReconcileParts;
   readonly #homes: ReadonlyMap<number, Home>;
@@ -89,6 +91,7 @@ export class HomeRouter {
 
   #evaluateHere(customerId: string, trigger: Trigger, context: CallContext, standIn?: Home) {
     const homeOf = (homeId: string) => this.#homes.get(this.#partitionOf(homeId)) ?? standIn;
+    this.evaluationCount++;
     return reconcile({ ...this.#parts, homeOf }, customerId, trigger, context);
   }
 

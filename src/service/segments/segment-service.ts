@@ -46,6 +46,7 @@ export class SegmentService {
   private readonly partitions: LocalPartitions;
   private readonly sources: FactSources;
   private readonly definitions: DefinitionStore;
+  readonly #router: HomeRouter;
   /** By partition. */
   private readonly running = new Map<number, PartitionSegments>();
   /** The applied index at which the definitions' partition last had no segments. */
@@ -66,6 +67,7 @@ export class SegmentService {
     this.definitions = definitions;
     const shared = { parts, histories, definitions, catalog };
     const router = new HomeRouter(engine, shared, this.running);
+    this.#router = router;
     const pages = new Semaphore(PAGES_AT_ONCE_MAX);
     partitions.addJob(new SegmentsJob({ ...shared, router, pages }, partitions, this.running));
     this.calls = new NodeSegments({ ...shared, progress: (names, context) => this.progress(names, context) });
@@ -96,6 +98,10 @@ export class SegmentService {
       .finally(() => {
         this.isAnnouncing = false;
       });
+  }
+
+  get evaluationCount(): number {
+    return this.#router.evaluationCount;
   }
 
   /** The segments that do not fit this node's model, as of its last read of the definitions. */

@@ -325,6 +325,7 @@ async function replicaOf(
     tailSizeBytesMax: 1000,
     featureLevel: () => FEATURE_LEVEL,
     customerCache: new ByteBoundedCache(SMALL_CACHE_BYTES),
+    served: { reads: 0, writes: 0 },
     logErasure: { dropApplied: async () => true },
     finishedRestoreId: () => undefined,
     onDamage: () => undefined,
