@@ -123,9 +123,9 @@ interface Rules<Request, Response, Result> {
   /** Applies to all callers. It is for rights that depend on the answer, or on single items of the request. */
   readonly filter?: Filter<Request, Result>;
   readonly metric?: CallMetric<Response>;
-  /** The number of the call's field in `ExchangeCall`, if the multiplexed stream carries it. */
+  /** The number of the call's field in `ExchangeCall`, if the multiplexed stream carries it. There, a scan has one response. */
   readonly exchangeField?: number;
-  /** Estimates the data in an answer on that stream. An answer with data may be refused, so only reads have this. */
+  /** Estimates the data in a read's answer on that stream. Default: a walk through the answer, which is slower. */
   readonly answerBytes?: (response: Response) => number;
 }
 

@@ -145,6 +145,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     logAs: streamRead('read'),
     mask: maskBatches,
     metric: { name: 'reads', eventCount: ({ events }) => events.length },
+    exchangeField: 19,
   }),
 
   explain: call({

@@ -32,6 +32,7 @@ export const DIRECTORY_CALLS = {
     codec: getPersonOverviewCodec,
     route: 'any_node',
     right: (caller) => caller.needAny('read'),
+    exchangeField: 17,
   }),
 
   search: call({

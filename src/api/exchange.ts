@@ -77,6 +77,11 @@ const FIELDS = {
   confirm: 8,
 } as Record<ExchangeKind, number>;
 
+/** The message of the INVALID_ARGUMENT for an unknown call. Clients recognize it, and every release has this text. */
+export const UNKNOWN_CALL = 'the call is none that this node knows; upgrade the node';
+/** The `reason` of a REQUEST_TOO_LARGE that a separate call does not get. */
+export const TOO_LARGE_FOR_EXCHANGE = 'too_large_for_exchange';
+
 /** Like a `Method`, with streams in both directions. */
 export const EXCHANGE = {
   path: `/${CUSTOMER_STORE_SERVICE_NAME}/Exchange`,
@@ -102,7 +107,7 @@ function callFromWire(message: CallMessage): ExchangeCall {
     return { id, deadlineMs, passOn, kind: name, request } as ExchangeCall;
   }
   if (message.confirm != null) return { id, deadlineMs, passOn, kind: 'confirm', request: message.confirm };
-  throw new RingfoldError('INVALID_ARGUMENT', 'the call is none that this node knows; upgrade the node');
+  throw new RingfoldError('INVALID_ARGUMENT', UNKNOWN_CALL);
 }
 
 function answerToWire(answer: ExchangeAnswer): object {

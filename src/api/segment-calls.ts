@@ -38,6 +38,7 @@ export const SEGMENT_CALLS = {
     codec: listSegmentMembersCodec,
     ...READING,
     logAs: ({ name }) => ['listSegmentMembers', { name }],
+    exchangeField: 18,
   }),
 
   getPersonSegments: call({
@@ -45,6 +46,7 @@ export const SEGMENT_CALLS = {
     codec: getPersonSegmentsCodec,
     ...READING,
     logAs: ({ customerId }) => ['segmentsOf', { customerId }],
+    exchangeField: 16,
   }),
 
   explainSegment: call({

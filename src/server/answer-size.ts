@@ -6,6 +6,8 @@ const FIELD_BYTES = 8;
 const ERROR_BYTES = 256;
 /** One key has at most a page of customer ids, or one total. */
 const ONE_KEY_BYTES = 64 * 1024;
+/** Enough for a stream's first message with a few large events. */
+export const FIRST_MESSAGE_BYTES = 2 * 1024 * 1024;
 
 /** Estimates what an answer takes once it is encoded, so that one without room is refused before that work is done. */
 export function answerSizeBytes(answer: unknown): number {
@@ -23,5 +25,6 @@ export function answerSizeBytes(answer: unknown): number {
 export function buildBytesOf(kind: CallKind, request: unknown): number | undefined {
   if (kind === 'page')
     return (request as KeysRequest).keys.equals === undefined ? BUILD_BYTES : ONE_KEY_BYTES;
+  if (kind === 'scan') return FIRST_MESSAGE_BYTES;
   return kind === 'report' ? BUILD_BYTES : undefined;
 }

@@ -1,10 +1,8 @@
-import { answerSizeBytes } from './answer-size.js';
+import { answerSizeBytes, FIRST_MESSAGE_BYTES } from './answer-size.js';
 import { type CallMemory, NO_ROOM, SMALL_BYTES } from './memory-budget.js';
 
 /** An unread message costs three times its size: encoded, as the handler made it, and the next one, read ahead. */
 const COPIES = 3;
-/** Enough for a first message with a few large events. */
-const FIRST_BYTES = 2 * 1024 * 1024;
 /** After a smaller message a stream is near its end, or follows live events. It may be idle for long. */
 const BULK_BYTES_MIN = 256 * 1024;
 
@@ -17,7 +15,7 @@ export class StreamPace {
 
   constructor(memory: CallMemory, isBulk: boolean) {
     this.memory = memory;
-    this.expectedBytes = isBulk ? FIRST_BYTES : 0;
+    this.expectedBytes = isBulk ? FIRST_MESSAGE_BYTES : 0;
   }
 
   next<Item>(iterator: AsyncIterator<Item>): Promise<IteratorResult<Item>> {

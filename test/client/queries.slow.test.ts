@@ -218,9 +218,11 @@ it('a node that knows searches only as calls by themselves is asked so, and for 
   });
   onTestFinished(() => server.close(0));
   await using older = connect(server.address);
-  expect(idsOf(await older.find('email', 'a').toArray())).toEqual(['ana']);
-  expect(await older.for(sumByParity).get('a')).toBe(7);
-  expect([stream.mock.calls.length, apart.mock.calls.length]).toEqual([1, 2]);
+  for (const _ of ['refused', 'remembered']) {
+    expect(idsOf(await older.find('email', 'a').toArray())).toEqual(['ana']);
+    expect(await older.for(sumByParity).get('a')).toBe(7);
+  }
+  expect([stream.mock.calls.length, apart.mock.calls.length]).toEqual([2, 4]);
 });
 
 it.each<[string, () => unknown, string]>([

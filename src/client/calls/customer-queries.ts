@@ -1,7 +1,6 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { ExchangeResults } from '../../api/exchange.js';
 import type { KeysRequest } from '../../core/customer-queries.js';
-import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Key, KeySelection } from '../../core/model/derived.js';
 import { checkKey } from '../../core/model/ordered-key.js';
@@ -26,9 +25,10 @@ import type {
 } from '../query-types.js';
 import { type CallBounds, callBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
-import type { CalledMethod, Connection } from '../transport/connection.js';
+import type { CalledMethod } from '../transport/connection.js';
 import { callAt } from '../transport/owner-calls.js';
 import { withRetries } from '../transport/retry.js';
+import { callShared } from '../transport/shared-reads.js';
 import type { CallOptions, Client } from '../types.js';
 import { parsedJson } from './json-bytes.js';
 import { CALL_OPTIONS } from './prepared-call.js';
@@ -38,9 +38,6 @@ const FIND_OPTIONS = [...LIST_OPTIONS, 'descending'];
 const PROJECTION_OPTIONS = [...CALL_OPTIONS, 'limit', 'pageToken', 'descending'];
 /** A page's states are all in memory at once. */
 const PAGE_STATES_MAX = 100;
-
-/** How long a node is treated as older. It may be upgraded in the meantime. */
-const OLDER_FOR_MS = 60_000;
 
 type QueryKind = 'find' | 'readProjection';
 type FindOptions = KeysOptions & { states?: boolean };
@@ -56,8 +53,6 @@ export class QueryClient {
   private readonly nodes: ClusterConnections;
   private readonly deadlineMs: number;
   private readonly getMany: Client['getMany'];
-  /** Older nodes accept these queries only as separate calls. This holds until when a node is called that way. */
-  private readonly olderUntilMs = new WeakMap<Connection, number>();
 
   constructor(nodes: ClusterConnections, deadlineMs: number, getMany: Client['getMany']) {
     this.nodes = nodes;
@@ -130,38 +125,9 @@ export class QueryClient {
   ): Promise<ExchangeResults[Kind]> {
     const { nodes } = this;
     const within = { signal: bounds.signal, deadlineAtMs: this.deadlineOfPage(bounds) };
-    const isOfOneKey = keys.equals !== undefined;
-    return withRetries(nodes, within, () => this.ask(kind, method, request, isOfOneKey, within));
-  }
-
-  /**
-   * A query for one key shares a frame with this turn's other calls, because a separate call costs more than the
-   * search.
-   */
-  private async ask<Kind extends QueryKind>(
-    kind: Kind,
-    method: CalledMethod<ExchangeResults[Kind]>,
-    request: Buffer,
-    isOfOneKey: boolean,
-    bounds: CallBounds,
-  ): Promise<ExchangeResults[Kind]> {
-    const { nodes, olderUntilMs } = this;
-    const connection = nodes.any();
-    const askApart = () => callAt(nodes, connection, method, request, bounds);
-    if (!isOfOneKey || performance.now() < (olderUntilMs.get(connection) ?? 0)) return await askApart();
-    try {
-      return await connection.exchange({ kind, customerId: '', request, passOn: true }, bounds);
-    } catch (thrown) {
-      const error = RingfoldError.from(thrown);
-      if (error.code !== 'INVALID_ARGUMENT') {
-        nodes.recordFailure(connection, error);
-        throw error;
-      }
-      // Either the query is invalid, or the node is too old to accept it in a frame.
-      const answer = await askApart();
-      olderUntilMs.set(connection, performance.now() + OLDER_FOR_MS);
-      return answer;
-    }
+    // A separate call costs more than the search for one key.
+    if (keys.equals !== undefined) return callShared(nodes, kind, { request, bounds: within });
+    return withRetries(nodes, within, () => callAt(nodes, nodes.any(), method, request, within));
   }
 
   private optionsWithin(bounds: CallBounds): CallOptions {

@@ -33,6 +33,7 @@ import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callAt, callOwner } from '../transport/owner-calls.js';
 import type { ResponseStream } from '../transport/response-stream.js';
 import { withRetries } from '../transport/retry.js';
+import { callShared } from '../transport/shared-reads.js';
 import { StreamBreaks } from '../transport/stream-breaks.js';
 import { unlessSilent } from '../transport/unless-silent.js';
 import type { CallOptions, RecordedEvent } from '../types.js';
@@ -143,10 +144,10 @@ export class PeopleClient implements Persons, IdentifierControl {
     });
     const include = options?.include;
     if (include !== undefined) {
-      const overview = await this.ask(CALLS.getPersonOverview, routingKey, options, LOOKUP_OPTIONS, () => ({
-        person: request(),
-        ...requestedParts(include),
-      }));
+      const checked = checkRequest(options, LOOKUP_OPTIONS, this.deadlineMs, () =>
+        CALLS.getPersonOverview.requestSerialize({ person: request(), ...requestedParts(include) }),
+      );
+      const overview = await callShared(this.nodes, 'getPersonOverview', checked, routingKey);
       const person = publicPerson<State>(overview.person);
       return person && { ...person, ...includedParts(overview, include) };
     }

@@ -16,6 +16,7 @@ import type {
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callAt } from '../transport/owner-calls.js';
 import { withRetries } from '../transport/retry.js';
+import { callShared } from '../transport/shared-reads.js';
 import type { CallOptions } from '../types.js';
 import { askFeatureLevel } from './cluster-facts.js';
 import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
@@ -72,21 +73,21 @@ export class SegmentClient implements SegmentControl {
     customerId: string,
     options: CallOptions = {},
   ): Promise<SegmentMember | undefined> {
-    const request = () => ({
-      name: checkedName(name),
-      customerId: checkedId(customerId),
-      limit: 1,
-      pageToken: '',
-    });
-    const { bounds } = checkRequest(options, CALL_OPTIONS, this.deadlineMs, () =>
-      CALLS.listSegmentMembers.requestSerialize(request()),
+    const checked = checkRequest(options, CALL_OPTIONS, this.deadlineMs, () =>
+      CALLS.listSegmentMembers.requestSerialize({
+        name: checkedName(name),
+        customerId: checkedId(customerId),
+        limit: 1,
+        pageToken: '',
+      }),
     );
-    this.#hasMemberLookups ||= (await askFeatureLevel(this.nodes, bounds)) >= FEATURE_LEVELS.memberLookups;
+    this.#hasMemberLookups ||=
+      (await askFeatureLevel(this.nodes, checked.bounds)) >= FEATURE_LEVELS.memberLookups;
     if (!this.#hasMemberLookups)
       throw invalid(
         'this cluster cannot look up one member of a segment yet: run `ringfold upgrade` once all its nodes have the new software',
       );
-    const { members } = await this.ask(CALLS.listSegmentMembers, request, options, customerId);
+    const { members } = await callShared(this.nodes, 'listSegmentMembers', checked, customerId);
     return members.map(publicMember)[0];
   }
 
@@ -104,13 +105,11 @@ export class SegmentClient implements SegmentControl {
     return this.ask(CALLS.previewSegment, () => ({ condition: conditionText(condition) }), options);
   }
 
-  of(customerId: string, options: CallOptions = {}): Promise<readonly string[]> {
-    return this.ask(
-      CALLS.getPersonSegments,
-      () => ({ customerId: checkedId(customerId) }),
-      options,
-      customerId,
+  async of(customerId: string, options: CallOptions = {}): Promise<readonly string[]> {
+    const checked = checkRequest(options, CALL_OPTIONS, this.deadlineMs, () =>
+      CALLS.getPersonSegments.requestSerialize({ customerId: checkedId(customerId) }),
     );
+    return await callShared(this.nodes, 'getPersonSegments', checked, customerId);
   }
 
   private async ask<Request, Response>(

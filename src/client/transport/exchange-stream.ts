@@ -46,6 +46,8 @@ export interface ExchangeRequest<Kind extends ExchangeKind> {
   readonly request: Uint8Array;
   /** The node forwards the call if another node owns its customer. */
   readonly passOn: boolean;
+  /** The call is abandoned when the customer gets another owner. Default: unless it is passed on. */
+  readonly isAtOwner?: boolean;
   /** For a `watch`: the number by which the node reports its end. */
   readonly watch?: number;
 }
@@ -59,7 +61,17 @@ export interface StreamCache {
 }
 
 /** Calls that any node can answer, and that are safe to repeat. */
-const LOOKUPS: ReadonlySet<ExchangeKind> = new Set(['get', 'watch', 'find', 'readProjection', 'getPerson']);
+const LOOKUPS: ReadonlySet<ExchangeKind> = new Set([
+  'get',
+  'watch',
+  'find',
+  'readProjection',
+  'getPerson',
+  'getPersonSegments',
+  'getPersonOverview',
+  'listSegmentMembers',
+  'read',
+]);
 
 type CallReply = Reply<ExchangeResults[ExchangeKind]>;
 
@@ -69,6 +81,7 @@ class Call implements EncodedCall {
   readonly customerId: string;
   request: Uint8Array;
   readonly passOn: boolean;
+  readonly isAtOwner: boolean;
   readonly watch: number | undefined;
   readonly bounds: CallBounds;
   reply: CallReply | undefined;
@@ -79,7 +92,7 @@ class Call implements EncodedCall {
   deadlineMs = 0;
 
   constructor(
-    { kind, customerId, request, passOn, watch }: ExchangeRequest<ExchangeKind>,
+    { kind, customerId, request, passOn, isAtOwner = !passOn, watch }: ExchangeRequest<ExchangeKind>,
     bounds: CallBounds,
     reply: CallReply,
   ) {
@@ -87,6 +100,7 @@ class Call implements EncodedCall {
     this.customerId = customerId;
     this.request = request;
     this.passOn = passOn;
+    this.isAtOwner = isAtOwner;
     this.watch = watch;
     this.bounds = bounds;
     this.reply = reply;
@@ -201,7 +215,7 @@ export class ExchangeStream {
 
   /** Fails the calls that were sent to a former owner, so that they are retried. */
   abandon(isElsewhere: (customerId: string) => boolean, error: () => RingfoldError): void {
-    this.giveBack(({ passOn, customerId }) => !passOn && isElsewhere(customerId), error);
+    this.giveBack(({ isAtOwner, customerId }) => isAtOwner && isElsewhere(customerId), error);
   }
 
   /** Fails the lookups that other nodes can answer too, so that they are retried. */

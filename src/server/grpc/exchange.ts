@@ -1,5 +1,5 @@
 import type { ServerDuplexStream } from '@grpc/grpc-js';
-import type { Submit } from '../../api/call.js';
+import type { Handler, Submit } from '../../api/call.js';
 import type { ExchangeAnswer, ExchangeCall, ExchangeFrame } from '../../api/exchange.js';
 import { EXCHANGED_CALLS, type ExchangedName, type ExchangeKind } from '../../api/exchange.js';
 import { EXCHANGE_CALLS_MAX } from '../../codec/exchange-frame.js';
@@ -8,18 +8,19 @@ import { RingfoldError } from '../../core/errors.js';
 import type { Confirmation, ConfirmRequest, StateWatch, StateWatches } from '../../core/state-watch.js';
 import { Cancellation } from '../../lib/cancellation.js';
 import { ChurningMap } from '../../lib/churning-map.js';
-import { promised, type Reply, relay } from '../../lib/reply.js';
+import { type Reply, relay } from '../../lib/reply.js';
 import { RequestTrace } from '../../lib/request-trace.js';
 import { TimeSlices } from '../../lib/time-slices.js';
 import { failureOf } from '../../ports/call-failure.js';
 import type { Dispatcher } from '../../service/dispatch.js';
-import { buildBytesOf } from '../answer-size.js';
+import { answerSizeBytes, buildBytesOf } from '../answer-size.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { errorToStatus } from '../error-mapping.js';
 import { BUILD_BYTES, type CallMemory, NO_ROOM, SMALL_BYTES } from '../memory-budget.js';
 import { admit, holdStream, requestIdOf, watchCall } from './call-context.js';
 import { type Meter, meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
+import { buildAnswer } from './exchange-answer.js';
 
 /** The fewest calls started per turn of the event loop. The first answers leave while the next calls start. */
 const CALLS_PER_TURN_MIN = 16;
@@ -229,14 +230,15 @@ class Exchange {
   }
 
   private dispatch({ kind, request }: CallOfKind<ExchangedName>, open: OpenCall): void {
-    const submit = this.environment.dispatcher.submit[kind] as Submit;
-    const buildBytes = buildBytesOf(EXCHANGED_CALLS[kind].kind, request);
-    if (buildBytes === undefined) submit(request, open, open);
-    else relay(this.build(submit, request, open, buildBytes), open);
-  }
-
-  private async build(submit: Submit, request: unknown, open: OpenCall, sizeBytes: number): Promise<unknown> {
-    return await this.memory.build(() => promised((reply) => submit(request, open, reply)), sizeBytes);
+    const { dispatcher } = this.environment;
+    const call = EXCHANGED_CALLS[kind];
+    const buildBytes = buildBytesOf(call.kind, request);
+    if (buildBytes === undefined) {
+      (dispatcher.submit[kind as keyof Dispatcher['submit']] as Submit)(request, open, open);
+      return;
+    }
+    const build = () => buildAnswer(call, dispatcher.calls[kind] as Handler, request, open);
+    relay(this.memory.build(build, buildBytes), open);
   }
 
   /** The watch begins before the state is read, so that no change can fall between the two. */
@@ -447,11 +449,10 @@ class OpenCall extends Cancellation implements CallContext, Reply<unknown> {
 function sizeBytesOf(answer: ExchangeAnswer): number {
   const { kind } = answer;
   if (kind === 'error' || kind === 'ended' || kind === 'confirm') return ANSWER_OVERHEAD_BYTES;
-  const dataBytes =
-    kind === 'watch'
-      ? EXCHANGED_CALLS.get.answerBytes?.(answer.result.found)
-      : EXCHANGED_CALLS[kind].answerBytes?.(answer.result);
-  return ANSWER_OVERHEAD_BYTES + (dataBytes ?? 0);
+  const call = EXCHANGED_CALLS[kind === 'watch' ? 'get' : kind];
+  if (call.kind === 'command') return ANSWER_OVERHEAD_BYTES;
+  const { answerBytes = answerSizeBytes } = call;
+  return ANSWER_OVERHEAD_BYTES + answerBytes(kind === 'watch' ? answer.result.found : answer.result);
 }
 
 // Made once: a stack trace for each of thousands of refusals costs more than the calls would.

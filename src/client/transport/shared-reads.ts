@@ -1,0 +1,85 @@
+/** Reads that share the multiplexed stream if the node allows it, and are separate gRPC calls otherwise. */
+import {
+  EXCHANGED_CALLS,
+  type ExchangeResults,
+  TOO_LARGE_FOR_EXCHANGE,
+  UNKNOWN_CALL,
+} from '../../api/exchange.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { CallBounds } from './call-bounds.js';
+import type { ClusterConnections, Route } from './cluster-connections.js';
+import type { CalledMethod, Connection } from './connection.js';
+import type { CheckedRequest } from './owner-calls.js';
+import { withRetries } from './retry.js';
+
+/** How long a node is treated as older. It may be upgraded in the meantime. */
+const OLDER_FOR_MS = 60_000;
+
+/** Some releases answer these only as unary calls. */
+export type UnaryRead =
+  | 'find'
+  | 'readProjection'
+  | 'getPersonSegments'
+  | 'getPersonOverview'
+  | 'listSegmentMembers';
+type SharedRead = UnaryRead | 'read';
+
+/** For each node, the calls that it has refused on the stream, and until when they are not tried there again. */
+const refusedUntilMs = new WeakMap<Connection, Map<SharedRead, number>>();
+
+/**
+ * Asks a node, with retries. Any node answers these calls.
+ * @param customerId its owner is asked if it is known
+ * @throws RingfoldError
+ */
+export function callShared<Kind extends UnaryRead>(
+  nodes: ClusterConnections,
+  kind: Kind,
+  { request, bounds }: CheckedRequest,
+  customerId?: string,
+): Promise<ExchangeResults[Kind]> {
+  const method = EXCHANGED_CALLS[kind] as CalledMethod<ExchangeResults[Kind]>;
+  return withRetries(nodes, bounds, async () => {
+    const route =
+      customerId === undefined ? { connection: nodes.any(), isPassedOn: true } : nodes.routeTo(customerId);
+    const { connection } = route;
+    try {
+      return (
+        (await tryShared(route, kind, customerId ?? '', request, bounds)) ??
+        (await connection.unary(method, request, bounds))
+      );
+    } catch (thrown) {
+      // If the call left this node because the owner changed, the node may be healthy.
+      if (customerId === undefined || nodes.routeTo(customerId).connection === connection)
+        nodes.recordFailure(connection, RingfoldError.from(thrown));
+      throw thrown;
+    }
+  });
+}
+
+/**
+ * One attempt on the multiplexed stream. Returns undefined if the read needs a separate call, because the node is too
+ * old or the answer is too large. The node asks other owners itself, as it does for a separate call.
+ * @throws RingfoldError
+ */
+export async function tryShared<Kind extends SharedRead>(
+  { connection, isPassedOn }: Route,
+  kind: Kind,
+  customerId: string,
+  request: Buffer,
+  bounds: CallBounds,
+): Promise<ExchangeResults[Kind] | undefined> {
+  const untilMs = refusedUntilMs.get(connection)?.get(kind);
+  if (untilMs !== undefined && performance.now() < untilMs) return undefined;
+  const call = { kind, customerId, request, passOn: true, isAtOwner: !isPassedOn };
+  try {
+    return await connection.exchange(call, bounds);
+  } catch (thrown) {
+    const { code, message, details } = RingfoldError.from(thrown);
+    if (details.reason === TOO_LARGE_FOR_EXCHANGE) return undefined;
+    if (code !== 'INVALID_ARGUMENT' || message !== UNKNOWN_CALL) throw thrown;
+    const refused = refusedUntilMs.get(connection) ?? new Map();
+    refusedUntilMs.set(connection, refused.set(kind, performance.now() + OLDER_FOR_MS));
+    return undefined;
+  }
+}
