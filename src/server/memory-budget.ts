@@ -184,7 +184,8 @@ export class ConnectionMemory implements AnswerRoom {
   readonly budget: MemoryBudget;
   private readonly own = new Usage();
   private readonly all: Usage;
-  private readonly calls = new Set<CallMemory>();
+  /** A list, because a `Set` makes a new table whenever it becomes empty, which is after most HTTP requests. */
+  private readonly calls: CallMemory[] = [];
   private readonly builds = new Set<Build>();
   /** The part of `heldBytes` that only the caller can free, by reading or sending. */
   private pendingBytes = 0;
@@ -199,8 +200,8 @@ export class ConnectionMemory implements AnswerRoom {
   }
 
   get hasRoomForCall(): boolean {
-    const { size } = this.calls;
-    return size < OWN_CALLS || 2 * size + this.budget.openCalls < OPEN_CALLS_MAX;
+    const { length } = this.calls;
+    return length < OWN_CALLS || 2 * length + this.budget.openCalls < OPEN_CALLS_MAX;
   }
 
   get hasQueuedBuilds(): boolean {
@@ -208,15 +209,19 @@ export class ConnectionMemory implements AnswerRoom {
   }
 
   openCall(): CallMemory {
-    const call = new CallMemory(this);
-    this.calls.add(call);
-    if (this.calls.size > OWN_CALLS) this.budget.openCalls++;
+    const call = new CallMemory(this, this.calls.length);
+    if (this.calls.push(call) > OWN_CALLS) this.budget.openCalls++;
     return call;
   }
 
   closeCall(call: CallMemory): void {
-    if (this.calls.size > OWN_CALLS) this.budget.openCalls--;
-    this.calls.delete(call);
+    if (this.calls.length > OWN_CALLS) this.budget.openCalls--;
+    const last = this.calls.pop()!;
+    if (last !== call) {
+      this.calls[call.place] = last;
+      last.place = call.place;
+    }
+    if (this.builds.size === 0) return;
     for (const build of this.builds) {
       if (build.call !== call) continue;
       this.builds.delete(build);
@@ -225,7 +230,7 @@ export class ConnectionMemory implements AnswerRoom {
   }
 
   close(): void {
-    for (const call of this.calls) call.close();
+    for (const call of [...this.calls]) call.close();
     this.expireReservations();
     this.budget.disconnect(this);
   }
@@ -320,12 +325,15 @@ export class CallMemory {
   readonly connection: ConnectionMemory;
   /** Its builds leave room for the connection's other calls. */
   isSubscription = false;
+  /** Its index among the connection's calls. */
+  place: number;
   private heldBytes = 0;
   private pendingBytes = 0;
   private isClosed = false;
 
-  constructor(connection: ConnectionMemory) {
+  constructor(connection: ConnectionMemory, place: number) {
     this.connection = connection;
+    this.place = place;
   }
 
   /** Records bytes that the node is working on. A negative number frees them. */

@@ -1,4 +1,3 @@
-import type { ServerResponse } from 'node:http';
 import { withoutTokens } from '../lib/token-text.js';
 
 export const REQUEST_ID_HEADER = 'x-request-id';
@@ -14,11 +13,6 @@ const TRACEPARENT = /^(?!ff)[\da-f]{2}-(?!0{32})([\da-f]{32})-[\da-f]{16}-[\da-f
 export function givenRequestId(requestId: unknown, traceparent: unknown): string | undefined {
   if (typeof requestId === 'string' && isPlain(requestId)) return requestId;
   return typeof traceparent === 'string' ? TRACEPARENT.exec(traceparent)?.[1] : undefined;
-}
-
-/** Returns the id that `serveHttp` has put on an answer. */
-export function answeredRequestId(response: ServerResponse): string | undefined {
-  return response.getHeader(REQUEST_ID_HEADER)?.toString();
 }
 
 function isPlain(id: string): boolean {

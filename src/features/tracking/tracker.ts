@@ -1,8 +1,10 @@
+import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import { batchesOf } from '../../lib/batches.js';
 import type { RequestTrace } from '../../lib/request-trace.js';
-import { type Clock, within } from '../../ports/clock.js';
+import type { Clock } from '../../ports/clock.js';
+import { Deadlines } from '../../ports/deadlines.js';
 import type { Metrics } from '../../ports/metrics.js';
 import { KeyRates } from './key-rates.js';
 import { TRACKING_LIMITS } from './limits.js';
@@ -33,8 +35,10 @@ export class Tracker {
   readonly meters: TrackingMeters;
   readonly #parts: TrackerParts & GroupParts;
   readonly #rates: KeyRates;
+  readonly #deadlines: Deadlines;
 
-  constructor(parts: TrackerParts) {
+  constructor(parts: TrackerParts, deadlines = new Deadlines(parts.clock)) {
+    this.#deadlines = deadlines;
     this.#parts = { ...parts, senders: new RecentSenders() };
     this.#rates = new KeyRates(parts.clock);
     this.meters = new TrackingMeters(parts.metrics);
@@ -65,10 +69,11 @@ export class Tracker {
     const skewMs = body.sentAt == null ? undefined : skewOf(body.sentAt, receivedAtMs);
     const shared = type === undefined ? sharedContextOf(body, messages.length) : undefined;
     const envelope = { type, shared, isBrowser: key.isBrowser, receivedAtMs, skewMs };
-    const storing = this.#storeAll(key, messages, envelope, trace);
+    const deadlineMs = clock.monotonicMs() + TRACKING_LIMITS.storingMsMax;
+    const context = { principal: `write-key:${key.name}`, deadlineMs, trace };
+    const storing = this.#storeAll(key, messages, envelope, context);
     // The store checks a deadline only between its steps, and a step can wait for an election.
-    const result = await within(clock, TRACKING_LIMITS.storingMsMax, storing);
-    if (result === undefined) throw tooSlow();
+    const result = await this.#deadlines.race(deadlineMs, storing, tooSlow);
     this.#recordFaults(key, messages, result);
     const { failure } = result;
     if (failure !== undefined) throw isModelFault(failure) ? postponedBy(key, failure) : failure;
@@ -107,14 +112,12 @@ export class Tracker {
     key: StoredKey,
     messages: readonly unknown[],
     envelope: Envelope,
-    trace: RequestTrace | undefined,
+    context: CallContext,
   ): Promise<GroupResult> {
-    const deadlineMs = this.#parts.clock.monotonicMs() + TRACKING_LIMITS.storingMsMax;
-    const context = { principal: `write-key:${key.name}`, deadlineMs, trace };
     const group = new MessageGroup(this.#parts, key.isBrowser, envelope, context);
     let storedCount = 0;
     for (const batch of batchesOf(messages, MESSAGES_AT_ONCE_MAX)) {
-      if (this.#parts.clock.monotonicMs() >= deadlineMs) throw tooSlow();
+      if (storedCount > 0 && this.#parts.clock.monotonicMs() >= context.deadlineMs) throw tooSlow();
       await group.store(batch, storedCount);
       storedCount += batch.length;
     }

@@ -37,6 +37,9 @@ export interface WriteKeysOptions {
   readonly digest: Digest;
 }
 
+/** Undefined for a key that is wrong or revoked. It is a promise only if the keys have to be read first. */
+export type FoundKey = StoredKey | undefined | Promise<StoredKey | undefined>;
+
 /** The write keys of the cluster, and this node's copy of them. */
 export class WriteKeys implements WriteKeyAdmin {
   readonly rejected: RecentNotices<RejectionReason>;
@@ -61,14 +64,19 @@ export class WriteKeys implements WriteKeyAdmin {
     this.faults = new ModelFaults(options.clock);
   }
 
-  /** Returns undefined for a key that is wrong or revoked. @throws if the keys cannot be read */
-  async find(text: string): Promise<StoredKey | undefined> {
-    if (!isWriteKey(text, true) && !isWriteKey(text, false)) return undefined;
-    const digest = this.#digestOf(text);
-    return await this.#lookUp(() => this.#byDigest.get(digest));
+  /** Rejects if the keys cannot be read. */
+  find(text: string): FoundKey {
+    if (!isWriteKey(text, false) && !isWriteKey(text, true)) return undefined;
+    // A digest for each request is the price of keeping no server's key in memory.
+    return this.findAgain({ digest: this.#digestOf(text) });
   }
 
-  /** Returns undefined unless a webhook key has that name. @throws as `find` */
+  /** As `find`, for a key that may have been revoked since it was found. */
+  findAgain({ digest }: Pick<StoredKey, 'digest'>): FoundKey {
+    return this.#lookUp(() => this.#byDigest.get(digest));
+  }
+
+  /** Returns undefined unless a webhook key has that name. @throws if the keys cannot be read */
   async findWebhook(name: string): Promise<StoredKey | undefined> {
     if (!NAME.test(name)) return undefined;
     const key = await this.#lookUp(() => this.#named(name));
@@ -79,10 +87,14 @@ export class WriteKeys implements WriteKeyAdmin {
     return [...this.#byDigest.values()].find((key) => key.name === name);
   }
 
-  async #lookUp(known: () => StoredKey | undefined): Promise<StoredKey | undefined> {
+  #lookUp(known: () => StoredKey | undefined): FoundKey {
     const isFresh = this.#options.clock.monotonicMs() - this.#readAtMs < TRACKING_LIMITS.keyAgeMsMax;
     // An unknown key may have just been created through another node.
-    if (!isFresh || known() === undefined) await this.#refresh();
+    return (isFresh ? known() : undefined) ?? this.#lookUpAfterRead(known);
+  }
+
+  async #lookUpAfterRead(known: () => StoredKey | undefined): Promise<StoredKey | undefined> {
+    await this.#refresh();
     const key = known();
     if (key === undefined && !this.#isConfirmed) throw unreadable();
     return key;

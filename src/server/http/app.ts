@@ -1,21 +1,17 @@
-import { setMaxListeners } from 'node:events';
-import type { RequestListener } from 'node:http';
-import type { Socket } from 'node:net';
-import { TLSSocket } from 'node:tls';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { RequestTrace } from '../../lib/request-trace.js';
 import { TOKEN_PREFIX, withoutTokens } from '../../lib/token-text.js';
-import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import { answerSizeBytes } from '../answer-size.js';
-import { type CallMemory, NO_ROOM } from '../memory-budget.js';
-import { answeredRequestId } from '../request-id.js';
-import { checkHost, checkOrigin, PREFLIGHT_HEADERS } from './browser-guard.js';
+import { REQUEST_ID_HEADER } from '../request-id.js';
+import { checkOrigin, hostCheck, PREFLIGHT_HEADERS } from './browser-guard.js';
 import { isConsoleFile, serveConsole } from './console-files.js';
 import type { HttpEnvironment } from './environment.js';
+import type { HttpRequest } from './http-request.js';
+import type { Routes } from './http-server.js';
 import { jsonText } from './json-text.js';
 import { openApiDocument } from './openapi.js';
 import type { Operation } from './operation.js';
@@ -31,7 +27,7 @@ import {
   readJson,
   readParameters,
 } from './request-input.js';
-import { memoryOf } from './request-memory.js';
+import { httpRequestOf, route } from './routed-request.js';
 import { sessionOf } from './session-cookies.js';
 import { serveSessions } from './session-routes.js';
 
@@ -43,11 +39,13 @@ const COMMON_HEADERS = {
   'x-content-type-options': 'nosniff',
   'cross-origin-resource-policy': 'same-origin',
 };
+const NO_QUERY = {};
+const ANY_JSON = z.unknown();
 const TOKEN_IN_QUERY =
   /^[^?]*\?(.*&)?((access|auth|api|ringfold)?[_-]?token|api[_-]?key|auth|authorization|bearer)=/i;
 
 /** The routes of one HTTP port. */
-export async function createApp(environment: HttpEnvironment): Promise<RequestListener> {
+export async function createApp(environment: HttpEnvironment): Promise<Routes> {
   const { softwareVersion } = environment;
   const app = createFramework(environment);
   const operations = operationsOf(environment);
@@ -67,7 +65,7 @@ export async function createApp(environment: HttpEnvironment): Promise<RequestLi
   serveSessions(app, environment);
   serveConsole(app, environment.consoleDirectory);
   await app.ready();
-  return app.routing;
+  return (request) => route(app, request);
 }
 
 function createFramework({ logger, limits, origins, control }: HttpEnvironment): FastifyInstance {
@@ -75,15 +73,17 @@ function createFramework({ logger, limits, origins, control }: HttpEnvironment):
   const unused = (() => undefined) as never;
   const app = fastify({
     schemaController: { compilersFactory: { buildValidator: unused, buildSerializer: unused } },
-    routerOptions: { maxParamLength: limits.headerBytesMax },
-    frameworkErrors: (_error, _request, reply) => sendProblem(reply, badEncoding(), logger),
+    // `readParameters` reads the query.
+    routerOptions: { maxParamLength: limits.headerBytesMax, querystringParser: () => NO_QUERY },
+    frameworkErrors: (_error, request, reply) =>
+      sendProblem(withRequestId(request, reply), badEncoding(), logger),
   });
   // A body is read only after its sender has been admitted.
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', (_request, _body, done) => done(null));
   app.addHook('onRequest', (request, reply, done) => {
     const { headers, url, method } = request;
-    reply.headers(COMMON_HEADERS);
+    withRequestId(request, reply).headers(COMMON_HEADERS);
     // These files hold no data. Behind a proxy that changes `Host` the page must load, to say what is wrong.
     const isPublic = headers.origin !== undefined && isConsoleFile(request.routeOptions.url);
     const cors = isPublic ? undefined : checkOrigin(headers, origins);
@@ -119,26 +119,31 @@ function createFramework({ logger, limits, origins, control }: HttpEnvironment):
   return app;
 }
 
+function withRequestId(request: FastifyRequest, reply: FastifyReply): FastifyReply {
+  return reply.header(REQUEST_ID_HEADER, httpRequestOf(request).id);
+}
+
 function hasTokenInQuery(url: string): boolean {
   const start = url.indexOf('?');
   if (start === -1) return false;
+  if (TOKEN_IN_QUERY.test(url)) return true;
+  if (!url.includes(TOKEN_PREFIX, start)) return false;
   // Only whole names and values count: a checkpoint may contain any letters.
   const words = url.slice(start + 1).split(/[&=]/);
-  return (
-    TOKEN_IN_QUERY.test(url) ||
-    words.some((word) => word.startsWith(TOKEN_PREFIX) && withoutTokens(word) !== word)
-  );
+  return words.some((word) => word.startsWith(TOKEN_PREFIX) && withoutTokens(word) !== word);
 }
 
 function handlerOf(operation: Operation, environment: HttpEnvironment) {
-  const { gate, clock, tls, hosts, slowRequests, sessions } = environment;
+  const { gate, clock, tls, hosts, slowRequests, sessions, deadlines } = environment;
+  const checkHost = hostCheck(hosts);
   const name = `${operation.method} ${operation.path}`;
   const admission = environment.control?.admission;
   const isRead = operation.method === 'GET';
   const isPage = isRead && !operation.isLookup;
   return async (request: FastifyRequest, reply: FastifyReply) => {
     const { raw, headers, url, params } = request;
-    const { signal, commonName } = connectionOf(raw.socket);
+    const http = httpRequestOf(request);
+    const { signal, commonName } = http.connection.peer;
     const session = sessions && sessionOf(request, sessions.clusterId);
     const credentials = { authorization: headers.authorization, session, commonName };
     const principal = gate.admit(credentials);
@@ -150,20 +155,18 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
         `account '${caller.name}' may not operate; use the port of --http-listen`,
       );
     // A page under a foreign name has no token, and the node has no certificate for that name.
-    if (tls === undefined && caller === undefined) checkHost(headers, hosts);
+    if (tls === undefined && caller === undefined) checkHost(headers);
     const parameters = readParameters(operation, url, params as Record<string, string>);
     if (caller !== undefined) operation.checkRights?.(caller, parameters);
-    const memory = memoryOf(raw);
+    const { memory } = http;
     let body: unknown;
     if (operation.body !== undefined) {
-      const bytes = await readBody(raw, memory);
+      const bytes = await readBody(http);
       // The token may have been revoked while the body arrived.
       gate.admit(credentials);
-      const sizeBytes = parsedSizeBytes(bytes);
-      if (!memory.connection.hasRoom(sizeBytes)) throw NO_ROOM;
-      memory.addWorking(sizeBytes);
+      http.hold(parsedSizeBytes(bytes));
       body = readJson(
-        operation.checksBody ? z.unknown() : operation.body,
+        operation.checksBody ? ANY_JSON : operation.body,
         bytes,
         'the body',
         operation.checkCounts,
@@ -172,7 +175,7 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
     const header = (name: string) => headers[name]?.toString();
     const run = (context: CallContext) =>
       operation.run(parameters, { body, context, credentials, reply, header, memory });
-    const trace = new RequestTrace(clock, answeredRequestId(reply.raw));
+    const trace = new RequestTrace(clock, http.id);
     const deadlineMs = trace.startedAtMs + Number(parameters.deadlineMs ?? Number.POSITIVE_INFINITY);
     const context = {
       principal,
@@ -185,17 +188,15 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
     const admitted = () => admission?.call(context, run) ?? run(context);
     let answer: unknown;
     try {
-      answer = await untilDeadline(
-        isPage ? memory.build(admitted, PAGE_BUILD_BYTES) : admitted(),
-        deadlineMs,
-        clock,
-      );
+      // The store checks a deadline only between its steps, and a step can wait for an election.
+      const work = isPage ? memory.build(admitted, PAGE_BUILD_BYTES) : admitted();
+      answer = await deadlines.race(deadlineMs, work, tooLate);
     } catch (thrown) {
       slowRequests?.ended('http', name, trace, thrown);
       throw thrown;
     }
     slowRequests?.ended('http', name, trace);
-    const turn = memory.turnToEncode(holdAnswer(memory, answer, isRead));
+    const turn = memory.turnToEncode(holdAnswer(http, answer, isRead));
     if (turn !== undefined) await turn;
     memory.endWork();
     reply.code(operation.status ?? 200);
@@ -206,47 +207,19 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
 }
 
 /** Returns the bytes that it holds. The answer to a change is always sent. @throws RESOURCE_EXHAUSTED */
-function holdAnswer(memory: CallMemory, answer: unknown, isRead: boolean): number {
+function holdAnswer(request: HttpRequest, answer: unknown, isRead: boolean): number {
   // Node.js keeps the text as well as its bytes until all is sent.
   const sizeBytes = 2 * answerSizeBytes(answer);
-  if (isRead && !memory.connection.hasRoom(sizeBytes)) throw NO_ROOM;
-  memory.addWorking(sizeBytes);
+  if (isRead) request.hold(sizeBytes);
+  else request.memory.addWorking(sizeBytes);
   return sizeBytes;
 }
 
-/** The store checks a deadline only between its steps, and a step can wait for an election. */
-function untilDeadline(answer: Promise<unknown>, deadlineMs: number, clock: Clock): Promise<unknown> {
-  return new Promise((resolve, reject) => {
-    const message =
-      'there was no answer within deadlineMs; a change may still be applied. Repeat a write with the same Idempotency-Key, and a removal only after a GET';
-    // Node.js keeps one list of timers for each delay.
-    const delayMs = Math.ceil(deadlineMs - clock.monotonicMs());
-    const cancel = clock.schedule(delayMs, () => reject(new RingfoldError('DEADLINE_EXCEEDED', message)));
-    answer.then(resolve, reject).then(cancel);
-  });
-}
-
-interface Connection {
-  /** In HTTP/1.1, a caller cancels by closing the connection. */
-  readonly signal: AbortSignal;
-  readonly commonName: string | undefined;
-}
-
-const connections = new WeakMap<Socket, Connection>();
-
-/** Made once: each part costs more than a lookup. */
-function connectionOf(socket: Socket): Connection {
-  const known = connections.get(socket);
-  if (known !== undefined) return known;
-  const closing = new AbortController();
-  setMaxListeners(0, closing.signal);
-  if (socket.destroyed) closing.abort();
-  else socket.once('close', () => closing.abort());
-  const name =
-    socket instanceof TLSSocket && socket.authorized ? socket.getPeerCertificate()?.subject?.CN : undefined;
-  const connection = { signal: closing.signal, commonName: typeof name === 'string' ? name : undefined };
-  connections.set(socket, connection);
-  return connection;
+function tooLate(): RingfoldError {
+  return new RingfoldError(
+    'DEADLINE_EXCEEDED',
+    'there was no answer within deadlineMs; a change may still be applied. Repeat a write with the same Idempotency-Key, and a removal only after a GET',
+  );
 }
 
 function sendProblem(reply: FastifyReply, thrown: unknown, logger: Logger): void {

@@ -75,9 +75,19 @@ function isFromForeignPage({
 /**
  * Against DNS rebinding: a page whose own name points at this node is of the same origin, but sends that name as `Host`.
  * @param hosts in lower case
- * @throws 421
+ * @returns a function that throws 421 for a foreign name
  */
-export function checkHost({ host = 'localhost' }: IncomingHttpHeaders, hosts: readonly string[]): void {
+export function hostCheck(hosts: readonly string[]): (headers: IncomingHttpHeaders) => void {
+  // Nearly all requests name the node as the one before did.
+  let accepted = 'localhost';
+  return ({ host = 'localhost' }) => {
+    if (host === accepted) return;
+    checkHost(host, hosts);
+    accepted = host;
+  };
+}
+
+function checkHost(host: string, hosts: readonly string[]): void {
   const name = host
     .toLowerCase()
     .replace(/:\d*$/, '')

@@ -3,6 +3,7 @@ import type { ClusterView, MemberView, NodeView } from '../../core/cluster-admin
 import type { CallContext } from '../../core/customer-store.js';
 import type { Model } from '../../core/model/model.js';
 import type { TlsSource } from '../../lib/tls-watcher.js';
+import type { Deadlines } from '../../ports/deadlines.js';
 import type { Catalog, Ownership } from '../../ports/engine.js';
 import type { IdentityProvider } from '../../ports/identity-provider.js';
 import type { NodeSessions } from '../../service/access/node-sessions.js';
@@ -33,6 +34,7 @@ export interface HttpEnvironment extends CallEnvironment {
   /** Other ports of the node, for the links and commands that the console shows. */
   ports: { client: number; control: number; controlHttp?: number };
   limits: HttpLimits;
+  deadlines: Deadlines;
 }
 
 export interface ControlPlane {

@@ -1,27 +1,26 @@
-import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer, type RequestListener, type Server, type ServerResponse } from 'node:http';
+import { createServer, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { RingfoldError } from '../../core/errors.js';
 import { formatHostPort } from '../../lib/host-port.js';
 import { secureContextOptions } from '../../lib/tls-watcher.js';
+import { Deadlines } from '../../ports/deadlines.js';
 import { OpenCalls } from '../call-environment.js';
 import { addressToBind } from '../listen.js';
 import { MemoryBudget } from '../memory-budget.js';
 import { OpenPort } from '../open-port.js';
-import { givenRequestId, REQUEST_ID_HEADER } from '../request-id.js';
 import type { HttpEnvironment } from './environment.js';
+import { HttpConnections } from './http-connection.js';
+import { type HeaderList, HttpRequest } from './http-request.js';
 import { HTTP_LIMITS, type HttpLimits } from './limits.js';
 import { HttpRefusal, PROBLEM_TYPE, problemOf } from './problem.js';
-import { meterRequest } from './request-memory.js';
 
 /** How often within `arrivalMsMax` Node.js checks for late requests. */
 const ARRIVAL_CHECKS = 6;
 const LOADING_PAUSE_MS = 10;
 
-export type HttpServerOptions = PortOptions & Omit<HttpEnvironment, 'openCalls' | 'limits'>;
+export type HttpServerOptions = PortOptions & Omit<HttpEnvironment, 'openCalls' | 'limits' | 'deadlines'>;
 
 export interface PortOptions extends Pick<HttpEnvironment, 'logger' | 'clock' | 'tls'> {
   /** `host:port`; port 0 lets the system choose. */
@@ -30,11 +29,16 @@ export interface PortOptions extends Pick<HttpEnvironment, 'logger' | 'clock' | 
   limits?: Partial<HttpLimits>;
   /** Shared by all ports of a node. Default: one for this port alone. */
   budget?: MemoryBudget;
+  /** The port closes them. Default: its own. */
+  deadlines?: Deadlines;
   /** Added to a refusal that comes before the routes, such as one for lack of memory. */
-  refusalHeaders?: Readonly<Record<string, string>>;
+  refusalHeaders?: HeaderList;
 }
 
-type PortEnvironment = Pick<HttpEnvironment, 'logger' | 'tls' | 'limits' | 'openCalls'>;
+type PortEnvironment = Pick<HttpEnvironment, 'logger' | 'tls' | 'limits' | 'openCalls' | 'deadlines'>;
+
+/** Answers a request that was admitted. */
+export type Routes = (request: HttpRequest) => void;
 
 export interface HttpServer {
   /** Such as `http://127.0.0.1:7405`, with the real port. */
@@ -52,9 +56,7 @@ export interface HttpServer {
  */
 export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
   const hosts = [addressToBind(options.listen).host, ...options.hosts].map((host) => host.toLowerCase());
-  return await serveHttp(options, ({ limits, openCalls }) =>
-    loadApp({ ...options, hosts, limits, openCalls }),
-  );
+  return await serveHttp(options, (environment) => loadApp({ ...options, ...environment, hosts }));
 }
 
 /**
@@ -64,43 +66,53 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
  */
 export async function serveHttp(
   options: PortOptions,
-  loadRoutes: (environment: PortEnvironment) => Promise<RequestListener>,
+  loadRoutes: (environment: PortEnvironment) => Promise<Routes>,
 ): Promise<HttpServer> {
-  const { logger, clock, tls, budget = new MemoryBudget(clock, logger) } = options;
+  const {
+    logger,
+    clock,
+    tls,
+    budget = new MemoryBudget(clock, logger),
+    deadlines = new Deadlines(clock),
+  } = options;
   const wanted = addressToBind(options.listen);
   const limits = { ...HTTP_LIMITS, ...options.limits };
-  const environment = { logger, tls, limits, openCalls: new OpenCalls() };
+  const environment = { logger, tls, limits, openCalls: new OpenCalls(), deadlines };
   const server = createProtocolServer(environment);
-  const answers = new OpenAnswers();
-  let app: Promise<RequestListener> | undefined;
+  const connections = new HttpConnections();
+  let loading: Promise<Routes> | undefined;
+  let routes: Routes | undefined;
   let closing: Promise<void> | undefined;
-  server.on('request', async (request, response) => {
-    if (answers.add(response) > limits.pipelinedRequestsMax) return void request.socket.destroy();
-    const { headers } = request;
-    const requestId = givenRequestId(headers[REQUEST_ID_HEADER], headers.traceparent) ?? randomUUID();
-    response.setHeader(REQUEST_ID_HEADER, requestId);
+  const route = (request: HttpRequest) => {
+    if (closing !== undefined) throw shuttingDown();
+    routes!(request);
+  };
+  const routeInTurn = async (request: HttpRequest) => {
+    loading ??= loadRoutes(environment);
+    routes = await loading;
+    // A pipelined request waits until the answers before it have left, so a connection holds one answer at a time.
+    if (request.response.socket === null) await once(request.response, 'socket');
+    route(request);
+  };
+  server.on('request', (incoming, response) => {
+    const connection = connections.add(response, port);
+    if (connection.answers.length > limits.pipelinedRequestsMax) return void incoming.socket.destroy();
+    const request = new HttpRequest(incoming, response, connection);
+    // Not 'finish', which Node.js listens to already: see `HttpRequest`.
+    response.on('close', () => {
+      connections.finish(connection);
+      request.release();
+    });
     try {
-      meterRequest(request, response, port);
-      app ??= loadRoutes(environment);
-      const route = await app;
-      // A pipelined request waits until the answers before it have left, so a connection holds one answer at a time.
-      if (response.socket === null) await once(response, 'socket');
-      if (closing !== undefined) throw shuttingDown();
-      route(request, response);
+      request.admit();
+      if (routes !== undefined && response.socket !== null) route(request);
+      else routeInTurn(request).catch((thrown) => refuse(request, thrown, options));
     } catch (thrown) {
-      const problem = problemOf(thrown, logger);
-      if (!response.headersSent)
-        response.writeHead(problem.status, {
-          ...options.refusalHeaders,
-          'content-type': PROBLEM_TYPE,
-          connection: 'close',
-          ...(problem.retryable && { 'retry-after': '1' }),
-        });
-      response.end(JSON.stringify(problem));
+      refuse(request, thrown, options);
     }
   });
   server.on('clientError', (error, socket) => {
-    if (socket.writable && !answers.hasBegun(socket)) socket.write(refusalOf(error, environment));
+    if (socket.writable && !connections.hasBegunAnswer(socket)) socket.write(refusalOf(error, environment));
     socket.destroy();
   });
   const port: OpenPort = await OpenPort.open(wanted, (socket) => server.emit('connection', socket), {
@@ -114,9 +126,10 @@ export async function serveHttp(
     port.close();
     environment.openCalls.endAll(shuttingDown());
     const cancel = clock.schedule(graceMs, () => port.closeAll());
-    answers.whenNone(() => port.closeAll());
+    connections.whenAnswered(() => port.closeAll());
     await port.closed;
     cancel();
+    deadlines.close();
     server.close();
   };
   return {
@@ -130,7 +143,7 @@ export async function serveHttp(
 }
 
 /** In steps: loading blocks the event loop, and a leader that is silent for too long loses its partitions. */
-async function loadApp(environment: HttpEnvironment): Promise<RequestListener> {
+async function loadApp(environment: HttpEnvironment): Promise<Routes> {
   await import('fastify');
   await pause(LOADING_PAUSE_MS);
   const { createApp } = await import('./app.js');
@@ -157,39 +170,13 @@ function createProtocolServer({ tls, limits }: PortEnvironment): Server {
   return server.setTimeout(limits.idleMsMax);
 }
 
-/** The answers that are not sent yet, by connection and in order. */
-class OpenAnswers {
-  private readonly bySocket = new Map<Duplex, ServerResponse[]>();
-  private readonly watched = new WeakSet<Duplex>();
-  private onNone: (() => void) | undefined;
-
-  /** Returns the number of open answers on its connection. */
-  add(response: ServerResponse): number {
-    const { socket } = response.req;
-    if (!this.watched.has(socket)) socket.on('close', () => this.remove(socket));
-    this.watched.add(socket);
-    const open = this.bySocket.get(socket) ?? [];
-    this.bySocket.set(socket, open);
-    response.on('finish', () => {
-      open.shift();
-      if (open.length === 0) this.remove(socket);
-    });
-    return open.push(response);
-  }
-
-  hasBegun(socket: Duplex): boolean {
-    return this.bySocket.get(socket)?.[0]?.headersSent === true;
-  }
-
-  whenNone(listener: () => void): void {
-    this.onNone = listener;
-    if (this.bySocket.size === 0) listener();
-  }
-
-  private remove(socket: Duplex): void {
-    this.bySocket.delete(socket);
-    if (this.bySocket.size === 0) this.onNone?.();
-  }
+/** Answers a request that reaches no route, and closes its connection. */
+function refuse(request: HttpRequest, thrown: unknown, { logger, refusalHeaders = [] }: PortOptions): void {
+  const problem = problemOf(thrown, logger);
+  const headers = [...refusalHeaders, 'content-type', PROBLEM_TYPE, 'connection', 'close'];
+  if (problem.retryable) headers.push('retry-after', '1');
+  if (request.response.headersSent) request.response.destroy();
+  else request.send(problem.status, headers, JSON.stringify(problem));
 }
 
 /** Returns a complete HTTP response for input that Node.js could not parse. */

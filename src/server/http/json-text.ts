@@ -29,11 +29,25 @@ export function jsonText(value: unknown): string {
 }
 
 function serialize(value: unknown): string {
+  if (typeof value === 'string') return quoted(value);
+  if (Number.isFinite(value)) return `${value}`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   if (value instanceof StoredJson) return value.text;
   if (Array.isArray(value)) return `[${value.map(serialize).join(',')}]`;
-  const members = Object.entries(value).filter(([, member]) => member !== undefined);
-  return `{${members.map(([name, member]) => `${JSON.stringify(name)}:${serialize(member)}`).join(',')}}`;
+  let fields = '';
+  for (const name of Object.keys(value)) {
+    const field = (value as Record<string, unknown>)[name];
+    if (field !== undefined) fields += `${fields === '' ? '' : ','}${quoted(name)}:${serialize(field)}`;
+  }
+  return `{${fields}}`;
+}
+
+/** Printable ASCII without the quote and the backslash. */
+const NEEDS_NO_ESCAPE = /^[ !#-[\]-~]*$/;
+
+/** A call of `JSON.stringify` costs several times as much as this test. */
+function quoted(text: string): string {
+  return NEEDS_NO_ESCAPE.test(text) ? `"${text}"` : JSON.stringify(text);
 }
 
 /** Has the same fields as the command line prints. */

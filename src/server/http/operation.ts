@@ -66,6 +66,9 @@ export interface Operation extends Description {
   readonly parameters: z.ZodObject;
   /** `parameters` as JSON Schema. */
   readonly parameterSchemas: ReadonlyMap<string, z.core.JSONSchema.JSONSchema>;
+  /** `parameters` as generated code, which is made for the first request. */
+  compiledParameters(): z.ZodObject;
+  readonly pathParameters: readonly string[];
   /** The error for a missing one quotes its description. */
   readonly requiredParameters: readonly string[];
   readonly body?: z.ZodType;
@@ -80,9 +83,15 @@ export function operation<Shape extends z.ZodRawShape, Body = undefined, Answer 
   const shape: z.ZodRawShape = definition.parameters;
   const parameters = z.object(definition.isStream ? shape : { ...shape, deadlineMs });
   const { properties = {}, required: requiredParameters = [] } = z.toJSONSchema(parameters, { io: 'input' });
+  let compiled: z.ZodObject | undefined;
   return {
     ...definition,
     parameters,
+    compiledParameters: () => {
+      compiled ??= z.compile(parameters);
+      return compiled;
+    },
+    pathParameters: definition.path.match(/(?<=\{)\w+/g) ?? [],
     requiredParameters,
     parameterSchemas: new Map(Object.entries(properties)),
   } as Operation;

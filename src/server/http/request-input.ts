@@ -1,7 +1,6 @@
 /** Reads and checks what a request carries. No message repeats a part of the query, where a token may stand by mistake. */
 
 import type { IncomingMessage } from 'node:http';
-import { finished } from 'node:stream';
 import type { z } from 'zod';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
@@ -9,7 +8,8 @@ import { checkInputDepth, parseExactJson } from '../../lib/exact-json.js';
 import { jsonPath } from '../../lib/json-path.js';
 import { shorten } from '../../lib/shorten.js';
 import { similarName } from '../../lib/similar-name.js';
-import { type CallMemory, NO_ROOM, SMALL_BYTES } from '../memory-budget.js';
+import { SMALL_BYTES } from '../memory-budget.js';
+import type { HttpRequest } from './http-request.js';
 import type { Operation } from './operation.js';
 import { HttpRefusal } from './problem.js';
 
@@ -39,7 +39,8 @@ export function readParameters(
 ): Record<string, unknown> {
   const { parameterSchemas } = operation;
   const given: Record<string, unknown> = {};
-  for (const [name, text] of [...Object.entries(inPath), ...queryOf(url)]) {
+  const texts = queryOf(url);
+  const add = (name: string, text: string) => {
     const schema = parameterSchemas.get(name);
     if (schema === undefined) {
       const known = [...parameterSchemas.keys()].filter((one) => !(one in inPath));
@@ -52,26 +53,40 @@ export function readParameters(
       (given[name] as unknown[]).push(typed(text, Object(schema.items).type));
     } else if (name in given) throw invalid(`the parameter ${name} is given twice`);
     else given[name] = typed(text, schema.type);
-  }
-  const missing = operation.requiredParameters.find((name) => !(name in given));
-  if (missing !== undefined)
-    throw invalid(
-      `the query lacks the parameter "${missing}". ${parameterSchemas.get(missing)!.description}`,
-    );
-  return checked(operation.parameters, given, 'the parameter');
+  };
+  for (const name of operation.pathParameters) add(name, inPath[name]!);
+  for (let at = 0; at < texts.length; at += 2) add(texts[at]!, texts[at + 1]!);
+  for (const name of operation.requiredParameters)
+    if (!(name in given))
+      throw invalid(`the query lacks the parameter "${name}". ${parameterSchemas.get(name)!.description}`);
+  return checked(operation.compiledParameters(), given, 'the parameter');
 }
 
-/** `URLSearchParams` would silently replace invalid sequences. */
-function queryOf(url: string): [string, string][] {
-  const start = url.indexOf('?');
-  if (start === -1) return [];
-  const query = url.slice(start + 1);
+/** Returns names and values in turn. `URLSearchParams` would silently replace invalid sequences. */
+function queryOf(url: string): string[] {
+  const texts: string[] = [];
+  let start = url.indexOf('?') + 1;
+  if (start === 0) return texts;
+  // A caller may have joined the path to a query that has its own question mark.
+  if (url[start] === '?') start++;
+  while (start < url.length) {
+    const next = url.indexOf('&', start);
+    const pair = url.slice(start, next === -1 ? url.length : next);
+    const equals = pair.indexOf('=');
+    if (equals !== -1) texts.push(decoded(pair.slice(0, equals)), decoded(pair.slice(equals + 1)));
+    else if (pair !== '') texts.push(decoded(pair), '');
+    start += pair.length + 1;
+  }
+  return texts;
+}
+
+function decoded(text: string): string {
+  if (!/[%+]/.test(text)) return text;
   try {
-    decodeURIComponent(query);
+    return decodeURIComponent(text.replaceAll('+', ' '));
   } catch {
     throw badEncoding();
   }
-  return [...new URLSearchParams(query)];
 }
 
 function typed(text: string, type: unknown): unknown {
@@ -128,51 +143,11 @@ export function hasBody({ headers }: IncomingMessage): boolean {
  * Receives a body, within the size limit and the node's memory budget.
  * @throws REQUEST_TOO_LARGE, RESOURCE_EXHAUSTED, CANCELLED, 415
  */
-export async function readBody(request: IncomingMessage, memory: CallMemory): Promise<Buffer> {
-  const { 'content-type': type = '', 'content-encoding': encoding = 'identity' } = request.headers;
+export function readBody(request: HttpRequest): Promise<Buffer> {
+  const { 'content-type': type = '', 'content-encoding': encoding = 'identity' } = request.incoming.headers;
   // A form on a foreign page cannot send this type.
   if (!/^application\/json\s*(;|$)/i.test(type) || encoding !== 'identity') throw notJson();
-  return await receiveBody(request, memory, LIMITS.requestBytesMax);
-}
-
-/** As `readBody`, for a body of any type. */
-export async function receiveBody(
-  request: IncomingMessage,
-  memory: CallMemory,
-  bytesMax: number,
-): Promise<Buffer> {
-  // One growing buffer: in a list, chunks of one byte would take far more memory than they count for.
-  let body = Buffer.alloc(0);
-  const grow = (neededBytes: number) => {
-    if (neededBytes > bytesMax) throw tooLarge(bytesMax);
-    const capacityBytes = Math.min(Math.max(neededBytes, 2 * body.length), bytesMax);
-    if (!memory.connection.hasRoom(capacityBytes)) throw NO_ROOM;
-    memory.addPending(capacityBytes - body.length);
-    body = Buffer.concat([body], capacityBytes);
-  };
-  grow(Number(request.headers['content-length'] ?? 0));
-  let sizeBytes = 0;
-  try {
-    return await new Promise((resolve, reject) => {
-      finished(request, (error) => {
-        if (error) reject(new RingfoldError('CANCELLED', 'the body was not sent to its end'));
-        else resolve(body.subarray(0, sizeBytes));
-      });
-      request.on('data', (chunk: Buffer) => {
-        try {
-          if (sizeBytes + chunk.length > body.length) grow(sizeBytes + chunk.length);
-          sizeBytes += chunk.copy(body, sizeBytes);
-        } catch (error) {
-          reject(error);
-        }
-      });
-    });
-  } finally {
-    // The rest of a refused body is discarded, so that its sender can read the answer.
-    request.removeAllListeners('data');
-    memory.addPending(-body.length);
-    body = Buffer.alloc(0);
-  }
+  return request.receiveBody(LIMITS.requestBytesMax);
 }
 
 /** Estimates what a body takes once it is parsed. `[{},{},…]` grows twenty times. */
@@ -181,10 +156,4 @@ export function parsedSizeBytes(body: Buffer): number {
   if (body.length > SMALL_BYTES)
     for (const byte of body) if (byte === BRACE || byte === BRACKET) containers++;
   return 2 * body.length + CONTAINER_BYTES * containers;
-}
-
-function tooLarge(requestBytesMax: number): RingfoldError {
-  return new RingfoldError('REQUEST_TOO_LARGE', `a body has at most ${requestBytesMax} bytes; split it`, {
-    details: { requestBytesMax },
-  });
 }

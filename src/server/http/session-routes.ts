@@ -8,8 +8,8 @@ import type { Logger } from '../../ports/logger.js';
 import type { NodeSessions } from '../../service/access/node-sessions.js';
 import type { HttpEnvironment } from './environment.js';
 import { RefusalLog } from './refusal-log.js';
-import { readJson, receiveBody } from './request-input.js';
-import { memoryOf } from './request-memory.js';
+import { readJson } from './request-input.js';
+import { httpRequestOf } from './routed-request.js';
 import { ConsoleCookie, checkFromConsole, SignInCookies } from './session-cookies.js';
 
 /** @limit access Size of the address with which a browser returns from the provider. Status 413. */
@@ -71,7 +71,7 @@ function serveProvider(
   });
 }
 
-async function pageOf({ raw }: FastifyRequest): Promise<URL> {
-  const bytes = await receiveBody(raw, memoryOf(raw), RETURN_ADDRESS_BYTES_MAX);
+async function pageOf(request: FastifyRequest): Promise<URL> {
+  const bytes = await httpRequestOf(request).receiveBody(RETURN_ADDRESS_BYTES_MAX);
   return new URL(readJson(PAGE, bytes, 'the body').page);
 }

@@ -1,5 +1,4 @@
 import { isUtf8 } from 'node:buffer';
-import type { IncomingMessage } from 'node:http';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { RingfoldError } from '../../core/errors.js';
@@ -8,10 +7,9 @@ import { TRACKING_LIMITS } from '../../features/tracking/limits.js';
 import { type Fields, isFields } from '../../features/tracking/message.js';
 import type { StoredKey } from '../../features/tracking/write-keys-aggregate.js';
 import { WEBHOOK_LIMITS } from '../../features/webhooks/limits.js';
+import type { HttpRequest } from '../http/http-request.js';
 import { HttpRefusal } from '../http/problem.js';
-import { invalid, parsedSizeBytes, receiveBody } from '../http/request-input.js';
-import { memoryOf } from '../http/request-memory.js';
-import { type CallMemory, NO_ROOM } from '../memory-budget.js';
+import { invalid, parsedSizeBytes } from '../http/request-input.js';
 
 const { bodyBytesMax, serverBodyBytesMax } = TRACKING_LIMITS;
 const inflate = promisify(gunzip);
@@ -21,47 +19,40 @@ const inflate = promisify(gunzip);
  * @param key decides how large the body may be
  * @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE, RESOURCE_EXHAUSTED, CANCELLED, 415
  */
-export async function readFields(request: IncomingMessage, key: StoredKey | undefined): Promise<Fields> {
-  const encoding = request.headers['content-encoding']?.toLowerCase() ?? 'identity';
+export async function readFields(request: HttpRequest, key: StoredKey | undefined): Promise<Fields> {
+  const encoding = request.incoming.headers['content-encoding']?.toLowerCase() ?? 'identity';
   if (encoding !== 'identity' && encoding !== 'gzip')
     throw new HttpRefusal(415, 'send the body uncompressed, or with "Content-Encoding: gzip"');
-  const memory = memoryOf(request);
   const bytesMax = key === undefined || key.isBrowser ? bodyBytesMax : serverBodyBytesMax;
-  const received = await receiveBody(request, memory, bytesMax);
-  const bytes = encoding === 'gzip' ? await decompressed(received, memory, bytesMax) : received;
-  hold(memory, parsedSizeBytes(bytes));
+  const received = await request.receiveBody(bytesMax);
+  const bytes = encoding === 'gzip' ? await decompressed(received, request, bytesMax) : received;
+  request.hold(parsedSizeBytes(bytes));
   const body = parsed(bytes);
   if (!isFields(body)) throw invalid('the body must be a JSON object');
   return body;
 }
 
 /** Reads a webhook's body as it was signed. @throws REQUEST_TOO_LARGE, RESOURCE_EXHAUSTED, CANCELLED */
-export async function readSignedBody(request: IncomingMessage): Promise<Buffer> {
-  const memory = memoryOf(request);
-  const body = await receiveBody(request, memory, WEBHOOK_LIMITS.bodyBytesMax);
-  hold(memory, parsedSizeBytes(body));
+export async function readSignedBody(request: HttpRequest): Promise<Buffer> {
+  const body = await request.receiveBody(WEBHOOK_LIMITS.bodyBytesMax);
+  request.hold(parsedSizeBytes(body));
   return body;
 }
 
-async function decompressed(bytes: Buffer, memory: CallMemory, bytesMax: number): Promise<Buffer> {
+async function decompressed(bytes: Buffer, request: HttpRequest, bytesMax: number): Promise<Buffer> {
   // Most bodies are small. If each reserved the room for a large one, only a few could be read at a time.
   for (const maxOutputLength of new Set([bodyBytesMax, bytesMax])) {
-    hold(memory, bytes.length + maxOutputLength);
+    request.hold(bytes.length + maxOutputLength);
     try {
       return await inflate(bytes, { maxOutputLength });
     } catch (thrown) {
       if (Object(thrown).code !== 'ERR_BUFFER_TOO_LARGE') throw invalid('the body is not valid gzip');
     } finally {
-      memory.endWork();
+      request.memory.endWork();
     }
   }
   const message = `a body has at most ${bytesMax} bytes after decompression; split it`;
   throw new RingfoldError('REQUEST_TOO_LARGE', message);
-}
-
-function hold(memory: CallMemory, sizeBytes: number): void {
-  if (!memory.connection.hasRoom(sizeBytes)) throw NO_ROOM;
-  memory.addWorking(sizeBytes);
 }
 
 function parsed(bytes: Buffer): unknown {

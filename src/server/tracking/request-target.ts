@@ -30,17 +30,23 @@ const SEGMENT_SETTINGS = /^(.*)\/projects\/([^/]*)\/settings$/;
 const KEY_IN_QUERY = /[?&]writeKey=([^&]*)/;
 
 export function targetOf({ url = '', headers }: IncomingMessage): RequestTarget {
-  // Libraries append their path to an address that may end in a slash, and some end the path with one.
-  const path = url.split('?', 1)[0]!.replace(/^\/+(?=\/)|(?<=.)\/$/g, '');
-  const [, prefix, keyInPath] = SEGMENT_SETTINGS.exec(path) ?? [];
+  const queryStart = url.indexOf('?');
+  const path = withoutSpareSlashes(queryStart === -1 ? url : url.slice(0, queryStart));
+  const settings = path.endsWith('/settings') ? SEGMENT_SETTINGS.exec(path) : null;
   return {
     path,
-    route: prefix === '/v1' ? { method: 'GET', settingsOf: segmentSettings } : ROUTES.get(path),
-    keyText: keyInPath ?? basicUserOf(headers.authorization) ?? KEY_IN_QUERY.exec(url)?.[1],
+    route: settings?.[1] === '/v1' ? { method: 'GET', settingsOf: segmentSettings } : ROUTES.get(path),
+    keyText: settings?.[2] ?? basicUserOf(headers.authorization) ?? KEY_IN_QUERY.exec(url)?.[1],
   };
 }
 
-function basicUserOf(authorization = ''): string | undefined {
+/** Libraries append their path to an address that may end in a slash, and some end the path with one. */
+function withoutSpareSlashes(path: string): string {
+  return path.startsWith('//') || path.endsWith('/') ? path.replace(/^\/+(?=\/)|(?<=.)\/$/g, '') : path;
+}
+
+function basicUserOf(authorization: string | undefined): string | undefined {
+  if (authorization === undefined) return undefined;
   const encoded = /^Basic +(\S+)$/i.exec(authorization)?.[1];
   return encoded && Buffer.from(encoded, 'base64').toString().split(':', 1)[0];
 }

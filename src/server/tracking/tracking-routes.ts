@@ -1,37 +1,41 @@
 /** Segment's HTTP API and vendors' webhooks. docs/reference/tracking.md and docs/reference/webhooks.md describe the routes. */
-import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { WEBHOOKS_PATH } from '../../core/write-keys.js';
 import { MESSAGE_TYPES } from '../../features/tracking/message.js';
 import type { Rejection } from '../../features/tracking/rejections.js';
 import type { Tracker } from '../../features/tracking/tracker.js';
-import type { WriteKeys } from '../../features/tracking/write-keys.js';
+import type { FoundKey, WriteKeys } from '../../features/tracking/write-keys.js';
 import type { StoredKey } from '../../features/tracking/write-keys-aggregate.js';
 import type { DeliveryResult } from '../../features/webhooks/delivery-counts.js';
 import type { WebhookReceiver } from '../../features/webhooks/webhook-receiver.js';
+import { andThen } from '../../lib/reply.js';
 import { RequestTrace } from '../../lib/request-trace.js';
 import { withoutTokens } from '../../lib/token-text.js';
 import type { Logger } from '../../ports/logger.js';
 import type { SlowRequests } from '../../service/slow-requests.js';
+import type { HeaderList, HttpRequest } from '../http/http-request.js';
+import type { Routes } from '../http/http-server.js';
 import { HttpRefusal, PROBLEM_TYPE, problemOf } from '../http/problem.js';
 import type { Problem } from '../http/schemas.js';
-import { answeredRequestId } from '../request-id.js';
 import { readFields, readSignedBody } from './request-body.js';
 import { type MessageRoute, type RequestTarget, targetOf } from './request-target.js';
 
 /** Any page may call: a key is the only credential, and no cookie counts. */
-export const TRACKING_HEADERS = {
+export const TRACKING_HEADERS: HeaderList = Object.entries({
   'access-control-allow-origin': '*',
   'access-control-expose-headers': 'retry-after, x-request-id',
   'cache-control': 'no-store',
   'x-content-type-options': 'nosniff',
-};
-const PREFLIGHT_HEADERS = {
+}).flat();
+const PREFLIGHT_HEADERS = Object.entries({
   'access-control-allow-methods': 'GET, POST',
   // The wildcard does not cover `authorization`.
   'access-control-allow-headers': 'authorization, content-type, *',
   'access-control-max-age': '7200',
-};
+}).flat();
+const JSON_HEADERS = [...TRACKING_HEADERS, 'content-type', 'application/json'];
+const PREFLIGHT: Answer = { status: 204, headers: [...TRACKING_HEADERS, ...PREFLIGHT_HEADERS] };
+const ALL_STORED = success({ success: true });
 
 /** Other failures are the cluster's. Their messages name nodes and files, which the internet must not learn. */
 const SENDER_FAULTS: readonly string[] = [
@@ -54,21 +58,20 @@ export interface TrackingServices {
 }
 
 interface Call extends RequestTarget {
-  readonly request: IncomingMessage;
-  readonly requestId: string | undefined;
+  readonly request: HttpRequest;
   /** Set as soon as it is known. */
-  key?: StoredKey;
+  key: StoredKey | undefined;
 }
 
 interface Answer {
   readonly status: number;
-  readonly body?: object;
-  readonly headers?: Readonly<Record<string, string | number>>;
+  readonly headers: HeaderList;
+  readonly text?: string;
 }
 
-export function trackingRoutes(services: TrackingServices): RequestListener {
+export function trackingRoutes(services: TrackingServices): Routes {
   const routes = new TrackingRoutes(services);
-  return (request, response) => void routes.serve(request, response);
+  return (request) => void routes.serve(request);
 }
 
 class TrackingRoutes {
@@ -79,22 +82,27 @@ class TrackingRoutes {
     this.#services = services;
   }
 
-  async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const call: Call = { request, requestId: answeredRequestId(response), ...targetOf(request) };
-    const { status, body, headers } = await this.#answer(call).catch((thrown) => this.#failure(call, thrown));
-    this.#services.tracker.meters.countRequest(status);
-    const type = body && { 'content-type': status < 400 ? 'application/json' : PROBLEM_TYPE };
-    response.writeHead(status, { ...TRACKING_HEADERS, ...type, ...headers });
-    response.end(body && `${withoutTokens(JSON.stringify(body))}\n`);
+  async serve(request: HttpRequest): Promise<void> {
+    const { path, route, keyText } = targetOf(request.incoming);
+    const call: Call = { request, path, route, keyText, key: undefined };
+    let answer: Answer;
+    try {
+      answer = await this.#answer(call);
+    } catch (thrown) {
+      answer = this.#failure(call, thrown);
+    }
+    this.#services.tracker.meters.countRequest(answer.status);
+    request.send(answer.status, answer.headers, answer.text);
   }
 
-  async #answer(call: Call): Promise<Answer> {
-    const { request, route } = call;
-    if (request.method === 'OPTIONS') return { status: 204, headers: PREFLIGHT_HEADERS };
-    if (call.path.startsWith(WEBHOOKS_PATH)) return await this.#receiveWebhook(call);
-    if (route === undefined || route.method !== request.method) return await this.#refuseRoute(call);
-    if (route.method === 'POST') return await this.#track(call, route.name);
-    return { status: 200, body: route.settingsOf(await this.#authenticate(call, call.keyText), request) };
+  #answer(call: Call): Answer | Promise<Answer> {
+    const { route } = call;
+    const { incoming } = call.request;
+    if (incoming.method === 'OPTIONS') return PREFLIGHT;
+    if (call.path.startsWith(WEBHOOKS_PATH)) return this.#receiveWebhook(call);
+    if (route === undefined || route.method !== incoming.method) return this.#refuseRoute(call);
+    if (route.method === 'POST') return this.#track(call, route.name);
+    return andThen(this.#authenticate(call, call.keyText), (key) => success(route.settingsOf(key, incoming)));
   }
 
   async #refuseRoute(call: Call): Promise<Answer> {
@@ -113,36 +121,33 @@ class TrackingRoutes {
   }
 
   #refuseMethod(call: Call, allow: string): Answer {
-    return {
-      ...this.#failure(call, new HttpRefusal(405, `this resource takes ${allow}`)),
-      headers: { allow },
-    };
+    const refusal = this.#failure(call, new HttpRefusal(405, `this resource takes ${allow}`));
+    return { ...refusal, headers: [...refusal.headers, 'allow', allow] };
   }
 
   async #receiveWebhook(call: Call): Promise<Answer> {
-    if (call.request.method !== 'POST') return this.#refuseMethod(call, 'POST');
+    if (call.request.incoming.method !== 'POST') return this.#refuseMethod(call, 'POST');
     const { deliveries } = this.#services.keys;
     const key = await this.#webhookKeyOf(call);
     try {
       const result = await this.#storeWebhook(call);
       deliveries.count(key, result);
-      return { status: 200, body: { result } };
+      return success({ result });
     } catch (thrown) {
       const answer = this.#failure(call, thrown);
-      deliveries.count(key, answer.headers?.['retry-after'] === undefined ? 'refused' : 'postponed');
+      deliveries.count(key, answer.headers.includes('retry-after') ? 'postponed' : 'refused');
       return answer;
     }
   }
 
   async #storeWebhook(call: Call): Promise<DeliveryResult> {
     const { webhooks } = this.#services;
-    const delivery = { headers: call.request.headers, body: await readSignedBody(call.request) };
+    const { headers, socket } = call.request.incoming;
+    const delivery = { headers, body: await readSignedBody(call.request) };
     // The key may have been revoked while the body arrived.
     const key = await this.#webhookKeyOf(call);
     if (!(await webhooks.admit(key, delivery))) return 'ignored';
-    return await this.#traced(call, 'webhook', (trace) =>
-      webhooks.store(key, delivery, call.request.socket, trace),
-    );
+    return await this.#traced(call, 'webhook', (trace) => webhooks.store(key, delivery, socket, trace));
   }
 
   async #webhookKeyOf(call: Call): Promise<StoredKey> {
@@ -158,7 +163,7 @@ class TrackingRoutes {
     work: (trace: RequestTrace) => Promise<Result>,
   ): Promise<Result> {
     const { clock, slowRequests } = this.#services;
-    const trace = new RequestTrace(clock, call.requestId);
+    const trace = new RequestTrace(clock, call.request.id);
     try {
       const result = await work(trace);
       slowRequests?.ended('tracking', name, trace);
@@ -170,42 +175,49 @@ class TrackingRoutes {
   }
 
   async #track(call: Call, route: MessageRoute): Promise<Answer> {
-    const { tracker, logger } = this.#services;
+    const { tracker, keys, logger } = this.#services;
     const { request, keyText } = call;
-    if (keyText !== undefined) tracker.checkRate(await this.#authenticate(call, keyText));
-    const body = await readFields(request, call.key);
+    const early = keyText === undefined ? undefined : await this.#authenticate(call, keyText);
+    if (early !== undefined) tracker.checkRate(early);
+    const body = await readFields(request, early);
     // The key may have been revoked while the body arrived.
-    const key = await this.#authenticate(call, keyText ?? body.writeKey);
+    const key = await (early === undefined
+      ? this.#authenticate(call, body.writeKey)
+      : this.#accept(call, keys.findAgain(early)));
     const type = route === 'batch' ? undefined : route;
     const rejections = await this.#traced(call, route, (trace) => tracker.track(key, type, body, trace));
+    if (rejections.size === 0) return ALL_STORED;
     const rejected = [...rejections].map(([index, { reason, detail }]) => ({
       index,
       reason,
       detail: key.isBrowser && !PUBLIC_REASONS.includes(reason) ? undefined : detail,
     }));
-    const [first] = rejected;
-    if (first === undefined) return { status: 200, body: { success: true } };
-    if (route === 'batch') return { status: 200, body: { success: true, rejected } };
-    const { reason, detail = 'the message was rejected; `ringfold write-key rejected` says why' } = first;
+    if (route === 'batch') return success({ success: true, rejected });
+    const { reason, detail = 'the message was rejected; `ringfold write-key rejected` says why' } =
+      rejected[0]!;
     const code = reason === 'too-large' ? 'REQUEST_TOO_LARGE' : 'INVALID_ARGUMENT';
     return answerOf(problemOf(new RingfoldError(code, detail, { details: { reason } }), logger));
   }
 
   /** @throws UNAUTHENTICATED, PERMISSION_DENIED */
-  async #authenticate(call: Call, text: unknown): Promise<StoredKey> {
+  #authenticate(call: Call, text: unknown): StoredKey | Promise<StoredKey> {
     if (typeof text !== 'string')
       throw new RingfoldError(
         'UNAUTHENTICATED',
         'send a write key as the user of Basic authentication, or as "writeKey" in the body',
       );
-    const key = await this.#services.keys.find(text);
+    return this.#accept(call, this.#services.keys.find(text));
+  }
+
+  #accept(call: Call, key: FoundKey): StoredKey | Promise<StoredKey> {
+    if (key instanceof Promise) return key.then((found) => this.#accept(call, found));
     if (key === undefined)
       throw new RingfoldError(
         'UNAUTHENTICATED',
         'the write key is wrong, was revoked, or belongs to another cluster',
       );
     call.key = key;
-    if (call.request.headers.origin !== undefined && !key.isBrowser)
+    if (call.request.incoming.headers.origin !== undefined && !key.isBrowser)
       throw new RingfoldError(
         'PERMISSION_DENIED',
         "a server's key must not be in a web page; revoke it, and create one with --browser",
@@ -219,11 +231,11 @@ class TrackingRoutes {
     const problem = problemOf(thrown, logger);
     const { status, code, detail, details, retryAfterMs = 1 } = problem;
     if (code === 'CANCELLED') return answerOf(problem);
-    const headers = { 'retry-after': Math.ceil(retryAfterMs / 1000) };
+    const headers = ['retry-after', String(Math.ceil(retryAfterMs / 1000))];
     const isOverRate = details?.rate !== undefined;
     if (thrown instanceof HttpRefusal || SENDER_FAULTS.includes(code) || isOverRate) {
       // The body is not kept, because a removal could not tell whose data it holds.
-      const excerpt = { method: request.method, path, status };
+      const excerpt = { method: request.incoming.method, path, status };
       if (key !== undefined)
         keys.rejected.addOnce(key.digest, { reason: 'refused-request', detail }, excerpt);
       return answerOf(problem, isOverRate ? headers : undefined);
@@ -244,7 +256,19 @@ class TrackingRoutes {
 }
 
 /** The Python libraries read `message`, and Segment's Ruby library reads `error`. */
-function answerOf(problem: Problem, headers?: Answer['headers']): Answer {
+function answerOf(problem: Problem, headers: HeaderList = []): Answer {
   const { status, detail } = problem;
-  return { status, headers, body: { ...problem, message: detail, error: detail } };
+  return {
+    status,
+    headers: [...TRACKING_HEADERS, 'content-type', PROBLEM_TYPE, ...headers],
+    text: textOf({ ...problem, message: detail, error: detail }),
+  };
+}
+
+function success(body: object): Answer {
+  return { status: 200, headers: JSON_HEADERS, text: textOf(body) };
+}
+
+function textOf(body: object): string {
+  return `${withoutTokens(JSON.stringify(body))}\n`;
 }

@@ -2,6 +2,7 @@ import { Tracker, type TrackerParts } from '../../features/tracking/tracker.js';
 import type { DeliveryParts } from '../../features/webhooks/delivery-writer.js';
 import { WebhookReceiver } from '../../features/webhooks/webhook-receiver.js';
 import type { NodePem, TlsSource } from '../../lib/tls-watcher.js';
+import { Deadlines } from '../../ports/deadlines.js';
 import { type HttpServer, type PortOptions, serveHttp } from '../http/http-server.js';
 import { TRACKING_HEADERS, type TrackingServices, trackingRoutes } from './tracking-routes.js';
 import { type SecretSources, WebhookSecrets } from './webhook-secrets.js';
@@ -23,9 +24,10 @@ export function startTrackingServer(options: TrackingServerOptions): Promise<Htt
     secrets: new WebhookSecrets(secretSources, clock),
   });
   metrics.onScrape((report) => keys.deliveries.scrape(report));
-  const routes = trackingRoutes({ ...options, webhooks, tracker: new Tracker(options) });
   const tls = options.tls && withoutAuthorities(options.tls);
-  return serveHttp({ ...options, tls, refusalHeaders: TRACKING_HEADERS }, async () => routes);
+  const deadlines = new Deadlines(clock);
+  const routes = trackingRoutes({ ...options, webhooks, tracker: new Tracker(options, deadlines) });
+  return serveHttp({ ...options, tls, deadlines, refusalHeaders: TRACKING_HEADERS }, async () => routes);
 }
 
 /** Browsers have no client certificate. */

@@ -54,6 +54,6 @@ it.each([WRITE_KEYS_STREAM.customerId, '$ringfold/digest-keys'])(
         Boolean,
       );
     }, 'the users of the other partitions are stored');
-    expect(await node.writeKeys.find(revoked).catch(() => undefined)).toBeUndefined();
+    expect(await Promise.resolve(node.writeKeys.find(revoked)).catch(() => undefined)).toBeUndefined();
   },
 );
