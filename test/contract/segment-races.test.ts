@@ -75,7 +75,24 @@ async function othersEnter(): Promise<void> {
   }
 }
 
+it('an append on facts that have changed since is corrected', async () => {
+  for (const id of ['ana', 'guest']) await append(id, anOrder(id, 1));
+  await link('ana', 'guest');
+  await built('good', GOOD);
+  const entering = holdEntered('ana');
+  await append('ana', anOrder('2', 1000));
+  await entering.caught();
+  await append('guest', anEvent('tagged', { tag: 'bad' }));
+  await othersEnter();
+  await entering.release();
+  await waitUntil(async () => (await changes('ana')).length > 1, 'the person leaves');
+  expect(await changes('ana')).toEqual(['entered good', 'left good']);
+});
+
 describe('linked customers', () => {
+  // A node runs the evaluations of a person in turn while it remembers who belongs to the person.
+  beforeEach(() => void Object.assign(node.people.parts.readings.cache, { set() {} }));
+
   it('enter once if a link of another customer overtakes the entering', async () => {
     for (const id of ['ben', 'ana', 'guest']) await append(id, anOrder(id, 1));
     await link('ana', 'guest');

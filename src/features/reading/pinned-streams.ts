@@ -148,6 +148,12 @@ export class PinnedStreams {
     if (count < stored.limit) throw this.overtaken(pin);
   }
 
+  /** Returns the events from a revision up to the head in their newest shape. Undefined if they do not fit one reading. */
+  async latest(pin: Pin, fromRevision: number): Promise<RecordedEvent[] | undefined> {
+    const events = this.heads.readsAllStreams ? await this.#latestEvents(pin, fromRevision) : undefined;
+    return events?.slice(0, pin.head!.lastRevision + 1 - fromRevision).map(this.#parts.newest);
+  }
+
   async explain(pin: Pin, request: ExplainRequest): Promise<Explanation> {
     const { head } = pin;
     if (!hasEvents(head)) throw nothingToExplain(request, pin.head?.lastRevision);
@@ -168,7 +174,10 @@ export class PinnedStreams {
 
   #fetchState(pin: Pin, head: Head): GetResult | null | Promise<GetResult | null> {
     const { unit, aggregateType } = pin;
-    return andThen(this.heads.observe(unit, [{ aggregateType, withState: true }]), (reading) => {
+    const others = this.wanted.filter(
+      (one) => one.aggregateType !== aggregateType && this.#lacksState(unit, one),
+    );
+    return andThen(this.#fetch(unit, [{ aggregateType, withState: true }, ...others]), (reading) => {
       const hasGrown = !pin.isLike(ofStream(reading.heads, aggregateType));
       // The owner keeps only the newest state, and may have to fold an earlier one from far back.
       if (hasGrown && eventCountOf([head]) > CHEAP_EVENTS_MAX && !this.#eagerTypes.includes(aggregateType)) {
@@ -178,6 +187,13 @@ export class PinnedStreams {
       }
       return stateIn(reading, pin) ?? null;
     });
+  }
+
+  /** A unit lacks the wanted states if it was pinned to check a cached result. */
+  #lacksState(unit: Unit, { aggregateType, withState }: WantedStream): boolean {
+    if (!withState || !this.heads.readsAllStreams) return false;
+    const pin = this.heads.pinOf(unit, aggregateType, false);
+    return hasEvents(pin.head) && this.#contentOf(pin).state === undefined;
   }
 
   /** For a stream that has moved on, or whose state the owner's model cannot give. */

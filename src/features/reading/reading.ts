@@ -2,6 +2,7 @@ import {
   eventCountOf,
   type Head,
   hasEvents,
+  LATEST_EVENTS_MAX,
   ofStream,
   type WantedStream,
 } from '../../core/customer-reading.js';
@@ -13,13 +14,14 @@ import type {
   GetResult,
   ReadBatch,
   ReadRequest,
+  RecordedEvent,
 } from '../../core/customer-store.js';
 import type { Model } from '../../core/model/model.js';
 import { andThen, areReady } from '../../lib/reply.js';
 import { InnerContext } from '../own-streams.js';
 import type { Pin } from './observed-heads.js';
 import { CHEAP_EVENTS_MAX, type PinnedStreams } from './pinned-streams.js';
-import type { CachedResult, ResultCache } from './result-cache.js';
+import type { CachedResult, Dependency, ResultCache } from './result-cache.js';
 
 const NO_STREAMS: readonly WantedStream[] = [];
 
@@ -34,6 +36,12 @@ export interface Derivation<Value> {
   fits?(value: Value): boolean;
   /** Roughly the value's memory. Undefined: it is not worth caching. */
   bytesOf(value: Value): number | undefined;
+  /** Lets a cached value outlast a few appends to the streams of these aggregates. */
+  readonly growth?: {
+    readonly aggregateTypes: ReadonlySet<string>;
+    /** Returns the value with the new events, which have no order. Undefined: it must be computed again. */
+    add(value: Value, events: readonly RecordedEvent[]): Value | undefined;
+  };
 }
 
 /** What all parts of one attempt share. */
@@ -200,10 +208,43 @@ export class Reading extends InnerContext {
     else cache.set(key, { value, dependencies: Array.from(this.#pins, (pin) => pin.dependency) }, sizeBytes);
   }
 
-  /** Returns a cached result whose streams are unchanged. */
+  /**
+   * Returns a cached result at the heads of this reading. It asks all owners at once. After the first difference it waits
+   * for none, so a former member cannot hold up the call.
+   */
   async cached<Value>(how: Derivation<Value>): Promise<Value | undefined> {
-    const cached = fitting(how, this.#attempt.cache.get(how.key));
-    return cached !== undefined && (await this.#isCurrent(cached)) ? cached.value : undefined;
+    const { cache, streams } = this.#attempt;
+    const cached = fitting(how, cache.get(how.key));
+    if (cached === undefined) return undefined;
+    const { dependencies } = cached;
+    const units = this.#pinAll(dependencies);
+    const pins: Pin[] = [];
+    const grown: { pin: Pin; fromRevision: number }[] = [];
+    let isCurrent = true;
+    for (const [at, dependency] of dependencies.entries()) {
+      const unit = units[at]!;
+      if (unit.pinned === undefined && isCurrent) await unit.pinning;
+      const pin =
+        unit.pinned && streams.heads.pinOf(unit, dependency.aggregateType, dependency.isPresenceOnly);
+      if (pin === undefined) continue;
+      pins.push(pin);
+      if (pin.confirms(dependency)) continue;
+      const canGrow = how.growth?.aggregateTypes.has(pin.aggregateType);
+      const fromRevision = canGrow ? firstNewRevision(dependency, pin) : undefined;
+      if (fromRevision === undefined) isCurrent = false;
+      else grown.push({ pin, fromRevision });
+    }
+    if (!isCurrent) return undefined;
+    let value: Value | undefined = cached.value;
+    if (grown.length > 0) {
+      const added = grown.map(({ pin, fromRevision }) => streams.latest(pin, fromRevision));
+      const events = added.length === 1 ? [await added[0]] : await Promise.all(added);
+      value = events.every((some) => some !== undefined) ? how.growth!.add(value, events.flat()) : undefined;
+      if (value === undefined) return undefined;
+    }
+    for (const pin of pins) this.#record(pin);
+    if (grown.length > 0) this.keep(how, value);
+    return value;
   }
 
   /** Returns a cached result whose streams have had nothing but appends. It may have events beyond the heads. */
@@ -229,27 +270,11 @@ export class Reading extends InnerContext {
   }
 
   async #cachedOrComputed<Value>(how: Derivation<Value>, compute: (part: Reading) => Promise<Value>) {
-    const cached = fitting(how, this.#attempt.cache.get(how.key));
-    if (cached !== undefined && (await this.#isCurrent(cached))) return cached.value;
+    const cached = await this.cached(how);
+    if (cached !== undefined) return cached;
     const value = await compute(this);
     this.keep(how, value);
     return value;
-  }
-
-  /** Asks all owners at once. After the first difference it waits for none, so a former member cannot hold up the call. */
-  async #isCurrent({ dependencies }: CachedResult): Promise<boolean> {
-    const { heads } = this.#attempt.streams;
-    const units = this.#pinAll(dependencies);
-    const pins: Pin[] = [];
-    for (const [at, dependency] of dependencies.entries()) {
-      const unit = units[at]!;
-      if (unit.pinned === undefined && pins.length === at) await unit.pinning;
-      const pin = unit.pinned && heads.pinOf(unit, dependency.aggregateType, dependency.isPresenceOnly);
-      if (pin?.confirms(dependency)) pins.push(pin);
-    }
-    if (pins.length < dependencies.length) return false;
-    for (const pin of pins) this.#record(pin);
-    return true;
   }
 
   /** Drops a result that may have erased data. */
@@ -303,6 +328,15 @@ export class Reading extends InnerContext {
 function fitting<Value>({ fits }: Derivation<Value>, result: CachedResult | undefined) {
   const cached = result as CachedResult<Value> | undefined;
   return cached !== undefined && (fits?.(cached.value) ?? true) ? cached : undefined;
+}
+
+/** Undefined unless the stream has had a few appends since the result, and nothing else. */
+function firstNewRevision({ head: earlier }: Dependency, { head, isPresenceOnly }: Pin): number | undefined {
+  if (isPresenceOnly || !hasEvents(head) || (earlier !== undefined && earlier.token !== head.token))
+    return undefined;
+  const fromRevision = earlier === undefined ? head.firstRevision : earlier.lastRevision + 1;
+  const count = head.lastRevision + 1 - fromRevision;
+  return count > 0 && count <= LATEST_EVENTS_MAX ? fromRevision : undefined;
 }
 
 function isCheap({ dependencies }: CachedResult): boolean {

@@ -68,6 +68,11 @@ export class Readings {
     };
   }
 
+  /** Orders what happens on this node. Each call returns a larger number. */
+  tick(): number {
+    return this.#ticks.next();
+  }
+
   /**
    * Work inside another reading becomes a part of it.
    * @param work may run several times, so it must not write

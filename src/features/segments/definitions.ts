@@ -6,7 +6,9 @@ import type { EventOf } from '../../core/model/definition.js';
 import { fingerprintOf } from '../../core/model/fingerprint.js';
 import type { Model } from '../../core/model/model.js';
 import { foldingFingerprint, outlineOf } from '../../core/model/model-outline.js';
+import { newestShape } from '../../core/model/newest-shape.js';
 import { stateOf } from '../../core/model/stored-json.js';
+import { groupBy } from '../../lib/group-by.js';
 import { shorten } from '../../lib/shorten.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
@@ -15,9 +17,10 @@ import { type OwnStreams, unchanged } from '../own-streams.js';
 import type { Derivation, Reading } from '../reading/reading.js';
 import { DEFINITIONS_ID, type StoredDefinition, segmentDefinitions } from './aggregates.js';
 import { evaluate, type Facts } from './evaluate.js';
+import { canMatch, isAdditive } from './known-verdicts.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import { type Fit, fitOf, initialPathsOf } from './model-fit.js';
-import { leavesOf, type Rule } from './rule.js';
+import { type LeafRule, leavesOf, type Rule } from './rule.js';
 
 const NAME = /^[a-z0-9][a-z0-9-]*$/;
 const READ_MS_MAX = 5000;
@@ -35,17 +38,20 @@ export interface Definitions {
   /** Sorted by name. */
   readonly segments: readonly Definition[];
   /** The single conditions in all segments. */
-  readonly leafCount: number;
+  readonly leaves: readonly LeafRule[];
+  /** The aggregates whose new events a known verdict may outlast. */
+  readonly additiveTypes: ReadonlySet<string>;
   /** Changes when the same events and conditions may give other answers. */
   readonly modelFingerprint: string;
   /** Whether an event of an ordinary aggregate can change some membership. */
-  isRelevant(event: Pick<RecordedEvent, 'aggregateType' | 'type'>): boolean;
+  isRelevant(event: RecordedEvent, nowMs: number): boolean;
 }
 
 const NO_DEFINITIONS: Definitions = {
   revision: -1,
   segments: [],
-  leafCount: 0,
+  leaves: [],
+  additiveTypes: new Set(),
   modelFingerprint: '',
   isRelevant: () => false,
 };
@@ -211,8 +217,10 @@ export class DefinitionStore {
       .sort((one, other) => (one.name < other.name ? -1 : 1));
     const modelFingerprint = modelFingerprintOf(model, featureLevel);
     const rules = segments.flatMap(({ rule }) => (rule instanceof RingfoldError ? [] : rule));
-    const leafCount = rules.flatMap(leavesOf).length;
-    this.latest = { revision, segments, leafCount, modelFingerprint, isRelevant: await relevanceOf(rules) };
+    const leaves = rules.flatMap(leavesOf);
+    const additiveTypes = new Set(leaves.filter(isAdditive).map(({ aggregate }) => aggregate.type));
+    const isRelevant = await relevanceOf(rules, model);
+    this.latest = { revision, segments, leaves, additiveTypes, modelFingerprint, isRelevant };
     this.version = { revision, stateVersion, sessionToken };
     this.featureLevel = featureLevel;
     for (const listener of this.listeners) listener();
@@ -246,18 +254,27 @@ const NO_FACTS: Facts = {
   orders: async () => [],
 };
 
-async function relevanceOf(rules: readonly Rule[]): Promise<Definitions['isRelevant']> {
+async function relevanceOf(rules: readonly Rule[], model: Model): Promise<Definitions['isRelevant']> {
   for (const rule of rules) {
     const { holds, untilMs } = await evaluate(rule, NO_FACTS);
     // Any first event makes a new person a member of such a segment, at once or in time.
     if (holds || Number.isFinite(untilMs)) return () => true;
   }
   const leaves = rules.flatMap(leavesOf);
-  const states = new Set(leaves.flatMap((leaf) => (leaf.kind === 'did' ? [] : leaf.aggregate.type)));
-  const events = new Set(
-    leaves.flatMap((leaf) => (leaf.kind === 'did' ? `${leaf.aggregate.type} ${leaf.type}` : [])),
-  );
-  // Whether a person's order or payment counts depends on its other events of `customer`.
-  if (leaves.some(({ aggregate }) => aggregate.type === 'customer')) states.add('customer');
-  return ({ aggregateType, type }) => states.has(aggregateType) || events.has(`${aggregateType} ${type}`);
+  const wholeTypes = new Set(leaves.flatMap((leaf) => (isAdditive(leaf) ? [] : leaf.aggregate.type)));
+  const additive = groupBy(leaves.filter(isAdditive), ({ aggregate, type }) => `${aggregate.type} ${type}`);
+  const newest = newestShape(model);
+  return (event, nowMs) => {
+    if (wholeTypes.has(event.aggregateType)) return true;
+    const candidates = additive.get(`${event.aggregateType} ${event.type}`);
+    if (candidates === undefined) return false;
+    if (candidates.some(({ where }) => where.length === 0)) return true;
+    try {
+      const shaped = newest(event);
+      return candidates.some((rule) => canMatch(rule, shaped, nowMs));
+    } catch {
+      // The evaluation records that the model cannot read the event.
+      return true;
+    }
+  };
 }

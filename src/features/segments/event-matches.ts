@@ -1,4 +1,6 @@
+import type { RecordedEvent } from '../../core/customer-store.js';
 import type { EventReference } from '../../core/segments.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
 import { type Decimal, negated } from '../../lib/decimal.js';
 import { matchingPart, NO_MATCH, valuesAt } from './comparison.js';
 import { numberIn } from './meanings.js';
@@ -9,6 +11,12 @@ export interface FactEvent extends EventReference {
   readonly recordedAtMs: number;
   /** Parsed on demand, because most events are of other types. */
   parsedData(): unknown;
+}
+
+export function factEvent(event: RecordedEvent): FactEvent {
+  const { customerId, aggregateType, revision, type, occurredAtMs, recordedAtMs, data } = event;
+  const parsedData = () => parseJsonBytes(data);
+  return { customerId, aggregateType, revision, type, occurredAtMs, recordedAtMs, parsedData };
 }
 
 interface EventTerm extends Term {

@@ -18,32 +18,29 @@ import type { PersonHistories } from '../identity/person-histories.js';
 import { firstStreamOf, PersonMembers, type StoredPerson } from '../identity/person-reading.js';
 import type { Reading } from '../reading/reading.js';
 import { type MatchedStream, visitCachedMatches } from './cached-matches.js';
+import type { Definitions } from './definitions.js';
 import type { FactEvent, FactOrder, Facts, Leaf, Verdict } from './evaluate.js';
-import { EventMatches, type OnMatches } from './event-matches.js';
+import { EventMatches, factEvent, type OnMatches } from './event-matches.js';
+import { type KnownVerdict, knownVerdict, standsAt, VERDICT_BYTES, withEvents } from './known-verdicts.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import type { EventRule } from './rule.js';
 
 export interface FactSources {
   readonly parts: IdentityParts;
   readonly histories: PersonHistories;
-  readonly definitions: { readonly latest: { readonly leafCount: number } };
+  readonly definitions: { readonly latest: Pick<Definitions, 'leaves' | 'additiveTypes'> };
 }
 
 /** The latest events of a stream are read once for all conditions. Most streams have no more. */
 const KEPT_EVENTS_MAX = LATEST_EVENTS_MAX;
 const ALL_EVENTS = Number.POSITIVE_INFINITY;
 
-/** Roughly the memory of a remembered verdict. */
-const VERDICT_BYTES = 150;
 const NONE: readonly never[] = [];
 
 /** The verdicts of single conditions on one aggregate. They go with their definitions. */
 interface Verdicts {
   readonly basis: string;
-  readonly byLeaf: WeakMap<
-    Leaf,
-    { readonly holds: boolean; readonly sinceMs: number; readonly untilMs: number }
-  >;
+  readonly byLeaf: WeakMap<Leaf, KnownVerdict>;
 }
 
 /** Errors that belong to one person's data. Trying again at once does not help. */
@@ -82,6 +79,8 @@ export class PersonFacts implements Facts {
   readonly budget: ReadBudget;
   private readonly sources: FactSources;
   readonly reading: Reading;
+  /** The single conditions that evaluations of these facts have used. */
+  readonly verdicts = new Map<Leaf, KnownVerdict>();
   private readonly asOf: GetRequest['asOf'];
   private readonly loaded = new Map<string, unknown>();
   readonly #person: PersonMembers;
@@ -128,11 +127,14 @@ export class PersonFacts implements Facts {
     const { nowMs } = this;
     const { byLeaf } = await this.#verdictsOn(leaf.aggregate);
     const known = byLeaf.get(leaf);
-    if (known === undefined || nowMs < known.sinceMs || nowMs >= known.untilMs) {
+    if (known === undefined || !standsAt(known, nowMs)) {
       const verdict = await evaluate();
-      byLeaf.set(leaf, { holds: verdict.holds, sinceMs: nowMs, untilMs: verdict.untilMs });
+      const found = knownVerdict(leaf, verdict, nowMs);
+      byLeaf.set(leaf, found);
+      this.verdicts.set(leaf, found);
       return verdict;
     }
+    this.verdicts.set(leaf, known);
     const { kind, text } = leaf;
     return {
       kind,
@@ -149,14 +151,20 @@ export class PersonFacts implements Facts {
   #verdictsOn({ type }: Aggregate): Promise<Verdicts> {
     return this.once(`verdicts ${type}`, () => {
       const person = this.#person;
-      const sizeBytes = this.sources.definitions.latest.leafCount * VERDICT_BYTES;
-      return this.reading.derive(
-        person.derivation<Verdicts>(`verdicts ${type}`, () => sizeBytes),
-        async (part) => {
-          await part.heads(this.members, type);
-          return { basis: person.basis, byLeaf: new WeakMap() };
-        },
-      );
+      const { leaves, additiveTypes } = this.sources.definitions.latest;
+      const add = ({ basis, byLeaf: earlier }: Verdicts, events: readonly RecordedEvent[]): Verdicts => {
+        const byLeaf = new WeakMap<Leaf, KnownVerdict>();
+        for (const leaf of leaves) {
+          const known = earlier.has(leaf) && withEvents(leaf, earlier.get(leaf)!, events, this.nowMs);
+          if (known) byLeaf.set(leaf, known);
+        }
+        return { basis, byLeaf };
+      };
+      const how = person.derivation<Verdicts>(`verdicts ${type}`, () => leaves.length * VERDICT_BYTES);
+      return this.reading.derive({ growth: { aggregateTypes: additiveTypes, add }, ...how }, async (part) => {
+        await part.heads(this.members, type);
+        return { basis: person.basis, byLeaf: new WeakMap() };
+      });
     });
   }
 
@@ -395,17 +403,4 @@ function factOrder({ currency, netSalesMinor, placedAtMs, cancelledAtMs, placeme
     atMs,
     placement: { customerId, aggregateType: 'customer', revision, type, occurredAtMs },
   };
-}
-
-function factEvent({
-  customerId,
-  aggregateType,
-  revision,
-  type,
-  occurredAtMs,
-  recordedAtMs,
-  data,
-}: RecordedEvent): FactEvent {
-  const parsedData = () => parseJsonBytes(data);
-  return { customerId, aggregateType, revision, type, occurredAtMs, recordedAtMs, parsedData };
 }

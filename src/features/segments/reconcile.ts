@@ -1,4 +1,5 @@
 import { untilDecided } from '../../core/attempts.js';
+import type { WantedStream } from '../../core/customer-reading.js';
 import type { CallContext, ExpectedRevision, StreamGuard } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { EventOf } from '../../core/model/definition.js';
@@ -23,6 +24,7 @@ import { evaluate } from './evaluate.js';
 import { type FactSources, isDataFailure, PersonFacts } from './person-facts.js';
 import type { Rule } from './rule.js';
 import type { ScannedFacts } from './scanned-facts.js';
+import { keepSettlement, standingSettlement } from './settlements.js';
 
 /** A person that could not be evaluated is tried again after this time, or with its next event. */
 const RETRY_FAILED_MS = 600_000;
@@ -69,6 +71,8 @@ export interface Home {
 }
 
 export interface RoutedParts extends ReconcileParts {
+  /** Called when a check does not suffice. */
+  onEvaluation?(): void;
   /** Undefined if the customer's partition is not evaluated on this node. */
   homeOf(customerId: string): Home | undefined;
 }
@@ -86,31 +90,62 @@ export interface Reconciled {
  * several nodes at once.
  */
 export function reconcile(parts: RoutedParts, customerId: string, trigger: Trigger, context: CallContext) {
+  const { readings } = parts.parts;
   const plan = () =>
-    parts.parts.readings.attempt(
+    readings.attempt(
       context,
       async (reading) => {
-        reading.want({ aggregateType: segmentEvents.type, withState: true });
+        const tick = readings.tick();
+        if (await isSettled(parts, customerId, tick, reading)) return { readEvents: 0 };
+        parts.onEvaluation?.();
+        reading.want(...wantedStreams(parts.definitions.latest));
         const accountId = await crowdedAccountOf(parts, customerId, reading);
-        if (accountId !== undefined) return accountId;
-        const { person, firstStream } = await storedPerson(parts.parts, customerId, reading);
+        if (accountId !== undefined) return { readEvents: 0, accountId };
+        const used = reading.part();
+        const { person, firstStream } = await storedPerson(parts.parts, customerId, used);
         const planned = new Reconciliation(parts, new PersonFacts(parts, person, reading), trigger, context);
-        await planned.plan(firstStream, reading);
+        await planned.plan(firstStream, { used, tick });
         return planned;
       },
       // A write that the reading has missed triggers another evaluation. So only a change needs the proof.
-      (planned) => typeof planned !== 'string' && planned.hasChanges,
+      (planned) => planned instanceof Reconciliation && planned.hasChanges,
     );
   return untilDecided<Reconciled>('the segments of a person', context, async () => {
     const first = await plan();
-    if (typeof first.result === 'string') return { readEvents: 0, accountId: first.result };
+    if (!(first.result instanceof Reconciliation)) return first.result;
     if (first.isOfOneMoment || !first.result.hasChanges) return await first.result.finish();
     // Several customers keep changing, so the verdicts may never have held. A second reading must agree with them.
     const second = await plan();
-    if (typeof second.result === 'string') return undefined;
+    if (!(second.result instanceof Reconciliation)) return undefined;
     if (second.isOfOneMoment || !second.result.hasChanges) return await second.result.finish();
     return first.result.agreesWith(second.result) ? await first.result.finish() : undefined;
   });
+}
+
+/** Whether the person's last evaluation still holds, so that another one would append nothing. */
+async function isSettled(parts: RoutedParts, customerId: string, tick: number, reading: Reading) {
+  const { readings, clock } = parts.parts;
+  const definitions = parts.definitions.latest;
+  const settlement = await standingSettlement(
+    readings,
+    customerId,
+    { definitions, nowMs: clock.nowMs() },
+    reading,
+  );
+  const home = settlement && parts.homeOf(settlement.homeId);
+  if (home === undefined) return false;
+  home.admit(definitions);
+  settlement!.checkedAtTick = Math.max(settlement!.checkedAtTick, tick);
+  return true;
+}
+
+/** Nearly every evaluation needs these states. It reads events only if the states leave a segment open. */
+function wantedStreams({ leaves }: Definitions): WantedStream[] {
+  const states = leaves.flatMap(({ kind, aggregate }) =>
+    kind === 'state' || kind === 'consent' ? aggregate.type : [],
+  );
+  const types = new Set([identity.type, segmentEvents.type, ...states]);
+  return Array.from(types, (aggregateType) => ({ aggregateType, withState: true }));
 }
 
 /** An evaluation reads all customers of a person, and may append to each. One for each device would be quadratic. */
@@ -135,6 +170,14 @@ export function planScanned(parts: RoutedParts, facts: ScannedFacts, trigger: Tr
   return new Reconciliation(parts, facts, trigger, context).planScanned(facts);
 }
 
+/** What a settlement rests on. */
+interface Basis {
+  /** A part of the reading, which has used the person's links. */
+  readonly used: Reading;
+  /** The reading began after this tick. */
+  readonly tick: number;
+}
+
 class Reconciliation {
   private readonly parts: RoutedParts;
   private readonly facts: PersonFacts;
@@ -147,6 +190,7 @@ class Reconciliation {
   /** Undefined if another node must evaluate the person. */
   #home: Home | undefined;
   #homeId = '';
+  #basis: Basis | undefined;
 
   constructor(parts: RoutedParts, facts: PersonFacts, trigger: Trigger, context: CallContext) {
     this.parts = parts;
@@ -157,19 +201,22 @@ class Reconciliation {
   }
 
   /** Decides what the person's streams must become. It stores nothing. */
-  async plan(first: StoredPerson['firstStream'], reading: Reading): Promise<void> {
+  async plan(first: StoredPerson['firstStream'], basis: Basis): Promise<void> {
     const { facts, parts } = this;
     this.#homeId = (first ?? facts.members[0]!).customerId;
     this.#home = parts.homeOf(this.#homeId);
     if (this.#home === undefined) return;
     const buildOf = this.#home.admit(this.definitions);
     // They are of the same moment as the facts. An evaluation of newer facts then makes the appends of this one fail.
-    this.streams = await this.readStreams(reading);
+    this.streams = await this.readStreams(facts.reading);
     // A linked customer has an identity. Any other one must not come back if it is being removed.
     if (first !== undefined && this.streams.length === 1)
       this.streams[0]!.guards.push({ aggregateType: first.aggregateType, expected: STREAM_EXISTS });
     for (const segment of this.definitions.segments)
       await this.planSegment(segment, first !== undefined, buildOf);
+    const types = new Set(Array.from(facts.verdicts.keys(), ({ aggregate }) => aggregate.type));
+    for (const type of types) await basis.used.heads(facts.members, type);
+    this.#basis = basis;
   }
 
   get hasChanges(): boolean {
@@ -186,10 +233,29 @@ class Reconciliation {
   /** Appends what was planned. Returns undefined if something that it has read has changed meanwhile. */
   async finish(): Promise<Reconciled | undefined> {
     if (this.#home === undefined) return { readEvents: 0, homeId: this.#homeId };
-    const done = { readEvents: this.facts.budget.spentEvents };
-    if (!this.hasChanges) return done;
-    const isCurrent = (await this.parts.definitions.current()).revision === this.definitions.revision;
-    return isCurrent && (await this.write(this.#home)) ? done : undefined;
+    if (this.hasChanges) {
+      const isCurrent = (await this.parts.definitions.current()).revision === this.definitions.revision;
+      if (!isCurrent || !(await this.write(this.#home))) return undefined;
+    }
+    this.#settle(this.#basis!);
+    return { readEvents: this.facts.budget.spentEvents };
+  }
+
+  #settle({ used, tick }: Basis): void {
+    const { streams, definitions } = this;
+    // A segment that has failed for this person is tried again with the next event.
+    if (streams[0]!.wanted.failed.length > 0) return;
+    const storedDueMs = (stream: Stream) =>
+      (this.#isChecked(stream) ? stream.state : stream.wanted).dueAtMs || NEVER;
+    const settlement = {
+      definitions,
+      homeId: this.#homeId,
+      revisions: new Map(streams.map(({ customerId, revision }) => [customerId, revision])),
+      verdicts: this.facts.verdicts,
+      dueAtMs: Math.min(...streams.map(storedDueMs)),
+      checkedAtTick: tick,
+    };
+    keepSettlement(this.parts.parts.readings, settlement, used);
   }
 
   async planScanned(facts: ScannedFacts): Promise<PlannedAppend | undefined> {
@@ -318,19 +384,24 @@ class Reconciliation {
   }
 
   private eventsOf(stream: Stream): SegmentEvent[] {
-    const { state, deleted, changes, wanted } = stream;
+    const { deleted, changes, wanted } = stream;
+    if (this.#isChecked(stream)) return changes;
+    const data = { ...wanted, revision: this.definitions.revision, deleted: [...deleted] };
+    return [{ type: 'checked', data }, ...changes];
+  }
+
+  /** Whether the stream's last `checked` can stay. */
+  #isChecked({ state, deleted, changes, wanted }: Stream): boolean {
     // An earlier time may stay. Otherwise every new event of a window would cost an append.
     const isDueInTime =
       state.dueAtMs > this.facts.nowMs && (wanted.dueAtMs === 0 || state.dueAtMs <= wanted.dueAtMs);
-    const isSame =
+    return (
       deleted.length === 0 &&
       (changes.length === 0 || state.revision === this.definitions.revision) &&
       (isDueInTime || state.dueAtMs === wanted.dueAtMs) &&
       areSameNames(state.shared, wanted.shared) &&
-      areSameNames(state.failed, wanted.failed);
-    if (isSame) return changes;
-    const data = { ...wanted, revision: this.definitions.revision, deleted: [...deleted] };
-    return [{ type: 'checked', data }, ...changes];
+      areSameNames(state.failed, wanted.failed)
+    );
   }
 
   private async append(stream: Stream, events: readonly SegmentEvent[]): Promise<boolean> {

@@ -20,7 +20,7 @@ import type { PartitionCopy } from '../copy.js';
 import { stateBefore } from '../retention/truncated-states.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/with-rows.js';
-import { firstEvents, readStream } from './stream-reader.js';
+import { keyedEvents, readStream } from './stream-reader.js';
 
 /** The reader may have another model, and it learns of a removal from the heads. */
 const OMITTED_AFTER: readonly ErrorCode[] = [
@@ -153,8 +153,7 @@ function latestEvents(
   head: Head,
   fromRevision: number,
 ): readonly RecordedEvent[] | Promise<readonly RecordedEvent[]> {
-  const all =
-    fromRevision <= head.firstRevision ? firstEvents(copy, address, head, head.lastRevision) : undefined;
+  const all = keyedEvents(copy, address, head, fromRevision, head.lastRevision);
   return all?.reverse() ?? firstBatch(copy, address, head, fromRevision);
 }
 

@@ -14,7 +14,7 @@ import { recordedEvent } from './recorded-event.js';
 const ROWS_PER_BATCH = 128;
 const ROWS_PER_READ = 16;
 const BATCH_BYTES_MAX = 256 * 1024;
-/** A read of up to this many events from the start of a stream needs no scan. */
+/** A read of up to this many events from the start of a commit needs no scan. */
 const KEYED_EVENTS_MAX = 64;
 
 /**
@@ -38,7 +38,7 @@ export async function* readStream(
   if (left <= 0 || next < head.firstRevision || next > lastRevision) yield { events: [], lastRevision };
   while (left > 0 && next >= head.firstRevision && next <= head.lastRevision) {
     const [low, high] = reverse ? [next - left + 1, next] : [next, Math.min(next + left - 1, lastRevision)];
-    let events = low <= head.firstRevision ? firstEvents(source, address, head, high) : undefined;
+    let events = keyedEvents(source, address, head, low, high);
     if (events === undefined) {
       const range = await rangeFrom(source, address, head, next, reverse);
       events = eventsOf(
@@ -84,15 +84,18 @@ function countUpTo({ direction, toRevision }: ReadRequest, first: number): numbe
 }
 
 /**
- * A stream's events up to `lastRevision`, read by the keys of their commits. That takes a fraction of the time of a scan,
- * which needs the thread pool. Undefined if they are too many or too large, or a commit is missing.
+ * A range of a stream's events, read by the keys of their commits. That takes a fraction of the time of a scan, which
+ * needs the thread pool. Undefined if they are too many or too large, or if no commit begins at one of the keys.
  */
-export function firstEvents(
+export function keyedEvents(
   source: RowReader,
   address: CustomerAddress,
-  { aggregateType, firstRevision: start }: StreamHead,
+  head: StreamHead,
+  fromRevision: number,
   lastRevision: number,
 ): RecordedEvent[] | undefined {
+  const { aggregateType } = head;
+  const start = Math.max(fromRevision, head.firstRevision);
   if (source.remote !== undefined || lastRevision - start >= KEYED_EVENTS_MAX) return undefined;
   const { customerId } = address;
   const key = source.keys.commit(address, aggregateType, start);

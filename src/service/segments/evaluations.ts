@@ -17,12 +17,19 @@ export interface EvaluationParts extends ReconcileParts {
   readonly router: HomeRouter;
 }
 
+interface Waiting {
+  trigger: Trigger;
+  /** When the latest trigger came. */
+  tick: number;
+  done?: Promise<void>;
+}
+
 /** The evaluations that one partition has asked for. A customer has one at a time, and its waiting ones are joined. */
 export class Evaluations {
   private readonly parts: EvaluationParts;
   private readonly scope: PartitionScope;
   private readonly home: Home;
-  private readonly waiting = new Map<string, { trigger: Trigger; done?: Promise<void> }>();
+  private readonly waiting = new Map<string, Waiting>();
   /** By customer: when its next evaluation may begin. */
   private readonly busy = new Map<string, Promise<void>>();
 
@@ -42,12 +49,14 @@ export class Evaluations {
 
   /** Resolves after an evaluation that began after the call. It waits for partitions that do not answer. */
   add(customerId: string, trigger: Trigger): Promise<void> {
+    const tick = this.parts.parts.readings.tick();
     const known = this.waiting.get(customerId);
     if (known !== undefined) {
+      known.tick = tick;
       known.trigger = joinTriggers(known.trigger, trigger);
       return known.done!;
     }
-    const entry: { trigger: Trigger; done?: Promise<void> } = { trigger };
+    const entry: Waiting = { trigger, tick };
     this.waiting.set(customerId, entry);
     const attempts = this.scope.attempts();
     const evaluated = this.evaluate(customerId, entry, this.busy.get(customerId), attempts).finally(
@@ -64,7 +73,7 @@ export class Evaluations {
 
   private async evaluate(
     customerId: string,
-    entry: { trigger: Trigger },
+    entry: Waiting,
     earlier: Promise<void> | undefined,
     attempts: Attempts,
   ): Promise<number> {
@@ -78,7 +87,7 @@ export class Evaluations {
           signal.throwIfAborted();
           if (this.waiting.get(customerId) === entry) this.waiting.delete(customerId);
           const context = { principal: '', deadlineMs: clock.monotonicMs() + EVALUATION_MS_MAX, signal };
-          return { trigger: entry.trigger, context };
+          return { trigger: entry.trigger, tick: entry.tick, context };
         });
         if (accountId !== undefined) await this.add(accountId, entry.trigger);
         return readEvents;

@@ -10,6 +10,7 @@ import {
   type ReconcileParts,
   reconcile,
 } from '../../features/segments/reconcile.js';
+import { lastPersonIdOf, wasSettledAfter } from '../../features/segments/settlements.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import type { Engine } from '../../ports/engine.js';
@@ -18,6 +19,14 @@ import { EvaluationPace } from './evaluation-pace.js';
 const METHOD = 'EvaluatePerson';
 /** Evaluations that a node has sent to one other node. Further ones wait. */
 const SENT_MAX = 64;
+
+/** An evaluation at the moment when it gets its turn. */
+export interface Begun {
+  readonly trigger: Trigger;
+  /** Everything that has triggered it was committed before this tick of the node's readings. */
+  readonly tick: number;
+  readonly context: CallContext;
+}
 
 type EngineParts = Pick<Engine, 'nodeId' | 'catalog' | 'ownership' | 'peers'>;
 
@@ -44,8 +53,12 @@ export class HomeRouter {
     this.#pace = new EvaluationPace(parts.parts.clock);
     engine.peers.handle(METHOD, async (bytes, principal, { deadlineMs, signal }) => {
       const { customerId, trigger } = evaluationCodec.request.decode(bytes);
-      const evaluate = (id: string) =>
-        this.#inTurn(id, () => this.#evaluateHere(id, trigger, { principal, deadlineMs, signal }));
+      const begun = {
+        trigger,
+        tick: parts.parts.readings.tick(),
+        context: { principal, deadlineMs, signal },
+      };
+      const evaluate = (id: string) => this.#inTurn(id, () => this.#evaluateHere(id, begun));
       const first = await evaluate(customerId);
       const { readEvents, homeId, accountId } =
         first.accountId === undefined ? first : await evaluate(first.accountId);
@@ -59,17 +72,15 @@ export class HomeRouter {
    * send evaluations. The customer need not be its own: a removal or an unlink also concerns the former partners.
    * @param begin is called when the evaluation gets its turn
    */
-  async evaluate(
-    customerId: string,
-    asking: Home,
-    begin: () => { trigger: Trigger; context: CallContext },
-  ): Promise<Omit<Reconciled, 'homeId'>> {
-    const { homeId, trigger, context, ...done } = await this.#inTurn(customerId, async () => {
-      const begun = begin();
-      const standIn = this.#canSend ? undefined : asking;
-      return { ...begun, ...(await this.#evaluateHere(customerId, begun.trigger, begun.context, standIn)) };
+  async evaluate(customerId: string, asking: Home, begin: () => Begun): Promise<Omit<Reconciled, 'homeId'>> {
+    let begun!: Begun;
+    const done = await this.#inTurn(customerId, () => {
+      begun = begin();
+      return this.#evaluateHere(customerId, begun, this.#canSend ? undefined : asking);
     });
+    const { homeId } = done;
     if (homeId === undefined) return done;
+    const { trigger, context } = begun;
     const { nodeId, ownership, peers } = this.#engine;
     const ownerId = ownership.ownerOf(this.#partitionOf(homeId));
     if (ownerId === undefined || ownerId === nodeId) throw noHome();
@@ -80,19 +91,31 @@ export class HomeRouter {
     return { readEvents: evaluationCodec.response.decode(answer) };
   }
 
-  /** Several partitions may ask for one customer. Their evaluations would make each other's appends fail. */
+  /** Several partitions may ask for one person. Their evaluations would make each other's appends fail. */
   #inTurn<Result>(customerId: string, evaluation: () => Promise<Result>): Promise<Result> {
-    return this.#running.run(customerId, () => this.#pace.run(evaluation));
+    const personId = lastPersonIdOf(this.#parts.parts.readings, customerId);
+    return this.#running.run(personId, () => this.#pace.run(evaluation));
   }
 
   get #canSend(): boolean {
     return this.#engine.catalog.featureLevel >= FEATURE_LEVELS.segmentModels;
   }
 
-  #evaluateHere(customerId: string, trigger: Trigger, context: CallContext, standIn?: Home) {
+  async #evaluateHere(
+    customerId: string,
+    { trigger, tick, context }: Begun,
+    standIn?: Home,
+  ): Promise<Reconciled> {
+    const { parts, histories, definitions } = this.#parts;
+    if (wasSettledAfter(parts.readings, customerId, tick)) return { readEvents: 0 };
     const homeOf = (homeId: string) => this.#homes.get(this.#partitionOf(homeId)) ?? standIn;
-    this.evaluationCount++;
-    return reconcile({ ...this.#parts, homeOf }, customerId, trigger, context);
+    const onEvaluation = () => this.evaluationCount++;
+    return await reconcile(
+      { parts, histories, definitions, homeOf, onEvaluation },
+      customerId,
+      trigger,
+      context,
+    );
   }
 
   #partitionOf(customerId: string): number {

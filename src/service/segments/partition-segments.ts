@@ -194,6 +194,7 @@ export class PartitionSegments implements Home {
 
     await this.continueBuild(definitions);
     const afterMs = this.caughtUpAtMs;
+    const times = { afterMs, nowMs: scope.clock.nowMs() };
     const work: Promise<unknown>[] = [];
     for (const { removal } of step?.removals ?? []) {
       work.push(...this.evaluate(afterRemoval(removal.customerId, afterMs)));
@@ -201,7 +202,7 @@ export class PartitionSegments implements Home {
     }
     for (const { event } of step?.events ?? []) {
       if (!this.scanned.settles(event, definitions))
-        work.push(...this.evaluate(concernedBy(event, definitions, afterMs)));
+        work.push(...this.evaluate(concernedBy(event, definitions, times)));
       this.nextDueMs = Math.min(this.nextDueMs, dueAtMsOf(event));
     }
     const { cursor } = feed;

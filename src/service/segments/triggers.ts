@@ -6,6 +6,7 @@ import { eventOf } from '../../core/model/stored-json.js';
 import { isReserved, LINK_EVENTS } from '../../core/reserved.js';
 import type { Backfill, Leaving, Trigger } from '../../core/segment-trigger.js';
 import { identity } from '../../features/identity/aggregates.js';
+import { ANONYMOUS } from '../../features/identity/identifiers.js';
 import type { Definitions } from '../../features/segments/definitions.js';
 
 /** An event that is this much older than the feed's position comes from a restored history. Clocks differ by less. */
@@ -16,28 +17,39 @@ export interface Concerned extends Trigger {
 }
 
 /** @param afterMs the event was appended after this time. A restored history is older, so it counts by then */
-export function concernedBy(event: RecordedEvent, definitions: Definitions, afterMs: number): Concerned[] {
-  const { customerId, aggregateType, type, recordedAtMs } = event;
+export function concernedBy(
+  event: RecordedEvent,
+  definitions: Definitions,
+  { afterMs, nowMs }: { afterMs: number; nowMs: number },
+): Concerned[] {
+  const { aggregateType, type, recordedAtMs } = event;
   const isLink = aggregateType === identity.type && LINK_EVENTS.includes(type);
-  // An append to `$segments` may rest on facts that have changed since, so its person is evaluated once more.
+  // An append to `$segments` may rest on facts that have changed since, so its person is checked once more.
   // A fence changes nothing, and a new evaluation would compete with the one that has set it.
   const isRelevant = isReserved(aggregateType)
     ? isLink || (aggregateType === segmentEvents.type && type !== 'fenced')
-    : definitions.isRelevant(event);
+    : definitions.isRelevant(event, nowMs);
   if (!isRelevant) return [];
   let backfill: Backfill | undefined;
   if (recordedAtMs < afterMs - RESTORED_AFTER_MS) backfill = { cause: 'restore', untilMs: afterMs };
   else if (type === 'link-dropped' && isLink) backfill = { cause: 'removal', untilMs: recordedAtMs };
-  // The first write of an unlink ends the link for both customers, and the second may never come.
-  const unlink = isLink && type !== 'linked' ? eventOf(identity, event).data : undefined;
-  const otherId = unlink !== undefined && 'customerId' in unlink ? unlink.customerId : undefined;
-  return [customerId, ...(otherId ? [otherId] : [])].map((id) => ({
+  return (isLink ? endsOf(event) : [event.customerId]).map((id) => ({
     customerId: id,
     sinceMs: recordedAtMs,
     eventAtMs: recordedAtMs,
     backfill,
     leavings: leavingsIn(event),
   }));
+}
+
+/** Returns the customers through which the persons of a changed link are evaluated. */
+function endsOf(event: RecordedEvent): string[] {
+  const { type, data } = eventOf(identity, event);
+  // Both halves of a device's link name the account, so they share an evaluation. A lone half changes nothing.
+  if (type === 'linked')
+    return [data.by === ANONYMOUS && !data.isAnonymous ? data.customerId : event.customerId];
+  // The first write of an unlink ends the link for both customers, and the second may never come.
+  return 'customerId' in data ? [event.customerId, data.customerId] : [event.customerId];
 }
 
 function leavingsIn(event: RecordedEvent): Leaving[] | undefined {

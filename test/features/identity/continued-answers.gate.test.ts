@@ -87,7 +87,7 @@ class Trial {
   readonly clock = { ...systemClock, nowMs: () => this.nowMs };
   readonly people = peopleOf(() => this.node.store);
   readonly catalog = { featureLevel: FEATURE_LEVEL };
-  readonly definitions = { latest: { leafCount: 10 } };
+  readonly definitions = { latest: { leaves: [], additiveTypes: new Set<string>() } };
   readonly parts = identityParts(
     {
       calls: featureCalls(() => this.node.ownCalls),

@@ -25,7 +25,11 @@ async function openPerson(aggregateType: string) {
   await link('ana', 'ben');
   const { parts, histories } = reader;
   const { person } = await storedPerson(parts, 'ana', anyCall);
-  const sources = { parts, histories, definitions: { latest: { leafCount: 1 } } };
+  const sources = {
+    parts,
+    histories,
+    definitions: { latest: { leaves: [], additiveTypes: new Set<string>() } },
+  };
   let readEvents = 0;
   owner.readCustomer = async (wanted, context) => {
     const reading = await node.readCustomer(wanted, context);

@@ -7,7 +7,7 @@ import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { parseJsonBytes, utf8Bytes } from '../../../src/lib/bytes.js';
 import { anyCall } from '../../support/open-node.js';
 import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
-import { segmentsOf } from '../../support/segments.js';
+import { listsOf, segmentsOf } from '../../support/segments.js';
 import { anAppend, anEvent, anOrder } from '../../support/store-requests.js';
 import { openFeatureNode } from '../feature-node.js';
 
@@ -150,12 +150,16 @@ it('a read that redactions keep overtaking is refused by name', async () => {
 });
 
 it('conditions on orders read no events again until the person has new ones', async () => {
-  const { node, append, order } = await openPerson();
+  const { node, clock, append, order } = await openPerson();
   await append('ben', ...Array.from({ length: 500 }, (_, at) => anOrder(`old-${at}`, 10)));
   await node.start({ client: 'node:1', control: 'node:2' });
-  const { define, of } = segmentsOf(() => node.store);
-  await define('big', { netSales: 'USD', gte: 5000 });
-  await define('regulars', { did: 'order-placed', gte: 504 });
+  const { of } = segmentsOf(() => node.store);
+  const { built } = listsOf(
+    () => node.store,
+    () => clock,
+  );
+  await built('big', { netSales: 'USD', gte: 5000 });
+  await built('regulars', { did: 'order-placed', gte: 504 });
   expect(await of('ana')).toEqual(['big']);
   const read = vi.spyOn(node.ownCalls, 'read');
   await node.store.append(anAppend('cy', [anEvent('page', {})], { aggregateType: 'activity' }), anyCall);

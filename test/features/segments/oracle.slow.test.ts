@@ -1,12 +1,20 @@
 import { expect, it } from 'vitest';
 import type { Calls } from '../../../src/api/calls.js';
+import { utf8Bytes } from '../../../src/lib/bytes.js';
 import type { Prng } from '../../../src/lib/prng.js';
 import { anyCall } from '../../support/open-node.js';
 import { seededPrng } from '../../support/seeds.js';
 import { DAY_MS, segmentsOf } from '../../support/segments.js';
 import { anAppend, anEvent, appendIdOf } from '../../support/store-requests.js';
 import { times } from '../../support/thorough.js';
-import { CONDITIONS, type Fact, IDLE, Oracle } from './property/oracle.js';
+import {
+  CONDITIONS,
+  type Fact,
+  IDLE,
+  type NaiveSegment,
+  Oracle,
+  VIEW_CONDITIONS,
+} from './property/oracle.js';
 import { World } from './property/world.js';
 
 const CUSTOMERS = ['ana', 'ben', 'cem', 'dia', 'eva', 'fay', 'gus', 'han'];
@@ -46,6 +54,19 @@ class Workload {
     await this.check(expectation);
   }
 
+  /** One customer views some pages. Nothing else happens, so the job continues from what it knows of the person. */
+  async visit(): Promise<void> {
+    const { random } = this;
+    const customerId = random.pick(CUSTOMERS);
+    for (let count = 2 + random.below(4); count > 0; count--) {
+      await this.store(customerId, this.aView(), false);
+      await this.checkSegmentsOf();
+      await this.check('ordinary');
+    }
+    if (random.chance(0.5)) await this.check(await this.redact(customerId));
+    await this.checkSegmentsOf();
+  }
+
   /** What happens between the backup and the restore is lost, and days pass before the restore. */
   async backUpAndRestore(): Promise<void> {
     await this.check(await this.define(NAMES[0]!, IDLE));
@@ -63,7 +84,8 @@ class Workload {
     await this.check('restore');
   }
 
-  async define(name: string, segment = this.random.pick(CONDITIONS)): Promise<Expectation> {
+  async define(name: string, given?: NaiveSegment): Promise<Expectation> {
+    const segment = given ?? this.random.pick(NAMES.indexOf(name) % 2 === 0 ? CONDITIONS : VIEW_CONDITIONS);
     await this.world.call((store) => segmentsOf(() => store).define(name, segment.condition));
     this.oracle.segments.set(name, segment);
     return 'definition';
@@ -80,7 +102,8 @@ class Workload {
     }
     if (choice < 70) return await this.define(random.pick(NAMES));
     const customerId = random.pick(ids);
-    if (choice < 77) {
+    if (choice < 73) return await this.redact(customerId);
+    if (choice < 79) {
       await world.call((store) => store.remove({ customerId }, anyCall));
       oracle.remove(customerId);
       this.seen.delete(customerId);
@@ -92,7 +115,7 @@ class Workload {
       this.count('removals');
       return 'removal';
     }
-    if (choice < 88 && oracle.links.length > 0) {
+    if (choice < 89 && oracle.links.length > 0) {
       const pair = random.pick(oracle.links);
       await world.call((store) =>
         store.unlink({ customerId: pair[0], otherId: pair[1], evidence: '' }, anyCall),
@@ -111,17 +134,33 @@ class Workload {
   private async append(isImported: boolean): Promise<Expectation> {
     const { random, world } = this;
     const customerId = random.pick(CUSTOMERS);
-    const pastMs = world.nowMs - random.pick([0, 0, 0, 3, 8]) * DAY_MS;
     const fact = random.pick<Fact>([
       {
         kind: 'order',
-        atMs: pastMs,
+        atMs: this.aTimeMs(),
         amountMinor: 20 + random.below(70),
         sku: random.pick(['rare', 'usual']),
       },
       { kind: 'consent', atMs: world.nowMs, isGiven: random.chance(0.7) },
-      { kind: 'view', atMs: pastMs, path: random.pick(['/', '/pricing', '/pricing']) },
+      this.aView(),
     ]);
+    await this.store(customerId, fact, isImported);
+    return isImported ? 'import' : 'ordinary';
+  }
+
+  private aView(): Fact {
+    const path = this.random.pick(['/', '/pricing', '/pricing']);
+    return { kind: 'view', atMs: this.aTimeMs(), path, seconds: this.random.below(60) };
+  }
+
+  /** Some events come late: soon before they leave a window, or after that. */
+  private aTimeMs(): number {
+    const lateDays = this.random.pick([0, 0, 0, 0, 0, 3, 5, 7, 8, 12]);
+    if (lateDays > 0) this.count('late events');
+    return this.world.nowMs - lateDays * DAY_MS;
+  }
+
+  private async store(customerId: string, fact: Fact, isImported: boolean): Promise<void> {
     const event = { ...eventOf(fact, ++this.appends), occurredAtMs: fact.atMs };
     const aggregateType = fact.kind === 'view' ? 'activity' : 'customer';
     const request = anAppend(customerId, [event], {
@@ -129,9 +168,22 @@ class Workload {
       isImported,
       appendId: appendIdOf(this.appends),
     });
-    await world.call((store) => store.append(request, anyCall));
-    this.oracle.add(customerId, fact);
-    return isImported ? 'import' : 'ordinary';
+    const { lastRevision } = await this.world.call((store) => store.append(request, anyCall));
+    this.oracle.add(customerId, fact.kind === 'view' ? { ...fact, revision: lastRevision } : fact);
+  }
+
+  /** Erases the path of the customer's latest view of the pricing page. */
+  private async redact(customerId: string): Promise<Expectation> {
+    const view = this.oracle.facts
+      .get(customerId)
+      ?.findLast((fact) => 'path' in fact && fact.path === '/pricing');
+    if (view?.kind !== 'view') return 'ordinary';
+    const field = { path: ['path'], replacement: utf8Bytes('"/erased"') };
+    const request = { customerId, aggregateType: 'activity', revision: view.revision!, ...field };
+    await this.world.call((store) => store.redact(request, anyCall));
+    this.oracle.replace(customerId, view, { ...view, path: '/erased' });
+    this.count('redactions');
+    return 'removal';
   }
 
   /** It comes directly after a write, so it must not depend on the lists. */
@@ -225,7 +277,7 @@ class Workload {
 }
 
 function eventOf(fact: Fact, number: number) {
-  if (fact.kind === 'view') return anEvent('page-viewed', { path: fact.path });
+  if (fact.kind === 'view') return anEvent('page-viewed', { path: fact.path, seconds: fact.seconds });
   if (fact.kind === 'consent')
     return anEvent(fact.isGiven ? 'consent-given' : 'consent-withdrawn', { purpose: 'mail' });
   const total = { amountMinor: fact.amountMinor, currency: 'EUR' };
@@ -249,10 +301,20 @@ it.each(Array.from({ length: times(1, 30) }, (_, at) => at + 1))(
       if (step === 40) await world.call((store) => store.splitPartition({ partition: 1 }, anyCall));
       if (step === 80) await workload.backUpAndRestore();
       await workload.step();
+      if (step % 6 === 0) await workload.visit();
     }
     console.log(`segments, seed ${seed}: ${JSON.stringify(counts)}`);
     expect(counts['backfill-entered: restore']).toBeGreaterThan(0);
-    for (const what of ['entered', 'left', 'kills', 'links', 'unlinks', 'removals'])
+    for (const what of [
+      'entered',
+      'left',
+      'kills',
+      'links',
+      'unlinks',
+      'removals',
+      'redactions',
+      'late events',
+    ])
       expect(counts[what], what).toBeGreaterThan(3);
   },
 );

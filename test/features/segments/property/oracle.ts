@@ -6,7 +6,7 @@ const DAY_MS = 86_400_000;
 export type Fact =
   | { kind: 'order'; atMs: number; amountMinor: number; sku: string }
   | { kind: 'consent'; atMs: number; isGiven: boolean }
-  | { kind: 'view'; atMs: number; path: string };
+  | { kind: 'view'; atMs: number; path: string; seconds: number; revision?: number };
 
 export interface NaiveSegment {
   readonly condition: Condition;
@@ -14,6 +14,7 @@ export interface NaiveSegment {
 }
 
 const ordersOf = (facts: readonly Fact[]) => facts.filter((fact) => fact.kind === 'order');
+const viewsOf = (facts: readonly Fact[]) => facts.filter((fact) => fact.kind === 'view');
 const sumOf = (facts: readonly Fact[]) => ordersOf(facts).reduce((sum, order) => sum + order.amountMinor, 0);
 const within = (facts: readonly Fact[], nowMs: number, days: number) =>
   facts.filter(({ atMs }) => nowMs - atMs < days * DAY_MS);
@@ -68,6 +69,31 @@ export const CONDITIONS: readonly NaiveSegment[] = [
   { condition: { state: 'spend.EUR.placedMinor', lt: 120 }, holds: (facts) => sumOf(facts) < 120 },
 ];
 
+const VIEWED = { did: 'page-viewed', aggregate: 'activity' };
+
+/** Most views leave these as they are, which the job must tell from those that do not. */
+export const VIEW_CONDITIONS: readonly NaiveSegment[] = [
+  {
+    condition: { ...VIEWED, within: '7.5d', gte: 5 },
+    holds: (facts, nowMs) => viewsOf(within(facts, nowMs, 7.5)).length >= 5,
+  },
+  {
+    condition: { ...VIEWED, where: { path: '/pricing' }, within: '9.5d', lt: 3 },
+    holds: (facts, nowMs) =>
+      viewsOf(within(facts, nowMs, 9.5)).filter(({ path }) => path === '/pricing').length < 3,
+  },
+  {
+    condition: { ...VIEWED, where: { path: '/pricing' }, within: '5.5d', gte: 2, lte: 3 },
+    holds: (facts, nowMs) =>
+      [2, 3].includes(viewsOf(within(facts, nowMs, 5.5)).filter(({ path }) => path === '/pricing').length),
+  },
+  {
+    condition: { ...VIEWED, within: '7.5d', sum: 'seconds', gt: 100 },
+    holds: (facts, nowMs) =>
+      viewsOf(within(facts, nowMs, 7.5)).reduce((sum, { seconds }) => sum + seconds, 0) > 100,
+  },
+];
+
 export class Oracle {
   facts = new Map<string, Fact[]>();
   links: (readonly [string, string])[] = [];
@@ -83,6 +109,11 @@ export class Oracle {
 
   add(customerId: string, fact: Fact): void {
     this.facts.set(customerId, [...(this.facts.get(customerId) ?? []), fact]);
+  }
+
+  replace(customerId: string, earlier: Fact, fact: Fact): void {
+    const facts = this.facts.get(customerId)!;
+    this.facts.set(customerId, facts.with(facts.indexOf(earlier), fact));
   }
 
   remove(customerId: string): void {
