@@ -1,12 +1,16 @@
-import { type Scale, type Spread, spreadOf, withDirectory } from './harness.js';
-import { type Contender, type Operation, type Peer, whyNotHere } from './peers/peer.js';
-import { type RunningRingfold, startRingfold } from './ringfold-nodes.js';
+import type { Sample } from './cpu-time.js';
+import { closedLoop, type Scale, type Spread, spreadOf, withDirectory } from './harness.js';
+import { type Contender, type Operation, type Peer, type PeerOptions, whyNotHere } from './peers/peer.js';
+import { startRingfold } from './ringfold-nodes.js';
+import { sampleLoop, warmUp } from './timed-loop.js';
+
+const FIRST_VISIT_CALLERS = 64;
 
 /** A kind of work that Ringfold and its peers do, by so many callers. */
 export interface Contest {
   readonly scenario: string;
   readonly callers: readonly number[];
-  /** What is looked up is warm: the first time is another scenario's matter. The first warm-up reaches every customer. */
+  /** Each system first does the work once for every customer, so that no measured call is a customer's first. */
   readonly isWarm?: boolean;
   /** The peers that take part. Default: all of the comparison. */
   readonly peers?: readonly Peer[];
@@ -20,7 +24,11 @@ export interface ComparedFigure {
   readonly system: string;
   readonly how: string;
   readonly perSecond: Spread;
-  /** Ringfold's figure by this one, each pair measured one right after the other. */
+  /** CPU time for each call, in all processes of the system. Undefined where it cannot be read. */
+  readonly serversCpuUs?: Spread;
+  /** CPU time for each call in the benchmark's own process. */
+  readonly clientCpuUs?: Spread;
+  /** Ringfold's rate divided by this one, for each round. */
   readonly ratio?: Spread;
 }
 
@@ -43,16 +51,28 @@ export interface ComparisonOptions extends ContestOptions {
   readonly nodeArguments?: readonly string[];
 }
 
-interface Duel {
-  readonly contest: Contest;
-  readonly callers: number;
-  /** Undefined: Ringfold alone. */
-  readonly peer?: { readonly name: string; readonly operation: Operation };
-  readonly ringfoldPerSecond: number[];
-  readonly peerPerSecond: number[];
+/** Ringfold or a peer, while it runs. */
+interface System {
+  readonly name: string;
+  readonly contender: Contender;
+  /** Undefined for Ringfold. */
+  readonly peer?: Peer;
 }
 
-/** Runs Ringfold against each peer that is here, and alone where there is none; checks what all of them hold. */
+/** One system's way to do a contest's work. */
+interface Entry {
+  readonly system: System;
+  readonly operation: Operation;
+}
+
+/** The samples of one row, in the order of the rounds. */
+export interface Series {
+  readonly system: string;
+  readonly how: string;
+  readonly samples: readonly Sample[];
+}
+
+/** Lets Ringfold and the installed peers take turns at each contest, and checks what all of them hold. */
 export async function compare(options: ComparisonOptions, scale: Scale): Promise<Comparison> {
   return await withDirectory(async (directory) => {
     const { customers, partitions } = scale.comparison;
@@ -70,91 +90,82 @@ export async function compare(options: ComparisonOptions, scale: Scale): Promise
 
 /** As `compare`, with a Ringfold that is already running. */
 export async function compareRunning(
-  ringfold: RunningRingfold,
+  ringfold: Contender,
   options: ContestOptions,
   scale: Scale,
 ): Promise<Comparison> {
-  const duels: Duel[] = [];
-  const skipped: string[] = [];
-  for (const peer of options.peers) {
-    const why = whyNotHere(peer);
-    if (why !== undefined) skipped.push(why);
-    else duels.push(...(await against(peer, ringfold, options, scale)));
-  }
-  duels.push(...(await alone(duels, ringfold, options, scale)));
-  await ringfold.check();
-  return { figures: figuresOf(duels, ringfold, options.contests), skipped };
+  const installed = options.peers.filter((peer) => whyNotHere(peer) === undefined);
+  const holding = {
+    customers: scale.comparison.customers,
+    eventCount: options.eventCount,
+    orders: options.orders,
+  };
+  const figures = await withPeers(installed, holding, async (peers) => {
+    const systems = [{ name: 'Ringfold', contender: ringfold }, ...peers];
+    const found: ComparedFigure[] = [];
+    for (const contest of options.contests)
+      found.push(...(await runContest(contest, systems, options, scale)));
+    for (const { contender } of systems) await contender.check();
+    return found;
+  });
+  return { figures, skipped: options.peers.flatMap((peer) => whyNotHere(peer) ?? []) };
 }
 
-async function against(
-  peer: Peer,
-  ringfold: Contender,
-  { contests, eventCount, orders, note }: ContestOptions,
-  scale: Scale,
-): Promise<Duel[]> {
+/** Starts the peers for the work, and stops them afterwards. */
+async function withPeers<Result>(
+  [peer, ...others]: readonly Peer[],
+  options: Omit<PeerOptions, 'directory'>,
+  work: (systems: readonly System[]) => Promise<Result>,
+): Promise<Result> {
+  if (peer === undefined) return await work([]);
   return await withDirectory(async (directory) => {
-    const running = await peer.start({
-      directory,
-      customers: scale.comparison.customers,
-      eventCount,
-      orders,
-    });
+    const contender = await peer.start({ ...options, directory });
+    const system = { name: `${peer.name} ${contender.version}`, contender, peer };
     try {
-      const duels: Duel[] = [];
-      const name = `${peer.name} ${running.version}`;
-      for (const contest of contests) {
-        if (contest.peers?.includes(peer) === false) continue;
-        for (const operation of contest.operationsOf(running)) {
-          for (const callers of contest.callers) {
-            note?.(`${contest.scenario}, callers: ${callers}, beside ${name}: ${operation.how}`);
-            duels.push(await duel(contest, callers, ringfold, { name, operation }, scale));
-          }
-        }
-      }
-      await running.check();
-      return duels;
+      return await withPeers(others, options, (systems) => work([system, ...systems]));
     } finally {
-      await running.stop();
+      await contender.stop();
     }
   });
 }
 
-/** What no peer was there for. */
-async function alone(
-  duels: readonly Duel[],
-  ringfold: Contender,
-  { contests, note }: ContestOptions,
-  scale: Scale,
-): Promise<Duel[]> {
-  const missing = contests.filter((contest) => !duels.some((one) => one.contest === contest));
-  const runs: Duel[] = [];
-  for (const contest of missing) {
-    for (const callers of contest.callers) {
-      note?.(`${contest.scenario}, callers: ${callers}`);
-      runs.push(await duel(contest, callers, ringfold, undefined, scale));
-    }
+async function runContest(
+  contest: Contest,
+  systems: readonly System[],
+  { note }: ContestOptions,
+  { repetitions, comparison }: Scale,
+): Promise<ComparedFigure[]> {
+  const entries = systems.flatMap((system) => entriesOf(contest, system));
+  if (contest.isWarm) {
+    note?.(`${contest.scenario}: every customer once`);
+    for (const { operation } of entries)
+      await closedLoop(FIRST_VISIT_CALLERS, comparison.customers, operation.call);
   }
-  return runs;
+  const times = { warmUpMs: comparison.leadInMs, durationMs: comparison.durationMs };
+  const figures: ComparedFigure[] = [];
+  for (const callers of contest.callers) {
+    note?.(`${contest.scenario}, callers: ${callers}`);
+    for (const { operation } of entries) await warmUp(operation, callers, comparison.steady);
+    const series = entries.map(({ system, operation }) => ({
+      system: system.name,
+      how: operation.how,
+      samples: [] as Sample[],
+    }));
+    for (let round = 0; round < repetitions; round++) {
+      for (const [at, { system, operation }] of entries.entries())
+        series[at]!.samples.push(await sampleLoop(operation, callers, times, system.contender.pids));
+    }
+    figures.push(...figuresOf(contest.scenario, callers, series));
+  }
+  return figures;
 }
 
-async function duel(
-  contest: Contest,
-  callers: number,
-  ringfold: Contender,
-  peer: Duel['peer'],
-  { repetitions, comparison }: Scale,
-): Promise<Duel> {
-  const own = continuing(contest.operationsOf(ringfold)[0]!);
-  const other = peer && continuing(peer.operation);
-  const { customers, warmUpMs, durationMs } = comparison;
-  const ringfoldPerSecond: number[] = [];
-  const peerPerSecond: number[] = [];
-  for (let i = 0; i < repetitions; i++) {
-    const times = { warmUpMs, durationMs, warmUpCalls: contest.isWarm === true && i === 0 ? customers : 0 };
-    ringfoldPerSecond.push(await callsPerSecond(own, callers, times));
-    if (other !== undefined) peerPerSecond.push(await callsPerSecond(other, callers, times));
-  }
-  return { contest, callers, peer, ringfoldPerSecond, peerPerSecond };
+/** Ringfold competes with its first way to do the work, and a peer with all of its ways. */
+function entriesOf(contest: Contest, system: System): Entry[] {
+  const { peer, contender } = system;
+  if (peer !== undefined && contest.peers?.includes(peer) === false) return [];
+  const operations = contest.operationsOf(contender).slice(0, peer === undefined ? 1 : undefined);
+  return operations.map((operation) => ({ system, operation: continuing(operation) }));
 }
 
 /** Each run goes on with the next customer, so that none finds in a cache just those of the run before. */
@@ -163,74 +174,23 @@ function continuing({ how, call }: Operation): Operation {
   return { how, call: () => call(next++) };
 }
 
-export interface LoopTimes {
-  /** Of the warm-up, at least. */
-  readonly warmUpMs: number;
-  readonly warmUpCalls?: number;
-  readonly durationMs: number;
-}
-
-/**
- * A closed loop: so many callers, each of which calls again when it has its answer. What is answered during the warm-up
- * does not count. Goes on past its time until every caller could have had an answer that counts.
- */
-export async function callsPerSecond(
-  operation: Operation,
-  callers: number,
-  { warmUpMs, warmUpCalls = 0, durationMs }: LoopTimes,
-): Promise<number> {
-  const warmFromMs = performance.now() + warmUpMs;
-  let fromMs = warmUpCalls === 0 ? warmFromMs : Number.POSITIVE_INFINITY;
-  let next = 0;
-  let warm = 0;
-  let counted = 0;
-  let endedAtMs = Number.POSITIVE_INFINITY;
-  const caller = async () => {
-    for (;;) {
-      await operation.call(next++);
-      const nowMs = performance.now();
-      if (nowMs >= endedAtMs) return;
-      if (++warm === warmUpCalls) fromMs = Math.max(nowMs, warmFromMs);
-      if (nowMs < fromMs) continue;
-      counted++;
-      if (nowMs >= fromMs + durationMs && counted >= callers) endedAtMs = nowMs;
-    }
-  };
-  await Promise.all(Array.from({ length: callers }, caller));
-  return (counted / (endedAtMs - fromMs)) * 1000;
-}
-
-/** Ringfold's row of all its runs, and then those of its peers. */
-function figuresOf(
-  duels: readonly Duel[],
-  ringfold: Contender,
-  contests: readonly Contest[],
-): ComparedFigure[] {
-  return contests.flatMap((contest) =>
-    contest.callers.flatMap((callers) => {
-      const { scenario } = contest;
-      const these = duels.filter((one) => one.contest === contest && one.callers === callers);
-      const own = these.flatMap(({ ringfoldPerSecond }) => ringfoldPerSecond);
-      const { how } = contest.operationsOf(ringfold)[0]!;
-      return [
-        { scenario, callers, system: 'Ringfold', how, perSecond: spreadOf(own) },
-        ...these.flatMap((one) => peerFigure(one)),
-      ];
-    }),
-  );
-}
-
-function peerFigure({ contest, callers, peer, ringfoldPerSecond, peerPerSecond }: Duel): ComparedFigure[] {
-  if (peer === undefined) return [];
-  const { name, operation } = peer;
-  return [
-    {
-      scenario: contest.scenario,
+/** Returns a row for each series. The first is Ringfold's, and the others get their ratios to it. */
+export function figuresOf(scenario: string, callers: number, series: readonly Series[]): ComparedFigure[] {
+  const own = series[0]!.samples;
+  return series.map(({ system, how, samples }, at) => {
+    const serversCpuUs = samples.flatMap((sample) => sample.serversCpuUs ?? []);
+    return {
+      scenario,
       callers,
-      system: name,
-      how: operation.how,
-      perSecond: spreadOf(peerPerSecond),
-      ratio: spreadOf(ringfoldPerSecond.map((own, at) => own / peerPerSecond[at]!)),
-    },
-  ];
+      system,
+      how,
+      perSecond: spreadOf(samples.map(({ perSecond }) => perSecond)),
+      serversCpuUs: serversCpuUs.length === 0 ? undefined : spreadOf(serversCpuUs),
+      clientCpuUs: spreadOf(samples.map(({ clientCpuUs }) => clientCpuUs)),
+      ratio:
+        at === 0
+          ? undefined
+          : spreadOf(samples.map(({ perSecond }, round) => own[round]!.perSecond / perSecond)),
+    };
+  });
 }

@@ -16,7 +16,24 @@ export interface Scale {
   startupEvents: number;
   repetitions: number;
   /** For each figure of a comparison. */
-  comparison: { customers: number; partitions: number; warmUpMs: number; durationMs: number };
+  comparison: {
+    customers: number;
+    partitions: number;
+    /** Before the first round of every system that is compared. */
+    steady: WarmUpRule;
+    /** Before each round of a system that is steady already. */
+    leadInMs: number;
+    /** Before each round of a scenario that compares no systems. */
+    warmUpMs: number;
+    durationMs: number;
+  };
+}
+
+/** A warm-up ends when it has reached both minimums, or the maximum. */
+export interface WarmUpRule {
+  readonly callsMin: number;
+  readonly durationMsMin: number;
+  readonly durationMsMax: number;
 }
 
 /** Of all chance: each run does the same. */
@@ -31,7 +48,15 @@ export const FULL: Scale = {
   grpcCallsPerRun: 20_000,
   startupEvents: 1_000_000,
   repetitions: 3,
-  comparison: { customers: 10_000, partitions: 8, warmUpMs: 500, durationMs: 2000 },
+  comparison: {
+    customers: 10_000,
+    partitions: 8,
+    // V8 needs about 5,000 calls to compile the path of a lone append.
+    steady: { callsMin: 5000, durationMsMin: 1500, durationMsMax: 10_000 },
+    leadInMs: 200,
+    warmUpMs: 500,
+    durationMs: 1500,
+  },
 };
 
 export const SMALL: Scale = {
@@ -43,7 +68,14 @@ export const SMALL: Scale = {
   grpcCallsPerRun: 100,
   startupEvents: 2000,
   repetitions: 1,
-  comparison: { customers: 50, partitions: 4, warmUpMs: 20, durationMs: 50 },
+  comparison: {
+    customers: 50,
+    partitions: 4,
+    steady: { callsMin: 20, durationMsMin: 10, durationMsMax: 50 },
+    leadInMs: 10,
+    warmUpMs: 20,
+    durationMs: 50,
+  },
 };
 
 /** For scenarios that run the same code on one node and on a cluster. */

@@ -1,6 +1,7 @@
 import type { ComparedFigure } from './compare.js';
 import { figure } from './harness.js';
 import type { Report } from './report.js';
+import { DAYS } from './shop-day/days.js';
 
 /** Another system's way of doing the work: its label, and a pattern for `system: how`. */
 type Rival = readonly [label: string, pattern: RegExp];
@@ -63,7 +64,7 @@ const RATES: readonly RateHeadline[] = [
     callers: 64,
     rivals: [POSTGRESQL],
   },
-  { title: "A shop's day", scenario: "a shop's day, one node", callers: 64, rivals: [POSTGRESQL] },
+  ...DAYS.map(({ title, scenario, callers }) => ({ title, scenario, callers, rivals: [POSTGRESQL] })),
 ];
 
 const LATENCY_LOAD = 0.5;
@@ -93,12 +94,22 @@ export function ratesOf(
 function rateRow(report: Report, headline: RateHeadline): string[] | undefined {
   const [own, ...others] = ratesOf(report, headline);
   if (own === undefined) return undefined;
-  const rateOf = ({ perSecond }: ComparedFigure) => `${figure(perSecond.median)}/s`;
   return [
     `${headline.title}, ${headline.callers} callers`,
-    rateOf(own[1]),
-    others.map(([label, one]) => `${label}: ${rateOf(one)} (${figure(one.ratio!.median)} ×)`).join('<br>'),
+    `${rateOf(own[1])}${cpuOf(own[1])}`,
+    others
+      .map(([label, one]) => `${label}: ${rateOf(one)} (${figure(one.ratio!.median)} ×)${cpuOf(one)}`)
+      .join('<br>'),
   ];
+}
+
+function rateOf({ perSecond }: ComparedFigure): string {
+  return `${figure(perSecond.median)}/s`;
+}
+
+function cpuOf({ serversCpuUs, clientCpuUs }: ComparedFigure): string {
+  if (serversCpuUs === undefined || clientCpuUs === undefined) return '';
+  return `, CPU ${figure(Math.round(serversCpuUs.median))} + ${figure(Math.round(clientCpuUs.median))} µs`;
 }
 
 function latencyRow(

@@ -28,6 +28,8 @@ export interface LatencyFigure extends Latencies {
   readonly how: string;
   /** Of the throughput that a closed loop reached just before. */
   readonly share?: number;
+  /** CPU time for each call in the servers. The client's says nothing, because it spins between arrivals. */
+  readonly serversCpuUs?: number;
 }
 
 /** More wait for their turn, which counts as latency as all waiting does. Less than any client refuses. */

@@ -5,6 +5,7 @@ import { type describeMachine, figure, type Measurement, type Scale, withSpread 
 import { headlineRows } from './headlines.js';
 import type { LatencyFigure } from './open-loop.js';
 import type { Conditions, Growth } from './scenario.js';
+import { warmUpText } from './timed-loop.js';
 
 /** All that a run has found. */
 export interface Report {
@@ -20,10 +21,31 @@ export interface Report {
 
 type Row = readonly string[];
 
+const SERVERS_CPU = "servers' CPU, µs";
 const HEADLINES = ['what', 'Ringfold', 'other systems'];
 const MEASURED = ['scenario', 'unit', 'median', 'min', 'max'];
-const COMPARED = ['scenario', 'callers', 'system', 'calls/s', 'Ringfold / peer'];
-const WAITED = ['scenario', 'system', 'load', 'calls/s', 'answered/s', 'p50', 'p90', 'p99', 'p99.9', 'max'];
+const COMPARED = [
+  'scenario',
+  'callers',
+  'system',
+  'calls/s',
+  SERVERS_CPU,
+  "client's CPU, µs",
+  'Ringfold / peer',
+];
+const WAITED = [
+  'scenario',
+  'system',
+  'load',
+  'calls/s',
+  'answered/s',
+  SERVERS_CPU,
+  'p50',
+  'p90',
+  'p99',
+  'p99.9',
+  'max',
+];
 const CONDITIONS = ['scenario', 'nodes', 'clients', 'callers', 'data', 'warm-up', 'measured', 'runs', 'seed'];
 
 export function renderTables({ results, comparison, latencies, growths }: Report): string {
@@ -75,21 +97,24 @@ function headlines(report: Report): string[] {
     ...markdown(HEADLINES, rows),
     '',
     'Figures are medians, and the tables below give their ranges. A factor is the rate of Ringfold divided by that of the other',
-    'system, from runs that alternate. Latency is from one run, at half the rate that 64 callers reach with that system.',
+    'system, from runs that alternate. CPU time is for each call: that of the servers plus that of the client. Latency is from',
+    'one run, at half the rate that 64 callers reach with that system.',
     '',
   ];
 }
 
 function compared({ scale, comparison }: Report): string[] {
   if (comparison.figures.length === 0) return [];
-  const { customers, warmUpMs, durationMs } = scale.comparison;
+  const { customers, steady, leadInMs, durationMs } = scale.comparison;
   return [
     '## Compared with other systems',
     '',
     `Lookups use ${figure(customers)} customers with 20 events each, and appends as many others, unless a scenario's conditions differ.`,
-    `Each caller waits for its answer and calls again. A run measures ${durationMs} ms after a warm-up of ${warmUpMs} ms; before the first run of lookups, every customer is looked up once.`,
-    `Ringfold and the peer run alternately, ${scale.repetitions} times each. "Ringfold / peer" compares neighbouring runs. Figures are`,
-    "medians (with minimum and maximum). Ringfold's row combines its runs against all peers, so dividing two rows gives a different ratio.",
+    `Each caller waits for its answer and calls again. Before lookups, every customer is looked up once.`,
+    `For each row, the system first warms up for ${warmUpText(steady)}. Only the cold row has no warm-up.`,
+    `The systems then take turns for ${scale.repetitions} rounds. A turn measures ${durationMs} ms, after ${leadInMs} ms that do not count.`,
+    '"Ringfold / peer" compares turns of the same round. Figures are medians (with minimum and maximum).',
+    "CPU time is for each call. The servers' includes all processes and threads of that system, and the client's is that of the benchmark.",
     '',
     ...markdown(COMPARED, comparison.figures.map(comparedRow)),
     ...comparison.skipped.flatMap((why) => ['', why]),
@@ -103,7 +128,8 @@ function waited(latencies: readonly LatencyFigure[]): string[] {
     '## Latency',
     '',
     'Calls start at a fixed rate, whether or not earlier ones are answered. Latency is in milliseconds and counts from the',
-    'planned start. "load" is the rate as a share of what 64 waiting callers reached just before.',
+    'planned start. "load" is the rate as a share of what 64 waiting callers reached just before. CPU time is for each call.',
+    "The client's is left out, because it spins between arrivals.",
     '',
     ...markdown(WAITED, latencies.map(latencyRow)),
     '',
@@ -155,24 +181,26 @@ function measuredRow({ scenario, unit, median, min, max }: Measurement): Row {
 }
 
 function comparedRow(row: ComparedFigure): Row {
-  const { scenario, callers, system, how, perSecond, ratio } = row;
+  const { scenario, callers, system, how, perSecond, serversCpuUs, clientCpuUs, ratio } = row;
   return [
     scenario,
     String(callers),
     `${system}: ${how}`,
     withSpread(perSecond),
+    ...[serversCpuUs, clientCpuUs].map((cpuUs) => (cpuUs === undefined ? '' : withSpread(cpuUs))),
     ratio === undefined ? '' : `${withSpread(ratio)} ×`,
   ];
 }
 
 function latencyRow(row: LatencyFigure): Row {
-  const { scenario, system, how, share, ratePerSecond, answeredPerSecond } = row;
+  const { scenario, system, how, share, ratePerSecond, answeredPerSecond, serversCpuUs } = row;
   return [
     scenario,
     `${system}: ${how}`,
     share === undefined ? '' : `${Math.round(share * 100)} %`,
     figure(ratePerSecond),
     figure(answeredPerSecond),
+    serversCpuUs === undefined ? '' : figure(serversCpuUs),
     ...[row.p50Ms, row.p90Ms, row.p99Ms, row.p999Ms, row.maxMs].map(figure),
   ];
 }

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type AdminClient, connectAdmin, type PartitionView } from '../src/client/index.js';
 import { freeAddress } from './free-ports.js';
 import { checkThat, packageRoot, type Scale } from './harness.js';
-import { ServerProcess } from './server-process.js';
+import { pidsOf, ServerProcess } from './server-process.js';
 
 export const MAIN = join(packageRoot(), 'dist', 'main.js');
 const SETTLED_WITHIN_MS = 120_000;
@@ -61,6 +61,10 @@ export class RingfoldCluster {
 
   get addresses(): string[] {
     return this.nodes.map(({ address }) => address);
+  }
+
+  get pids(): number[] {
+    return pidsOf(this.nodes.map(({ server }) => server));
   }
 
   /** Resolves when the node serves; partitions move to it for a while longer. */

@@ -112,6 +112,9 @@ function running(
     },
   };
   return {
+    get pids() {
+      return cluster.pids;
+    },
     deliveries: [deliver],
     cluster,
     client,

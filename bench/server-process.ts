@@ -107,6 +107,10 @@ export class ServerProcess {
   }
 }
 
+export function pidsOf(servers: readonly ServerProcess[]): number[] {
+  return servers.flatMap(({ pid }) => pid ?? []);
+}
+
 /** The path of a program: in PATH, or where Debian puts servers. */
 export function findProgram(name: string): string | undefined {
   const inPath = (process.env.PATH ?? '').split(':').filter(Boolean);

@@ -4,7 +4,7 @@ import { loadSync } from '@grpc/proto-loader';
 import { checkState, customerNames, foldHistory, historyOf, orderEvent, writerNames } from '../customers.js';
 import { freePorts } from '../free-ports.js';
 import { checkThat, packageRoot } from '../harness.js';
-import { ServerProcess } from '../server-process.js';
+import { pidsOf, ServerProcess } from '../server-process.js';
 import { eachOf, type Peer, programOf, type RunningPeer } from './peer.js';
 
 const NODES = 3;
@@ -41,7 +41,7 @@ export const etcd: Peer = {
     try {
       const { leader, version } = await servers[0]!.answers(() => leaderAmong(endpoints));
       await fill(leader, customers);
-      return running(leader, version, customers, stop);
+      return { ...running(leader, version, customers, stop), pids: pidsOf(servers) };
     } catch (error) {
       await stop();
       throw error;
@@ -81,7 +81,7 @@ function running(
   version: string,
   customers: number,
   stop: () => Promise<void>,
-): RunningPeer {
+): Omit<RunningPeer, 'pids'> {
   const names = customerNames(customers);
   const writers = writerNames(customers);
   let appended = 0;

@@ -5,7 +5,7 @@ import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { orderEvent, writerNames } from '../customers.js';
 import { freePorts } from '../free-ports.js';
 import { checkThat } from '../harness.js';
-import { ServerProcess } from '../server-process.js';
+import { pidsOf, ServerProcess } from '../server-process.js';
 import { type Peer, programOf, type RunningPeer } from './peer.js';
 
 const NODES = 3;
@@ -24,10 +24,11 @@ export const nats: Peer = {
     const stopServers = () => Promise.all(servers.map((server) => server.stop()));
     try {
       const connection = await connectToLeader(servers[0]!, ports.slice(0, NODES));
-      return await running(connection, customers, async () => {
+      const stop = async () => {
         await connection.close();
         await stopServers();
-      });
+      };
+      return { ...(await running(connection, customers, stop)), pids: pidsOf(servers) };
     } catch (error) {
       await stopServers();
       throw error;
@@ -92,7 +93,7 @@ async function running(
   connection: NatsConnection,
   customers: number,
   stop: () => Promise<void>,
-): Promise<RunningPeer> {
+): Promise<Omit<RunningPeer, 'pids'>> {
   const stream = jetstream(connection);
   const manager = await jetstreamManager(connection);
   const writers = writerNames(customers);

@@ -10,6 +10,8 @@ export interface Operation {
 
 /** Ringfold or a peer, running and holding the customers. */
 export interface Contender {
+  /** The servers whose CPU time counts, each with its child processes. */
+  readonly pids: readonly number[];
   readonly lookups: readonly Operation[];
   readonly appends: readonly Operation[];
   /** Of state without history. Reads come after each customer has had a put. */

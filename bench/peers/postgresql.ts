@@ -11,7 +11,7 @@ import {
 } from '../customers.js';
 import { freePorts } from '../free-ports.js';
 import { checkThat } from '../harness.js';
-import type { ServerProcess } from '../server-process.js';
+import { pidsOf, type ServerProcess } from '../server-process.js';
 import { eachOf, type Operation, type Peer, type PeerOptions, programOf, type RunningPeer } from './peer.js';
 import { startPostgresql } from './postgresql-server.js';
 
@@ -40,7 +40,8 @@ export const postgresql: Omit<Peer, 'start'> & { start(options: PeerOptions): Pr
     const programs = { initdb: programOf(postgresql, 'initdb'), postgres: programOf(postgresql, 'postgres') };
     const server = await startPostgresql(programs, directory, port!);
     const address = { host: '127.0.0.1', port, user: 'bench', database: 'postgres' };
-    const pool = new pg.Pool({ ...address, max: CONNECTIONS });
+    // Connections keep their prepared statements while other systems have their turns.
+    const pool = new pg.Pool({ ...address, max: CONNECTIONS, idleTimeoutMillis: 0 });
     pool.on('error', () => undefined);
     try {
       await server.answers(() => pool.query('select 1'));
@@ -101,6 +102,7 @@ async function running(
   const appended = { count: 0 };
   return {
     version: rows[0]!.server_version.split(' ')[0]!,
+    pids: pidsOf([server]),
     lookups: [
       foldedEvents(pool, 'pool', options),
       foldedEvents(pipelined, 'pipelined', options),

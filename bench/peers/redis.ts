@@ -11,7 +11,7 @@ import {
 import { Delivered } from '../delivered.js';
 import { freePorts } from '../free-ports.js';
 import { checkThat } from '../harness.js';
-import { ServerProcess } from '../server-process.js';
+import { pidsOf, ServerProcess } from '../server-process.js';
 import { eachOf, type Operation, type Peer, programOf, type RunningPeer } from './peer.js';
 
 /** One node, every command on disk before its answer; the client sends the commands of a turn together. */
@@ -57,6 +57,7 @@ async function running(client: Redis, server: ServerProcess, customers: number):
   const appended = { count: 0 };
   return {
     version: /redis_version:(\S+)/.exec(await client.info('server'))?.[1] ?? 'unknown',
+    pids: pidsOf([server]),
     lookups: lookups(client, customers),
     appends: [
       {

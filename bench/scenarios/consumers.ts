@@ -2,6 +2,7 @@ import { compare } from '../compare.js';
 import { SEED } from '../harness.js';
 import { redis } from '../peers/redis.js';
 import type { Scenario } from '../scenario.js';
+import { warmUpText } from '../timed-loop.js';
 
 const CALLERS = [64, 256];
 
@@ -11,12 +12,12 @@ export const consumersScenario: Scenario = {
   about: 'events a second that are appended, handled by a consumer and acknowledged, beside Redis Streams',
   peers: [redis],
 
-  conditions: ({ repetitions, comparison: { customers, warmUpMs, durationMs } }) => ({
+  conditions: ({ repetitions, comparison: { customers, steady, durationMs } }) => ({
     nodes: [1],
     clients: 1,
     callers: CALLERS,
     data: `events of ${customers} customers; one process with an empty handler`,
-    warmUp: `${warmUpMs} ms`,
+    warmUp: warmUpText(steady),
     duration: `${durationMs} ms, alternating with the peer`,
     repetitions,
     seed: SEED,

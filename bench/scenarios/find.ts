@@ -13,6 +13,7 @@ import type { Operation } from '../peers/peer.js';
 import { postgresql } from '../peers/postgresql.js';
 import { REVENUE_MODEL, startRingfold } from '../ringfold-nodes.js';
 import type { Run, Scenario } from '../scenario.js';
+import { warmUpText } from '../timed-loop.js';
 
 const CALLERS = [1, 64];
 const ORDERS: Record<Scale['name'], number> = { full: 1_000_000, small: 2000 };
@@ -32,12 +33,12 @@ export const findScenario: Scenario = {
   about: 'customers by email and revenue by day, beside PostgreSQL; find beside get',
   peers: [postgresql],
 
-  conditions: ({ name, repetitions, comparison: { customers, warmUpMs, durationMs } }) => ({
+  conditions: ({ name, repetitions, comparison: { customers, steady, durationMs } }) => ({
     nodes: NODE_COUNTS[name],
     clients: 1,
     callers: CALLERS,
     data: `${customers} customers of ${EVENTS_PER_CUSTOMER} events, ${ORDERS[name]} orders on 365 days`,
-    warmUp: `${warmUpMs} ms, and for emails once every customer`,
+    warmUp: `${warmUpText(steady)}; and for emails once every customer`,
     duration: `${durationMs} ms, alternating with the peer; for p50 ${CALLS[name]} calls, alternating find and get`,
     repetitions,
     seed: SEED,

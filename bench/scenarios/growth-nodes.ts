@@ -1,8 +1,8 @@
-import { callsPerSecond } from '../compare.js';
 import { EVENTS_PER_CUSTOMER } from '../customers.js';
-import { type Scale, SEED, withDirectory } from '../harness.js';
+import { closedLoop, type Scale, SEED, withDirectory } from '../harness.js';
 import { startRingfold } from '../ringfold-nodes.js';
 import type { GrowthPoint, Scenario } from '../scenario.js';
+import { callsPerSecond } from '../timed-loop.js';
 
 const NODES: Record<Scale['name'], number> = { full: 5, small: 2 };
 const CALLERS = 64;
@@ -37,8 +37,8 @@ export const growthByNodes: Scenario = {
           if (size > 1) await cluster.addNode();
           await cluster.settled();
           await cluster.balanced();
-          const warm = { ...scale.comparison, warmUpCalls: customers };
-          lookups.push({ size, value: 1e6 / (await callsPerSecond(lookup, CALLERS, warm)) });
+          await closedLoop(CALLERS, customers, lookup.call);
+          lookups.push({ size, value: 1e6 / (await callsPerSecond(lookup, CALLERS, scale.comparison)) });
           appends.push({ size, value: 1e6 / (await callsPerSecond(append, CALLERS, scale.comparison)) });
         }
         await ringfold.check();

@@ -1,9 +1,9 @@
 import { Prng } from '../../src/lib/prng.js';
-import { callsPerSecond } from '../compare.js';
 import { customerNames, EVENTS_PER_CUSTOMER } from '../customers.js';
 import { checkThat, type Measurement, measurement, SEED, withDirectory } from '../harness.js';
 import { checkedLookup, type RunningRingfold, startRingfold } from '../ringfold-nodes.js';
 import type { Run, Scenario } from '../scenario.js';
+import { callsPerSecond } from '../timed-loop.js';
 import { Zipf } from '../zipf.js';
 
 const CALLERS = 64;

@@ -3,8 +3,8 @@ import { type Scale, SEED } from '../harness.js';
 import { postgresql } from '../peers/postgresql.js';
 import { redis } from '../peers/redis.js';
 import type { Run, Scenario } from '../scenario.js';
+import { warmUpText } from '../timed-loop.js';
 
-const CUSTOMERS: Record<Scale['name'], number> = { full: 500_000, small: 50 };
 const EVENT_COUNT = 10;
 const CALLERS = 64;
 
@@ -12,6 +12,7 @@ export const manyCustomersScenario = lookupsOfMany({
   name: 'many-customers',
   what: 'lookups of half a million customers',
   caches: 'caches of the default size, which grows with the memory',
+  customers: { full: 500_000, small: 50 },
   nodeArguments: [],
 });
 
@@ -20,6 +21,7 @@ export const largerThanCacheScenario = lookupsOfMany({
   name: 'larger-than-cache',
   what: 'lookups of more customers than the caches hold',
   caches: 'caches of 8 MiB',
+  customers: { full: 100_000, small: 50 },
   nodeArguments: ['fold', 'customer', 'store'].flatMap((cache) => [`--${cache}-cache-bytes`, '8MiB']),
 });
 
@@ -31,12 +33,12 @@ export const manyWritersScenario: Scenario = {
   about: 'appends to 300,000 customers, beside Redis',
   peers: [redis],
 
-  conditions: ({ name, repetitions, comparison: { warmUpMs, durationMs } }) => ({
+  conditions: ({ name, repetitions, comparison: { steady, durationMs } }) => ({
     nodes: [1],
     clients: 1,
     callers: [WRITING_CALLERS],
     data: `${WRITERS[name]} customers`,
-    warmUp: `${warmUpMs} ms, and once every customer`,
+    warmUp: `${warmUpText(steady)}; and once every customer`,
     duration: `${durationMs} ms, alternating with the peer`,
     repetitions,
     seed: SEED,
@@ -62,11 +64,12 @@ interface Variant {
   readonly name: string;
   readonly what: string;
   readonly caches: string;
+  readonly customers: Record<Scale['name'], number>;
   readonly nodeArguments: readonly string[];
 }
 
 /** Each lookup is of another customer than those before. */
-function lookupsOfMany({ name, what, caches, nodeArguments }: Variant): Scenario {
+function lookupsOfMany({ name, what, caches, customers, nodeArguments }: Variant): Scenario {
   const contest: Contest = {
     scenario: `${what}, one node`,
     callers: [CALLERS],
@@ -82,15 +85,15 @@ function lookupsOfMany({ name, what, caches, nodeArguments }: Variant): Scenario
       nodes: [1],
       clients: 1,
       callers: [CALLERS],
-      data: `${CUSTOMERS[scale.name]} customers of ${EVENT_COUNT} events, ${caches}`,
-      warmUp: `${scale.comparison.warmUpMs} ms, and once every customer`,
+      data: `${customers[scale.name]} customers of ${EVENT_COUNT} events, ${caches}`,
+      warmUp: `${warmUpText(scale.comparison.steady)}; and once every customer`,
       duration: `${scale.comparison.durationMs} ms, alternating with the peer`,
       repetitions: scale.repetitions,
       seed: SEED,
     }),
 
     async run({ scale, peers, note }) {
-      const comparison = { ...scale.comparison, customers: CUSTOMERS[scale.name] };
+      const comparison = { ...scale.comparison, customers: customers[scale.name] };
       const options = {
         nodeCount: 1,
         nodeArguments,

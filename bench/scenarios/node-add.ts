@@ -1,10 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { callsPerSecond } from '../compare.js';
 import { EVENTS_PER_CUSTOMER } from '../customers.js';
 import { measurement, type Scale, SEED, withDirectory } from '../harness.js';
 import { type LatencyFigure, Load, UNDER_WAY_MAX } from '../open-loop.js';
 import { type RunningRingfold, startRingfold } from '../ringfold-nodes.js';
 import type { Findings, Run, Scenario } from '../scenario.js';
+import { callsPerSecond } from '../timed-loop.js';
 import { mixed } from './mixed.js';
 
 const NODES: Record<Scale['name'], number> = { full: 3, small: 1 };

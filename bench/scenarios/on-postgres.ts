@@ -17,6 +17,7 @@ import { postgresql, type RunningPostgresql } from '../peers/postgresql.js';
 import { withCluster } from '../ringfold-cluster.js';
 import { countEvents, patiently, startRingfold } from '../ringfold-nodes.js';
 import type { Findings, Run, Scenario } from '../scenario.js';
+import { warmUpText } from '../timed-loop.js';
 
 /** With only four, two of three nodes may own them all, and the third would never serve a share. */
 const PARTITIONS: Record<Scale['name'], number> = { full: 64, small: 16 };
@@ -45,12 +46,12 @@ export const onPostgresScenario: Scenario = {
   about: 'a node on PostgreSQL, beside the same server used directly',
   peers: [postgresql],
 
-  conditions: ({ repetitions, comparison: { customers, warmUpMs, durationMs } }) => ({
+  conditions: ({ repetitions, comparison: { customers, steady, durationMs } }) => ({
     nodes: [1],
     clients: 1,
     callers: CALLERS,
     data: `${customers} customers of ${EVENTS_PER_CUSTOMER} events; for uncached lookups, caches of 1 MiB`,
-    warmUp: `${warmUpMs} ms, and of lookups once every customer`,
+    warmUp: `${warmUpText(steady)}; and of lookups once every customer`,
     duration: `${durationMs} ms, alternating with the peer`,
     repetitions,
     seed: SEED,
@@ -67,7 +68,8 @@ export const onPostgresScenario: Scenario = {
         const { customers } = scale.comparison;
         const ringfold = await startRingfold({ ...cluster, customers, nodeArguments, isFilled });
         const options = { peers: peers.length === 0 ? [] : [sameServer], contests, note };
-        return (await compareRunning(ringfold, options, scale).finally(() => ringfold.stop())).figures;
+        const withDatabase = { ...ringfold, pids: [...ringfold.pids, ...server.pids] };
+        return (await compareRunning(withDatabase, options, scale).finally(() => ringfold.stop())).figures;
       };
       const uncached = await figuresOf([lookups('uncached', /folded/)], TINY_CACHES, false);
       const cached = await figuresOf([lookups('cached', /ready-made/), APPENDS], [], true);

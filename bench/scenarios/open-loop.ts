@@ -1,4 +1,4 @@
-import { callsPerSecond } from '../compare.js';
+import { startSample } from '../cpu-time.js';
 import { EVENTS_PER_CUSTOMER } from '../customers.js';
 import { figure, type Scale, SEED, withDirectory } from '../harness.js';
 import { type LatencyFigure, openLoop, UNDER_WAY_MAX } from '../open-loop.js';
@@ -6,6 +6,7 @@ import { PEERS_OF_ONE_NODE } from '../peers/index.js';
 import { type Contender, eachOf, type Operation, type Peer, whyNotHere } from '../peers/peer.js';
 import { startRingfold } from '../ringfold-nodes.js';
 import type { Findings, Run, Scenario } from '../scenario.js';
+import { callsPerSecond, warmUp, warmUpText } from '../timed-loop.js';
 
 const CALLERS_OF_THE_CLOSED_LOOP = 64;
 /** Of what the closed loop reached. */
@@ -23,7 +24,7 @@ export const openLoopScenario: Scenario = {
     clients: 1,
     callers: [UNDER_WAY_MAX],
     data: `${figure(scale.comparison.customers)} customers of ${EVENTS_PER_CUSTOMER} events are looked up, as many others appended to`,
-    warmUp: `${scale.comparison.warmUpMs} ms`,
+    warmUp: `${warmUpText(scale.comparison.steady)}; and of lookups once every customer`,
     duration: `${DURATION_MS[scale.name]} ms of fixed arrivals, after a closed loop of ${CALLERS_OF_THE_CLOSED_LOOP} callers`,
     repetitions: 1,
     seed: SEED,
@@ -56,13 +57,14 @@ async function measurePeer(peer: Peer, run: Run): Promise<LatencyFigure[]> {
 async function measureAll(system: string, contender: Contender, run: Run): Promise<LatencyFigure[]> {
   try {
     const figures: LatencyFigure[] = [];
-    for (const operation of contender.lookups) {
+    // A peer's lookups of a stored state are its fastest, and the others would add a minute.
+    for (const operation of contender.lookups.filter(({ how }) => !how.includes('folded'))) {
       // First lookups fold the events, and would lower the throughput that the rates are shares of.
       await eachOf(run.scale.comparison.customers, CALLERS_OF_THE_CLOSED_LOOP, operation.call);
-      figures.push(...(await measure('lookups, one node', system, operation, run)));
+      figures.push(...(await measure('lookups, one node', system, operation, contender, run)));
     }
     for (const operation of contender.appends)
-      figures.push(...(await measure('durable appends, one node', system, operation, run)));
+      figures.push(...(await measure('durable appends, one node', system, operation, contender, run)));
     await contender.check();
     return figures;
   } finally {
@@ -74,17 +76,27 @@ async function measure(
   scenario: string,
   system: string,
   operation: Operation,
+  { pids }: Contender,
   { scale, note }: Run,
 ): Promise<LatencyFigure[]> {
   const { how } = operation;
-  const { warmUpMs } = scale.comparison;
+  const { steady, leadInMs, durationMs } = scale.comparison;
   note(`${system}: ${how}`);
-  const throughput = await callsPerSecond(operation, CALLERS_OF_THE_CLOSED_LOOP, scale.comparison);
+  await warmUp(operation, CALLERS_OF_THE_CLOSED_LOOP, steady);
+  const times = { warmUpMs: leadInMs, durationMs };
+  const throughput = await callsPerSecond(operation, CALLERS_OF_THE_CLOSED_LOOP, times);
   const figures: LatencyFigure[] = [];
   for (const share of SHARES) {
-    const load = { ratePerSecond: share * throughput, warmUpMs, durationMs: DURATION_MS[scale.name] };
-    const latencies = await openLoop((at) => operation.call(at), load);
-    figures.push({ scenario, system, how, share, ...latencies });
+    const load = {
+      ratePerSecond: share * throughput,
+      warmUpMs: leadInMs,
+      durationMs: DURATION_MS[scale.name],
+    };
+    let calls = 0;
+    const endSample = startSample(pids);
+    const latencies = await openLoop(() => operation.call(calls++), load);
+    const { serversCpuUs } = endSample(calls);
+    figures.push({ scenario, system, how, share, serversCpuUs, ...latencies });
   }
   return figures;
 }

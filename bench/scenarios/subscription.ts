@@ -1,5 +1,4 @@
 import type { Client, Subscription } from '../../src/client/index.js';
-import { callsPerSecond } from '../compare.js';
 import { EVENTS_PER_CUSTOMER } from '../customers.js';
 import {
   checkThat,
@@ -12,6 +11,7 @@ import {
 } from '../harness.js';
 import { type RunningRingfold, startRingfold } from '../ringfold-nodes.js';
 import type { Run, Scenario } from '../scenario.js';
+import { callsPerSecond } from '../timed-loop.js';
 
 const CALLERS = 64;
 const NODES: Record<Scale['name'], number> = { full: 3, small: 1 };

@@ -1,6 +1,6 @@
 import { type ComparedFigure, type Comparison, type Contest, compareRunning } from '../compare.js';
 import { EVENTS_PER_CUSTOMER } from '../customers.js';
-import { type Measurement, measurement, type Scale, SEED, withDirectory } from '../harness.js';
+import { type Measurement, measurement, SEED, withDirectory } from '../harness.js';
 import { etcd } from '../peers/etcd.js';
 import { nats } from '../peers/nats.js';
 import type { Peer } from '../peers/peer.js';
@@ -15,8 +15,6 @@ import { FINDS } from './find.js';
 import { compareManyWriters } from './many-customers.js';
 import { APPENDS, LOOKUPS, MIXED } from './one-node.js';
 import { REPLICATED_APPENDS, REPLICATED_LOOKUPS } from './three-nodes.js';
-
-const DURATION_MS_MAX = 1500;
 
 const ONE_NODE = [
   beside(redis, APPENDS, [64, 256]),
@@ -44,13 +42,13 @@ export const summaryScenario: Scenario = {
     callers: [1, 64, 256],
     data: `${scale.comparison.customers} customers of ${EVENTS_PER_CUSTOMER} events, unless a row names others`,
     warmUp: 'as in one-node, three-nodes, find, cost, many-writers, derived and bulk',
-    duration: `as there, but ${shortened(scale).comparison.durationMs} ms for a rate`,
+    duration: 'as there',
     repetitions: scale.repetitions,
     seed: SEED,
   }),
 
-  async run({ scale, peers, note }) {
-    const run = { scale: shortened(scale), peers, note };
+  async run(run) {
+    const { peers } = run;
     const oneNode = await measureCluster(1, ONE_NODE, run);
     const manyWriters = await compareManyWriters({ ...run, peers: peers.filter((peer) => peer === redis) });
     const threeNodes = await measureCluster(3, THREE_NODES, run);
@@ -72,11 +70,6 @@ export const summaryScenario: Scenario = {
 function beside(peer: Peer, contest: Contest, callers: readonly number[]): Contest {
   const operationsOf: Contest['operationsOf'] = (contender) => contest.operationsOf(contender).slice(0, 1);
   return { ...contest, callers, peers: [peer], operationsOf };
-}
-
-function shortened(scale: Scale): Scale {
-  const durationMs = Math.min(scale.comparison.durationMs, DURATION_MS_MAX);
-  return { ...scale, comparison: { ...scale.comparison, durationMs } };
 }
 
 async function measureCluster(

@@ -3,6 +3,7 @@ import { EVENTS_PER_CUSTOMER } from '../customers.js';
 import { SEED } from '../harness.js';
 import { PEERS_OF_THREE_NODES } from '../peers/index.js';
 import type { Scenario } from '../scenario.js';
+import { warmUpText } from '../timed-loop.js';
 
 export const REPLICATED_LOOKUPS: Contest = {
   scenario: 'linearizable lookups of a customer of 20 events, three nodes',
@@ -23,12 +24,12 @@ export const threeNodesScenario: Scenario = {
   about: 'lookups and appends of three nodes that hold everything three times, beside peers',
   peers: PEERS_OF_THREE_NODES,
 
-  conditions: ({ repetitions, comparison: { customers, warmUpMs, durationMs } }) => ({
+  conditions: ({ repetitions, comparison: { customers, steady, durationMs } }) => ({
     nodes: [3],
     clients: 1,
     callers: [1, 64, 256],
     data: `${customers} customers of ${EVENTS_PER_CUSTOMER} events are looked up, as many others appended to`,
-    warmUp: `${warmUpMs} ms, and of lookups once every customer`,
+    warmUp: `${warmUpText(steady)}; and of lookups once every customer`,
     duration: `${durationMs} ms, alternating with the peer`,
     repetitions,
     seed: SEED,

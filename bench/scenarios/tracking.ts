@@ -12,7 +12,7 @@ import {
 import { RingfoldCluster } from '../ringfold-cluster.js';
 import { patiently } from '../ringfold-nodes.js';
 import type { Scenario } from '../scenario.js';
-import { KEY_RATE_MAX, postBatch } from '../tracking-requests.js';
+import { KEY_RATE_MAX, postBatch, postWithAgent } from '../tracking-requests.js';
 
 const BATCH = 100;
 const CALLERS = 8;
@@ -80,7 +80,7 @@ async function measure(
       messageId: `message-${sent++}`,
     }));
     const { trackingUrl } = nodes[requests++ % nodes.length]!;
-    return postBatch(agent, `${trackingUrl}/v1/batch`, { batch, writeKey: key, sentAt: timestamp });
+    return postBatch(postWithAgent(agent, trackingUrl!), { batch, writeKey: key, sentAt: timestamp });
   };
   const append: Sender = async (numbers) => {
     const items = numbers.map((number) => {

@@ -1,10 +1,10 @@
 import { RingfoldError } from '../../src/client/index.js';
 import type { CustomerState } from '../../src/core/model/index.js';
-import { callsPerSecond } from '../compare.js';
 import { orderEvent } from '../customers.js';
 import { checkThat, type Measurement, measurement, SEED, withDirectory } from '../harness.js';
 import { countEvents, type RunningRingfold, startRingfold } from '../ringfold-nodes.js';
 import type { Run, Scenario } from '../scenario.js';
+import { callsPerSecond } from '../timed-loop.js';
 
 const CALLERS = 64;
 const CUSTOMERS = [1, 8, 64, 1024];

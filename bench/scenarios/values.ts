@@ -2,6 +2,7 @@ import { type Contest, compare } from '../compare.js';
 import { SEED } from '../harness.js';
 import { redis } from '../peers/redis.js';
 import type { Scenario } from '../scenario.js';
+import { warmUpText } from '../timed-loop.js';
 
 const CALLERS = [64, 256];
 
@@ -27,12 +28,12 @@ export const valuesScenario: Scenario = {
   about: 'puts and reads of values without history on one node, beside Redis',
   peers: [redis],
 
-  conditions: ({ repetitions, comparison: { customers, warmUpMs, durationMs } }) => ({
+  conditions: ({ repetitions, comparison: { customers, steady, durationMs } }) => ({
     nodes: [1],
     clients: 1,
     callers: CALLERS,
     data: `${customers} customers with a value each`,
-    warmUp: `${warmUpMs} ms, and once every customer`,
+    warmUp: `${warmUpText(steady)}; and once every customer`,
     duration: `${durationMs} ms, alternating with the peer`,
     repetitions,
     seed: SEED,

@@ -1,3 +1,4 @@
+import type { Message } from './messages.js';
 import { BIG_SPENDER_MINOR, CART_PATH, ENGAGED_VIEWS, REPEAT_ORDERS } from './shop.js';
 
 /** A person's id is the user's, or the device's until somebody logs in there. `changed` is the queue of `updateMembers`. */
@@ -59,6 +60,27 @@ export const STATEMENTS = {
     with placed as (insert into orders values ($2, $1, $3, $4) on conflict do nothing returning total_minor),
       sums as (update users set orders = orders + 1, spent_minor = spent_minor + total_minor from placed where id = $1)
     insert into changed values ($1)`,
+  batch: `
+    with views as (select * from unnest($1::text[], $2::text[], $3::uuid[], $4::text[]) v (device, person, id, path)),
+      log_ins as (
+        select * from unnest($5::text[], $6::text[], $7::text[], $8::text[], $9::text[]) l (device, person, name, email, plan)
+      ), device as (insert into devices select device, person from views on conflict do nothing),
+      viewed as (insert into page_views select id, device, path from views on conflict do nothing),
+      profile as (
+        insert into users select person, name, email, plan from log_ins
+        on conflict (id) do update set name = excluded.name, email = excluded.email, plan = excluded.plan
+        where (users.name, users.email, users.plan) <> (excluded.name, excluded.email, excluded.plan)
+      ), claimed as (
+        insert into devices select device, person from log_ins
+        on conflict (id) do update set person = excluded.person where devices.person = devices.id
+      ), placed as (
+        insert into orders select id, person, total_minor, items
+        from unnest($10::text[], $11::text[], $12::int8[], $13::jsonb[]) o (person, id, total_minor, items)
+        on conflict do nothing returning person, total_minor
+      ), sums as (
+        update users set orders = orders + 1, spent_minor = spent_minor + total_minor from placed where id = person
+      )
+    insert into changed select unnest($2 || $5 || $6 || $10)`,
   read: `
     select name, orders, spent_minor::float8 as "spentMinor", segments
     from devices, person_of(person) where id = $1`,
@@ -76,3 +98,44 @@ export const STATEMENTS = {
   countMembers: 'select count(*)::int4 from members where segment = $1',
   countViews: 'select count(*)::int4 from devices d join page_views v on v.device = d.id where person = $1',
 };
+
+/** The number of values that each kind of write has, in the order of the arrays of `batch`. */
+const VALUE_COUNTS = { view: 4, logIn: 5, order: 4 };
+
+export interface Query {
+  readonly name: keyof typeof STATEMENTS;
+  readonly text: string;
+  readonly values: unknown[];
+}
+
+export function queryOf(name: Query['name'], ...values: unknown[]): Query {
+  return { name, text: STATEMENTS[name], values };
+}
+
+/** Returns one statement that stores all the messages. Its parts do not see each other, so the persons must differ. */
+export function queryOfMessages(messages: readonly Message[]): Query {
+  const writes = messages.map(queryOfMessage);
+  if (writes.length === 1) return writes[0]!;
+  const arrays = Object.entries(VALUE_COUNTS).flatMap(([kind, length]) => {
+    const rows = writes.filter(({ name }) => name === kind);
+    return Array.from({ length }, (_, at) => rows.map(({ values }) => values[at]));
+  });
+  return queryOf('batch', ...arrays);
+}
+
+function queryOfMessage(message: Message): Query {
+  const { anonymousId, userId, messageId } = message;
+  switch (message.type) {
+    case 'page':
+      return queryOf('view', anonymousId, userId ?? anonymousId, messageId, message.properties.path);
+    case 'identify': {
+      const { name, email, plan } = message.traits;
+      return queryOf('logIn', anonymousId, userId, name, email, plan);
+    }
+    case 'track': {
+      const { orderId, total, products } = message.properties;
+      const items = products.map(({ sku, price }) => ({ sku, priceMinor: Math.round(price * 100) }));
+      return queryOf('order', userId, orderId, Math.round(total * 100), JSON.stringify(items));
+    }
+  }
+}

@@ -1,11 +1,13 @@
-import { Agent } from 'node:http';
 import { type Client, type Condition, connect, connectAdmin } from '../../src/client/index.js';
 import type { ActivityState, CustomerState } from '../../src/core/model/index.js';
 import { untilFresh } from '../fresh-segments.js';
-import { checkThat, withDirectory } from '../harness.js';
+import { checkThat, type Scale, withDirectory } from '../harness.js';
 import { withCluster } from '../ringfold-cluster.js';
 import { patiently } from '../ringfold-nodes.js';
-import { KEY_RATE_MAX, postBatch } from '../tracking-requests.js';
+import { KEY_RATE_MAX } from '../tracking-requests.js';
+import type { Day } from './days.js';
+import { writesAsMessages } from './messages.js';
+import { Sender } from './sender.js';
 import {
   BIG_SPENDER_MINOR,
   CART_PATH,
@@ -30,33 +32,30 @@ const CONDITIONS: Record<SegmentName, Condition> = {
   'repeat-buyer': { state: 'orders.placed', gte: REPEAT_ORDERS },
 };
 
-type Track = (visitor: Visitor, message: object) => Promise<void>;
-
-/** Starts a node with the five segments for the work, and stops it afterwards. */
+/** Starts the day's nodes with the five segments for the work, and stops them afterwards. */
 export function withRingfoldShop<Result>(
-  partitions: number,
+  day: Day,
+  scale: Scale,
   work: (shop: Shop) => Promise<Result>,
 ): Promise<Result> {
   const nodeArguments = ['--tracking-listen', '127.0.0.1:0'];
+  const options = { nodeCount: day.nodeCount, partitions: scale.comparison.partitions, nodeArguments };
   return withDirectory((directory) =>
-    withCluster({ directory, nodeCount: 1, partitions, nodeArguments }, async ({ nodes }) => {
-      const { address, controlAddress, trackingUrl } = nodes[0]!;
-      await using admin = connectAdmin(controlAddress);
-      await using client = connect({ address, ...patiently });
+    withCluster({ ...options, directory }, async (cluster) => {
+      await cluster.readyFor(scale);
+      await using admin = connectAdmin(cluster.nodes[0]!.controlAddress);
+      await using client = connect({ addresses: cluster.addresses, ...patiently });
       const { key } = await admin.writeKeys.create('shop', { rate: KEY_RATE_MAX });
       for (const segment of SEGMENTS) await client.segments.define(segment, CONDITIONS[segment]);
       await untilFresh(client);
-      const agent = new Agent({ keepAlive: true });
-      const track: Track = (visitor, message) => {
-        const batch = [{ timestamp: new Date().toISOString(), ...visitor, ...message }];
-        return postBatch(agent, `${trackingUrl}/v1/batch`, { batch, writeKey: key });
-      };
-      return await work(shopOf(client, track)).finally(() => agent.destroy());
+      const urls = cluster.nodes.map(({ trackingUrl }) => trackingUrl!);
+      await using sender = new Sender(day, urls, key);
+      return await work(shopOf(client, sender, cluster.pids));
     }),
   );
 }
 
-function shopOf(client: Client, track: Track): Shop {
+function shopOf(client: Client, sender: Sender, pids: readonly number[]): Shop {
   const personOf = async <State>({ userId, anonymousId }: Visitor, aggregate: string) => {
     const person = await client.person<State>(userId ?? { anonymous: anonymousId }, { aggregate });
     checkThat(person !== undefined, `Ringfold has no person for ${userId ?? anonymousId}`);
@@ -64,14 +63,9 @@ function shopOf(client: Client, track: Track): Shop {
   };
   return {
     system: 'Ringfold',
-    how: 'tracking over HTTP, person and segmentsOf',
-    view: (visitor, messageId, path) => track(visitor, { type: 'page', messageId, properties: { path } }),
-    logIn: (visitor, messageId, traits) => track(visitor, { type: 'identify', messageId, traits }),
-    order(visitor, messageId, { orderId, sku, totalMinor }) {
-      const total = totalMinor / 100;
-      const properties = { orderId, total, currency: 'EUR', products: [{ sku, price: total }] };
-      return track(visitor, { type: 'track', event: 'Order Completed', messageId, properties });
-    },
+    how: 'tracking over HTTP; person and segmentsOf through the Node.js client',
+    pids,
+    ...writesAsMessages((message) => sender.send(message)),
     async read(visitor) {
       const { id, state } = await personOf<CustomerState>(visitor, 'customer');
       return {

@@ -36,6 +36,8 @@ export interface Answer {
 export interface Shop {
   readonly system: string;
   readonly how: string;
+  /** The servers whose CPU time counts, each with its child processes. */
+  readonly pids: readonly number[];
   view(visitor: Visitor, messageId: string, path: string): Promise<void>;
   logIn(visitor: Visitor, messageId: string, traits: Traits): Promise<void>;
   order(visitor: Visitor, messageId: string, order: Order): Promise<void>;

@@ -32,7 +32,7 @@ describe('the benchmarks', () => {
   it.each([
     ['one node', oneNodeScenario, 3],
     ['three nodes', threeNodesScenario, 3],
-    ["a shop's day", shopDayScenario, 1],
+    ["a shop's day", shopDayScenario, 3],
   ])('of %s run beside the peers that are installed here', async (_, scenario, ratiosMin) => {
     const { figures, skipped } = (await small(scenario, scenario.peers)).comparison!;
     expectSpeeds(figures);
@@ -58,7 +58,11 @@ describe('the benchmarks', () => {
     const nobody = { ...madeUpPeer(), programs: ['no-such-server'], debianPackage: 'no-such-package' };
     const { figures, skipped } = (await small(oneNodeScenario, [nobody])).comparison!;
     expect(skipped).toEqual(['Nobody is skipped: no-such-server not found; apt-get install no-such-package']);
-    expect(figures).toHaveLength(6);
+    expect(figures).toHaveLength(7);
+    expect(figures.filter(({ callers }) => callers === 1).map(({ system }) => system)).toEqual([
+      'Ringfold, cold',
+      'Ringfold',
+    ]);
     expectSpeeds(figures);
   });
 
@@ -124,6 +128,7 @@ function madeUpPeer(overrides: Partial<Contender> = {}): Peer {
     debianPackage: 'nothing',
     start: async () => ({
       version: '1',
+      pids: [],
       lookups: [operation],
       appends: [operation],
       check: async () => undefined,
@@ -135,7 +140,11 @@ function madeUpPeer(overrides: Partial<Contender> = {}): Peer {
 
 function expectSpeeds(figures: Comparison['figures']): void {
   expect(figures).not.toEqual([]);
-  for (const { system, how, perSecond } of figures) {
+  for (const { system, how, perSecond, serversCpuUs, clientCpuUs } of figures) {
+    expect(clientCpuUs?.median, `${system}: ${how}`).toBeGreaterThan(0);
+    // A small run can be shorter than a tick of the servers' clock.
+    if (process.platform === 'linux')
+      expect(serversCpuUs?.median, `${system}: ${how}`).toBeGreaterThanOrEqual(0);
     expect(perSecond.median, `${system}: ${how}`).toBeGreaterThan(0);
   }
 }

@@ -1,5 +1,8 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
+import { closedLoop } from '../../bench/harness.js';
 import { mixed, mixedOperations } from '../../bench/scenarios/mixed.js';
+import { Batcher } from '../../bench/shop-day/batcher.js';
 import { Zipf } from '../../bench/zipf.js';
 import { Prng } from '../../src/lib/prng.js';
 
@@ -36,9 +39,30 @@ describe('the load of a benchmark', () => {
   });
 
   it('is not mixed for those who do not append', () => {
-    const contender = { check: async () => undefined, stop: async () => undefined };
+    const contender = { pids: [], check: async () => undefined, stop: async () => undefined };
     const lookups = [{ how: 'get', call: async () => undefined }];
     expect(mixedOperations({ ...contender, lookups, appends: [] })).toEqual([]);
     expect(mixedOperations({ ...contender, lookups, appends: lookups })).toHaveLength(1);
+  });
+});
+
+describe('batches of a load', () => {
+  it('are full while enough callers are left, and each caller waits for its own', async () => {
+    const answered: number[][] = [];
+    const batcher = new Batcher<number>(20, async (items) => {
+      await nextTurn();
+      answered.push(items);
+    });
+    await closedLoop(50, 207, async (at) => {
+      await batcher.add(at);
+      expect(answered.flat()).toContain(at);
+    });
+    expect(answered.map(({ length }) => length)).toEqual([...new Array(10).fill(20), 7]);
+  });
+
+  it('fail each of their callers', async () => {
+    const batcher = new Batcher<number>(2, () => Promise.reject(new Error('not stored')));
+    const outcomes = await Promise.allSettled([1, 2, 3].map((item) => batcher.add(item)));
+    expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'rejected', 'rejected']);
   });
 });

@@ -1,11 +1,13 @@
 import { readFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { drawCharts } from '../../bench/charts.js';
-import { callsPerSecond } from '../../bench/compare.js';
+import { figuresOf } from '../../bench/compare.js';
 import { checkState, customerNames, foldHistory, historyOf, writerNames } from '../../bench/customers.js';
 import { FULL, spreadOf } from '../../bench/harness.js';
 import { APPENDS, LOOKUPS } from '../../bench/headlines.js';
 import { type Report, renderResults, renderTables } from '../../bench/report.js';
+import { DAYS } from '../../bench/shop-day/days.js';
+import { callsPerSecond, warmUp } from '../../bench/timed-loop.js';
 
 const report: Report = {
   machine: { cpu: 'A processor', cores: 2, memoryGib: 8, node: 'v20.19.0', commit: 'abc1234' },
@@ -31,6 +33,7 @@ const report: Report = {
     ratePerSecond: 1000 * share,
     answeredPerSecond: 990 * share,
     calls: 5000,
+    serversCpuUs: 45,
     p50Ms: 0.3,
     p90Ms: 0.6,
     p99Ms: 1.5,
@@ -56,6 +59,8 @@ const report: Report = {
         system: 'Ringfold',
         how: 'append',
         perSecond: spreadOf([3000, 1000, 2000]),
+        serversCpuUs: spreadOf([30, 50, 40]),
+        clientCpuUs: spreadOf([7, 8, 9]),
       },
       {
         scenario: 'appends',
@@ -83,15 +88,17 @@ describe('the report of a benchmark', () => {
     const text = renderResults(report, ['--peers', '--results'], drawCharts(report));
     expect(text).toContain('A processor, 2 cores, 8 GiB, Node.js v20.19.0, commit abc1234');
     expect(text).toContain('npm run bench -- --peers --results\n');
-    expect(text).toContain('| appends | 64 | Ringfold: append | 2,000 (1,000 to 3,000) |  |\n');
-    expect(text).toContain('| appends | 64 | Other 1.2: insert | 500 (400 to 600) | 4 (3 to 5) × |\n');
+    expect(text).toContain(
+      '| appends | 64 | Ringfold: append | 2,000 (1,000 to 3,000) | 40 (30 to 50) | 8 (7 to 9) |  |\n',
+    );
+    expect(text).toContain('| appends | 64 | Other 1.2: insert | 500 (400 to 600) |  |  | 4 (3 to 5) × |\n');
     expect(text).toContain('| 3.4 (3 to 3.6) × |\n');
     expect(text).toContain('\nAnother is skipped: another-server not found');
   });
 
   it('has latencies, how cost grows, charts, and under which conditions all was measured', () => {
     const text = renderResults(report, [], drawCharts(report));
-    expect(text).toContain('| lookups | Ringfold: get | 75 % | 750 | 743 | 0.3 | 0.6 | 1.5 | 4 | 12 |');
+    expect(text).toContain('| lookups | Ringfold: get | 75 % | 750 | 743 | 45 | 0.3 | 0.6 | 1.5 | 4 | 12 |');
     expect(text).toContain(
       '### Cost of a lookup, by customers (µs)\n\n| customers | in the cache | from disk |\n| --- | --- | --- |\n' +
         '| 1 | 5 |  |\n| 10 | 5 | 40 |\n',
@@ -137,6 +144,27 @@ describe('the report of a benchmark', () => {
     expect(charts[0]?.svg).toMatch(/>900<.*>600<.*>300</s);
   });
 
+  it("has a headline for each form of a shop's day, with CPU time beside each rate", () => {
+    const figures = DAYS.flatMap(({ scenario, callers }) =>
+      figuresOf(scenario, callers, [
+        {
+          system: 'Ringfold',
+          how: 'tracking',
+          samples: [{ perSecond: 900, serversCpuUs: 700.4, clientCpuUs: 60 }],
+        },
+        { system: 'PostgreSQL 15', how: 'tables', samples: [{ perSecond: 600, clientCpuUs: 80 }] },
+      ]),
+    );
+    const cells = '900/s, CPU 700 + 60 µs | PostgreSQL: 600/s (1.5 ×)';
+    const lines = renderResults({ ...report, comparison: { figures, skipped: [] } }, [], []).split('\n');
+    expect(lines.slice(4, 8)).toEqual([
+      `| A shop's day, PostgreSQL called directly, 64 callers | ${cells} |`,
+      `| A shop's day, both behind HTTP, 400 callers | ${cells} |`,
+      `| A shop's day, both behind HTTP, batches of 20, 400 callers | ${cells} |`,
+      `| A shop's day behind HTTP, three nodes, 200 callers | ${cells} |`,
+    ]);
+  });
+
   it('is published with eleven headline figures', () => {
     const published = readFileSync(new URL('../../bench/RESULTS.md', import.meta.url), 'utf8');
     const [, firstTable] = published.split('\n\n');
@@ -173,6 +201,23 @@ describe('a closed loop', () => {
     await expect(callsPerSecond(operation, 2, { warmUpMs: 5, durationMs: 5 })).rejects.toThrow(
       'a wrong answer',
     );
+  });
+});
+
+describe('a warm-up', () => {
+  afterEach(() => void vi.useRealTimers());
+
+  it.each([
+    ['a fast system for the least time', 1, 1001],
+    ['a slower one for the least number of calls', 50, 100],
+    ['a very slow one for the longest time', 500, 21],
+  ])('calls %s', async (_, callMs, expected) => {
+    vi.useFakeTimers({ toFake: ['performance'] });
+    let calls = 0;
+    // The first call waits for an index, and takes none of the warm-up's time.
+    const call = async () => void vi.advanceTimersByTime(calls++ === 0 ? 60_000 : callMs);
+    await warmUp({ how: 'nothing', call }, 1, { callsMin: 100, durationMsMin: 1000, durationMsMax: 10_000 });
+    expect(calls).toBe(expected);
   });
 });
 
