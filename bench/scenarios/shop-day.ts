@@ -11,8 +11,8 @@ import type { Shop } from '../shop-day/shop.js';
 import { type Visit, Visits } from '../shop-day/visits.js';
 
 /**
- * Nobody returns in the first round, so it takes a second one to warm up every path. Two rounds have more than three
- * times the calls that warm up the other comparisons.
+ * Nobody returns in the first round, so it takes a second one to warm up every path. Two rounds have more calls than
+ * the warm-up of the other comparisons must have.
  */
 const WARM_UP_ROUNDS = 2;
 

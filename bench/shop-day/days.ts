@@ -47,8 +47,8 @@ export const DAYS: readonly Day[] = [
     title: "A shop's day behind HTTP, three nodes",
     scenario: "a shop's day behind HTTP, three nodes",
     nodeCount: 3,
-    // Three nodes share the machine. With more, a log-in could take longer than a tracking request may.
-    callers: 200,
-    visits: { full: 1500, small: 40 },
+    // Three nodes share the machine. With more callers, a log-in could exceed a tracking request's time.
+    callers: 64,
+    visits: { full: 800, small: 40 },
   },
 ];

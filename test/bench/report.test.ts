@@ -161,7 +161,7 @@ describe('the report of a benchmark', () => {
       `| A shop's day, PostgreSQL called directly, 64 callers | ${cells} |`,
       `| A shop's day, both behind HTTP, 400 callers | ${cells} |`,
       `| A shop's day, both behind HTTP, batches of 20, 400 callers | ${cells} |`,
-      `| A shop's day behind HTTP, three nodes, 200 callers | ${cells} |`,
+      `| A shop's day behind HTTP, three nodes, 64 callers | ${cells} |`,
     ]);
   });
 
