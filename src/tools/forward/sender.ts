@@ -56,9 +56,10 @@ export class Sender {
   }
 
   async #attempt(permit: Permit, compose: Compose): Promise<Answer | 'later' | undefined> {
-    const message = await compose();
+    // Calls that start together travel to the node in one message.
+    const [message, pausedUntilMs] = await Promise.all([compose(), this.#shared.pausedUntilMs()]);
     if (message === undefined) return undefined;
-    this.#pauseUntil(await this.#shared.pausedUntilMs());
+    this.#pauseUntil(pausedUntilMs);
     if (!this.#backOff.isValid(permit)) return 'later';
     const answer = await this.#receiver.post(message);
     if (answer.kind === 'wrong-url') {
