@@ -264,6 +264,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     right: (caller, { consumer }) => caller.need('consumers', consumer),
     rightToSend: (caller) => caller.needAny('consumers'),
     filter: filterOutcomes,
+    exchangeField: 20,
   }),
 
   listConsumers: call({

@@ -262,9 +262,10 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
     return isSameRange(range, token.range ?? this.options.directory.map.foundedRange(token.partition));
   }
 
-  private checkWanted({ signal, deadlineMs }: CallContext): void {
-    if (signal?.aborted) throw new RingfoldError('CANCELLED', 'the caller cancelled');
-    if (this.options.clock.monotonicMs() >= deadlineMs) {
+  private checkWanted(context: CallContext): void {
+    if (context.isCancelled ?? context.signal?.aborted)
+      throw new RingfoldError('CANCELLED', 'the caller cancelled');
+    if (this.options.clock.monotonicMs() >= context.deadlineMs) {
       throw new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before all events were read');
     }
   }

@@ -50,6 +50,10 @@ class Scene {
     await pass(1000);
   }
 
+  exchange({ request }: { request: Buffer }): Promise<unknown> {
+    return this.unary(finishEvents, request);
+  }
+
   async unary(method: unknown, bytes: Buffer): Promise<unknown> {
     if (this.isDown) throw new RingfoldError('UNAVAILABLE', 'down');
     if (method === takeEvents) {

@@ -115,6 +115,8 @@ async function answersOf(client: Client): Promise<unknown> {
     cart: (await client.values.get('ana', 'cart'))?.value,
     found: (await client.find('order', 'T-1').toArray()).map(({ customerId }) => customerId),
     members: await collect(client.segments.members('buyers')),
+    isBuyer: (await client.segmentsOf('ana-at-the-till')).includes('buyers'),
+    latest: (await collect(client.read('ana', { direction: 'backwards', limit: 1 }))).map(({ type }) => type),
     gus: (await client.identify(GUS, { passive: true, dryRun: true })).status,
   });
 }
@@ -153,8 +155,11 @@ async function releasedNode(release: Release, args: readonly string[] = []) {
     cart: { items: 2 },
     found: ['ana-at-the-till'],
     members: [{ personId: 'ana' }],
+    isBuyer: true,
     gus: 'suppressed',
   });
+  await using current = currentLibrary.connect({ address: node.address });
+  expect(await answersOf(current)).toEqual(answers);
   return { node, directory, library, checkpoint, answers };
 }
 

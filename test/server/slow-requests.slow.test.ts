@@ -59,9 +59,11 @@ it("logs the client's lookups, appends and reads", async () => {
   await shop.client.get('bob', { aggregate: 'game' });
   await shop.client.append('bob', [{ type: 'played', data: {} }], { aggregate: 'game' });
   await collect(shop.client.read('bob', { aggregate: 'game' }));
+  await collect(shop.client.read('bob', { aggregate: 'game', limit: 1 }));
   expect(log.requests).toMatchObject([
     { port: 'grpc', call: 'Get', foldingMs: atLeast(500) },
     { call: 'Append', replicatingMs: atLeast(1) },
+    { call: 'Read', readingMs: atLeast(1) },
     { call: 'Read', readingMs: atLeast(1) },
   ]);
 });

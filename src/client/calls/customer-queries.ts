@@ -28,7 +28,7 @@ import type { ClusterConnections } from '../transport/cluster-connections.js';
 import type { CalledMethod } from '../transport/connection.js';
 import { callAt } from '../transport/owner-calls.js';
 import { withRetries } from '../transport/retry.js';
-import { callShared } from '../transport/shared-reads.js';
+import { callShared } from '../transport/shared-calls.js';
 import type { CallOptions, Client } from '../types.js';
 import { parsedJson } from './json-bytes.js';
 import { CALL_OPTIONS } from './prepared-call.js';

@@ -33,7 +33,7 @@ import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callAt, callOwner } from '../transport/owner-calls.js';
 import type { ResponseStream } from '../transport/response-stream.js';
 import { withRetries } from '../transport/retry.js';
-import { callShared } from '../transport/shared-reads.js';
+import { callShared } from '../transport/shared-calls.js';
 import { StreamBreaks } from '../transport/stream-breaks.js';
 import { unlessSilent } from '../transport/unless-silent.js';
 import type { CallOptions, RecordedEvent } from '../types.js';

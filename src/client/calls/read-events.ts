@@ -1,13 +1,21 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type * as domain from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { CallBounds } from '../transport/call-bounds.js';
-import type { ClusterConnections } from '../transport/cluster-connections.js';
-import type { ResponseStream } from '../transport/response-stream.js';
+import { type CallBounds, callBounds } from '../transport/call-bounds.js';
+import type { ClusterConnections, Route } from '../transport/cluster-connections.js';
+import { tryShared } from '../transport/shared-calls.js';
 import { StreamBreaks } from '../transport/stream-breaks.js';
 import { SilentNode, unlessSilent } from '../transport/unless-silent.js';
 import type { EventReading, RecordedEvent } from '../types.js';
 import { recordedEvent } from './results.js';
+
+/**
+ * A node sends this many events in one response, unless they are large.
+ * @limit client Events in the range of a `read` that shares the client's stream. A longer read is a separate gRPC call.
+ */
+const SHORT_READ_EVENTS_MAX = 100;
+
+type Batches = AsyncIterable<domain.ReadBatch> | Iterable<domain.ReadBatch>;
 
 /** The result of `read`: the events, and the stream's last revision. */
 export class StreamReading implements EventReading {
@@ -33,25 +41,15 @@ export async function* readEvents(
   patienceMs: number,
   onLastRevision: (lastRevision: number | undefined) => void = () => undefined,
 ): AsyncGenerator<RecordedEvent, void, undefined> {
-  const { read } = CUSTOMER_STORE_SERVICE;
   const breaks = new StreamBreaks(nodes, bounds);
+  const { customerId } = request;
   let rest: domain.ReadRequest | undefined = request;
   while (rest !== undefined) {
-    const { customerId } = rest;
-    const { connection, isPassedOn } = nodes.routeTo(customerId);
+    const route = nodes.routeTo(customerId);
+    const { connection } = route;
     try {
-      const answers: ResponseStream<domain.ReadBatch> = connection.serverStream(
-        read,
-        read.requestSerialize(rest),
-        bounds,
-        // A node that forwards the call follows a change of owner itself.
-        isPassedOn ? undefined : customerId,
-      );
-      for await (const { events, lastRevision } of unlessSilent(
-        answers,
-        connection.address,
-        () => patienceMs,
-      )) {
+      const batches: Batches = await openRead(route, rest, bounds, patienceMs);
+      for await (const { events, lastRevision } of batches) {
         breaks.progressed();
         onLastRevision(lastRevision);
         for (const event of events) {
@@ -67,6 +65,51 @@ export async function* readEvents(
       if (error instanceof SilentNode) throw error;
       await breaks.wait(error, patienceMs);
     }
+  }
+}
+
+/** One attempt. The result, too, throws SilentNode if the node sends nothing for `patienceMs`. */
+async function openRead(
+  route: Route,
+  request: domain.ReadRequest,
+  bounds: CallBounds,
+  patienceMs: number,
+): Promise<Batches> {
+  const { read } = CUSTOMER_STORE_SERVICE;
+  const { connection, isPassedOn } = route;
+  const { customerId } = request;
+  const encoded = read.requestSerialize(request);
+  if (eventsMaxOf(request) <= SHORT_READ_EVENTS_MAX) {
+    const whole = await readShort(route, customerId, encoded, bounds, patienceMs);
+    if (whole !== undefined) return [whole];
+  }
+  // A node that forwards the call follows a change of owner itself.
+  const batches = connection.serverStream(read, encoded, bounds, isPassedOn ? undefined : customerId);
+  return unlessSilent(batches, connection.address, () => patienceMs);
+}
+
+/** Returns how many events a request can ask for, whatever the stream holds. */
+function eventsMaxOf({ direction, fromRevision, toRevision, limit }: domain.ReadRequest): number {
+  const [low = 0, high = Number.POSITIVE_INFINITY] =
+    direction === 'forwards' ? [fromRevision, toRevision] : [toRevision, fromRevision];
+  return Math.min(limit, high - low + 1);
+}
+
+/** Returns all events from the multiplexed stream, or undefined if they need a separate call. @throws SilentNode */
+async function readShort(
+  route: Route,
+  customerId: string,
+  request: Buffer,
+  bounds: CallBounds,
+  patienceMs: number,
+): Promise<domain.ReadBatch | undefined> {
+  const patience = callBounds({ signal: bounds.signal, deadlineMs: patienceMs }, patienceMs);
+  const within = patience.deadlineAtMs < bounds.deadlineAtMs ? patience : bounds;
+  try {
+    return await tryShared(route, 'read', customerId, request, within);
+  } catch (thrown) {
+    const isSilent = within === patience && RingfoldError.from(thrown).code === 'DEADLINE_EXCEEDED';
+    throw isSilent ? new SilentNode(route.connection.address, patienceMs) : thrown;
   }
 }
 

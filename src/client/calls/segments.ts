@@ -16,7 +16,7 @@ import type {
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callAt } from '../transport/owner-calls.js';
 import { withRetries } from '../transport/retry.js';
-import { callShared } from '../transport/shared-reads.js';
+import { callShared } from '../transport/shared-calls.js';
 import type { CallOptions } from '../types.js';
 import { askFeatureLevel } from './cluster-facts.js';
 import { CALL_OPTIONS, checkRequest } from './prepared-call.js';

@@ -5,6 +5,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { isTransient, retryDelayMs } from '../transport/retry.js';
+import { tryShared } from '../transport/shared-calls.js';
 
 /** How long a node holds a call open when it has no events. */
 const WAIT_MS = 1_500;
@@ -15,6 +16,8 @@ const CALL_MS_MAX = 5_000;
  * again.
  */
 const REPORT_MS_MAX = 10_000;
+/** A larger report is a separate call. On the client's stream, one that exceeds a limit could end other calls. */
+const SHARED_REPORT_BYTES_MAX = 16 * 1024;
 const LEAVE_MS_MAX = 1_000;
 const FAILURES_COUNTED_MAX = 10;
 
@@ -168,9 +171,13 @@ export class EventSource {
     const { sessionId } = this;
     const deliveries = batch.map(({ delivery: { id }, outcome }) => ({ id, outcome }));
     const encoded = finishEvents.requestSerialize({ nodeId, consumer: consumer.name, sessionId, deliveries });
-    const results = await nodes
-      .connectionTo(nodeId)
-      .unary(finishEvents, encoded, { deadlineAtMs: performance.now() + CALL_MS_MAX, signal: undefined });
+    const connection = nodes.connectionTo(nodeId);
+    const bounds = { deadlineAtMs: performance.now() + CALL_MS_MAX, signal: undefined };
+    const shared =
+      encoded.length <= SHARED_REPORT_BYTES_MAX
+        ? await tryShared({ connection, isPassedOn: true }, 'finishEvents', '', encoded, bounds)
+        : undefined;
+    const results = shared ?? (await connection.unary(finishEvents, encoded, bounds));
     // CANCELLED means that another process has the event by now.
     for (const [at, error] of results.entries())
       if (error !== undefined && error.code !== 'CANCELLED') onRefusal(batch[at]!.delivery, error);

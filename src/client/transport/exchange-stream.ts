@@ -409,11 +409,15 @@ export class ExchangeStream {
     if (atMs === Number.POSITIVE_INFINITY || (this.timer !== undefined && this.timer.atMs <= atMs)) return;
     this.stopTimer();
     const delayMs = Math.min(TIMER_MS_MAX, Math.max(0, atMs - performance.now()));
-    this.timer = { cancel: setTimeout(() => this.passDeadlines(), delayMs), atMs };
+    const expire = () => {
+      this.timer = undefined;
+      // Answers that arrived while this process was busy are read first, because they were in time.
+      setImmediate(() => this.passDeadlines());
+    };
+    this.timer = { cancel: setTimeout(expire, delayMs), atMs };
   }
 
   private passDeadlines(): void {
-    this.timer = undefined;
     this.answers.drain();
     let nextMs = Number.POSITIVE_INFINITY;
     for (const call of [...this.sent.values(), ...this.queue]) {

@@ -71,6 +71,7 @@ const DATA: Record<string, Row<Client>> = {
   get: [READERS, (client) => client.get('ana'), 'GET /v1/customers/{id}'],
   getMany: [READERS, (client) => client.getMany(['ana']).then(throwFirstError)],
   read: [READERS, (client) => collect(client.read('ana')), 'GET /v1/customers/{id}/events'],
+  'a short read': [READERS, (client) => collect(client.read('ana', { limit: 1 }))],
   explain: [READERS, (client) => client.explain('ana', 'tags'), 'GET /v1/customers/{id}/why?path=tags'],
   subscribe: [
     READERS,

@@ -79,13 +79,14 @@ class ExchangeCall(_Message):
     identify: IdentifyRequest
     get_person: GetPersonRequest
     report: ReportRequest
+    finish_events: FinishEventsRequest
     get_person_segments: GetPersonSegmentsRequest
     get_person_overview: GetPersonOverviewRequest
     list_segment_members: ListSegmentMembersRequest
     read: ReadRequest
     pass_on: bool
     watch: int
-    def __init__(self, *, id: int | None = ..., deadline_ms: int | None = ..., get: GetRequest | None = ..., append: AppendRequest | None = ..., remove: RemoveRequest | None = ..., confirm: ConfirmRequest | None = ..., write: WriteRequest | None = ..., get_values: GetValuesRequest | None = ..., find: FindRequest | None = ..., read_projection: ReadProjectionRequest | None = ..., identify: IdentifyRequest | None = ..., get_person: GetPersonRequest | None = ..., report: ReportRequest | None = ..., get_person_segments: GetPersonSegmentsRequest | None = ..., get_person_overview: GetPersonOverviewRequest | None = ..., list_segment_members: ListSegmentMembersRequest | None = ..., read: ReadRequest | None = ..., pass_on: bool | None = ..., watch: int | None = ...) -> None: ...
+    def __init__(self, *, id: int | None = ..., deadline_ms: int | None = ..., get: GetRequest | None = ..., append: AppendRequest | None = ..., remove: RemoveRequest | None = ..., confirm: ConfirmRequest | None = ..., write: WriteRequest | None = ..., get_values: GetValuesRequest | None = ..., find: FindRequest | None = ..., read_projection: ReadProjectionRequest | None = ..., identify: IdentifyRequest | None = ..., get_person: GetPersonRequest | None = ..., report: ReportRequest | None = ..., finish_events: FinishEventsRequest | None = ..., get_person_segments: GetPersonSegmentsRequest | None = ..., get_person_overview: GetPersonOverviewRequest | None = ..., list_segment_members: ListSegmentMembersRequest | None = ..., read: ReadRequest | None = ..., pass_on: bool | None = ..., watch: int | None = ...) -> None: ...
 
 class ConfirmRequest(_Message):
     epochs: Sequence[int]
@@ -124,8 +125,9 @@ class ExchangeAnswer(_Message):
     get_person_overview: GetPersonOverviewResponse
     list_segment_members: ListSegmentMembersResponse
     read: ReadResponse
+    finish_events: FinishEventsResponse
     epoch: int
-    def __init__(self, *, id: int | None = ..., get: GetResponse | None = ..., append: AppendResponse | None = ..., remove: RemoveResponse | None = ..., error: ErrorDetail | None = ..., confirm: ConfirmResponse | None = ..., ended: WatchesEnded | None = ..., write: WriteResponse | None = ..., get_values: GetValuesResponse | None = ..., find: FindResponse | None = ..., read_projection: ReadProjectionResponse | None = ..., identify: IdentifyResponse | None = ..., get_person: GetPersonResponse | None = ..., report: ReportResponse | None = ..., get_person_segments: GetPersonSegmentsResponse | None = ..., get_person_overview: GetPersonOverviewResponse | None = ..., list_segment_members: ListSegmentMembersResponse | None = ..., read: ReadResponse | None = ..., epoch: int | None = ...) -> None: ...
+    def __init__(self, *, id: int | None = ..., get: GetResponse | None = ..., append: AppendResponse | None = ..., remove: RemoveResponse | None = ..., error: ErrorDetail | None = ..., confirm: ConfirmResponse | None = ..., ended: WatchesEnded | None = ..., write: WriteResponse | None = ..., get_values: GetValuesResponse | None = ..., find: FindResponse | None = ..., read_projection: ReadProjectionResponse | None = ..., identify: IdentifyResponse | None = ..., get_person: GetPersonResponse | None = ..., report: ReportResponse | None = ..., get_person_segments: GetPersonSegmentsResponse | None = ..., get_person_overview: GetPersonOverviewResponse | None = ..., list_segment_members: ListSegmentMembersResponse | None = ..., read: ReadResponse | None = ..., finish_events: FinishEventsResponse | None = ..., epoch: int | None = ...) -> None: ...
 
 class ProposedEvent(_Message):
     type: str

@@ -1,4 +1,4 @@
-/** Reads that share the multiplexed stream if the node allows it, and are separate gRPC calls otherwise. */
+/** Calls that share the multiplexed stream if the node allows it, and are separate gRPC calls otherwise. */
 import {
   EXCHANGED_CALLS,
   type ExchangeResults,
@@ -16,16 +16,11 @@ import { withRetries } from './retry.js';
 const OLDER_FOR_MS = 60_000;
 
 /** Some releases answer these only as unary calls. */
-export type UnaryRead =
-  | 'find'
-  | 'readProjection'
-  | 'getPersonSegments'
-  | 'getPersonOverview'
-  | 'listSegmentMembers';
-type SharedRead = UnaryRead | 'read';
+type UnaryRead = 'find' | 'readProjection' | 'getPersonSegments' | 'getPersonOverview' | 'listSegmentMembers';
+type SharedCall = UnaryRead | 'read' | 'finishEvents';
 
 /** For each node, the calls that it has refused on the stream, and until when they are not tried there again. */
-const refusedUntilMs = new WeakMap<Connection, Map<SharedRead, number>>();
+const refusedUntilMs = new WeakMap<Connection, Map<SharedCall, number>>();
 
 /**
  * Asks a node, with retries. Any node answers these calls.
@@ -58,11 +53,12 @@ export function callShared<Kind extends UnaryRead>(
 }
 
 /**
- * One attempt on the multiplexed stream. Returns undefined if the read needs a separate call, because the node is too
- * old or the answer is too large. The node asks other owners itself, as it does for a separate call.
+ * One attempt on the multiplexed stream. Returns undefined if it needs a separate call, because the node is too
+ * old or a read's answer is too large. Either way nothing has changed. The node asks other owners itself, as it does for a
+ * separate call.
  * @throws RingfoldError
  */
-export async function tryShared<Kind extends SharedRead>(
+export async function tryShared<Kind extends SharedCall>(
   { connection, isPassedOn }: Route,
   kind: Kind,
   customerId: string,
