@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { request as plainRequest } from 'node:http';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -158,6 +159,19 @@ describe('write keys', () => {
     expect((await command('revoke', 'app')).exitCode).toBe(0);
     expect((await shop.post('page', { userId: 'ana' }, key)).status).toBe(401);
     expect((await command('revoke', 'app')).stderr).toContain("there is no write key 'app'");
+  });
+
+  it('stop working for a request whose body is still arriving', async () => {
+    const admin = connectAdmin(shop.node.controlAddress);
+    onTestFinished(() => admin.close());
+    const { key } = await admin.writeKeys.create('arriving');
+    expect((await shop.post('batch', { batch: [] }, key)).status).toBe(200);
+    const headers = { expect: '100-continue' };
+    const sent = plainRequest(`${shop.url}/v1/batch`, { method: 'POST', auth: `${key}:`, headers });
+    await once(sent, 'continue');
+    await admin.writeKeys.revoke('arriving');
+    const [response] = await once(sent.end('{"batch":[]}'), 'response');
+    expect(response.resume().statusCode).toBe(401);
   });
 
   it('are created and revoked over HTTP', async () => {

@@ -84,6 +84,40 @@ describe('an HTTP port', () => {
     expect((await askHttp(url, 'GET /v1/customers/a?deadlineMs=10')).status).toBe(504);
   });
 
+  it('leaves no timer behind when it closes', async () => {
+    const clock = new ManualClock();
+    const server = await serve({ clock });
+    await askHttp(server.url, 'GET /v1/me');
+    await server.close(5000);
+    expect(clock.timersLeft).toBe(0);
+  });
+
+  it('puts the id of the request on every kind of answer', async () => {
+    const origin = 'https://shop.example.com';
+    const { url } = await serve({ origins: [origin] });
+    const answers = [];
+    for (const line of [
+      'GET /v1/me',
+      'HEAD /openapi.json',
+      'OPTIONS /v1/me',
+      'GET /v1/customers/%',
+      'PUT /v1/me',
+      'GET /none',
+    ]) {
+      const { status, headers } = await askHttp(url, line, { headers: { origin, 'x-request-id': 'one' } });
+      answers.push(`${status} ${headers['x-request-id']}`);
+    }
+    expect(answers).toEqual([200, 200, 204, 400, 405, 404].map((status) => `${status} one`));
+  });
+
+  it('refuses a foreign host name each time, also after a known one', async () => {
+    const { url } = await serve({ hosts: ['known'] });
+    const statuses = [];
+    for (const host of ['known', 'foreign', 'foreign', 'known'])
+      statuses.push((await askHttp(url, 'GET /v1/me', { headers: { host } })).status);
+    expect(statuses).toEqual([200, 421, 421, 200]);
+  });
+
   it('closes a connection that sends too many requests ahead', async () => {
     const { port } = await serve(
       { limits: { pipelinedRequestsMax: 2 } },

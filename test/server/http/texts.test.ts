@@ -1,0 +1,47 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { z } from 'zod';
+import { printable } from '../../../src/lib/printable.js';
+import { jsonText } from '../../../src/server/http/json-text.js';
+import { operation } from '../../../src/server/http/operation.js';
+import { readParameters } from '../../../src/server/http/request-input.js';
+
+it('writes an answer as JSON.stringify does', () => {
+  const edges = fc.constantFrom('"', '\\', '\n', 'a\n', '\x7f', '\ud800', -0, 1e21, Number.NaN);
+  fc.assert(
+    fc.property(fc.jsonValue(), fc.array(edges), (value, more) => {
+      const answer = { absent: undefined, value, more, [more.join()]: 1 };
+      expect(jsonText(answer)).toBe(printable(JSON.stringify(answer)));
+    }),
+  );
+});
+
+it('reads a query as URLSearchParams does, but refuses what is not UTF-8', () => {
+  const texts = z.array(z.string()).default([]);
+  const listing = operation({
+    id: 'list',
+    method: 'GET',
+    path: '/',
+    summary: '',
+    rights: '',
+    parameters: { a: texts, 'b c': texts },
+    run: async () => undefined,
+  });
+  const value = fc.string({ unit: fc.constantFrom('x', '=', '+', '?', '%2B', '%26', '%C3%A9', 'é') });
+  const pair = fc.oneof(
+    fc.constantFrom('', 'a'),
+    fc.tuple(fc.constantFrom('a', '%61', 'b+c'), value).map((parts) => parts.join('=')),
+  );
+  fc.assert(
+    fc.property(fc.constantFrom('', '?'), fc.array(pair), (prefix, pairs) => {
+      const query = prefix + pairs.join('&');
+      const expected = new URLSearchParams(query);
+      expect(readParameters(listing, `/?${query}`, {})).toMatchObject({
+        a: expected.getAll('a'),
+        'b c': expected.getAll('b c'),
+      });
+    }),
+  );
+  for (const query of ['a=%', 'a=%C3', 'unknown=1&%FF'])
+    expect(() => readParameters(listing, `/?${query}`, {})).toThrow('not percent-encoded UTF-8');
+});
