@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { startSample } from '../../bench/cpu-time.js';
 
 const BURNED_US = 300_000;
-const BURN = `while (process.cpuUsage().user < ${BURNED_US});`;
+const BURN = `while (process.cpuUsage().user + process.cpuUsage().system < ${BURNED_US});`;
 /** Starts one child that ends and one that stays, as PostgreSQL does with its backends. */
 const SERVER = `
   const { spawn, spawnSync } = require('node:child_process');
