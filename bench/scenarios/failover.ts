@@ -6,7 +6,7 @@ import type { Scenario } from '../scenario.js';
 
 const NODES = 3;
 const CALLERS = 64;
-const KILLS: Record<Scale['name'], number> = { full: 10, small: 1 };
+const KILLS: Record<Scale['name'], number> = { full: 5, small: 1 };
 const CUSTOMERS: Record<Scale['name'], number> = { full: 1000, small: 50 };
 
 /** How long a caller waits when the node that leads most partitions is killed, and everything is to go on. */
