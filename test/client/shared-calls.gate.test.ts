@@ -169,6 +169,18 @@ describe('a short read', () => {
     expect(contexts).toHaveLength(2);
   });
 
+  it('delivers the events before a failure', async () => {
+    const { client, store } = await open();
+    const read = store.read.bind(store);
+    store.read = async function* (request, context) {
+      yield* read(request, context);
+      throw new RingfoldError('STORAGE_DAMAGED', 'revision 1 is missing');
+    };
+    const events = client.read('ana', { limit: 2 })[Symbol.asyncIterator]();
+    expect(await events.next()).toMatchObject({ value: { revision: 0n } });
+    await expect(events.next()).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
+  });
+
   it('ends at the node when it is cancelled', async () => {
     const { client, store, contexts, onRead } = await open();
     const controller = new AbortController();

@@ -32,9 +32,14 @@ export async function buildAnswer(
 /** A scan without responses is answered with an empty one. */
 async function onlyResponse(call: AnyCall, responses: AsyncIterable<unknown>): Promise<unknown> {
   let only: unknown;
-  for await (const response of responses) {
-    if (only !== undefined) throw tooLarge(call);
-    only = response;
+  try {
+    for await (const response of responses) {
+      if (only !== undefined) throw tooLarge(call);
+      only = response;
+    }
+  } catch (thrown) {
+    // A separate call delivers the responses before a failure, so its caller can resume after them.
+    throw only === undefined ? thrown : tooLarge(call);
   }
   return only ?? call.responseDeserialize(NO_BYTES);
 }
