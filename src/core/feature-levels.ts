@@ -99,6 +99,8 @@ export const FEATURE_LEVELS = {
   reversals: 9,
   /** An owner returns the heads of all streams of a customer in one call. */
   readings: 9,
+  /** A claim can begin a customer that a caller has named. Older software would complete it after that customer's removal. */
+  namedClaims: 9,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

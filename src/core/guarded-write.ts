@@ -9,6 +9,11 @@ import { NEVER_REMOVED, type RemovalGuarded, removalPositionOf } from './stream/
 /** The customer that a write is for, with its guard. */
 export interface Recipient extends RemovalGuarded {
   readonly customerId: string;
+  /**
+   * Set if this call has begun the customer. While its `$identity` has this revision, a decision may take it for the only
+   * customer of its person with a profile.
+   */
+  readonly aloneAt?: number | undefined;
   /** Set if the cluster has no guards. The writer calls it for each stream that it has begun. */
   readonly onStreamBegun?: ((customerId: string, aggregateType: string) => void) | undefined;
 }

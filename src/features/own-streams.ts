@@ -1,12 +1,14 @@
 import type { Calls } from '../api/calls.js';
 import { AttemptBudget, unlessConflict } from '../core/attempts.js';
 import type { FindRequest, FoundCustomer } from '../core/customer-queries.js';
+import { type CustomerReading, hasEvents, ofStream, type WantedCustomer } from '../core/customer-reading.js';
 import type { AppendRequest, CallContext, ExpectedRevision, GetResult } from '../core/customer-store.js';
 import { LIMITS } from '../core/limits.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { EventOf, StateOf } from '../core/model/definition.js';
 import { eventOf, type TypedEvent } from '../core/model/stored-json.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../lib/bytes.js';
+import { andThen } from '../lib/reply.js';
 import type { Random } from '../ports/random.js';
 
 /** The calls that features are written against. They are routed to the owner, and check no rights. */
@@ -50,14 +52,32 @@ export type ReadCopies = <Defined extends Aggregate>(
   aggregate: Defined,
 ) => Promise<Revised<StateOf<Defined>> | undefined>;
 
+/** As `Readings.peek`. */
+type Peek = (
+  wanted: WantedCustomer,
+  context: CallContext,
+) => CustomerReading | Promise<CustomerReading> | undefined;
+
+type Found<Defined extends Aggregate> = Revised<StateOf<Defined>> | undefined;
+
+/** Some states of one customer. */
+export interface CustomerStates {
+  /** Whether the customer never had an event. Undefined if one call cannot tell. */
+  readonly isBlank: boolean | undefined;
+  /** As `OwnStreams.get`. It asks the owner again only for a state that the first answer lacks. */
+  get<Defined extends Aggregate>(aggregate: Defined): Found<Defined> | Promise<Found<Defined>>;
+}
+
 /** Typed reads and conditional writes of reserved streams. */
 export class OwnStreams {
   readonly calls: FeatureCalls;
   private readonly random: Random;
   /** A node answers with the same bytes until a state changes, so its own states are parsed once. */
   private readonly parsed = new WeakMap<Uint8Array, unknown>();
+  readonly #peek: Peek | undefined;
 
-  constructor(calls: FeatureCalls, random: Random) {
+  constructor(calls: FeatureCalls, random: Random, peek?: Peek) {
+    this.#peek = peek;
     this.calls = calls;
     this.random = random;
   }
@@ -69,13 +89,37 @@ export class OwnStreams {
     context: CallContext,
   ): Promise<Revised<StateOf<Defined>> | undefined> {
     const found = await this.lookUp(customerId, type, context);
-    if (found.status !== 'found') return undefined;
-    let state = this.parsed.get(found.state);
+    return found.status === 'found' ? this.#revised(found.state, found.revision) : undefined;
+  }
+
+  /** Gets several states of a customer in one call to its owner. */
+  statesOf(
+    customerId: string,
+    aggregates: readonly Aggregate[],
+    context: CallContext,
+  ): CustomerStates | Promise<CustomerStates> {
+    const streams = aggregates.map(({ type }) => ({ aggregateType: type, withState: true }));
+    return andThen(
+      this.#peek?.({ customerId, streams }, context),
+      (reading): CustomerStates => ({
+        isBlank: reading && reading.heads.length === 0,
+        get: (aggregate) => {
+          const head = reading && ofStream(reading.heads, aggregate.type);
+          if (reading !== undefined && !hasEvents(head)) return undefined;
+          const state = reading && ofStream(reading.contents, aggregate.type)?.state;
+          return state ? this.#revised(state, head!.lastRevision) : this.get(customerId, aggregate, context);
+        },
+      }),
+    );
+  }
+
+  #revised<State>(bytes: Uint8Array, revision: number): Revised<State> {
+    let state = this.parsed.get(bytes);
     if (state === undefined) {
-      state = parseJsonBytes(found.state);
-      this.parsed.set(found.state, state);
+      state = parseJsonBytes(bytes);
+      this.parsed.set(bytes, state);
     }
-    return { state: state as StateOf<Defined>, revision: found.revision };
+    return { state: state as State, revision };
   }
 
   lookUp(customerId: string, aggregateType: string, context: CallContext): GetResult | Promise<GetResult> {

@@ -2,6 +2,11 @@
 export class KeyedQueue {
   readonly #lastTasks = new Map<string, Promise<unknown>>();
 
+  /** Whether a task of this key runs or waits. */
+  isBusy(key: string): boolean {
+    return this.#lastTasks.has(key);
+  }
+
   async run<Result>(key: string, task: () => Promise<Result>): Promise<Result> {
     const result = this.#lastTasks.get(key)?.then(task, task) ?? task();
     this.#lastTasks.set(key, result);

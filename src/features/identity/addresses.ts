@@ -3,6 +3,7 @@ import type { Identifier } from '../../core/people.js';
 import type { OwnStreams } from '../own-streams.js';
 import { type AdoptionParts, adopt } from './adopt.js';
 import { identity } from './aggregates.js';
+import type { ClaimLookup } from './claim-lookup.js';
 import { CUSTOMER_ID, EMAIL, isAddressId } from './identifiers.js';
 import type { Links } from './links.js';
 import { areLinked, halfOf, type Member } from './members.js';
@@ -34,7 +35,18 @@ export class Addresses {
     context: CallContext,
     lookup = this.#parts.claims.lookUp(identifier, context),
   ): Promise<Member | undefined> {
-    return (await lookup.holder()) ?? (await this.holderById(identifier, context));
+    return (await lookup.holder()) ?? (await this.#holderById(identifier, context, lookup));
+  }
+
+  /** Few addresses are a customer's id, so a call asks only once if this one is not. */
+  async #holderById(
+    address: Identifier,
+    context: CallContext,
+    lookup: ClaimLookup,
+  ): Promise<Member | undefined> {
+    const holder = lookup.lacksHolderById ? undefined : await this.holderById(address, context);
+    lookup.lacksHolderById = holder === undefined;
+    return holder;
   }
 
   /** Returns the customer whose id entitles it to the address, whether or not another one has the claim. */
@@ -69,7 +81,7 @@ export class Addresses {
     if (claimant?.customerId === value) return [];
     if (claimant && halfOf(claimant, value) && areLinked(claimant, await members.read(value, context)))
       return [];
-    const named = await this.holderById(address, context);
+    const named = await this.#holderById(address, context, lookup);
     if (named === undefined) return [];
     const rule = await claims.ruleOf(address, context);
     if (rule.isBlocked || rule.removedAtMs > named.removedAtMs) return [];

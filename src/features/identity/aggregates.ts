@@ -130,6 +130,8 @@ const claimed = z.strictObject({
   claimId: z.string(),
   /** Present if the claim creates the customer. */
   beginning: beginning.optional(),
+  /** A caller has chosen the id of that customer, so it may have been used and removed since. */
+  isNamed: z.literal(true).optional(),
 });
 
 export type Claim = z.output<typeof claimed>;

@@ -6,35 +6,50 @@ export interface StoredClaim extends Revised<Claim> {
   readonly hiddenId: string;
 }
 
+interface ClaimReader {
+  /** @param isFirst the call has not changed the claim, so what it has read before will do */
+  claim(isFirst: boolean): Promise<StoredClaim | undefined>;
+  holder(claim: Claim, isFirst: boolean): Promise<Member | undefined>;
+}
+
 /** Reads an identifier's claim and its holder once, for all steps of a call. */
 export class ClaimLookup {
-  readonly #readClaim: () => Promise<StoredClaim | undefined>;
-  readonly #readHolder: (claim: Claim) => Promise<Member | undefined>;
+  /** As `HiddenIds.of` gives them. */
+  readonly hiddenIds: readonly string[];
+  /** The call has seen that no customer holds the address as its id. */
+  lacksHolderById = false;
+  readonly #reader: ClaimReader;
+  #isFirst = true;
   #claim: Promise<StoredClaim | undefined> | undefined;
   #holder: Promise<Member | undefined> | undefined;
 
-  constructor(
-    readClaim: () => Promise<StoredClaim | undefined>,
-    readHolder: (claim: Claim) => Promise<Member | undefined>,
-  ) {
-    this.#readClaim = readClaim;
-    this.#readHolder = readHolder;
+  constructor(hiddenIds: readonly string[], reader: ClaimReader) {
+    this.hiddenIds = hiddenIds;
+    this.#reader = reader;
   }
 
   /** The claim may be unfinished. */
   claim(): Promise<StoredClaim | undefined> {
-    this.#claim ??= this.#readClaim();
+    this.#claim ??= this.#reader.claim(this.#isFirst);
     return this.#claim;
   }
 
   holder(): Promise<Member | undefined> {
-    this.#holder ??= this.claim().then((stored) => stored && this.#readHolder(stored.state));
+    this.#holder ??= this.claim().then(
+      (stored) => stored && this.#reader.holder(stored.state, this.#isFirst),
+    );
     return this.#holder;
   }
 
   /** A step that may change the claim or its holder must call this. */
   invalidate(): void {
+    this.#isFirst = false;
     this.#claim = undefined;
     this.#holder = undefined;
+  }
+
+  /** Records the holder that this call has just given the identifier to. */
+  record(holder: Member): void {
+    this.#holder = Promise.resolve(holder);
   }
 }

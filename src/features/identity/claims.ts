@@ -2,25 +2,24 @@ import { untilDecided } from '../../core/attempts.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Identifier } from '../../core/people.js';
+import { NEVER_REMOVED, removalPositionOf } from '../../core/stream/removal-guard.js';
 import { uuidBytes, uuidText } from '../../lib/uuid.js';
 import type { Random } from '../../ports/random.js';
-import { ANY, type OwnStreams, STREAM_EXISTS, unchanged } from '../own-streams.js';
 import {
-  type Beginning,
-  type Claim,
-  claim,
-  identity,
-  type LinkHalf,
-  NO_RULE,
-  type Rule,
-  rule,
-} from './aggregates.js';
+  ANY,
+  type CustomerStates,
+  type OwnStreams,
+  type Revised,
+  STREAM_EXISTS,
+  unchanged,
+} from '../own-streams.js';
+import { type Beginning, type Claim, claim, identity, NO_RULE, type Rule, rule } from './aggregates.js';
 import { ClaimLookup, type StoredClaim } from './claim-lookup.js';
 import type { HiddenIds } from './hidden-ids.js';
 import type { Member, Members } from './members.js';
 
 /** The customer to give a free identifier to. With `beginning`, the claim creates it. */
-export type Claimant = { customerId: string; beginning?: Beginning };
+export type Claimant = Omit<Claim, 'claimId'>;
 
 export interface Withdrawal {
   readonly purpose: string;
@@ -57,10 +56,37 @@ export class Claims {
   }
 
   lookUp(identifier: Identifier, context: CallContext): ClaimLookup {
-    return new ClaimLookup(
-      async () => (await this.all(identifier, context))[0],
-      (staked) => this.holderOf(staked, context),
-    );
+    const hiddenIds = this.hiddenIds.of(identifier);
+    return new ClaimLookup(hiddenIds, {
+      claim: async () => (await this.#claimsAt(hiddenIds, context))[0],
+      holder: (staked) => this.holderOf(staked, context),
+    });
+  }
+
+  /**
+   * As `ruleOf` and `lookUp`, with one read for both.
+   * @param known a customer that the call reads anyway, and that may be the holder
+   */
+  async inspect(
+    identifier: Identifier,
+    context: CallContext,
+    known?: { readonly customerId: string; read(): Promise<Member> },
+  ): Promise<{ rule: CheckedRule; lookup: ClaimLookup }> {
+    const hiddenIds = this.hiddenIds.of(identifier);
+    const read: CustomerStates[] = [];
+    const rules: (Revised<Rule> | undefined)[] = [];
+    for (const hiddenId of hiddenIds) {
+      const states = await this.streams.statesOf(hiddenId, [rule, claim], context);
+      read.push(states);
+      rules.push(await states.get(rule));
+    }
+    const lookup = new ClaimLookup(hiddenIds, {
+      claim: async (isFirst) => (await this.#claimsAt(hiddenIds, context, isFirst ? read : undefined))[0],
+      holder: async (staked, isFirst) =>
+        (isFirst && known?.customerId === staked.customerId && ifHolder(await known.read(), staked)) ||
+        (await this.holderOf(staked, context)),
+    });
+    return { rule: combined(rules), lookup };
   }
 
   /**
@@ -80,7 +106,7 @@ export class Claims {
       const current = await lookup.holder();
       if (current !== undefined) return current;
       lookup.invalidate();
-      const stored = earlier ?? (await this.stake(identifier, checked, claimant, context));
+      const stored = earlier ?? (await this.stake(lookup, checked, claimant, context));
       if (stored === undefined) {
         if ((await this.ruleOf(identifier, context)).revision !== checked.revision) throw overtaken();
         return undefined;
@@ -88,7 +114,10 @@ export class Claims {
       const holder = earlier
         ? await this.complete(identifier, stored.state, context)
         : await this.completeOwn(identifier, stored.state, context);
-      if (holder !== undefined) return holder;
+      if (holder !== undefined) {
+        lookup.record(holder);
+        return holder;
+      }
       await this.streams.remove(stored.hiddenId, claim, stored.revision, context);
       if (earlier === undefined) throw overtaken();
       return undefined;
@@ -153,19 +182,14 @@ export class Claims {
     }
   }
 
-  async ruleOf(identifier: Identifier, context: CallContext): Promise<CheckedRule> {
-    let { removedAtMs, isBlocked } = NO_RULE;
-    let revision: number | undefined;
-    const recordIds: string[] = [];
-    for (const [at, hiddenId] of this.hiddenIds.of(identifier).entries()) {
-      const found = await this.streams.get(hiddenId, rule, context);
-      if (found === undefined) continue;
-      if (at === 0) revision = found.revision;
-      removedAtMs = Math.max(removedAtMs, found.state.removedAtMs);
-      isBlocked ||= found.state.isBlocked;
-      recordIds.push(...(found.state.recordIds ?? []));
-    }
-    return { removedAtMs, isBlocked, recordIds, revision };
+  ruleOf(identifier: Identifier, context: CallContext): Promise<CheckedRule> {
+    return this.ruleAt(this.hiddenIds.of(identifier), context);
+  }
+
+  async ruleAt(hiddenIds: readonly string[], context: CallContext): Promise<CheckedRule> {
+    const rules: (Revised<Rule> | undefined)[] = [];
+    for (const hiddenId of hiddenIds) rules.push(await this.streams.get(hiddenId, rule, context));
+    return combined(rules);
   }
 
   async suppress(
@@ -218,23 +242,30 @@ export class Claims {
     }
   }
 
-  private async all(identifier: Identifier, context: CallContext): Promise<StoredClaim[]> {
+  private all(identifier: Identifier, context: CallContext): Promise<StoredClaim[]> {
+    return this.#claimsAt(this.hiddenIds.of(identifier), context);
+  }
+
+  async #claimsAt(
+    hiddenIds: readonly string[],
+    context: CallContext,
+    read?: readonly CustomerStates[],
+  ): Promise<StoredClaim[]> {
     const claims: StoredClaim[] = [];
-    for (const hiddenId of this.hiddenIds.of(identifier)) {
-      const found = await this.streams.get(hiddenId, claim, context);
+    for (const [at, hiddenId] of hiddenIds.entries()) {
+      const found = await (read ? read[at]!.get(claim) : this.streams.get(hiddenId, claim, context));
       if (found !== undefined) claims.push({ hiddenId, state: found.state, revision: found.revision });
     }
     return claims;
   }
 
-  private async holderOf({ customerId, claimId }: Claim, context: CallContext): Promise<Member | undefined> {
-    const member = await this.members.read(customerId, context);
-    return member.identifiers.some((identifier) => identifier.claimId === claimId) ? member : undefined;
+  private async holderOf(staked: Claim, context: CallContext): Promise<Member | undefined> {
+    return ifHolder(await this.members.read(staked.customerId, context), staked);
   }
 
   /** Makes the first write of a claim. Returns undefined if another caller was first, or the rule has changed. */
-  async stake(identifier: Identifier, checked: CheckedRule, claimant: Claimant, context: CallContext) {
-    const hiddenId = this.hiddenIds.of(identifier)[0]!;
+  async stake(lookup: ClaimLookup, checked: CheckedRule, claimant: Claimant, context: CallContext) {
+    const hiddenId = lookup.hiddenIds[0]!;
     const state: Claim = { ...claimant, claimId: uuidText(this.random.uuid()) };
     const change = {
       events: [{ type: 'claimed', data: state }],
@@ -245,14 +276,15 @@ export class Claims {
     return revision === undefined ? undefined : { hiddenId, state, revision };
   }
 
-  /** Completes a claim whose new customer also gets its half of a link. Returns false if another caller was first. */
-  async completeLinked(
+  /** Completes a claim, or removes it if nobody ever can. Returns its holder. */
+  async finish(
     identifier: Identifier,
-    staked: Claim,
-    half: LinkHalf,
+    stored: StoredClaim,
     context: CallContext,
-  ): Promise<boolean> {
-    return (await this.addIdentifier(identifier, staked, [half], context)) !== undefined;
+  ): Promise<Member | undefined> {
+    const holder = await this.complete(identifier, stored.state, context);
+    if (holder === undefined) await this.streams.remove(stored.hiddenId, claim, stored.revision, context);
+    return holder;
   }
 
   /** As `complete`, for a claim of this call. A customer that it creates needs no read. */
@@ -262,7 +294,7 @@ export class Claims {
     context: CallContext,
   ): Promise<Member | undefined> {
     const { customerId, claimId, beginning } = staked;
-    const revision = await this.addIdentifier(identifier, staked, [], context);
+    const revision = await this.addIdentifier(identifier, staked, context);
     if (beginning === undefined || revision === undefined) return await this.holderOf(staked, context);
     return {
       ...identity.initial,
@@ -278,37 +310,21 @@ export class Claims {
    * the same reason it does nothing after a release or a removal, and the result is then undefined.
    */
   private async complete(identifier: Identifier, staked: Claim, context: CallContext) {
-    await this.addIdentifier(identifier, staked, [], context);
+    await this.addIdentifier(identifier, staked, context);
     return await this.holderOf(staked, context);
   }
 
   private async addIdentifier(
-    { kind, value }: Identifier,
+    identifier: Identifier,
     staked: Claim,
-    links: readonly LinkHalf[],
     context: CallContext,
   ): Promise<number | undefined> {
-    const { customerId, claimId, beginning } = staked;
-    const added = { type: 'identifier-added', data: { kind, value, claimId } } as const;
-    const linked = links.map((data) => ({ type: 'linked', data }) as const);
-    const change = beginning
-      ? {
-          events: [{ type: 'began', data: inStoredOrder(beginning) } as const, added, ...linked],
-          expected: ANY,
-        }
-      : { events: [added], expected: STREAM_EXISTS };
-    try {
-      return await this.streams.append(
-        customerId,
-        identity,
-        { ...change, appendId: uuidBytes(claimId)! },
-        context,
-      );
-    } catch (thrown) {
-      // Two callers have completed the claim, one of them with a link.
-      if (RingfoldError.from(thrown).code !== 'APPEND_ID_REUSED') throw thrown;
-      return undefined;
-    }
+    const change = {
+      ...completionOf(identifier, staked),
+      expected: staked.beginning ? ANY : STREAM_EXISTS,
+      notRemovedAfter: staked.isNamed && NEVER_REMOVED,
+    };
+    return await this.streams.append(staked.customerId, identity, change, context).catch(unlessTooLate);
   }
 
   private async redactValue({ customerId, claimId }: Claim, context: CallContext): Promise<void> {
@@ -322,6 +338,36 @@ export class Claims {
     const events = [{ type: 'identifier-released', data: { claimId } }] as const;
     await this.streams.append(customerId, identity, { events, expected: STREAM_EXISTS }, context);
   }
+}
+
+/** Returns the second write of a claim. */
+export function completionOf({ kind, value }: Identifier, { claimId, beginning }: Claim) {
+  const added = { type: 'identifier-added', data: { kind, value, claimId } } as const;
+  const events = beginning ? [{ type: 'began', data: inStoredOrder(beginning) } as const, added] : [added];
+  return { events, appendId: uuidBytes(claimId)! };
+}
+
+/** Ignores that a guard has refused a write, or that two callers have completed a claim, one of them with a link. */
+export function unlessTooLate(thrown: unknown): undefined {
+  if (RingfoldError.from(thrown).code !== 'APPEND_ID_REUSED' && removalPositionOf(thrown) === undefined)
+    throw thrown;
+}
+
+function ifHolder(member: Member, { claimId }: Claim): Member | undefined {
+  return member.identifiers.some((identifier) => identifier.claimId === claimId) ? member : undefined;
+}
+
+/** @param rules one for each key */
+function combined(rules: readonly (Revised<Rule> | undefined)[]): CheckedRule {
+  let { removedAtMs, isBlocked } = NO_RULE;
+  const recordIds: string[] = [];
+  for (const found of rules) {
+    if (found === undefined) continue;
+    removedAtMs = Math.max(removedAtMs, found.state.removedAtMs);
+    isBlocked ||= found.state.isBlocked;
+    recordIds.push(...(found.state.recordIds ?? []));
+  }
+  return { removedAtMs, isBlocked, recordIds, revision: rules[0]?.revision };
 }
 
 function overtaken(): RingfoldError {

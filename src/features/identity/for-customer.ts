@@ -51,10 +51,10 @@ export class GuardedRound {
     sender: IdentifyRequest,
     context: CallContext,
   ): Promise<{ recipient: Recipient; identified: IdentifyResult } | 'suppressed'> {
-    const identified = await this.#people.identify(sender, context);
+    const { identified, aloneAt } = await this.#people.admit(sender, context);
     const { status, customerId } = identified;
     if (status === 'suppressed') return status;
-    return { recipient: { customerId, notRemovedAfter: this.#guards.of(customerId) }, identified };
+    return { recipient: { customerId, notRemovedAfter: this.#guards.of(customerId), aloneAt }, identified };
   }
 
   /** Returns undefined if the guard has refused a write. The next round must then admit the sender again. */

@@ -18,7 +18,7 @@ import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
 import { asBuffer } from '../../lib/bytes.js';
 import { shorten } from '../../lib/shorten.js';
 import { unchanged } from '../own-streams.js';
-import { type Beginning, type Claim, identity } from './aggregates.js';
+import { type Beginning, identity } from './aggregates.js';
 import type { ClaimLookup } from './claim-lookup.js';
 import type { CheckedRule, Claimant } from './claims.js';
 import {
@@ -26,6 +26,7 @@ import {
   byStrength,
   CUSTOMER_ID,
   EMAIL,
+  isAddressId,
   isJunk,
   isSameIdentifier,
   nameOf,
@@ -34,23 +35,40 @@ import {
 } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { BROWSER_EVIDENCE, CONTEXT_EVIDENCE, confirms, isByBrowser, isByContext } from './link-marks.js';
-import { isJoined, type JoinOutcome } from './links.js';
-import { areLinked, halfOf, type Member } from './members.js';
+import {
+  type DeviceLink,
+  type Grounds,
+  isFreeDevice,
+  isJoined,
+  type JoinOutcome,
+  type LinkRecord,
+} from './links.js';
+import { areLinked, halfOf, type Member, type Members } from './members.js';
 import { redactMentions } from './mentions.js';
-import { createCustomer } from './new-customer.js';
+import { createCustomer, type Stake } from './new-customer.js';
 import type { IdentityParts } from './parts.js';
 import { isKnown } from './person-graph.js';
 import { endDisprovedLinks, endLinksInTheWay, sideOf } from './provisional-links.js';
 import { recordNamedSale } from './related-customers.js';
 import { TakeBack } from './take-back.js';
 
+const CONTACT_GROUNDS = { by: EMAIL, evidence: CONTACT_EVIDENCE };
+
 /** An identifier that no guard has refused, with its rule. */
-type Usable = Identifier & CheckedRule;
+type Usable = Identifier & CheckedRule & { readonly lookup: ClaimLookup };
+
+/** The customer that a new customer is linked to by its first entry. It exists, or a claim will begin it. */
+type Partner = { readonly name: Usable; readonly customerId: string } & (
+  | { readonly device: Member; readonly stake?: undefined }
+  | { readonly stake: Stake }
+);
 
 /** One attempt of `identify`. Every step can be repeated, so a retry finishes what a failure has left. */
 export class Identification {
   /** A customer of each person in which a link of this call, or of an earlier try, may have brought profiles together. */
   readonly joinedIds = new Set<string>();
+  /** As in `Recipient`. */
+  aloneAt: number | undefined;
   private readonly parts: IdentityParts;
   private readonly guards: RemovalGuards;
   private readonly request: IdentifyRequest;
@@ -66,9 +84,11 @@ export class Identification {
   /** This attempt has given the customer an identifier, or has linked a known customer to it. */
   private hasNewNames = false;
   private hasKeys = true;
-  /** By kind of identifier. */
-  private readonly lookups = new Map<string, ClaimLookup>();
-  private named: Promise<Member> | undefined;
+  /** This attempt has written to the subject since it has read it. */
+  #isSubjectStale = false;
+  /** Another caller has completed the claim by which this attempt has created the subject. */
+  #isCreator = false;
+  #named: ReturnType<Members['inspect']> | undefined;
 
   constructor(parts: IdentityParts, request: IdentifyRequest, guards: RemovalGuards, context: CallContext) {
     this.guards = guards;
@@ -94,7 +114,9 @@ export class Identification {
   /** Returns the names that were suppressed after this attempt had checked them, if there are any. */
   private async suppressedSince(): Promise<Set<string> | false> {
     const names = this.checkedNames;
-    const rules = await Promise.all(names.map((one) => this.parts.claims.ruleOf(one, this.context)));
+    const rules = await Promise.all(
+      names.map((one) => this.parts.claims.ruleAt(one.lookup.hiddenIds, this.context)),
+    );
     const suppressed = names.filter((one, at) => rules[at]!.removedAtMs > one.removedAtMs);
     return suppressed.length > 0 && new Set(suppressed.map(nameOf));
   }
@@ -120,7 +142,8 @@ export class Identification {
     const { given, contact } = givenNames(request, this.marksLinks);
     if (request.isDryRun) this.hasKeys = await parts.hiddenIds.load(context);
     else await parts.hiddenIds.loadOrCreate(context);
-    this.prefetch(request.isDryRun ? given.slice(0, 1) : given);
+    // This read travels together with those of the rules. Its failure counts only in a step that needs the answer.
+    if (given[0]?.kind === CUSTOMER_ID && !isJunk(given[0])) this.#readNamed().catch(() => undefined);
     let usable = await this.screen(given);
     if (usable.length === 0) throw this.namesNobody();
     this.usable = usable;
@@ -133,10 +156,11 @@ export class Identification {
       found = await this.find(usable[0]!);
     }
     const [naming, ...others] = usable as [Usable, ...Usable[]];
-    if (found !== undefined && this.mayBeNew(found)) {
-      const created = await this.create(found.customerId, others);
+    if (visitor === undefined && this.mayBeNew(naming, found)) {
+      const created = await this.create(naming, others);
       if (created !== undefined) return created;
-      found = await parts.members.read(found.customerId, context);
+      this.#named = undefined;
+      found = await this.find(naming);
     }
     const isNew = found === undefined || (await parts.members.presence(found, context)) !== 'found';
     // A stranger who shares a removed person's address or device is not that person. A new customer may be.
@@ -161,90 +185,144 @@ export class Identification {
       await parts.claims.restore(subject, context);
     await this.recordRefusals(subject);
     if (request.namedSale) await recordNamedSale(parts, subject, request.namedSale, context);
-    return this.result(isNew && isCreated ? 'created' : 'found', subject.customerId, removedAtMs);
-  }
-
-  /** These reads travel together with those of the rules. A failure counts only in a step that needs the answer. */
-  private prefetch(given: readonly Identifier[]): void {
-    for (const one of given.filter((identifier) => !isJunk(identifier)))
-      (one.kind === CUSTOMER_ID ? this.find(one) : this.lookUp(one).claim()).catch(() => undefined);
-  }
-
-  private lookUp(identifier: Identifier): ClaimLookup {
-    const lookup = this.lookups.get(identifier.kind) ?? this.parts.claims.lookUp(identifier, this.context);
-    this.lookups.set(identifier.kind, lookup);
-    return lookup;
-  }
-
-  /** Whether to try `create`. Imports often name customers that have events, and must mark their links. */
-  private mayBeNew({ customerId, revision }: Member): boolean {
-    const { isDryRun, isImported, namedSale } = this.request;
-    if (revision !== undefined || isDryRun || isImported || namedSale) return false;
-    return (
-      this.guards.of(customerId) === NEVER_REMOVED &&
-      this.usable[0]!.kind === CUSTOMER_ID &&
-      this.checkedNames.every((one) => one.removedAtMs === 0)
+    return this.result(
+      (isNew && isCreated) || this.#isCreator ? 'created' : 'found',
+      subject.customerId,
+      removedAtMs,
     );
   }
 
+  /** Whether to try `create`. Imports often name customers that have events, and must mark their links. */
+  private mayBeNew(naming: Usable, found: Member | undefined): boolean {
+    const { isDryRun, isImported, namedSale } = this.request;
+    if (isDryRun || isImported || namedSale || naming.kind === ANONYMOUS) return false;
+    if (
+      this.guards.of(naming.value) !== NEVER_REMOVED ||
+      this.checkedNames.some((one) => one.removedAtMs > 0)
+    )
+      return false;
+    return naming.kind === CUSTOMER_ID ? found!.revision === undefined : found === undefined;
+  }
+
   /**
-   * Begins a customer, and links a new device with one entry for each of the two. Returns undefined if the customer is not
-   * new. The order of the writes is that of any claim and any link: docs/internals/decisions/0043-links-have-two-halves.md.
+   * Begins a customer with one entry, which also has its first identifier and its half of a link. Returns undefined if the
+   * customer is not new. The order of the writes is that of any claim and any link:
+   * docs/internals/decisions/0043-links-have-two-halves.md.
    */
-  private async create(customerId: string, others: readonly Usable[]): Promise<IdentifyResult | undefined> {
+  private async create(naming: Usable, others: readonly Usable[]): Promise<IdentifyResult | undefined> {
     const { parts, context } = this;
-    const device =
-      others.length === 1 && this.contact === undefined ? await this.stakeDevice(others[0]!) : undefined;
-    const record = parts.links.recordOf({ by: ANONYMOUS, evidence: this.markOf({ links: [] }) }, context);
-    const links = device ? [{ customerId: device.customerId, isAnonymous: true, ...record }] : [];
-    const beginning = this.beginningOf(this.request.isGuest ? 'guest' : 'account', 0);
-    let subject = await createCustomer(parts, { customerId, beginning, links }, context);
+    const isNamed = naming.kind === CUSTOMER_ID;
+    const claimant = isNamed ? this.#namedClaimant(naming) : this.newClaimant(naming);
+    const { customerId, beginning } = claimant;
+    const isBlank = !isNamed || (await this.#readNamed()).isBlank;
+    if (isBlank === false) return undefined;
+    // Any caller can complete a claim, so one must not begin a customer that may have a past.
+    const takesName = isBlank && parts.catalog.featureLevel >= FEATURE_LEVELS.namedClaims;
+    const name = isNamed ? others.find(({ kind }) => takesName && kind !== ANONYMOUS) : naming;
+    const stake = name && (await this.#stake(name, claimant));
+    if (!isNamed && stake === undefined) return undefined;
+    let rest = others.filter((one) => one !== stake?.identifier);
+    const partner = await this.#partnerAmong(rest, isBlank === true && !isAddressId(customerId));
+    const isContact = partner !== undefined && partner.name === this.contact;
+    const grounds = isContact ? CONTACT_GROUNDS : { by: ANONYMOUS, evidence: this.markOf({ links: [] }) };
+    const record = parts.links.recordOf(grounds, context);
+    const links = partner ? [{ customerId: partner.customerId, isAnonymous: !isContact, ...record }] : [];
+    let subject = await createCustomer(parts, { customerId, beginning, stake, links }, context);
     if (subject === undefined) {
-      // If the attempt ends early, `Claims.takeBack` finds only a finished claim.
-      if (device !== undefined) await this.holderOrNew(others[0]!);
+      // If the attempt ends early, `Claims.takeBack` finds only finished claims.
+      const holder = await this.#finish(stake);
+      await this.#finish(partner?.stake);
+      this.#isCreator = !isNamed && holder !== undefined;
+      this.hasNewNames ||= holder !== undefined && name!.kind === EMAIL;
       return undefined;
     }
-    this.markBegun(customerId);
-    const half = { customerId, isAnonymous: false, ...record };
-    if (device && (await parts.claims.completeLinked(others[0]!, device, half, context))) {
-      this.linked.push(device.customerId);
-      // The device was never without its link, so a removal that has suppressed it has suppressed the customer too.
-      this.usable = this.usable.slice(0, 1);
-    } else {
-      if (device !== undefined) await parts.links.withdraw(subject, device.customerId, context);
+    if (stake === undefined) this.markBegun(customerId);
+    else name!.lookup.record(subject);
+    this.aloneAt = subject.revision;
+    if (partner && (await this.#completeLink(subject, partner, record))) {
+      rest = rest.filter((one) => one !== partner.name);
+      if (isContact) this.usesContact = true;
+      else this.linked.push(partner.customerId);
+    } else if (partner) {
+      await parts.links.withdraw(subject, partner.customerId, context);
+      await this.#finish(partner.stake);
       subject = { ...subject, links: [] };
-      await this.attachAll(subject, others);
+      this.#isSubjectStale = true;
     }
+    // A rule guards its claim, and a new device was never without its link. So a removal that has suppressed one of the
+    // other names, and that concerns the customer, has suppressed this one too.
+    if (rest.length === 0) this.usable = [naming];
+    await this.attachAll(subject, rest);
     await this.recordRefusals(subject);
     return this.result('created', customerId, 0);
   }
 
-  /** Returns an unfinished claim if the identifier is a device that nobody has claimed. */
-  private async stakeDevice(identifier: Usable): Promise<Claim | undefined> {
-    const lookup = this.lookUp(identifier);
-    if (identifier.kind !== ANONYMOUS || (await lookup.claim()) !== undefined) return undefined;
+  /** Makes the first write of a claim that begins its customer. Returns undefined unless the identifier was free. */
+  async #stake(identifier: Usable, claimant: Claimant): Promise<Stake | undefined> {
+    const { lookup } = identifier;
+    if ((await lookup.claim()) !== undefined || (await this.find(identifier)) !== undefined) return undefined;
     lookup.invalidate();
-    const staked = await this.parts.claims.stake(
-      identifier,
-      identifier,
-      this.newClaimant(identifier),
-      this.context,
-    );
-    if (staked !== undefined) this.markBegun(staked.state.customerId);
-    return staked?.state;
+    const claim = await this.parts.claims.stake(lookup, identifier, claimant, this.context);
+    if (claim !== undefined) this.markBegun(claimant.customerId);
+    return claim && { identifier, claim };
+  }
+
+  async #finish(stake: Stake | undefined): Promise<Member | undefined> {
+    return stake && (await this.parts.claims.finish(stake.identifier, stake.claim, this.context));
+  }
+
+  /**
+   * Returns the customer of the name that `attachAll` would take next, if no guard can refuse its link to a new customer.
+   * @param lacksAddress the new customer has no own address, so a contact counts
+   */
+  async #partnerAmong(names: readonly Usable[], lacksAddress: boolean): Promise<Partner | undefined> {
+    const name = this.contact ?? names[0];
+    if (name === undefined || names.some(({ kind }) => kind !== ANONYMOUS)) return undefined;
+    if (name === this.contact && !lacksAddress) return undefined;
+    const device = await name.lookup.holder();
+    if (device !== undefined)
+      return isFreeDevice(device) ? { name, customerId: device.customerId, device } : undefined;
+    const stake = await this.#stake(name, this.newClaimant(name));
+    return stake && { name, customerId: stake.claim.state.customerId, stake };
+  }
+
+  /** Gives the partner its half. Returns false if another caller has changed or begun the partner. */
+  async #completeLink(subject: Member, partner: Partner, record: LinkRecord): Promise<boolean> {
+    const { parts, context } = this;
+    if (partner.stake !== undefined) {
+      const { customerId, stake } = partner;
+      const links = [{ customerId: subject.customerId, isAnonymous: false, ...record }];
+      const beginning = stake.claim.state.beginning!;
+      return (await createCustomer(parts, { customerId, beginning, stake, links }, context)) !== undefined;
+    }
+    const link = await parts.links.completeAt(partner.device, subject, record, context);
+    if (link === undefined) partner.name.lookup.invalidate();
+    else this.#recordDeviceLink(subject, link);
+    return link !== undefined;
+  }
+
+  #recordDeviceLink(subject: Member, { mayHaveProfile }: DeviceLink): void {
+    if (!mayHaveProfile) return;
+    this.aloneAt = undefined;
+    if (!this.request.isFromBrowser) this.joinedIds.add(subject.customerId);
   }
 
   /** Returns the identifiers that are neither junk nor blocked. */
   private async screen(given: readonly Identifier[]): Promise<Usable[]> {
+    const { customerId } = this.request;
+    const named =
+      customerId === undefined
+        ? undefined
+        : { customerId, read: async () => (await this.#readNamed()).member };
     const usable: Usable[] = [];
-    const rules = await Promise.all(
-      given.map((one) => (isJunk(one) ? undefined : this.parts.claims.ruleOf(one, this.context))),
+    const inspected = await Promise.all(
+      given.map((one) => (isJunk(one) ? undefined : this.parts.claims.inspect(one, this.context, named))),
     );
     for (const [at, identifier] of given.entries()) {
-      const rule = rules[at];
-      if (rule === undefined || rule.isBlocked)
-        this.refuse(identifier, rule === undefined ? 'junk' : 'blocked');
-      else usable.push({ kind: identifier.kind, value: identifier.value, ...rule });
+      const one = inspected[at];
+      if (one === undefined || one.rule.isBlocked)
+        this.refuse(identifier, one === undefined ? 'junk' : 'blocked');
+      else usable.push({ kind: identifier.kind, value: identifier.value, lookup: one.lookup, ...one.rule });
     }
     return usable;
   }
@@ -260,12 +338,14 @@ export class Identification {
     });
   }
 
-  private find(identifier: Identifier): Promise<Member | undefined> {
-    const { members, addresses } = this.parts;
-    if (identifier.kind !== CUSTOMER_ID)
-      return addresses.holder(identifier, this.context, this.lookUp(identifier));
-    this.named ??= members.read(identifier.value, this.context);
-    return this.named;
+  private async find(identifier: Usable): Promise<Member | undefined> {
+    if (identifier.kind === CUSTOMER_ID) return (await this.#readNamed()).member;
+    return await this.parts.addresses.holder(identifier, this.context, identifier.lookup);
+  }
+
+  #readNamed(): ReturnType<Members['inspect']> {
+    this.#named ??= this.parts.members.inspect(this.request.customerId!, this.context);
+    return this.#named;
   }
 
   /** Whether the customer has nothing but its name, as after a call that failed before it could link the customer. */
@@ -298,7 +378,7 @@ export class Identification {
   }
 
   private async holderOrNew(identifier: Usable) {
-    const holder = await this.lookUp(identifier).holder();
+    const holder = await identifier.lookup.holder();
     if (holder !== undefined) return { subject: holder, isCreated: false };
     const claimant = this.newClaimant(identifier);
     const subject = await this.take(identifier, claimant);
@@ -307,7 +387,15 @@ export class Identification {
     return { subject, isCreated };
   }
 
-  private newClaimant({ kind, removedAtMs }: Usable): Claimant {
+  #namedClaimant({ value: customerId }: Usable): Claimant & { beginning: Beginning } {
+    return {
+      customerId,
+      beginning: this.beginningOf(this.request.isGuest ? 'guest' : 'account', 0),
+      isNamed: true,
+    };
+  }
+
+  private newClaimant({ kind, removedAtMs }: Usable): Claimant & { beginning: Beginning } {
     const isDevice = kind === ANONYMOUS;
     const customerId = `${isDevice ? 'anon' : 'cus'}_${asBuffer(this.parts.random.uuid()).toString('hex')}`;
     return { customerId, beginning: this.beginningOf(isDevice ? 'anonymous' : 'guest', removedAtMs) };
@@ -319,20 +407,14 @@ export class Identification {
 
   private take(identifier: Usable, claimant: Claimant): Promise<Member> {
     const { kind, value } = identifier;
-    return this.parts.claims.take(
-      { kind, value },
-      identifier,
-      claimant,
-      this.context,
-      this.lookUp(identifier),
-    );
+    return this.parts.claims.take({ kind, value }, identifier, claimant, this.context, identifier.lookup);
   }
 
   private async attachAll(subject: Member, identifiers: readonly Usable[]): Promise<void> {
     await this.settleAddress(subject);
     const names = identifiers.filter(({ kind }) => kind !== ANONYMOUS);
     for (const identifier of names) await this.attach(subject, identifier);
-    if (this.contact !== undefined) await this.attachContact(subject, this.contact);
+    if (this.contact !== undefined && !this.usesContact) await this.attachContact(subject, this.contact);
     // A link that ends here no longer makes the device that of the subject's own person.
     if (names.length > 0 || this.contact !== undefined) await this.endDisproved(subject);
     for (const device of identifiers.slice(names.length)) await this.attach(subject, device);
@@ -370,7 +452,7 @@ export class Identification {
   /** The contact belongs to a guest of its own, so that there is a link to end. */
   private async attachContact(subject: Member, contact: Usable): Promise<void> {
     if (!this.isAfter(contact.removedAtMs) || (await this.hasOwnAddress(subject.customerId))) return;
-    await this.parts.addresses.settle(contact, this.context, this.lookUp(contact));
+    await this.parts.addresses.settle(contact, this.context, contact.lookup);
     const { subject: guest, isCreated } = await this.holderOrNew(contact);
     // A guard would have to read the whole person for each further account.
     const isFull =
@@ -390,7 +472,7 @@ export class Identification {
     const { customerId } = subject;
     const address = this.usable.find(({ kind }) => kind === EMAIL);
     if (address === undefined || !this.isAfter(address.removedAtMs)) return;
-    const pair = await this.parts.addresses.settle(address, this.context, this.lookUp(address));
+    const pair = await this.parts.addresses.settle(address, this.context, address.lookup);
     if (pair.length > 0) this.joinedIds.add(pair[0]!);
     else if (halfOf(subject, address.value) !== undefined) this.joinedIds.add(customerId);
     this.hasNewNames ||= pair.length > 0;
@@ -405,13 +487,14 @@ export class Identification {
     // A device always has a customer of its own, so that unlinking it takes its events along.
     if (kind === ANONYMOUS && !staysFree)
       return await this.join(subject, (await this.holderOrNew(identifier)).subject, identifier);
-    let holder = await this.lookUp(identifier).holder();
+    let holder = await identifier.lookup.holder();
     if (holder === undefined) {
       if (staysFree) return;
       if (subject.identifiers.length >= IDENTITY_LIMITS.identifiersMax)
         return this.refuse(identifier, 'too-many-identifiers');
       holder = await this.take(identifier, { customerId: subject.customerId });
       this.hasNewNames ||= kind === EMAIL;
+      this.#isSubjectStale = true;
     }
     if (holder.customerId !== subject.customerId) await this.join(subject, holder, identifier);
   }
@@ -442,6 +525,7 @@ export class Identification {
     const grounds = { by, evidence, isImported: this.request.isImported };
     const isSettled =
       areLinked(subject, other) && !confirms(grounds, halfOf(other, subject.customerId)!, !isKnown(other));
+    if (!isSettled && (await this.#linkAsRead(subject, other, grounds))) return 'linked';
     const outcome = isSettled
       ? 'unchanged'
       : await this.parts.links.join(subject.customerId, other.customerId, grounds, this.context);
@@ -451,6 +535,16 @@ export class Identification {
       this.joinedIds.add(subject.customerId);
     this.hasNewNames ||= isNew && isKnown(other);
     return outcome;
+  }
+
+  async #linkAsRead(subject: Member, other: Member, grounds: Grounds): Promise<boolean> {
+    const isCurrent = !this.#isSubjectStale;
+    this.#isSubjectStale = true;
+    const link = isCurrent
+      ? await this.parts.links.joinAsRead(subject, other, grounds, this.context)
+      : undefined;
+    if (link !== undefined) this.#recordDeviceLink(subject, link);
+    return link !== undefined;
   }
 
   private markOf(other: Pick<Member, 'links'>): string {

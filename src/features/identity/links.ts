@@ -1,6 +1,7 @@
 import { isActor } from '../../core/access/actor.js';
+import { CUSTOMER } from '../../core/access/caller.js';
 import { untilDecided } from '../../core/attempts.js';
-import type { CallContext, ExpectedRevision } from '../../core/customer-store.js';
+import type { CallContext, ExpectedRevision, StreamGuard } from '../../core/customer-store.js';
 import type { EventOf } from '../../core/model/definition.js';
 import type { RefusalReason } from '../../core/people.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
@@ -14,6 +15,13 @@ import { areLinked, halfOf, type Member, type Members, wasRemoved } from './memb
 import { areKeptApart, haveRivalAccounts, isKnown, mayJoinByPhone, passedLimit } from './person-graph.js';
 
 const BACKOFF_MS_MAX = 128;
+const NO_PROFILE: readonly StreamGuard[] = [{ aggregateType: CUSTOMER, expected: unchanged(undefined) }];
+
+/** A new link to a device. */
+export interface DeviceLink {
+  /** If false, the device had none when the link was made. */
+  readonly mayHaveProfile: boolean;
+}
 
 export type JoinOutcome = 'linked' | 'confirmed' | 'unchanged' | RefusalReason;
 
@@ -22,11 +30,13 @@ export function isJoined(outcome: JoinOutcome): outcome is Exclude<JoinOutcome, 
 }
 
 /** Why a link is made: by a kind of identifier, or with an empty `by` on a caller's word. */
-interface Grounds extends Pick<LinkHalf, 'by' | 'evidence'> {
+export interface Grounds extends Pick<LinkHalf, 'by' | 'evidence'> {
   /** An earlier unlink refuses it. That always holds for a link by an identifier. */
   readonly yieldsToUnlink?: boolean | undefined;
   readonly isImported?: boolean | undefined;
 }
+
+export type LinkRecord = Omit<LinkHalf, 'customerId' | 'isAnonymous'> & Pick<Grounds, 'isImported'>;
 
 /**
  * Makes and cuts links. A link exists while both customers have its half, so its second write makes it, either
@@ -54,6 +64,45 @@ export class Links {
    */
   join(firstId: string, secondId: string, grounds: Grounds, context: CallContext): Promise<JoinOutcome> {
     return this.#joins.run(firstId, () => this.joinNow(firstId, secondId, grounds, context));
+  }
+
+  /**
+   * As `join`, for a device without links, at the revisions that the caller has read. Returns undefined if it has not
+   * linked them for any reason, and `join` must decide.
+   */
+  async joinAsRead(
+    member: Member,
+    device: Member,
+    grounds: Grounds,
+    context: CallContext,
+  ): Promise<DeviceLink | undefined> {
+    // After another join, the revision would be out of date.
+    if (member.revision === undefined || !isFreeDevice(device) || this.#joins.isBusy(member.customerId))
+      return undefined;
+    return await this.#joins.run(member.customerId, async () => {
+      if (verdictOf(await this.members.walkKnown(member, context), [device], grounds) !== undefined)
+        return undefined;
+      const record = { isImported: grounds.isImported, ...this.recordOf(grounds, context) };
+      const revision = await this.addHalf(member, device, record, context);
+      if (revision === undefined) return undefined;
+      const link = await this.completeAt(device, member, record, context);
+      if (link === undefined) await this.withdraw({ ...member, revision }, device.customerId, context);
+      return link && (await this.stands(member, device, undefined, context)) ? link : undefined;
+    });
+  }
+
+  /** Makes the second write of a link. Returns undefined if the device has changed since it was read. */
+  async completeAt(
+    device: Member,
+    other: Member,
+    record: LinkRecord,
+    context: CallContext,
+  ): Promise<DeviceLink | undefined> {
+    // Few devices have a profile, so a guard costs less than a read after each link.
+    for (const guards of [NO_PROFILE, undefined])
+      if ((await this.addHalf(device, other, record, context, guards)) !== undefined)
+        return { mayHaveProfile: guards === undefined };
+    return undefined;
   }
 
   /** Returns whether they were linked. `identify` does not join them again. */
@@ -219,11 +268,17 @@ export class Links {
   private addHalf(
     member: Member,
     other: Member,
-    { isImported, ...record }: Omit<LinkHalf, 'customerId' | 'isAnonymous'> & Pick<Grounds, 'isImported'>,
+    { isImported, ...record }: LinkRecord,
     context: CallContext,
+    guards?: readonly StreamGuard[],
   ) {
     const data = { customerId: other.customerId, isAnonymous: !isKnown(other), ...record };
-    const change = { events: [{ type: 'linked', data }] as const, expected: unchanged(member), isImported };
+    const change = {
+      events: [{ type: 'linked', data }] as const,
+      expected: unchanged(member),
+      guards,
+      isImported,
+    };
     return this.streams.append(member.customerId, identity, change, context);
   }
 
@@ -239,6 +294,11 @@ export class Links {
   ) {
     return this.streams.append(customerId, identity, { events: [event], expected }, context);
   }
+}
+
+/** Whether it is a device that is not linked, and that nobody has unlinked. */
+export function isFreeDevice(member: Member): boolean {
+  return !isKnown(member) && member.links.length + member.apart.length === 0;
 }
 
 function actorOf({ principal }: CallContext): string {

@@ -5,7 +5,7 @@ import type { Model } from '../../core/model/model.js';
 import type { CustomerKind } from '../../core/people.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import type { Clock } from '../../ports/clock.js';
-import { ANY, type OwnStreams } from '../own-streams.js';
+import { ANY, type OwnStreams, type Revised } from '../own-streams.js';
 import type { Presence } from '../reading/reading.js';
 import type { Readings } from '../reading/readings.js';
 import { type Beginning, type IdentityState, identity, type LinkHalf } from './aggregates.js';
@@ -33,21 +33,16 @@ export class Members {
   }
 
   async read(customerId: string, context: CallContext): Promise<Member> {
-    const found = await this.streams.get(customerId, identity, context);
-    const { kind, sinceMs, removedAtMs, isIdentified, identifiers, links, apart, refusals } =
-      found?.state ?? identity.initial;
-    return {
-      customerId,
-      revision: found?.revision,
-      kind: found === undefined ? presumedKind(customerId) : kind,
-      sinceMs,
-      removedAtMs,
-      isIdentified,
-      identifiers,
-      links,
-      apart,
-      refusals,
-    };
+    return memberOf(customerId, await this.streams.get(customerId, identity, context));
+  }
+
+  /** As `read`. The same call to the owner may show that the customer never had an event. */
+  async inspect(
+    customerId: string,
+    context: CallContext,
+  ): Promise<{ member: Member; isBlank: boolean | undefined }> {
+    const states = await this.streams.statesOf(customerId, [identity], context);
+    return { member: memberOf(customerId, await states.get(identity)), isBlank: states.isBlank };
   }
 
   /** Returns the person of `start`, nearest customers first. */
@@ -132,6 +127,23 @@ export class Members {
         );
     return Math.max(1, nowMs);
   }
+}
+
+function memberOf(customerId: string, found: Revised<IdentityState> | undefined): Member {
+  const { kind, sinceMs, removedAtMs, isIdentified, identifiers, links, apart, refusals } =
+    found?.state ?? identity.initial;
+  return {
+    customerId,
+    revision: found?.revision,
+    kind: found === undefined ? presumedKind(customerId) : kind,
+    sinceMs,
+    removedAtMs,
+    isIdentified,
+    identifiers,
+    links,
+    apart,
+    refusals,
+  };
 }
 
 /** Imports without `--identify` name guests by their email addresses. */

@@ -7,7 +7,7 @@ import type {
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { hasGuards, type RemovalGuards, writeGuarded } from '../../core/guarded-write.js';
+import { hasGuards, type Recipient, type RemovalGuards, writeGuarded } from '../../core/guarded-write.js';
 import { checkCustomerId } from '../../core/names.js';
 import type {
   Identifier,
@@ -28,14 +28,15 @@ import { checkOrdinary } from '../../core/reserved.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
 import { InnerContext } from '../own-streams.js';
-import { ProfileWriter } from '../profiles/profile-writer.js';
+import { idsWithProfile } from '../profiles/profile-streams.js';
+import { type ProfiledPerson, ProfileWriter } from '../profiles/profile-writer.js';
 import type { Reading } from '../reading/reading.js';
 import { adopt } from './adopt.js';
-import type { IdentityState } from './aggregates.js';
+import { type IdentityState, identity } from './aggregates.js';
 import type { Withdrawal } from './claims.js';
 import { doubtfulJoins } from './doubtful-joins.js';
 import { recordIdentifier } from './held-sales.js';
-import { CUSTOMER_ID, EMAIL, nameOf, normalized } from './identifiers.js';
+import { CUSTOMER_ID, EMAIL, isSameIdentifier, nameOf, normalized } from './identifiers.js';
 import { Identification } from './identify.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { unconfirmedDeviceIds } from './link-marks.js';
@@ -69,12 +70,6 @@ export class NodePeople implements People {
     this.parts = identityParts(environment, catalog);
     this.catalog = catalog;
     this.histories = new PersonHistories(this.parts);
-    const customerIdsOf = async (id: string, context: CallContext) => {
-      // A link that is made meanwhile restates the person itself, so the customers need not be of one moment.
-      const person = await this.parts.readings.glance(context, (reading) => this.membersOf(id, reading));
-      const unconfirmedIds = new Set(unconfirmedDeviceIds(person));
-      return person.map(({ customerId }) => customerId).filter((one) => !unconfirmedIds.has(one));
-    };
     const settleLinks = async (id: string, context: CallContext) => {
       const person = await readPerson(this.parts, id, context);
       await storePresumedLinks(this.parts, person, context).catch((thrown) => {
@@ -86,18 +81,39 @@ export class NodePeople implements People {
       calls: this.parts.readings.calls,
       catalog,
       updates: this.parts.updates,
-      customerIdsOf,
+      personOf: (id, context) => this.#profiledPerson(id, context),
       settleLinks,
     });
   }
 
+  /** A link that is made meanwhile restates the person itself, so the customers need not be of one moment. */
+  #profiledPerson(customerId: string, context: CallContext): Promise<ProfiledPerson> {
+    return this.parts.readings.glance(context, async (reading) => {
+      reading.alwaysWantState(identity.type);
+      const members = await this.membersOf(customerId, reading);
+      const unconfirmedIds = new Set(unconfirmedDeviceIds(members));
+      const confirmed = members.filter((member) => !unconfirmedIds.has(member.customerId));
+      const profiledIds = confirmed.length < 2 ? [] : await idsWithProfile(confirmed, reading);
+      return { customerIds: confirmed.map((member) => member.customerId), profiledIds };
+    });
+  }
+
   async identify(request: IdentifyRequest, caller: CallContext): Promise<IdentifyResult> {
+    return (await this.admit(request, caller)).identified;
+  }
+
+  /** As `identify`, for a caller that writes next. */
+  async admit(
+    request: IdentifyRequest,
+    caller: CallContext,
+  ): Promise<{ identified: IdentifyResult } & Pick<Recipient, 'aloneAt'>> {
     const context = await this.writing(caller);
     return await writeGuarded(hasGuards(this.catalog), context, async (guards) => {
       const identification = new Identification(this.parts, request, guards, context);
       const result = await identification.run();
       for (const id of identification.joinedIds) await this.profiles.restate(id, context, request.isImported);
-      if (result === undefined || result.status === 'suppressed' || request.isDryRun) return result;
+      if (result === undefined) return undefined;
+      if (result.status === 'suppressed' || request.isDryRun) return { identified: result };
       const { customerId } = result;
       try {
         // An import writes its records later, when the link to the contact may have ended.
@@ -112,28 +128,33 @@ export class NodePeople implements People {
         if (guards.record(customerId, thrown)) return undefined;
         throw thrown;
       }
-      return result;
+      return { identified: result, aloneAt: identification.aloneAt };
     });
   }
 
   /** Puts the address that has identified a buyer into a profile without one. */
   async completeProfile(
-    { identifiers, contact = '' }: IdentifyRequest,
-    { customerId, usesContact }: Pick<IdentifyResult, 'customerId' | 'usesContact'>,
+    request: IdentifyRequest,
+    identified: Pick<IdentifyResult, 'customerId' | 'usesContact'>,
     context: CallContext,
     firstWrite?: FirstWrite,
   ): Promise<void> {
+    const { customerId, usesContact } = identified;
+    const address = buyerAddressOf(request, identified);
+    if (address === undefined) return;
+    const isAdded = await this.parts.ownAddresses.complete(customerId, address, context, { firstWrite });
+    if (isAdded && usesContact) await this.checkContact(customerId, address, context);
+  }
+
+  /** Call it after a contact was put into a profile, because the link to it may have ended since `identify`. */
+  async checkContact(customerId: string, contact: string, context: CallContext): Promise<void> {
     const { ownAddresses, addresses, members } = this.parts;
-    const value = usesContact ? contact : identifiers.find(({ kind }) => kind === EMAIL)?.value;
-    if (value === undefined) return;
-    const address = normalized({ kind: EMAIL, value });
-    if (!(await ownAddresses.complete(customerId, address.value, context, { firstWrite })) || !usesContact)
-      return;
-    // The link to the contact may have ended since `identify`.
+    const address = { kind: EMAIL, value: contact };
     const person = await members.walkKnown(await members.read(customerId, context), context);
+    if (person.some(({ identifiers }) => identifiers.some((one) => isSameIdentifier(one, address)))) return;
     const holder = await addresses.holder(address, context);
     if (!person.some((member) => member.customerId === holder?.customerId))
-      await ownAddresses.retract(person, new Set([address.value]), context);
+      await ownAddresses.retract(person, new Set([contact]), context);
   }
 
   /** A removed person's withdrawal stores no customer. It waits with the suppression until the person comes back. */
@@ -409,6 +430,15 @@ export class NodePeople implements People {
     const presence = await this.parts.members.presence(member, context);
     if (presence !== 'found') throw presence === 'removed' ? wasRemoved(member.customerId) : nobody(member);
   }
+}
+
+/** Returns the address that has identified a buyer, in its normal form. */
+export function buyerAddressOf(
+  { identifiers, contact = '' }: IdentifyRequest,
+  { usesContact }: Pick<IdentifyResult, 'usesContact'>,
+): string | undefined {
+  const value = usesContact ? contact : identifiers.find(({ kind }) => kind === EMAIL)?.value;
+  return value === undefined ? undefined : normalized({ kind: EMAIL, value }).value;
 }
 
 const NOBODY: Person = {

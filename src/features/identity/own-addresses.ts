@@ -1,5 +1,5 @@
 import { CUSTOMER } from '../../core/access/caller.js';
-import type { AppendRequest, CallContext } from '../../core/customer-store.js';
+import type { AppendRequest, CallContext, ProposedEvent } from '../../core/customer-store.js';
 import { isJunkEmail } from '../../core/email-address.js';
 import { RingfoldError } from '../../core/errors.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
@@ -107,11 +107,9 @@ export class OwnAddresses {
     context: CallContext,
     { replaced, firstWrite }: { replaced?: ReadonlySet<string>; firstWrite?: FirstWrite | undefined } = {},
   ): Promise<boolean> {
-    const { model, updates } = this.#parts;
-    const isUsable = isAddressId(email) && customerEvents.emailChanged.safeParse({ email }).success;
-    if (!isUsable || !hasBuiltInFields(model.aggregate(CUSTOMER))) return false;
-    const data = utf8Bytes(JSON.stringify({ email }));
-    const events = [{ type: 'email-changed', data, metadata: NO_BYTES, occurredAtMs: UNDATED_AT_MS }];
+    const { updates } = this.#parts;
+    const events = this.standInEvents(email);
+    if (events.length === 0) return false;
     const wanted = {
       aggregateTypes: [CUSTOMER],
       read: (reading: CallContext) => currentCustomer(this.#parts, customerId, reading),
@@ -130,6 +128,14 @@ export class OwnAddresses {
       if (!['INVALID_EVENT', 'RULE_REFUSED'].includes(RingfoldError.from(thrown).code)) throw thrown;
       return false;
     }
+  }
+
+  /** Returns the event that `complete` appends, or none if the model or the address does not allow it. */
+  standInEvents(email: string): ProposedEvent[] {
+    const isUsable = isAddressId(email) && customerEvents.emailChanged.safeParse({ email }).success;
+    if (!isUsable || !hasBuiltInFields(this.#parts.model.aggregate(CUSTOMER))) return [];
+    const data = utf8Bytes(JSON.stringify({ email }));
+    return [{ type: 'email-changed', data, metadata: NO_BYTES, occurredAtMs: UNDATED_AT_MS }];
   }
 
   /** Erases contacts that have stood in for the address of the side's first customer, and puts the side's own in their place. */

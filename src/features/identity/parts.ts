@@ -24,7 +24,7 @@ export function identityParts(environment: IdentityEnvironment, catalog: Pick<Ca
   const readings = new Readings(environment, catalog);
   const { calls } = readings;
   const updates = new Updates(readings);
-  const streams = new OwnStreams(calls, random);
+  const streams = new OwnStreams(calls, random, (wanted, context) => readings.peek(wanted, context));
   const hiddenIds = new HiddenIds(streams, clock, random, readCopies);
   const members = new Members(streams, readings, model, clock);
   const claims = new Claims(streams, hiddenIds, members, random);

@@ -29,6 +29,7 @@ import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
 import { currentCustomer } from '../current-customer.js';
 import { type FeatureCalls, LINEARIZABLE } from '../own-streams.js';
+import type { Reading } from '../reading/reading.js';
 import type { Snapshot, StreamChange, Updates, Wanted } from '../updates.js';
 import { canRestate } from './staged-values.js';
 import { statedTimes } from './stated-times.js';
@@ -95,7 +96,7 @@ export class ProfileStreams {
   /** Describes the read of a profile for an update. @param more reads what else the decision needs */
   wanted<Facts>(
     customerId: string,
-    more: (profile: ReadProfile, reading: CallContext) => Facts | Promise<Facts>,
+    more: (profile: ReadProfile, reading: Reading) => Facts | Promise<Facts>,
   ): Wanted<Facts> {
     const { keepsTimes } = this;
     const ofTimes = { customerId, aggregateType: statedTimes.type, ...LINEARIZABLE };
@@ -209,11 +210,7 @@ export class ProfileStreams {
     // A restated event can pass another one that was written meanwhile, so only a round without writes is the last.
     const written = new Set<string>();
     await untilDecided('the profile', context, async () => {
-      // Most persons are one customer and its devices, and a single profile has no rival.
-      const others = await this.#snapshotsOf(customerIds.slice(1), context);
-      if (others.every(({ facts }) => facts.state === undefined && Object.keys(facts.times).length === 0))
-        return true;
-      const snapshots = [...(await this.#snapshotsOf(customerIds.slice(0, 1), context)), ...others];
+      const snapshots = await this.#snapshotsOf(customerIds, context);
       const profiles = snapshots.map(({ facts }) => facts);
       const countBefore = written.size;
       const changes = restatements(profiles, ({ customerId }, fact) =>
@@ -242,6 +239,18 @@ export class ProfileStreams {
       return written.size === countBefore || undefined;
     });
   }
+}
+
+/** Returns the ids of the customers that have one of the two streams. */
+export async function idsWithProfile(
+  customers: readonly { readonly customerId: string }[],
+  reading: Reading,
+): Promise<string[]> {
+  const [ofStates, ofTimes] = await Promise.all([
+    reading.heads(customers, CUSTOMER),
+    reading.heads(customers, statedTimes.type),
+  ]);
+  return customers.map(({ customerId }) => customerId).filter((id) => ofStates.has(id) || ofTimes.has(id));
 }
 
 function jsonOf(value: object): Uint8Array {

@@ -19,7 +19,8 @@ import { decideTags, hasTagEvents, type TaggedProfile } from '../../core/shop/pr
 import { needsEvents, type TracedProfile } from '../../core/shop/profile/versions.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
-import { type Change, NO_CHANGE } from '../updates.js';
+import { identity } from '../identity/aggregates.js';
+import { type Change, NO_CHANGE, type StreamChange } from '../updates.js';
 import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
 import { canRestate, withStagedTraits } from './staged-values.js';
 
@@ -67,9 +68,15 @@ interface Facts {
   readonly tagged: readonly TaggedProfile[] | undefined;
 }
 
+/** The customers whose profiles make up a person's. */
+export interface ProfiledPerson {
+  readonly customerIds: readonly string[];
+  /** The customers that have a profile so far. Empty if the person has only one customer. */
+  readonly profiledIds: readonly string[];
+}
+
 export interface WriterParts extends ProfileParts {
-  /** Returns the ids of all customers of a customer's person. */
-  customerIdsOf(customerId: string, context: CallContext): Promise<string[]>;
+  personOf(customerId: string, context: CallContext): Promise<ProfiledPerson>;
   /** Stores the person's presumed links, which the counts and events of segments do not follow. */
   settleLinks(customerId: string, context: CallContext): Promise<void>;
 }
@@ -97,10 +104,29 @@ export class ProfileWriter {
     return outcome;
   }
 
+  /**
+   * Decides a statement without a version, tags or consents for a customer who has no `$profile`, and writes nothing. The
+   * caller's write must expect that, and `restate` must follow it.
+   */
+  async plan(
+    request: ProfileRequest,
+    state: ReadProfile['state'],
+    context: CallContext,
+  ): Promise<{ decision: ProfileDecision; streams: StreamChange[] }> {
+    const own = { customerId: request.customerId, state, times: {}, keepsTimes: this.streams.keepsTimes };
+    const decision = this.#decide(
+      request,
+      await this.#factsOf(request, { own, isAlone: false }, context, context),
+    );
+    return { decision, streams: this.streams.streamsOf(own, decision, request.metadata) };
+  }
+
   /** As `ProfileStreams.restate`, for the person of a customer. */
   async restate(customerId: string, context: CallContext, isImported?: boolean): Promise<void> {
-    if (this.streams.keepsTimes)
-      await this.streams.restate(await this.#parts.customerIdsOf(customerId, context), context, isImported);
+    if (!this.streams.keepsTimes) return;
+    const { customerIds, profiledIds } = await this.#parts.personOf(customerId, context);
+    // Most persons are one customer and its devices, and a single profile has no rival.
+    if (profiledIds.length > 1) await this.streams.restate(customerIds, context, isImported);
   }
 
   /** Overridden contact data is restored first, and only once, because the model may refuse it. */
@@ -123,12 +149,13 @@ export class ProfileWriter {
     { awaitsRestore }: { awaitsRestore: boolean },
     context: CallContext,
   ): Promise<ProfileOutcome | undefined> {
-    const { customerId, notRemovedAfter, onStreamBegun, isImported, message, metadata } = request;
-    const wanted = this.streams.wanted(customerId, async (own, reading) =>
-      awaitsRestore && (await this.streams.overriddenIn(own, reading)).length > 0
-        ? undefined
-        : await this.#factsOf(request, own, reading, context),
-    );
+    const { customerId, aloneAt, notRemovedAfter, onStreamBegun, isImported, message, metadata } = request;
+    const wanted = this.streams.wanted(customerId, async (own, reading) => {
+      if (awaitsRestore && (await this.streams.overriddenIn(own, reading)).length > 0) return undefined;
+      const isAlone =
+        aloneAt !== undefined && (await reading.head(customerId, identity.type))?.lastRevision === aloneAt;
+      return await this.#factsOf(request, { own, isAlone }, reading, context);
+    });
     const decide = (facts: Facts | undefined): Change & { profile?: ProfileDecision } => {
       if (facts === undefined) return NO_CHANGE;
       const profile = this.#decide(request, facts);
@@ -155,16 +182,16 @@ export class ProfileWriter {
   /** The other customers are no part of the reading. The write cannot check their revisions, so `restate` follows it. */
   async #factsOf(
     { customerId, statement, isAccount, isImported, message }: ProfileRequest,
-    own: ReadProfile,
+    { own, isAlone }: { own: ReadProfile; isAlone: boolean },
     reading: CallContext,
     context: CallContext,
   ): Promise<Facts> {
-    const { model, customerIdsOf } = this.#parts;
+    const { model, personOf } = this.#parts;
     const { streams } = this;
-    let others: ReadProfile[] | undefined;
+    let others: ReadProfile[] | undefined = isAlone ? [] : undefined;
     const readOthers = async () => {
       others ??= await streams.readAll(
-        (await customerIdsOf(customerId, context)).filter((id) => id !== customerId),
+        (await personOf(customerId, context)).profiledIds.filter((id) => id !== customerId),
         context,
       );
       return others;

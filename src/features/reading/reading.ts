@@ -108,6 +108,20 @@ export class Reading extends InnerContext {
     return head === undefined ? 'not_found' : hasEvents(head) ? 'found' : 'removed';
   }
 
+  /** As `heads`, but the answer need not hold together with the rest. So it causes no further call to a pinned customer. */
+  async glanceAt(
+    customers: readonly { readonly customerId: string }[],
+    aggregateType: string,
+  ): Promise<Map<string, Head>> {
+    const heads = new Map<string, Head>();
+    for (const unit of this.#pinAll(customers.map(({ customerId }) => ({ customerId, aggregateType })))) {
+      if (unit.pinned === undefined) await unit.pinning;
+      const head = ofStream(unit.pinned!.heads, aggregateType);
+      if (hasEvents(head)) heads.set(unit.customerId, head);
+    }
+    return heads;
+  }
+
   /** As `head`, for a caller that reads the stream up to there with an ordinary call. */
   async headToRead(customerId: string, aggregateType: string): Promise<Head | undefined> {
     const pin = await this.#use(customerId, { aggregateType });
@@ -297,7 +311,7 @@ export class Reading extends InnerContext {
     return isAhead ? 'ahead' : 'grown';
   }
 
-  #pinAll(dependencies: CachedResult['dependencies']) {
+  #pinAll(dependencies: readonly Pick<Dependency, 'customerId' | 'aggregateType'>[]) {
     const { streams } = this.#attempt;
     return dependencies.map(({ customerId, aggregateType }) => {
       const unit = streams.heads.unitOf(customerId, aggregateType);

@@ -1,4 +1,4 @@
-import type { CustomerReader } from '../../core/customer-reading.js';
+import type { CustomerReader, CustomerReading, WantedCustomer } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -71,6 +71,12 @@ export class Readings {
   /** Orders what happens on this node. Each call returns a larger number. */
   tick(): number {
     return this.#ticks.next();
+  }
+
+  /** Asks a customer's owner once, without the cost of a reading. Undefined inside a reading, or if that needs several calls. */
+  peek(wanted: WantedCustomer, context: CallContext): CustomerReading | Promise<CustomerReading> | undefined {
+    const reader = this.#reader();
+    return reader.readsAllStreams && !(context instanceof Reading) ? reader.read(wanted, context) : undefined;
   }
 
   /**

@@ -4,7 +4,11 @@ import { RingfoldError } from '../../core/errors.js';
 import { isRuleError, withOutcome } from '../../core/model/rule-errors.js';
 import type { Identifier, IdentifyRequest } from '../../core/people.js';
 import { type NodeReportResult, SUPPRESSED } from '../../core/reports.js';
-import { type ProfileStatement, withdrawalsOf } from '../../core/shop/profile/decide.js';
+import {
+  type ProfileDecision,
+  type ProfileStatement,
+  withdrawalsOf,
+} from '../../core/shop/profile/decide.js';
 import { searchProfiles } from '../holder-search.js';
 import { forCustomer } from '../identity/for-customer.js';
 import type { ProfileOutcome } from '../profiles/profile-writer.js';
@@ -152,6 +156,13 @@ function withWarnings(result: NodeReportResult, codes: readonly SaleWarning[]): 
   };
 }
 
+/** Whether the statement needs nothing but one write, so that a sale with the same buyer can include it. */
+export function isPlainStatement(statement: ProfileStatement, customer: IdentifyRequest): boolean {
+  const { consents, tags, version } = statement;
+  const isPlain = consents.length === 0 && tags === undefined && version === undefined;
+  return isPlain && customer.customerId === undefined && furtherIdentifiers(statement, customer).length === 0;
+}
+
 /** The profile's identifiers that did not name the customer, such as its new email address. */
 function furtherIdentifiers(
   { profile: { email, phone } }: ProfileStatement,
@@ -164,9 +175,9 @@ function furtherIdentifiers(
   ];
 }
 
-function profileResult(
+export function profileResult(
   customerId: string,
-  outcome: ProfileOutcome,
+  outcome: ProfileDecision & Partial<ProfileOutcome>,
   codes: readonly SaleWarning[],
 ): NodeReportResult {
   const result: NodeReportResult = {

@@ -13,14 +13,28 @@ import { factOf, isMoney, type Report, STATING_EVENTS } from '../../core/shop/sa
 import { namesOfPaidOrders, namesToCheck, reportedSaleOf } from '../../core/shop/sales/sale-names.js';
 import { reportOf } from '../../core/shop/sales/sale-report.js';
 import { forCustomer } from '../identity/for-customer.js';
+import { buyerAddressOf } from '../identity/node-people.js';
 import { recordNamedSale } from '../identity/related-customers.js';
 import { InnerContext } from '../own-streams.js';
 import { leftOutWarning } from '../profiles/warnings.js';
 import { checkReport } from './check-report.js';
+import { type BuyerFacts, FirstEntry } from './first-entry.js';
 import type { SalesParts } from './parts.js';
-import { reportProfile } from './report-profile.js';
+import { isPlainStatement, profileResult, reportProfile } from './report-profile.js';
 import type { SaleOutcome, SaleWriter } from './sale-write.js';
 import { SALE_WARNINGS } from './warnings.js';
+
+export interface SaleOptions {
+  /** The address that has identified the buyer completes the profile. */
+  readonly keepsAddress: boolean;
+  /** The caller reports it for the same buyer next, unless the result says that it is stored. */
+  readonly profile?: BuyerFacts['profile'];
+}
+
+export interface SaleResult extends NodeReportResult {
+  /** Set if the sale's entry has stored the profile too. */
+  readonly ofProfile?: NodeReportResult;
+}
 
 /** Answers the call `report`: it checks the report, identifies its customer, and hands it to the writer. */
 export class Reporter {
@@ -48,13 +62,13 @@ export class Reporter {
     return { ...result, warnings: [...result.warnings, ...leftOutWarning(checked.unusable)] };
   }
 
-  /** Stores a report whose fields and times are already checked. With `keepsAddress`, it completes the profile. */
+  /** Stores a report whose fields and times are already checked. */
   async reportSale(
     report: Report,
     named: IdentifyRequest,
-    { keepsAddress }: { keepsAddress: boolean },
+    { keepsAddress, profile }: SaleOptions,
     context: CallContext,
-  ): Promise<NodeReportResult> {
+  ): Promise<SaleResult> {
     checkEvents(report, writingModel(this.#parts.model).aggregate(CUSTOMER));
     const { people } = this.#parts;
     const isRemoved = () => people.isRecordRemoved(namesToCheck(report), context);
@@ -66,9 +80,15 @@ export class Reporter {
         ? report.lines[0]!.type === STATING_EVENTS.payment
         : await people.isRecordRemoved(namesOfPaidOrders(report), context);
     const customer = paysRemovedOrder ? { ...named, isPassive: true } : named;
+    const isPlain = profile !== undefined && !paysRemovedOrder && isPlainStatement(profile.statement, named);
     const result = await forCustomer(people, customer, context, async (recipient, identified) => {
       const { customerId } = identified;
-      const outcome = await this.#writer.write({ ...recipient, report, isRemoved }, context);
+      const completes = keepsAddress && identified.refusals.length === 0;
+      const facts = { address: buyerAddressOf(customer, identified), profile: isPlain ? profile : undefined };
+      // Without a guard, only the sale's own stream could be taken back.
+      const firstEntry =
+        completes && !recipient.onStreamBegun ? new FirstEntry(this.#parts, facts) : undefined;
+      const outcome = await this.#writer.write({ ...recipient, report, isRemoved, firstEntry }, context);
       if (outcome.isRemoved) return 'suppressed';
       const sale = outcome.customerId === customerId ? undefined : reportedSaleOf(report);
       if (sale !== undefined)
@@ -78,9 +98,14 @@ export class Reporter {
           sale,
           context,
         );
-      if (keepsAddress && outcome.refusal === undefined && identified.refusals.length === 0)
+      const stored = firstEntry?.stored;
+      if (stored === undefined && completes && outcome.refusal === undefined)
         await people.completeProfile(customer, identified, context);
-      return resultOf(outcome, identified);
+      if (stored?.address !== undefined && identified.usesContact)
+        await people.checkContact(customerId, stored.address, context);
+      if (stored?.profile === undefined) return resultOf(outcome, identified);
+      await people.profiles.restate(customerId, context);
+      return { ...resultOf(outcome, identified), ofProfile: profileResult(customerId, stored.profile, []) };
     });
     if (result !== 'suppressed') return result;
     if (report.lines[0]!.type === STATING_EVENTS.order) await this.#writer.withdraw(report, context);

@@ -15,9 +15,9 @@ import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { type HolderSearch, NO_SEARCH, searchHolders } from '../holder-search.js';
-import { storedPerson } from '../identity/person-reading.js';
 import { unchanged } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
+import type { FirstEntry } from './first-entry.js';
 import type { SalesParts } from './parts.js';
 import { type StreamLedger, StreamLedgers } from './stream-ledgers.js';
 import type { SaleWarning } from './warnings.js';
@@ -31,6 +31,8 @@ export interface SaleRequest extends Recipient {
   readonly otherBuyers?: (() => Promise<readonly string[]>) | undefined;
   /** Whether a removal has suppressed the sale. It is asked after the reads, because a removal suppresses first. */
   readonly isRemoved?: (() => Promise<boolean>) | undefined;
+  /** Makes the write if the sale begins the stream of the request's customer. */
+  readonly firstEntry?: FirstEntry | undefined;
 }
 
 export interface SaleOutcome {
@@ -187,8 +189,10 @@ class SaleWrite {
     guards: RemovalGuards,
   ): Promise<{ placement: Placement; stored?: Stored } | 'removed' | undefined> {
     const { report, appendId, isRemoved } = this.#request;
-    const linkedIds = await this.#linkedIds();
-    const streams = await Promise.all([...new Set([...linkedIds, ...foundIds])].map((id) => this.#read(id)));
+    const streams = await this.#parts.ledgers.readPerson(this.#request.customerId, this.#context);
+    const linkedIds = new Set(streams.map(({ customerId }) => customerId));
+    const unlinkedIds = [...new Set(foundIds)].filter((id) => !linkedIds.has(id));
+    streams.push(...(await Promise.all(unlinkedIds.map((id) => this.#read(id)))));
     for (const buyer of await this.#otherBuyers(streams)) {
       streams.push(buyer);
       linkedIds.add(buyer.customerId);
@@ -236,12 +240,6 @@ class SaleWrite {
       });
     }
     return buyers;
-  }
-
-  /** The request's customer comes first. */
-  async #linkedIds(): Promise<Set<string>> {
-    const { walked } = await storedPerson(this.#parts.people.parts, this.#request.customerId, this.#context);
-    return new Set(walked.map(({ customerId }) => customerId));
   }
 
   async #move({ gift, withdrawal }: Move): Promise<MoveResult> {
@@ -324,8 +322,11 @@ class SaleWrite {
       notRemovedAfter: isOwn ? this.#request.notRemovedAfter : guards.of(customerId),
     };
     try {
-      const appended = await this.#parts.calls.append(request, this.#context);
-      if (appended.beganStream && !appended.repeated) this.#request.onStreamBegun?.(customerId, CUSTOMER);
+      const { firstEntry } = this.#request;
+      const appended = await (isOwn && stream.revision === undefined && firstEntry?.isOpen
+        ? firstEntry.append(request, this.#context)
+        : this.#parts.calls.append(request, this.#context));
+      if (appended?.beganStream && !appended.repeated) this.#request.onStreamBegun?.(customerId, CUSTOMER);
       return appended;
     } catch (thrown) {
       if (!isOwn && guards.record(customerId, thrown)) return undefined;

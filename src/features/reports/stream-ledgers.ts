@@ -3,8 +3,11 @@ import { type Head, LATEST_EVENTS_MAX } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { Ledger } from '../../core/shop/sales/ledger.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
+import { areReady } from '../../lib/reply.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
+import { identity } from '../identity/aggregates.js';
+import { storedPerson } from '../identity/person-reading.js';
 import { LedgerLoader, SHORT_READ_EVENTS_MAX } from '../ledger-loader.js';
 import type { Derivation, Reading } from '../reading/reading.js';
 import type { SalesParts } from './parts.js';
@@ -40,6 +43,20 @@ export class StreamLedgers {
     return this.#reads.run(customerId, () =>
       readings.run(context, (reading) => this.#read(customerId, reading.part())),
     );
+  }
+
+  /** Returns the ledgers of a customer's person, with its own first. Finding the person shows which of them are empty. */
+  async readPerson(customerId: string, context: CallContext): Promise<StreamLedger[]> {
+    const { parts } = this.#parts.people;
+    const { walked, heads } = await parts.readings.run(context, async (reading) => {
+      reading.alwaysWantState(identity.type);
+      const person = await storedPerson(parts, customerId, reading);
+      return { walked: person.walked, heads: await reading.glanceAt(person.walked, CUSTOMER) };
+    });
+    const ledgers = walked.map(({ customerId: id }) =>
+      heads.has(id) ? this.read(id, context) : empty(id, undefined),
+    );
+    return areReady(ledgers) ? ledgers : await Promise.all(ledgers);
   }
 
   async #read(customerId: string, reading: Reading): Promise<Loaded> {

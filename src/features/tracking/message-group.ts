@@ -104,7 +104,7 @@ export class MessageGroup {
       const ofUsers = items.filter(
         ({ tracked: { message } }) => message.userId && message.anonymousId && message.messageId,
       );
-      await this.#forEach(
+      await forEach(
         groupBy(ofUsers, ({ tracked }) => tracked.message.anonymousId!),
         (same) => this.#findRetries(same),
       );
@@ -167,32 +167,29 @@ export class MessageGroup {
   /** Leaves a message without an outcome if its customer was removed, or was presumed and has no activity. */
   async #identifyAndWrite(round: GuardedRound, items: readonly Item[]): Promise<void> {
     const unknown = items.filter((item) => !item.isPresumed);
-    const byDevice = groupBy(unknown, ({ tracked }) => tracked.message.anonymousId);
-    byDevice.delete(undefined);
-    const contested = [...byDevice.values()].filter(hasGuestAndUser);
-    await Promise.all(contested.map((same) => this.#identifyInTurn(round, same)));
-    const done = new Set(contested.flat());
-    // An order may begin a removed person anew, and the passive messages then belong to the new customer.
-    for (const isPassive of [false, true]) {
-      const some = unknown.filter((item) => !done.has(item) && item.tracked.isPassive === isPassive);
-      await this.#forEach(
-        groupBy(some, ({ sender }) => sender),
-        (same) => this.#identify(round, same),
-      );
-    }
+    if (unknown.length > 0) await this.#identifyAll(round, unknown);
     const identified = items.filter(({ recipient }) => recipient !== undefined);
     // A refund or a cancellation needs its order, which may go to another customer of the person.
-    for (const isFollowUp of [false, true]) {
-      const some = identified.filter(({ tracked }) => followsOrders(tracked) === isFollowUp);
-      await this.#forEach(
+    for (const some of inTurns(identified, ({ tracked }) => followsOrders(tracked)))
+      await forEach(
         groupBy(some, ({ recipient }) => recipient!.customerId),
         (own) => this.#write(round, own),
       );
-    }
   }
 
-  async #forEach(groups: Map<string, Item[]>, work: (items: Item[]) => Promise<void>): Promise<void> {
-    await Promise.all([...groups.values()].map(work));
+  async #identifyAll(round: GuardedRound, items: readonly Item[]): Promise<void> {
+    const byDevice = groupBy(items, ({ tracked }) => tracked.message.anonymousId);
+    byDevice.delete(undefined);
+    const contested = [...byDevice.values()].filter(hasGuestAndUser);
+    if (contested.length > 0) await Promise.all(contested.map((same) => this.#identifyInTurn(round, same)));
+    const done = new Set(contested.flat());
+    const rest = items.filter((item) => !done.has(item));
+    // An order may begin a removed person anew, and the passive messages then belong to the new customer.
+    for (const some of inTurns(rest, ({ tracked }) => tracked.isPassive))
+      await forEach(
+        groupBy(some, ({ sender }) => sender),
+        (same) => this.#identify(round, same),
+      );
   }
 
   /** Marks the messages of one device that were stored before its user logged in. */
@@ -280,7 +277,7 @@ export class MessageGroup {
       if (isActivity(item.tracked)) writes.push(write);
       else await write;
     }
-    await Promise.all(writes);
+    await all(writes);
   }
 
   async #writeOne(round: GuardedRound, item: Item, recipient: Recipient): Promise<void> {
@@ -316,6 +313,20 @@ export class MessageGroup {
     // The sender may give up before the model is mended, and no other message depends on plain activity.
     if (!this.#faults.has(index) || !isActivity(tracked)) this.#failed.add(tracked);
   }
+}
+
+/** Returns the earlier items and then the later ones, each only if there are any. */
+function inTurns(items: readonly Item[], isLater: (item: Item) => boolean): Item[][] {
+  return [items.filter((item) => !isLater(item)), items.filter(isLater)].filter((some) => some.length > 0);
+}
+
+function forEach(groups: Map<string, Item[]>, work: (items: Item[]) => Promise<void>): Promise<unknown> {
+  return all([...groups.values()].map(work));
+}
+
+/** Most requests have one message, which needs no further promises. */
+function all(steps: readonly Promise<void>[]): Promise<unknown> {
+  return steps.length === 1 ? steps[0]! : Promise.all(steps);
 }
 
 function hasGuestAndUser(items: readonly Item[]): boolean {

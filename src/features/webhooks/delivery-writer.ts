@@ -17,7 +17,7 @@ import { byStrength, CUSTOMER_ID } from '../identity/identifiers.js';
 import { ANY, InnerContext } from '../own-streams.js';
 import type { SalesParts } from '../reports/parts.js';
 import { reportProfile } from '../reports/report-profile.js';
-import type { Reporter } from '../reports/reporter.js';
+import type { Reporter, SaleOptions, SaleResult } from '../reports/reporter.js';
 import { proposed } from '../reports/sale-write.js';
 import { asRejection } from '../tracking/message-writer.js';
 import { Rejection } from '../tracking/rejections.js';
@@ -84,12 +84,15 @@ export class DeliveryWriter {
   /** A rejected write does not stop the others, because one of them may withdraw a consent. */
   async #writeAll(writes: readonly DeliveryWrite[]): Promise<DeliveryResult> {
     const results: DeliveryResult[] = [];
-    for (const write of writes) {
+    let stored: NodeReportResult | undefined;
+    for (const [at, write] of writes.entries()) {
       if ('customer' in write) this.names.push(...namesOf(write.customer));
       if ('customer' in write && write.customer.contact)
         this.names.push({ kind: 'email', value: write.customer.contact });
       try {
-        const { status, customerId, warnings } = await this.#writeOne(write);
+        const result: SaleResult = stored ?? (await this.#writeOne(write, writes[at + 1]));
+        const { status, customerId, warnings } = result;
+        stored = result.ofProfile;
         results.push(status);
         if (status === 'suppressed') break;
         if (customerId !== '') this.names.push({ kind: CUSTOMER_ID, value: customerId });
@@ -104,20 +107,24 @@ export class DeliveryWriter {
     );
   }
 
-  async #writeOne(write: DeliveryWrite): Promise<NodeReportResult> {
+  /** @param next a sale may store it too, if it is the profile of the same buyer */
+  async #writeOne(write: DeliveryWrite, next: DeliveryWrite | undefined): Promise<SaleResult> {
     if ('customer' in write && write.customer.account !== undefined) {
       const { people } = this.#parts;
       if (await isAccountRemoved(people, write.customer.account, this.#context)) return SUPPRESSED;
       const withdraws = write.kind === 'profile' && withdrawalsOf(write.statement) !== undefined;
       await claimImportedAccount(people, write.customer, withdraws, this.#context);
     }
-    return await this.#store(write);
+    return await this.#store(write, next);
   }
 
-  #store(write: DeliveryWrite): Promise<NodeReportResult> {
+  #store(write: DeliveryWrite, next: DeliveryWrite | undefined): Promise<SaleResult> {
     switch (write.kind) {
       case 'sale':
-        return this.#writeSale(write);
+        return this.#writeSale(
+          write,
+          next?.kind === 'profile' && next.customer === write.customer ? next : undefined,
+        );
       case 'profile':
         return reportProfile(this.#parts, write, write.customer, this.#context);
       case 'refund':
@@ -129,17 +136,22 @@ export class DeliveryWriter {
     }
   }
 
-  async #writeSale({
-    report,
-    customer: { importedId, ...customer },
-  }: Extract<DeliveryWrite, { kind: 'sale' }>): Promise<NodeReportResult> {
+  async #writeSale(
+    { report, customer: { importedId, ...customer } }: Extract<DeliveryWrite, { kind: 'sale' }>,
+    profile: SaleOptions['profile'],
+  ): Promise<SaleResult> {
     const { people, reporter } = this.#parts;
     if (importedId !== undefined && (await this.#hasExisted(importedId))) {
       // The imported customer claims its phone number, so that the number links the buyer to it.
       const { status } = await people.identify({ ...customer, customerId: importedId }, this.#context);
       if (status === 'suppressed') return SUPPRESSED;
     }
-    const result = await reporter.reportSale(report, customer, { keepsAddress: true }, this.#context);
+    const result = await reporter.reportSale(
+      report,
+      customer,
+      { keepsAddress: true, profile },
+      this.#context,
+    );
     if (result.status === 'suppressed') await cancelIfDeleted(this.#parts, report, this.#context);
     return result;
   }

@@ -38,7 +38,7 @@ it.each([
   const calls = failing(node.ownCalls, seededPrng(seed, 1), probability);
   const model = withReservedAggregates(customerModel);
   const people = new NodePeople(
-    { calls, model, clock: systemClock, random: seededPrng(seed, 2) },
+    { calls, readCustomer: node.readCustomer, model, clock: systemClock, random: seededPrng(seed, 2) },
     node.engine.catalog,
   );
   const port: PeoplePort = {

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { REPEATS_MAX } from '../../../src/core/attempts.js';
+import type { StreamEvents } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
@@ -36,12 +37,19 @@ async function open(featureLevel = FEATURE_LEVEL) {
     page: (pageToken = '') => listOrders(parts, { who: 'ana', limit: 1000, pageToken }, anyCall),
     /** Runs the task once, just before the next append of sales to that customer. */
     beforeAppend(customerId: string, task: () => Promise<unknown>) {
+      let isDue = true;
+      const before = async (id: string, { aggregateType }: StreamEvents) => {
+        if (!isDue || id !== customerId || aggregateType !== 'customer') return;
+        isDue = false;
+        await task();
+      };
       calls.append = async (request, context) => {
-        if (request.customerId === customerId && request.aggregateType === 'customer') {
-          calls.append = node.ownCalls.append;
-          await task();
-        }
+        await before(request.customerId, request);
         return await node.ownCalls.append(request, context);
+      };
+      calls.write = async (request, context) => {
+        await before(request.customerId, request.streams[0]!);
+        return await node.ownCalls.write(request, context);
       };
     },
   };
@@ -149,6 +157,13 @@ it.each([7, FEATURE_LEVEL])(
     expect(await eventsOf(node.store, 'ana')).toEqual([]);
   },
 );
+
+it("stores a new buyer's sale alone if the owner refuses it together with the address", async () => {
+  const { node, calls, report } = await open();
+  calls.write = () => Promise.reject(new RingfoldError('RULE_REFUSED', 'no addresses'));
+  const { customerId } = await report(orderReport({}, { customerId: undefined, email: 'ana@example.com' }));
+  expect(await eventsOf(node.store, customerId)).toMatchObject([{ type: 'order-placed' }]);
+});
 
 it('finishes an interrupted move when the report is repeated', async () => {
   const { report, beforeAppend, page, person } = await open();

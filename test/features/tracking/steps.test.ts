@@ -54,8 +54,8 @@ async function open() {
 describe('the steps of', () => {
   it('a new user, and a returning one', async () => {
     const { stepsOf } = await open();
-    expect(await stepsOf(VIEW)).toEqual({ entries: 4, gets: 5 });
-    expect(await stepsOf(VIEW)).toEqual({ entries: 1, gets: 5 });
+    expect(await stepsOf(VIEW)).toEqual({ entries: 4, gets: 4 });
+    expect(await stepsOf(VIEW)).toEqual({ entries: 1, gets: 4 });
   });
 
   it('a new user, while older nodes may complete its claim', async () => {
@@ -66,7 +66,7 @@ describe('the steps of', () => {
 
   it('a new visitor', async () => {
     const { stepsOf } = await open();
-    expect(await stepsOf({ type: 'page', anonymousId: 'phone' }, true)).toEqual({ entries: 3, gets: 3 });
+    expect(await stepsOf({ type: 'page', anonymousId: 'phone' }, true)).toEqual({ entries: 3, gets: 2 });
   });
 
   it("a user's next page view in a browser", async () => {
@@ -86,7 +86,7 @@ describe('the steps of', () => {
     };
     await stepsOf(VIEW);
     await stepsOf(message);
-    expect(await stepsOf(message)).toEqual({ entries: 1, gets: 14 });
+    expect(await stepsOf(message)).toEqual({ entries: 1, gets: 10 });
   });
 });
 
@@ -133,6 +133,73 @@ describe.each([0, 1, 2])('before entry %i for a new user and device,', (at) => {
       await people.parts.claims.lookUp({ kind: 'anonymous', value: 'phone' }, anyCall).claim(),
     ).toBeUndefined();
   });
+});
+
+describe.each([0, 1, 2])('before entry %i for a new user with an address and a known device,', (at) => {
+  const ADDRESS = { email: 'ada@example.com' };
+
+  async function visit() {
+    const opened = await open();
+    await opened.identify(DEVICE);
+    const request = anIdentify({ ...ADA, ...ADDRESS }, { isPassive: true });
+    return { ...opened, logIn: () => opened.people.identify(request, anyCall) };
+  }
+
+  async function crash() {
+    const opened = await visit();
+    opened.beforeEntry.set(at, () => Promise.reject(new RingfoldError('UNAVAILABLE', 'the node has died')));
+    await expect(opened.logIn()).rejects.toThrow('died');
+    return opened;
+  }
+
+  it('the node dies, and a retry finishes the claim and the link', async () => {
+    const { logIn, person, halvesOf } = await crash();
+    const { linked } = await logIn();
+    expect((await person(ADDRESS)).ids).toEqual(['ada', ...linked]);
+    expect(await halvesOf('ada')).toHaveLength(1);
+  });
+
+  it('the node dies, and the claim does not bring the user back after a removal', async () => {
+    const { append, removePerson, identify, person } = await crash();
+    await append('ada', orderOnDay(1, 'A', 100));
+    await removePerson('ada');
+    await identify({ ...ADDRESS, customerId: 'bob' });
+    expect([(await person('ada')).ids, (await person(ADDRESS)).ids]).toEqual([[], ['bob']]);
+  });
+
+  it.each([[ADDRESS], [ADA], [{ ...ADA, ...ADDRESS }]])('another call identifies %o', async (ids) => {
+    const { beforeEntry, logIn, identify, person } = await visit();
+    beforeEntry.set(at, () => identify(ids));
+    expect(await logIn()).toMatchObject({ customerId: 'ada', refusals: [] });
+    expect((await person(ADDRESS)).ids).toContain('ada');
+    expect((await person(DEVICE)).ids).toEqual((await person(ADDRESS)).ids);
+  });
+
+  it('another user takes the device, and keeps it', async () => {
+    const { beforeEntry, logIn, identify, person, halvesOf } = await visit();
+    beforeEntry.set(at, () => identify({ ...ADA, customerId: 'bob' }));
+    expect(await logIn()).toMatchObject({ linked: [], refusals: [{ reason: 'shared-device' }] });
+    expect([(await person(DEVICE)).personId, (await person(ADDRESS)).ids]).toEqual(['bob', ['ada']]);
+    expect(await halvesOf('ada')).toEqual([]);
+  });
+
+  it('the user is removed, and no claim names her', async () => {
+    const { beforeEntry, logIn, append, removePerson, person, people } = await visit();
+    beforeEntry.set(at, () => append('ada', orderOnDay(1, 'A', 100)).then(() => removePerson('ada')));
+    expect(await logIn()).toMatchObject({ status: 'suppressed' });
+    expect((await person('ada')).ids).toEqual([]);
+    expect(
+      await people.parts.claims.lookUp({ kind: 'email', value: ADDRESS.email }, anyCall).claim(),
+    ).toBeUndefined();
+  });
+});
+
+it('a claim begins no named customer while older nodes may complete it', async () => {
+  const { stepsOf, node } = await open();
+  stayAtFeatureLevel(8, node);
+  expect(
+    (await stepsOf({ type: 'identify', userId: 'ada', traits: { email: 'ada@example.com' } })).entries,
+  ).toBe(4);
 });
 
 it('a call that completes the claim second finds the linked device', async () => {

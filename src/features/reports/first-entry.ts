@@ -1,0 +1,109 @@
+/** A new buyer's sale, address and profile share one entry: docs/internals/decisions/0064-one-guarded-write.md. */
+import { CUSTOMER } from '../../core/access/caller.js';
+import type { AppendRequest, AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
+import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
+import { builtInPart } from '../../core/shop/built-in-part.js';
+import type { CustomerState } from '../../core/shop/customer-state.js';
+import type { ProfileDecision } from '../../core/shop/profile/decide.js';
+import { parseJsonBytes } from '../../lib/bytes.js';
+import { unchanged } from '../own-streams.js';
+import type { CheckedProfile } from './check-report.js';
+import type { SalesParts } from './parts.js';
+
+/** These may be about the address or the profile, which must not fail a sale. */
+const REFUSALS: readonly ErrorCode[] = [
+  'INVALID_ARGUMENT',
+  'INVALID_EVENT',
+  'UNKNOWN_EVENT',
+  'REQUEST_TOO_LARGE',
+  'RULE_REFUSED',
+  'RULE_FAILED',
+];
+
+/** What a sale says of its buyer. */
+export interface BuyerFacts {
+  /** The address that has identified the buyer. */
+  readonly address: string | undefined;
+  /** As `ProfileWriter.plan` takes it. */
+  readonly profile: Pick<CheckedProfile, 'source' | 'statement'> | undefined;
+}
+
+/** Adds the buyer's facts to a sale that begins a stream. It tries once; after that, each has a write of its own. */
+export class FirstEntry {
+  /** Set once the entry is stored. */
+  stored: { readonly address: string | undefined; readonly profile: ProfileDecision | undefined } | undefined;
+  readonly #parts: SalesParts;
+  #facts: BuyerFacts | undefined;
+
+  constructor(parts: SalesParts, facts: BuyerFacts) {
+    const { model } = parts;
+    const aggregate = model.aggregate(CUSTOMER);
+    // Stages and rules judge each of the three separately, and the profile depends on what they leave of the address.
+    const isJudged =
+      aggregate.rules !== undefined || model.intake.some((stage) => stage.aggregateType === CUSTOMER);
+    this.#parts = parts;
+    this.#facts =
+      hasBuiltInFields(aggregate) && !isJudged && model.previous === undefined ? facts : undefined;
+  }
+
+  get isOpen(): boolean {
+    return this.#facts !== undefined;
+  }
+
+  /** As `append`. Returns undefined if the entry was refused, and the sale must be appended alone. */
+  async append(sale: AppendRequest, context: CallContext): Promise<AppendResult | undefined> {
+    const { calls, people } = this.#parts;
+    const { customerId, appendId, notRemovedAfter } = sale;
+    const { address, profile } = this.#facts!;
+    this.#facts = undefined;
+    const standIns =
+      address === undefined || address === customerId ? [] : people.parts.ownAddresses.standInEvents(address);
+    const planned =
+      profile &&
+      (await people.profiles.plan(
+        { customerId, statement: profile.statement, isAccount: false, metadata: { source: profile.source } },
+        stateAfter(customerId, standIns),
+        context,
+      ));
+    const stated = planned?.streams ?? [];
+    const events = [...sale.events, ...standIns, ...(stated.find(isOfCustomer)?.events ?? [])];
+    const streams = [{ aggregateType: CUSTOMER, events }, ...stated.filter((one) => !isOfCustomer(one))].map(
+      (stream) => ({ ...stream, expected: unchanged(undefined) }),
+    );
+    try {
+      const written = await calls.write(
+        { customerId, appendId, streams, values: [], notRemovedAfter },
+        context,
+      );
+      this.stored = { address: standIns.length > 0 ? address : undefined, profile: planned?.decision };
+      return { ...written.streams[0]!, sessionToken: written.sessionToken, repeated: written.repeated };
+    } catch (thrown) {
+      if (!REFUSALS.includes(RingfoldError.from(thrown).code)) throw thrown;
+      return undefined;
+    }
+  }
+}
+
+function isOfCustomer({ aggregateType }: { readonly aggregateType: string }): boolean {
+  return aggregateType === CUSTOMER;
+}
+
+/** A sale's own events leave the profile as it is. */
+function stateAfter(customerId: string, events: readonly ProposedEvent[]): CustomerState {
+  return events.reduce<unknown>(
+    (state, { type, data, occurredAtMs = 0 }, revision) =>
+      builtInPart.fold(state, {
+        customerId,
+        type,
+        version: builtInPart.eventVersions.get(type)!,
+        revision,
+        occurredAtMs,
+        isTimeGiven: true,
+        recordedAtMs: occurredAtMs,
+        data: parseJsonBytes(data),
+        metadata: {},
+      }),
+    builtInPart.initial,
+  ) as CustomerState;
+}
