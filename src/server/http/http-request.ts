@@ -10,6 +10,9 @@ const EMPTY: Buffer = Buffer.alloc(0);
 /** Names and values in turn, which is the form that Node.js writes fastest. */
 export type HeaderList = readonly string[];
 
+/** Answers a request that was admitted. */
+export type Routes = (request: HttpRequest) => void;
+
 /**
  * One request to any HTTP port, from its headers until its answer has left: its id, its memory and its body.
  *

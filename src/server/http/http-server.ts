@@ -12,7 +12,7 @@ import { MemoryBudget } from '../memory-budget.js';
 import { OpenPort } from '../open-port.js';
 import type { HttpEnvironment } from './environment.js';
 import { HttpConnections } from './http-connection.js';
-import { type HeaderList, HttpRequest } from './http-request.js';
+import { type HeaderList, HttpRequest, type Routes } from './http-request.js';
 import { HTTP_LIMITS, type HttpLimits } from './limits.js';
 import { HttpRefusal, PROBLEM_TYPE, problemOf } from './problem.js';
 
@@ -36,9 +36,6 @@ export interface PortOptions extends Pick<HttpEnvironment, 'logger' | 'clock' | 
 }
 
 type PortEnvironment = Pick<HttpEnvironment, 'logger' | 'tls' | 'limits' | 'openCalls' | 'deadlines'>;
-
-/** Answers a request that was admitted. */
-export type Routes = (request: HttpRequest) => void;
 
 export interface HttpServer {
   /** Such as `http://127.0.0.1:7405`, with the real port. */
