@@ -189,10 +189,11 @@ class SaleWrite {
     guards: RemovalGuards,
   ): Promise<{ placement: Placement; stored?: Stored } | 'removed' | undefined> {
     const { report, appendId, isRemoved } = this.#request;
-    const streams = await this.#parts.ledgers.readPerson(this.#request.customerId, this.#context);
-    const linkedIds = new Set(streams.map(({ customerId }) => customerId));
-    const unlinkedIds = [...new Set(foundIds)].filter((id) => !linkedIds.has(id));
-    streams.push(...(await Promise.all(unlinkedIds.map((id) => this.#read(id)))));
+    const { streams, linkedIds } = await this.#parts.ledgers.readPerson(
+      this.#request.customerId,
+      foundIds,
+      this.#context,
+    );
     for (const buyer of await this.#otherBuyers(streams)) {
       streams.push(buyer);
       linkedIds.add(buyer.customerId);

@@ -45,18 +45,26 @@ export class StreamLedgers {
     );
   }
 
-  /** Returns the ledgers of a customer's person, with its own first. Finding the person shows which of them are empty. */
-  async readPerson(customerId: string, context: CallContext): Promise<StreamLedger[]> {
+  /**
+   * Returns the ledgers of a customer's person, with its own first, and then those of other customers. Finding the person
+   * shows which of its ledgers are empty.
+   */
+  async readPerson(
+    customerId: string,
+    otherIds: readonly string[],
+    context: CallContext,
+  ): Promise<{ streams: StreamLedger[]; linkedIds: Set<string> }> {
     const { parts } = this.#parts.people;
     const { walked, heads } = await parts.readings.run(context, async (reading) => {
       reading.alwaysWantState(identity.type);
       const person = await storedPerson(parts, customerId, reading);
       return { walked: person.walked, heads: await reading.glanceAt(person.walked, CUSTOMER) };
     });
-    const ledgers = walked.map(({ customerId: id }) =>
-      heads.has(id) ? this.read(id, context) : empty(id, undefined),
+    const linkedIds = new Set(walked.map((member) => member.customerId));
+    const ledgers = [...new Set([...linkedIds, ...otherIds])].map((id) =>
+      linkedIds.has(id) && !heads.has(id) ? empty(id, undefined) : this.read(id, context),
     );
-    return areReady(ledgers) ? ledgers : await Promise.all(ledgers);
+    return { streams: areReady(ledgers) ? ledgers : await Promise.all(ledgers), linkedIds };
   }
 
   async #read(customerId: string, reading: Reading): Promise<Loaded> {
