@@ -142,7 +142,7 @@ describe.each([0, 1, 2])('before entry %i for a new user with an address and a k
     const opened = await open();
     await opened.identify(DEVICE);
     const request = anIdentify({ ...ADA, ...ADDRESS }, { isPassive: true });
-    return { ...opened, logIn: () => opened.people.identify(request, anyCall) };
+    return { ...opened, logIn: () => opened.reader.identify(request, anyCall) };
   }
 
   async function crash() {
