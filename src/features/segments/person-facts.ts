@@ -271,6 +271,8 @@ export class PersonFacts implements Facts {
     aggregateType: string,
     afterMs: number,
   ): AsyncIterable<readonly RecordedEvent[]> {
+    const head = await this.reading.head(customerId, aggregateType);
+    if (head === undefined || head.lastRecordedAtMs <= afterMs) return;
     const latest = await this.latestEvents(customerId, aggregateType);
     const isKnown = ({ recordedAtMs }: RecordedEvent) =>
       this.asOf === undefined || recordedAtMs <= this.nowMs;
