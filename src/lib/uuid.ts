@@ -1,12 +1,20 @@
 import { asBuffer } from './bytes.js';
 
 const UUID_TEXT = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/i;
+const HEX_DIGITS = Buffer.from('0123456789abcdef');
+/** `uuidText` writes its digits here, which is several times faster than joining parts. */
+const TEXT = Buffer.alloc(36, '-');
+/** Where the digits of each byte begin. */
+const PLACES = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34];
 
 /** 16 bytes in the form of RFC 9562, section 4. */
 export function uuidText(bytes: Uint8Array): string {
-  const hex = asBuffer(bytes).toString('hex');
-  const parts = [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)];
-  return parts.join('-');
+  for (let at = 0; at < 16; at++) {
+    const place = PLACES[at]!;
+    TEXT[place] = HEX_DIGITS[bytes[at]! >> 4]!;
+    TEXT[place + 1] = HEX_DIGITS[bytes[at]! & 0x0f]!;
+  }
+  return TEXT.toString('latin1');
 }
 
 /** Turns a random UUID into one of version 7, which begins with its time, in place (RFC 9562, section 5.7). */

@@ -1,4 +1,5 @@
 /** Compares what the claims of a sale are worth with what their events have counted. */
+import { flatMap } from '../../../lib/flat-map.js';
 import { groupBy } from '../../../lib/group-by.js';
 import type { Money } from '../customer-events.js';
 import {
@@ -34,6 +35,28 @@ export interface Balance {
 
 /** The balances of the orders come first. Every order has one, even if nothing places it. */
 export function balancesOf(sale: Sale): Balance[] {
+  return balancesWith(sale, moneyBalanceOf);
+}
+
+/** The same balances for sums that count as they are stored. It does not weigh the sources of money against each other. */
+export function countedBalancesOf(sale: Sale): Balance[] {
+  const balances = balancesWith(sale, (fact, claims) => ({
+    fact,
+    claims: ofFact(claims, fact),
+    target: NOTHING,
+    value: undefined,
+    warnings: [],
+  }));
+  return balances.map(({ fact, claims, value }) => ({
+    fact,
+    claims,
+    target: countedBy(claims),
+    value,
+    warnings: [],
+  }));
+}
+
+function balancesWith(sale: Sale, balanceOfMoney: typeof moneyBalanceOf): Balance[] {
   const values = sale.orders.map(orderValueOf);
   const balances: Balance[] = [];
   for (const value of values) {
@@ -53,7 +76,7 @@ export function balancesOf(sale: Sale): Balance[] {
   }
   for (const fact of ['payment', 'refund'] as const) {
     if (sale.claims.some((claim) => claim.fact === fact))
-      balances.push(moneyBalanceOf(fact, sale.claims, values));
+      balances.push(balanceOfMoney(fact, sale.claims, values));
   }
   return balances;
 }
@@ -71,12 +94,8 @@ export function moneyBalanceOf(fact: Fact, ofSale: readonly Claim[], values: rea
   const byHand = hasOwn ? [] : claims.filter(isManual);
   const stating = hasOwn ? claims : claims.filter((claim) => !isManual(claim));
   const further = furtherMoney(stating, values);
-  const voices = [
-    ...groupBy(
-      stating.filter((claim) => !further.has(claim)),
-      voiceOf,
-    ).values(),
-  ];
+  const included = further.length === 0 ? stating : stating.filter((claim) => !further.includes(claim));
+  const voices = [...groupBy(included, voiceOf).values()];
   const payments = ofFact(ofSale, 'payment');
   const sums = voices
     .map((own) => sumsOfVoice(own, values, payments))
@@ -93,7 +112,7 @@ export function moneyBalanceOf(fact: Fact, ofSale: readonly Claim[], values: rea
     if (currencies.some((code) => minorIn(target, code) === 0)) warnings.push('two-currencies');
     if (mayBeParts(voices.flat().filter(isAffirming))) warnings.push('several-providers');
   }
-  if (further.size > 0) target = plus(target, sumsOfVoice([...further], values));
+  if (further.length > 0) target = plus(target, sumsOfVoice(further, values));
   if (hasEqualLines(stating)) warnings.push('may-count-twice');
   if (stating.some(isReversal) && stating.some((sum) => mayIncludeFailed(sum, stating)))
     warnings.push('undated-stays');
@@ -105,10 +124,10 @@ export function moneyBalanceOf(fact: Fact, ofSale: readonly Claim[], values: rea
  * Returns the loose claims that no other source can have included: they are newer than every running sum, and have
  * another amount. If the order is too small for them, they are taken for repeats after all.
  */
-function furtherMoney(claims: readonly Claim[], values: readonly OrderValue[]): Set<Claim> {
+function furtherMoney(claims: readonly Claim[], values: readonly OrderValue[]): Claim[] {
   const loose = claims.filter(isLoose);
   const others = claims.filter((claim) => !isLoose(claim) && isAffirming(claim));
-  if (loose.length === 0 || others.length === 0 || claims.length > CLAIMS_PER_SALE_MAX) return new Set();
+  if (loose.length === 0 || others.length === 0 || claims.length > CLAIMS_PER_SALE_MAX) return [];
   const covers = (other: Claim, claim: Claim) =>
     isSameMoney(other.amount, claim.amount) ||
     other.amount?.currency !== claim.amount?.currency ||
@@ -116,7 +135,7 @@ function furtherMoney(claims: readonly Claim[], values: readonly OrderValue[]): 
       ? shares(other.references, claim.references)
       : claim.seenAtMs <= (other.asOfMs ?? other.changed.recordedAtMs));
   const further = loose.filter((claim) => !isManual(claim) && !others.some((other) => covers(other, claim)));
-  if (further.length === 0 || loose.some(isManual)) return new Set();
+  if (further.length === 0 || loose.some(isManual)) return [];
   const [added, all] = [sumsOfVoice(further, values), sumsOfVoice(loose, values)];
   const placed = total(values.map((value) => value.placed));
   const hasRoom = (stated: Sums) =>
@@ -124,15 +143,16 @@ function furtherMoney(claims: readonly Claim[], values: readonly OrderValue[]): 
     !areEqual(stated, all) &&
     (placed.count === 0 ||
       plus(stated, added).amounts.every((sum) => sum.amountMinor <= minorIn(placed, sum.currency)));
-  return new Set(
-    [...groupBy(others, voiceOf).values()].every((own) => hasRoom(sumsOfVoice(own, values))) ? further : [],
-  );
+  return [...groupBy(others, voiceOf).values()].every((own) => hasRoom(sumsOfVoice(own, values)))
+    ? further
+    : [];
 }
 
 /** Lines of a user's own files add up, even if a shop and its provider each have one for the same money. */
 function hasEqualLines(claims: readonly Claim[]): boolean {
-  const [first, ...others] = claims.filter((claim) => isLoose(claim) && claim.asOfMs !== undefined);
-  return others.some(
+  const lines = claims.filter((claim) => isLoose(claim) && claim.asOfMs !== undefined);
+  const first = lines[0];
+  return lines.some(
     ({ source, amount, references }) =>
       source !== first!.source &&
       isSameMoney(amount, first!.amount) &&
@@ -149,7 +169,7 @@ function sumsOfVoice(
   if (isLoose(first))
     return looseSums(
       claims,
-      values.flatMap(({ order }) => order.heads),
+      flatMap(values, ({ order }) => order.heads),
     );
   const latest = latestOfEach(claims);
   if (first.entrance !== 'tracking' || first.fact !== 'refund' || values.length === 0)

@@ -39,30 +39,14 @@ export class ClaimIndex {
 
   /** Returns the stored claims that ids, references and order numbers connect with these, or undefined if there are too many. */
   around(claims: readonly Claim[], countMax = Number.POSITIVE_INFINITY): Claim[] | undefined {
-    const found = new Set<Claim>();
-    const keys = new Set(claims.flatMap(keysOf));
-    for (const key of keys) {
-      const sharing = this.#byKey.get(key);
-      if (sharing.length > CLAIMS_PER_REFERENCE_MAX && key.startsWith('reference ')) continue;
-      if (sharing.length > countMax) return undefined;
-      for (const claim of sharing) {
-        if (found.has(claim)) continue;
-        if (found.add(claim).size > countMax) return undefined;
-        for (const next of keysOf(claim)) keys.add(next);
-      }
-    }
-    return [...found];
+    return this.#connected(claims, new Set(), countMax);
   }
 
   /** All claims, in groups that have nothing in common. */
   *groups(): Generator<Claim[]> {
     const seen = new Set<Claim>();
-    for (const claim of this.all) {
-      if (seen.has(claim)) continue;
-      const group = this.around([claim])!;
-      for (const member of group) seen.add(member);
-      yield group;
-    }
+    for (const claim of this.all)
+      if (!seen.has(claim)) yield this.#connected([claim], seen, Number.POSITIVE_INFINITY)!;
   }
 
   /** Other voices' payments or refunds that have had the claim's amount. */
@@ -78,6 +62,25 @@ export class ClaimIndex {
       found.push(...(byAmount.get(amountKey(claim))?.nearest(claim.seenAtMs) ?? []));
     }
     return [...new Set(found)];
+  }
+
+  /** Leaves out the claims in `seen`, and adds the others to it. */
+  #connected(claims: readonly Claim[], seen: Set<Claim>, countMax: number): Claim[] | undefined {
+    const found: Claim[] = [];
+    const keys = new Set<string>();
+    for (const claim of claims) for (const key of keysOf(claim)) keys.add(key);
+    for (const key of keys) {
+      const sharing = this.#byKey.get(key);
+      if (sharing.length > CLAIMS_PER_REFERENCE_MAX && key.startsWith('reference ')) continue;
+      if (sharing.length > countMax) return undefined;
+      for (const claim of sharing) {
+        if (seen.has(claim)) continue;
+        seen.add(claim);
+        if (found.push(claim) > countMax) return undefined;
+        if (claim !== claims[0]) for (const next of keysOf(claim)) keys.add(next);
+      }
+    }
+    return found;
   }
 
   #enter(claim: Claim, keys: readonly string[], knownAmount?: string): void {

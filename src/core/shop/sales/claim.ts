@@ -13,7 +13,7 @@ import {
   type SaleEvent,
   type Scope,
 } from './report.js';
-import { effectOf, isSameMoney, itemCountIn, moneyIn, NOTHING, type Sums, total } from './sums.js';
+import { effectOf, isSameMoney, itemCountIn, moneyIn, NOTHING, plus, type Sums } from './sums.js';
 
 /** The metadata field with the ids of other sources' claims to the same money. */
 export const SAME_AS = 'sameAs';
@@ -237,7 +237,9 @@ export function statedBy({ line, move }: Claim): Sums {
 
 /** What the claims' events have added to the state. */
 export function countedBy(claims: readonly Claim[]): Sums {
-  return total(claims.flatMap(({ events }) => events.map(effectOf)));
+  let sums = NOTHING;
+  for (const { events } of claims) for (const event of events) sums = plus(sums, effectOf(event));
+  return sums;
 }
 
 function union(one: readonly string[], other: readonly string[]): readonly string[] {

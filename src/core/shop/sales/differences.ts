@@ -1,11 +1,13 @@
 /** Turns what a balance lacks into events. */
+import { flatMap } from '../../../lib/flat-map.js';
 import { decimalsOf } from '../../../lib/money.js';
+import { sorted } from '../../../lib/sorted.js';
 import { REDACTED } from '../../redaction.js';
 import type { Money, OrderItem } from '../customer-events.js';
 import type { Balance } from './balances.js';
 import { type Claim, isLoose, isReversal } from './claim.js';
 import { itemsEventOf, itemsIn, type OrderValue } from './order-value.js';
-import { CORRECTING_EVENTS, isMoney, type NewSaleEvent, STATING_EVENTS } from './report.js';
+import { CORRECTING_EVENTS, isMoney, type NewSaleEvent, type SaleEvent, STATING_EVENTS } from './report.js';
 import { areEqual, effectOf, isNothing, minorIn, minus, type Sums } from './sums.js';
 
 /**
@@ -96,10 +98,11 @@ function orderEvents(balance: Balance, lacking: Sums, owner: Claim): NewSaleEven
 
 /** The `order-placed` events of the claims that no later event has voided, in their order of arrival. */
 export function placementsOf(claims: readonly Claim[]) {
-  const events = claims
-    .flatMap((claim) => claim.events)
-    .sort((one, other) => one.recordedAtMs - other.recordedAtMs || one.revision - other.revision);
-  const placements: typeof events = [];
+  const events = sorted(
+    flatMap(claims, (claim) => claim.events),
+    (one, other) => one.recordedAtMs - other.recordedAtMs || one.revision - other.revision,
+  );
+  const placements: SaleEvent[] = [];
   for (const event of events) {
     if (event.type === 'order-placed') placements.push(event);
     if (event.type !== 'order-voided') continue;

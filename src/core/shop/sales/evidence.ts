@@ -17,7 +17,8 @@ const KEY_LENGTH_MAX = 160;
 
 /** The form in which sources compare order ids: one writes `#1001`, another `1001`. */
 export function orderKey(orderId: string): string {
-  return normalOrderId(orderId).replace(/^#/, '');
+  const id = normalOrderId(orderId);
+  return id.startsWith('#') ? id.slice(1) : id;
 }
 
 /** The form in which a payment names an order. People type descriptions, so the case does not count. */
@@ -27,15 +28,20 @@ export function orderNumber(orderId: string): string {
 
 /** The ids that a payment provider has given a payment. The event's own id comes first. */
 export function referencesIn({ paymentReference }: Metadata): string[] {
-  return (textOf(paymentReference)?.match(/[^\s,+]+/g) ?? []).slice(0, IDS_MAX);
+  return (
+    textOf(paymentReference)
+      ?.match(/[^\s,+]+/g)
+      ?.slice(0, IDS_MAX) ?? []
+  );
 }
 
 /** The numbers of the orders that a provider mentions. */
 export function mentionsIn({ orderReference, description }: Metadata): string[] {
   const named = textOf(orderReference);
   const matches = textOf(description)?.slice(0, DESCRIPTION_LENGTH_MAX).matchAll(ORDER_IN_TEXT) ?? [];
-  const numbers = Array.from(matches, ([, number]) => number!);
-  return (named === undefined ? numbers : [named, ...numbers]).slice(0, IDS_MAX).map(orderNumber);
+  const numbers = named === undefined ? [] : [orderNumber(named)];
+  for (const [, number] of matches) if (numbers.length < IDS_MAX) numbers.push(orderNumber(number!));
+  return numbers;
 }
 
 /** A shop's internal id of an order, as an `orderReference`. No order number has this form. */

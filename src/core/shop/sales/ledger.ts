@@ -35,14 +35,14 @@ export class Ledger {
     if (factOf(event.type) === undefined) return;
     const report = this.#reportOf(event);
     this.hasWithdrawals ||= report.move === 'out';
-    const [line, ...companions] = report.lines as [Line, ...Line[]];
+    const line = report.lines[0]!;
     const known = this.#claimBehind(event, report);
     // A new claim starts with its event, because `push` would reserve room for 16 more.
     const claim =
       known !== undefined && report.isMend ? known : this.#state(event, report, line, known, [event]);
     known?.events.push(event);
     if (claim.events.length === 1) this.#unhashed.push(claim);
-    for (const other of companions)
+    for (const other of report.lines.slice(1))
       this.#state(event, report, other, this.find(event.customerId, report, other), []);
     this.#previous.set(event.customerId, { event, claim });
   }

@@ -1,6 +1,8 @@
 /** What an order and its cancellation are worth, given all claims about them. */
+import { flatMap } from '../../../lib/flat-map.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { decimalsOf } from '../../../lib/money.js';
+import { sorted } from '../../../lib/sorted.js';
 import type { Money, OrderItem } from '../customer-events.js';
 import {
   type Claim,
@@ -50,7 +52,7 @@ export function orderValueOf(order: Order): OrderValue {
   }
   const byDate = [
     winner,
-    ...stating.toSorted((one, other) => compareRanks(rankByDate(other), rankByDate(one))),
+    ...sorted(stating, (one, other) => compareRanks(rankByDate(other), rankByDate(one))),
   ];
   const currency = (byDate.find(({ line }) => line.open === undefined) ?? winner).amount?.currency;
   const major = winner.line.open?.major;
@@ -144,7 +146,9 @@ export function itemsIn({ data }: { readonly data: unknown }): readonly OrderIte
 
 /** The stored event that has the order's current items. The winner's stream takes precedence over other holders. */
 export function itemsEventOf({ order, winner }: OrderValue): SaleEvent | undefined {
-  const events = order.claims.flatMap(({ fact, events }) => (fact === 'order' ? events.filter(itemsIn) : []));
+  const events = flatMap(order.claims, ({ fact, events }) =>
+    fact === 'order' ? events.filter(itemsIn) : [],
+  );
   if (events.length < 2) return events[0];
   const lasts = Array.from(
     groupBy(events, ({ customerId }) => customerId).values(),

@@ -1,8 +1,9 @@
 /** What readers take from a ledger: the orders with their sums, and the events that count for a person. */
 
+import { flatMap } from '../../../lib/flat-map.js';
 import { groupBy } from '../../../lib/group-by.js';
-import { type Balance, balancesOf, moneyBalanceOf, ofFact } from './balances.js';
-import { type Claim, countedBy, isAffirming } from './claim.js';
+import { type Balance, balancesOf, countedBalancesOf, moneyBalanceOf, ofFact } from './balances.js';
+import { type Claim, isAffirming } from './claim.js';
 import { correctedCopies } from './corrected-copies.js';
 import { differenceEvents, placementsOf } from './differences.js';
 import type { Ledger } from './ledger.js';
@@ -10,7 +11,7 @@ import { itemsEventOf, type OrderValue } from './order-value.js';
 import { best } from './rank.js';
 import { type Fact, NOTE_EVENT, type SaleEvent } from './report.js';
 import { type Sale, salesOf } from './same-money.js';
-import { areEqual, effectOf, isNothing, minorIn, minus, NOTHING, type Sums, sumsOf, total } from './sums.js';
+import { effectOf, isNothing, minorIn, minus, NOTHING, type Sums, sumsOf, total } from './sums.js';
 
 /** An order in one currency. Amounts are in the minor unit. */
 export interface OrderSums {
@@ -77,26 +78,31 @@ export function* viewsOf(ledger: Ledger, wanted: WantedSales = 'all'): Generator
       continue;
     }
     for (const sale of salesOf(group)) {
-      const balances = balancesOf(sale).map((one) =>
-        isShared ? one : { ...one, target: countedBy(one.claims) },
-      );
+      const balances = isShared ? balancesOf(sale) : countedBalancesOf(sale);
       const selections = isShared ? balances.map(selectionOf) : [];
-      const placements = new Set(placementsOf(ofFact(sale.claims, 'order')));
-      const surplus = selections.flatMap((one) => one.surplus);
-      const adjustments = selections.flatMap((one) => one.adjustments);
-      for (const _ of adjustments.filter(({ type }) => type === 'order-voided'))
-        placements.delete([...placements].findLast((event) => !surplus.includes(event))!);
+      const surplus = flatMap(selections, (one) => one.surplus);
+      const adjustments = flatMap(selections, (one) => one.adjustments);
       yield {
         orders: ordersOf(sale, balances),
         surplus,
         adjustments,
-        voided: eventsOf(sale.claims).filter(
-          (event) => event.type === 'order-placed' && !placements.has(event),
-        ),
+        voided: voidedIn(sale, surplus, adjustments),
         correctedCopies: () => balances.flatMap((balance) => correctedCopies(balance, surplus)),
       };
     }
   }
+}
+
+function voidedIn(
+  { claims }: Sale,
+  surplus: readonly SaleEvent[],
+  adjustments: readonly SaleEvent[],
+): SaleEvent[] {
+  const voids = adjustments.filter(({ type }) => type === 'order-voided');
+  if (voids.length === 0 && !claims.some(hasVoid)) return [];
+  const placements = new Set(placementsOf(ofFact(claims, 'order')));
+  for (const _ of voids) placements.delete([...placements].findLast((event) => !surplus.includes(event))!);
+  return eventsOf(claims).filter((event) => event.type === 'order-placed' && !placements.has(event));
 }
 
 function hasVoid({ events }: Claim): boolean {
@@ -107,8 +113,13 @@ export function netSalesMinor(totalMinor: number, cancelledMinor: number, refund
   return totalMinor - Math.max(cancelledMinor, refundedMinor);
 }
 
+/** Most lists here repeat one value, and need no set. */
+function distinct<Value>(values: readonly Value[]): Value[] {
+  return values.every((value) => value === values[0]) ? values.slice(0, 1) : [...new Set(values)];
+}
+
 function eventsOf(claims: readonly Claim[]): SaleEvent[] {
-  return claims.flatMap(({ events }) => events);
+  return flatMap(claims, ({ events }) => events);
 }
 
 /** Chooses stored events that add up to the target where it can, because a user's own model may lack corrections. */
@@ -158,20 +169,20 @@ function ordersOf(sale: Sale, balances: readonly Balance[]): OrderSums[] {
   const targetOf = (fact: Fact, value?: OrderValue) =>
     balances.find((one) => one.fact === fact && (value === undefined || one.value === value))?.target ??
     NOTHING;
-  const values = balances
-    .flatMap(({ fact, value }) => (fact === 'order' ? [value!] : []))
-    .map((value) => ({
-      ...value,
-      placed: targetOf('order', value),
-      cancelled: targetOf('cancellation', value),
-    }))
-    .filter(({ placed, cancelled }) => !areEqual(placed, NOTHING) || !areEqual(cancelled, NOTHING));
+  const values: OrderValue[] = [];
+  for (const { fact, value, target: placed } of balances) {
+    if (fact !== 'order') continue;
+    const { order, winner, currency } = value!;
+    const cancelled = targetOf('cancellation', value);
+    if (!isNothing(placed) || !isNothing(cancelled))
+      values.push({ order, winner, currency, placed, cancelled });
+  }
   const paid = sharesOf('payment', targetOf('payment'), values);
   const refunded = sharesOf('refund', targetOf('refund'), values);
-  const sources = [
-    ...new Set(sale.claims.filter(({ move }) => move !== 'out').map((one) => one.source || one.entrance)),
-  ].sort();
-  return values.flatMap((value, at) => rowsOf(value, paid[at]!, refunded[at]!, sources));
+  const sources = distinct(
+    sale.claims.filter(({ move }) => move !== 'out').map((one) => one.source || one.entrance),
+  ).sort();
+  return flatMap(values, (value, at) => rowsOf(value, paid[at]!, refunded[at]!, sources));
 }
 
 /** Divides the money of several orders: each gets what its own claims state, and the first gets the rest. */
@@ -197,17 +208,15 @@ function rowsOf(value: OrderValue, paid: Sums, refunded: Sums, sources: readonly
   const head = order.heads.find(({ events }) => events.includes(placement!)) ?? winner ?? order.claims[0]!;
   const cancellation =
     cancelled.count > 0 ? ofFact(order.claims, 'cancellation').find(isAffirming) : undefined;
-  const amounts = [placed, cancelled, paid, refunded].flatMap((sums) => sums.amounts);
-  const currencies = new Set([
+  const amounts = flatMap([placed, cancelled, paid, refunded], (sums) => sums.amounts);
+  const currencies = distinct([
     value.currency ?? head.amount?.currency ?? amounts[0]?.currency,
     ...amounts.map(({ currency }) => currency),
   ]);
-  return Array.from(currencies, (currency, at) => {
-    const [totalMinor, cancelledMinor, refundedMinor] = [
-      minorIn(placed, currency),
-      minorIn(cancelled, currency),
-      minorIn(refunded, currency),
-    ];
+  return currencies.map((currency, at) => {
+    const totalMinor = minorIn(placed, currency);
+    const cancelledMinor = minorIn(cancelled, currency);
+    const refundedMinor = minorIn(refunded, currency);
     return {
       id: head.orderId,
       shop: order.heads.find(({ shop }) => shop !== undefined)?.shop,
@@ -222,7 +231,7 @@ function rowsOf(value: OrderValue, paid: Sums, refunded: Sums, sources: readonly
       netSalesMinor: netSalesMinor(totalMinor, cancelledMinor, refundedMinor),
       itemCount: at === 0 ? placed.itemCount : 0,
       sources,
-      holderIds: [...new Set(placements.map(({ customerId }) => customerId))],
+      holderIds: distinct(placements.map(({ customerId }) => customerId)),
       isDoubtful: order.isDoubtful,
       placement,
       itemsEvent: at === 0 ? itemsEventOf(value) : undefined,

@@ -1,5 +1,7 @@
 /** Decides which payments and refunds belong together, and to which orders. */
+import { flatMap } from '../../../lib/flat-map.js';
 import { groupBy } from '../../../lib/group-by.js';
+import { sorted } from '../../../lib/sorted.js';
 import { type Claim, isCharge, isLoose, referenceName, voiceOf } from './claim.js';
 import { CLAIMS_PER_REFERENCE_MAX, momentKey } from './claim-index.js';
 import { isUnique } from './evidence.js';
@@ -15,10 +17,7 @@ export interface Sale {
 
 /** Groups claims. The result depends on the set of claims, and not on their order. */
 export function salesOf(unsorted: readonly Claim[]): Sale[] {
-  const tie = ({ customerId, first, id }: Claim) => [customerId, first.revision, id];
-  const claims = unsorted.toSorted(
-    (one, other) => one.seenAtMs - other.seenAtMs || compareRanks(tie(one), tie(other)),
-  );
+  const claims = sorted(unsorted, compareByTime);
   const orders = new Orders(claims);
   const charges: Claim[] = [];
   for (const claim of claims) {
@@ -37,6 +36,11 @@ export function salesOf(unsorted: readonly Claim[]): Sale[] {
     groupBy(claims, (claim) => sets.find(claim)),
     ([set, own]) => ({ orders: ordersBySet.get(set) ?? [], claims: own }),
   );
+}
+
+function compareByTime(one: Claim, other: Claim): number {
+  const tie = ({ customerId, first, id }: Claim) => [customerId, first.revision, id];
+  return one.seenAtMs - other.seenAtMs || compareRanks(tie(one), tie(other));
 }
 
 /** Whether references and mentions decide where a claim belongs, instead of its order id. */
@@ -61,9 +65,9 @@ function joinCharges(charges: readonly Claim[], orders: Orders, sets: DisjointSe
     ]);
     for (const other of others) sets.join(other);
   }
-  const ofOrders = byReference(orders.all.flatMap(({ claims }) => claims));
+  const ofOrders = byReference(flatMap(orders.all, ({ claims }) => claims));
   const ofStream = groupBy(
-    orders.all.flatMap(({ claims }) => claims),
+    flatMap(orders.all, ({ claims }) => claims),
     ({ id, customerId }) => id + customerId,
   );
   for (const charge of groupBy(charges, (claim) => sets.find(claim)).values()) {
@@ -89,7 +93,7 @@ export function mayPay(charge: Claim, ofOrder: Claim): boolean {
 }
 
 function byReference(claims: readonly Claim[]): Map<string, Claim[]> {
-  const pairs = claims.flatMap((claim) => claim.references.map((reference) => ({ reference, claim })));
+  const pairs = flatMap(claims, (claim) => claim.references.map((reference) => ({ reference, claim })));
   const sharing = new Map<string, Claim[]>();
   for (const [reference, same] of groupBy(pairs, ({ reference }) => reference))
     if (same.length <= CLAIMS_PER_REFERENCE_MAX)

@@ -1,5 +1,6 @@
 /** Decides which claims are about the same order. */
 import { groupBy } from '../../../lib/group-by.js';
+import { sorted } from '../../../lib/sorted.js';
 import { isShop } from '../vendors.js';
 import { type Claim, isLoose, isManual, timeApartMs } from './claim.js';
 import { best, compareRanks, type Rank } from './rank.js';
@@ -37,7 +38,7 @@ export class Orders {
     const heads = claims.filter(isHead);
     const undone = heads.length > 1 ? copiesUndoneByHand(claims) : undefined;
     // Claims that know their shop come first, so that the others can choose among all orders.
-    for (const head of heads.sort((one, other) => vaguenessOf(one) - vaguenessOf(other))) {
+    for (const head of sorted(heads, (one, other) => vaguenessOf(one) - vaguenessOf(other))) {
       const rivals = head.key === undefined || undone?.has(head) ? [] : this.#near(head.numbers[0], head);
       const fitting = rivals.filter((order) => fits(head, order));
       const order = choose(fitting, (one) => rankForHead(head, one), head) ?? this.#place(head);
