@@ -99,24 +99,11 @@ class RemovedItem {
   }
 }
 
-/** An event as the node has sent it, for a tool that copies its JSON. */
-export class EncodedItem {
-  readonly kind = 'encoded';
-  readonly event: domain.RecordedEvent;
-  readonly partition: number;
-  readonly #checkpoints: StepCheckpoints;
-  readonly #at: number;
-
-  constructor({ event, partition }: domain.SubscribedEvent, checkpoints: StepCheckpoints, at: number) {
-    this.event = event;
-    this.partition = partition;
-    this.#checkpoints = checkpoints;
-    this.#at = at;
-  }
-
-  get checkpoint(): string {
-    return this.#checkpoints.after(this.#at);
-  }
+/** A step's events as the node has sent them, for a tool that copies their JSON. */
+export interface EncodedItem {
+  readonly kind: 'encoded';
+  readonly events: readonly domain.SubscribedEvent[];
+  readonly checkpoint: string;
 }
 
 /** Yields a step's removals, then its events, then `caughtUp` if it applies. */
@@ -133,13 +120,12 @@ export function* itemsOf(
       yield { kind: 'redacted', redaction: redactionOf(removal), checkpoint: checkpoints.after(at) };
     else yield new RemovedItem(sent, checkpoints, at);
   }
-  for (const [at, sent] of step.events.entries()) {
-    const place = removals.length + at;
-    yield isEncoded
-      ? new EncodedItem(sent, checkpoints, place)
-      : new EventItem(recordedEvent(sent.event), checkpoints, place);
-  }
-  if (step.caughtUp) yield { kind: 'caughtUp', checkpoint: step.checkpoint };
+  const { events, checkpoint } = step;
+  if (!isEncoded)
+    for (const [at, { event }] of events.entries())
+      yield new EventItem(recordedEvent(event), checkpoints, removals.length + at);
+  else if (events.length > 0) yield { kind: 'encoded', events, checkpoint };
+  if (step.caughtUp) yield { kind: 'caughtUp', checkpoint };
 }
 
 function redactionOf(notice: domain.StreamRemoval): RedactionItem['redaction'] {

@@ -47,7 +47,7 @@ export class GrpcSubscription implements Subscription<Item> {
   private wasCaughtUp = false;
   #isEncoded = false;
 
-  /** Makes a client's new subscription yield its events without parsing them. */
+  /** Makes a client's new subscription yield the events of each step together, without parsing them. */
   static encoded(subscription: Subscription<Item>): EncodedSubscription {
     (subscription as GrpcSubscription).#isEncoded = true;
     return subscription as EncodedSubscription;

@@ -19,8 +19,7 @@ const ITEM = {
 };
 
 /** The first columns of `orders` and `order_items`, from a row of `ledger_orders` with its link. */
-const ORDER_COLUMNS =
-  'customerId, coalesce(person_id, customerId), id, epoch_ms(placedAtMs), epoch_ms(cancelledAtMs)';
+const ORDER_COLUMNS = 'customerId, coalesce(person_id, customerId), id, placedAt, cancelledAt';
 const WITH_LINK = 'left join ringfold_sync.links on links.customer_id = customerId';
 
 /** Replaces the rows of the touched customers in the wanted tables. */
@@ -53,7 +52,7 @@ async function derivePayments(work: Workspace): Promise<void> {
     with counted as (
       select customer_id as customerId, type, data, occurred_at from touched_events e
       anti join ledger_surplus s on s.customerId = e.customer_id and s.revision = e.revision
-      union all select customerId, type, data, epoch_ms(occurredAtMs) from ledger_adjustments)
+      union all select customerId, type, data, occurredAt from ledger_adjustments)
     select customerId, type, occurred_at, d.orderId, d.method, d.amount.currency,
       if(type in ${typesSql('refund')}, -1, 1) * d.amount.amountMinor as minor
     from (
@@ -84,10 +83,10 @@ async function deriveItems(work: Workspace): Promise<void> {
   await work.run(`
     create or replace temp table items as
     with lists as (
-      select customerId, id, placedAtMs, cancelledAtMs,
+      select customerId, id, placedAt, cancelledAt,
         from_json(data, '${JSON.stringify({ items: [ITEM] })}').items as list
       from ledger_orders
-      join touched_events e on e.customer_id = itemsEvent.customerId and e.revision = itemsEvent.revision)
+      join touched_events e on e.customer_id = itemsCustomerId and e.revision = itemsRevision)
     select * exclude (item), item.sku, item.name, item.quantity, item.price.currency, item.price.amountMinor as minor
     from (select * exclude (list), unnest(list) as item, generate_subscripts(list, 1) as line from lists)`);
   const price = `(minor * ${await unitSql(work, 'items')})::${ITEM_MONEY}`;

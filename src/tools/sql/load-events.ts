@@ -1,8 +1,8 @@
 /** Brings the table `events` up to date, and lists the streams that have changed in the temporary table `changed`. */
 
-import type { DuckDBAppender } from '@duckdb/node-api';
 import { GrpcSubscription } from '../../client/calls/subscription.js';
-import type { ReadableModel, SubscribeOptions, Subscription } from '../../client/types.js';
+import type { ReadableModel, ReadOptions, SubscribeOptions, Subscription } from '../../client/types.js';
+import { CUSTOMER } from '../../core/access/caller.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved.js';
@@ -12,14 +12,30 @@ import { parseKeepingDigits } from '../../lib/exact-json.js';
 import { counted } from '../../lib/printable.js';
 import { uuidText } from '../../lib/uuid.js';
 import { FeedFolds, type FoldOptions } from './feed-folds.js';
+import { ORDER_COLUMNS } from './read-ledgers.js';
+import { type Cell, type Columns, RowWriter } from './row-writer.js';
 import { quoted } from './statements.js';
-import { appendText, jsonText, type Workspace } from './workspace.js';
+import { TABLES } from './tables.js';
+import { jsonText, type Workspace } from './workspace.js';
 
-/** Rows for the temporary tables are written in batches of this size. */
-const BATCH_ROWS = 10_000;
 /** Nodes truncate a stream at 1.25 times its limit. The margin is for a clock that differs from theirs. */
 const TRUNCATION_FACTOR_MIN = 1.2;
 const READS_AT_ONCE_MAX = 32;
+
+const STREAM_COLUMNS: Columns = [
+  ['customer_id', 'VARCHAR'],
+  ['aggregate', 'VARCHAR'],
+];
+const REDACTION_COLUMNS: Columns = [...STREAM_COLUMNS, ['revision', 'BIGINT']];
+const OMITTED_COLUMNS: Columns = [
+  ['customer_id', 'VARCHAR'],
+  ['last_revision', 'BIGINT'],
+];
+const REMOVAL_COLUMNS: Columns = [
+  ['digest', 'VARCHAR'],
+  ['aggregate', 'VARCHAR'],
+  ['last_revision', 'BIGINT'],
+];
 
 export interface Followed {
   readonly checkpoint: string;
@@ -37,61 +53,79 @@ export async function followEvents(
   folding: FoldOptions | undefined,
 ): Promise<Followed> {
   const { client, callOptions, report } = work.source;
-  const pending = { changed: [] as string[][], removals: [] as string[][], redactions: [] as string[][] };
-  const writePending = async () => {
-    for (const [table, rows] of Object.entries(pending)) await work.insert(table, rows.splice(0));
+  const events = new RowWriter(work, 'events', TABLES.events.columns);
+  const changed = new RowWriter(work, 'changed', STREAM_COLUMNS);
+  const removals = await RowWriter.ofNewTable(work, 'removals', REMOVAL_COLUMNS);
+  const redactions = await RowWriter.ofNewTable(work, 'redactions', REDACTION_COLUMNS);
+  const orders = await RowWriter.ofNewTable(work, 'folded_orders', ORDER_COLUMNS);
+  const omitted = await RowWriter.ofNewTable(work, 'omitted', OMITTED_COLUMNS);
+  const writers = [events, changed, removals, redactions, orders, omitted];
+  let [checkpoint, eventCount, notices] = ['', 0, 0];
+  const addEvent = (event: RecordedEvent) => {
+    if (event.aggregateType !== IDENTITY_AGGREGATE && (filter.eventTypes?.includes(event.type) ?? true))
+      events.add(eventRow(event));
   };
-  let [checkpoint, items, notices] = ['', 0, 0];
+  let lastChanged: RecordedEvent | undefined;
+  const addChange = (event: RecordedEvent) => {
+    const { customerId, aggregateType: aggregate } = event;
+    if (aggregate === IDENTITY_AGGREGATE && !LINK_EVENTS.includes(event.type)) return;
+    if (lastChanged?.customerId !== customerId || lastChanged.aggregateType !== aggregate)
+      changed.add([customerId, aggregate]);
+    lastChanged = event;
+  };
   const { deadlineMs } = work.lookupOptions;
   const eventTypes = folding ? undefined : filter.eventTypes;
   const feed = GrpcSubscription.encoded(
     client.subscribe({ ...filter, eventTypes, signal: callOptions.signal, removals: true, redactions: true }),
   );
   const stopWatching = closeWhenStalled(feed, deadlineMs);
-  const fill = async (events: DuckDBAppender, folds?: FeedFolds) => {
+  const fill = async (folds?: FeedFolds) => {
     for await (const item of feed) {
       if (item.kind === 'caughtUp') {
         checkpoint = item.checkpoint;
-        await folds?.writeOrders(work);
+        folds?.finish();
         return;
       }
       if (item.kind === 'encoded') {
-        const { customerId, aggregateType: aggregate, type } = item.event;
-        folds?.add(item.event, item.partition);
-        if (aggregate !== IDENTITY_AGGREGATE && (filter.eventTypes?.includes(type) ?? true))
-          appendEvent(work, events, item.event);
-        const last = pending.changed.at(-1);
-        const counts = aggregate !== IDENTITY_AGGREGATE || LINK_EVENTS.includes(type);
-        if (counts && (last?.[0] !== customerId || last[1] !== aggregate))
-          pending.changed.push([customerId, aggregate]);
+        for (const { event, partition } of item.events) {
+          if (folds === undefined) addEvent(event);
+          else folds.add(event, partition);
+          addChange(event);
+        }
+        eventCount += item.events.length;
+        report(counted(eventCount, 'event'));
       } else if (item.kind === 'removed') {
         const { customerDigest, aggregate, lastRevision } = item.removal;
-        pending.removals.push([customerDigest, aggregate, String(lastRevision)]);
+        removals.add([customerDigest, aggregate, Number(lastRevision)]);
         notices++;
       } else if (item.redaction.aggregate !== IDENTITY_AGGREGATE) {
         const { customerId, aggregate, revision } = item.redaction;
-        pending.redactions.push([customerId, aggregate, String(revision)]);
+        redactions.add([customerId, aggregate, Number(revision)]);
         notices++;
       }
-      if (++items % BATCH_ROWS > 0) continue;
-      await writePending();
-      await folds?.writeOrders(work);
-      report(counted(items, 'event'));
+      for (const writer of writers) if (writer.isFull) await writer.write();
     }
     const message = `the load has made no progress for ${deadlineMs / 1000} s: a node or a partition does not answer`;
     throw new RingfoldError('UNAVAILABLE', message);
   };
   try {
-    await work.append('events', (events) =>
-      folding
-        ? work.append('states', (states) => fill(events, new FeedFolds(states, folding)))
-        : fill(events),
-    );
+    if (folding === undefined) await fill();
+    else
+      await work.append('states', (states) =>
+        fill(
+          new FeedFolds({
+            states,
+            orders: folding.withOrders ? orders : undefined,
+            omitted: folding.withEvents ? undefined : omitted,
+            addEvent,
+          }),
+        ),
+      );
   } finally {
     stopWatching();
     feed.close();
   }
-  await writePending();
+  for (const writer of writers) await writer.write();
   return { checkpoint, notices };
 }
 
@@ -105,23 +139,21 @@ function closeWhenStalled(feed: Subscription<unknown>, stalledMs: number): () =>
   return () => clearInterval(timer);
 }
 
-function appendEvent({ duckdb }: Workspace, events: DuckDBAppender, event: RecordedEvent): void {
-  events.appendVarchar(event.customerId);
-  events.appendVarchar(event.aggregateType);
-  events.appendBigInt(BigInt(event.revision));
-  events.appendVarchar(event.type);
-  events.appendVarchar(dataText(event));
-  events.appendVarchar(
+function eventRow(event: RecordedEvent): Cell[] {
+  return [
+    event.customerId,
+    event.aggregateType,
+    event.revision,
+    event.type,
+    dataText(event),
     event.metadata.length === 0 ? '{}' : jsonText(parseKeepingDigits(utf8Text(event.metadata))),
-  );
-  // `appendTimestampTZ` is several times slower. The connection's time zone is UTC, so the result is the same.
-  events.appendTimestamp(duckdb.timestampValue(BigInt(event.occurredAtMs) * 1000n));
-  events.appendTimestamp(duckdb.timestampValue(BigInt(event.recordedAtMs) * 1000n));
-  appendText(events, event.actor);
-  events.appendBoolean(event.isImported === true);
-  events.appendVarchar(uuidText(event.appendId));
-  events.appendBoolean(event.isTimeGiven === true);
-  events.endRow();
+    event.occurredAtMs,
+    event.recordedAtMs,
+    event.actor,
+    event.isImported === true,
+    uuidText(event.appendId),
+    event.isTimeGiven === true,
+  ];
 }
 
 /** Copies the data, unless an escape in it may be half a surrogate pair. */
@@ -130,11 +162,42 @@ function dataText({ data }: RecordedEvent): string {
   return text.includes('\\u') ? jsonText(JSON.parse(text)) : text;
 }
 
+/** Reads the events that `FeedFolds` has left out, for the customers that turned out to have changed or to be linked. */
+export async function readOmitted(work: Workspace): Promise<void> {
+  const events = new RowWriter(work, 'events', TABLES.events.columns);
+  const read = async ([customerId, toRevision]: [string, bigint]) => {
+    for await (const event of readExisting(work, customerId, { aggregate: CUSTOMER, toRevision })) {
+      events.add([
+        customerId,
+        CUSTOMER,
+        Number(event.revision),
+        event.type,
+        jsonText(event.data),
+        jsonText(event.metadata),
+        event.occurredAt.getTime(),
+        event.recordedAt.getTime(),
+        event.actor,
+        event.imported === true,
+        event.appendId,
+        event.isTimeGiven,
+      ]);
+    }
+  };
+  const runs = `from omitted
+    where customer_id not in (from folded) or customer_id in (select customer_id from ringfold_sync.links)`;
+  for await (const page of work.pages<[string, bigint]>(runs))
+    for (const rows of batchesOf(page, READS_AT_ONCE_MAX)) {
+      await Promise.all(rows.map(read));
+      if (events.isFull) await events.write();
+    }
+  await events.write();
+}
+
 /** Returns the number of deleted events. A removal names its customer by `customerDigest`. */
 export async function applyRemovals(work: Workspace): Promise<number> {
   return await work.run(`
     create or replace temp table removed as
-      select customer_id, aggregate, max(last_revision::BIGINT) as last_revision
+      select customer_id, aggregate, max(last_revision) as last_revision
       from (
         select customer_id from events union select customer_id from ringfold_sync.links
         union select customer_id from states union select person_id from segment_members)
@@ -154,7 +217,7 @@ export async function applyRedactions(work: Workspace): Promise<number> {
     insert into changed select customer_id, aggregate from redactions;
     create or replace temp table redacted (
       customer_id VARCHAR, aggregate VARCHAR, revision VARCHAR, data VARCHAR, metadata VARCHAR)`);
-  const keys = 'select distinct customer_id, aggregate, revision::BIGINT from redactions';
+  const keys = 'select distinct customer_id, aggregate, revision from redactions';
   await mapInto<EventKey>(work, 'redacted', keys, async ([customerId, aggregate, revision]) => {
     const event = await readFirst(work, customerId, aggregate, revision);
     const content = event === undefined ? [null, null] : [jsonText(event.data), jsonText(event.metadata)];
@@ -220,18 +283,17 @@ async function readFirst(
   aggregate: string,
   revision: bigint | undefined,
 ) {
-  const options = {
-    ...work.lookupOptions,
-    aggregate,
-    fromRevision: revision,
-    toRevision: revision,
-    limit: 1,
-  };
+  const options = { aggregate, fromRevision: revision, toRevision: revision, limit: 1 };
+  for await (const event of readExisting(work, customerId, options)) return event;
+  return undefined;
+}
+
+/** Ends without an error if the events are removed or truncated. */
+async function* readExisting(work: Workspace, customerId: string, options: ReadOptions) {
   try {
-    for await (const event of work.source.client.read(customerId, options)) return event;
+    yield* work.source.client.read(customerId, { ...work.lookupOptions, ...options });
   } catch (thrown) {
     const { code, details } = RingfoldError.from(thrown);
     if (code !== 'CUSTOMER_REMOVED' && details.firstRevision === undefined) throw thrown;
   }
-  return undefined;
 }

@@ -2,67 +2,64 @@
 import { RingfoldError } from '../../core/errors.js';
 import { Ledger } from '../../core/shop/sales/ledger.js';
 import { SALE_EVENTS, type SaleEvent } from '../../core/shop/sales/report.js';
-import { type OrderSums, type SalesView, viewsOf } from '../../core/shop/sales/sales-view.js';
+import { type OrderSums, viewsOf } from '../../core/shop/sales/sales-view.js';
 import { LEDGER_BYTES_MAX } from '../../lib/heap-share.js';
 import { shortSha256 } from '../../lib/sha256.js';
+import { type Cell, type Columns, RowWriter } from './row-writer.js';
 import { quoted } from './statements.js';
 import { jsonText, type Workspace } from './workspace.js';
 
-const SALES_PER_BATCH = 2000;
 /** Roughly the memory that a ledger takes for an event, besides the length of its JSON. */
 const EVENT_BYTES = 1000;
 
-const EVENT = { customerId: 'VARCHAR', revision: 'BIGINT' };
-const COLUMNS = {
-  ledger_orders: {
-    customerId: 'VARCHAR',
-    id: 'VARCHAR',
-    placedAtMs: 'BIGINT',
-    cancelledAtMs: 'BIGINT',
-    itemCount: 'BIGINT',
-    currency: 'VARCHAR',
-    totalMinor: 'BIGINT',
-    cancelledMinor: 'BIGINT',
-    paidMinor: 'BIGINT',
-    refundedMinor: 'BIGINT',
-    netSalesMinor: 'BIGINT',
-    itemsEvent: EVENT,
-  } satisfies Partial<Record<keyof OrderSums, unknown>>,
-  ledger_surplus: EVENT,
-  ledger_adjustments: { customerId: 'VARCHAR', type: 'VARCHAR', data: 'JSON', occurredAtMs: 'BIGINT' },
-};
-
-type Rows = Record<keyof typeof COLUMNS, object[]>;
+/** The columns of `ledger_orders` and `folded_orders`, in the order of `orderRow`. */
+export const ORDER_COLUMNS: Columns = [
+  ['customerId', 'VARCHAR'],
+  ['id', 'VARCHAR'],
+  ['placedAt', 'TIMESTAMPTZ'],
+  ['cancelledAt', 'TIMESTAMPTZ'],
+  ['itemCount', 'BIGINT'],
+  ['currency', 'VARCHAR'],
+  ['totalMinor', 'BIGINT'],
+  ['cancelledMinor', 'BIGINT'],
+  ['paidMinor', 'BIGINT'],
+  ['refundedMinor', 'BIGINT'],
+  ['netSalesMinor', 'BIGINT'],
+  ['itemsCustomerId', 'VARCHAR'],
+  ['itemsRevision', 'BIGINT'],
+];
+const SURPLUS_COLUMNS: Columns = [
+  ['customerId', 'VARCHAR'],
+  ['revision', 'BIGINT'],
+];
+const ADJUSTMENT_COLUMNS: Columns = [
+  ['customerId', 'VARCHAR'],
+  ['type', 'VARCHAR'],
+  ['data', 'JSON'],
+  ['occurredAt', 'TIMESTAMPTZ'],
+];
 
 /**
- * Makes the temporary tables `ledger_orders`, `ledger_surplus` and `ledger_adjustments` for the touched customers. Rows
- * cross between DuckDB and JavaScript as JSON, because a call for each cell costs more than the ledger does.
+ * Makes the temporary tables `ledger_orders`, `ledger_surplus` and `ledger_adjustments` for the touched customers.
  * @param whose only linked customers have surplus and adjustments
  */
 export async function readLedgers(work: Workspace, whose: 'all' | 'linked'): Promise<void> {
   // `FeedFolds` has taken each customer for a whole person.
   await work.run('delete from folded where customer_id in (select customer_id from ringfold_sync.links)');
-  for (const name in COLUMNS) await work.run(`create or replace temp table ${name} (list VARCHAR)`);
-  const rows: Rows = { ledger_orders: [], ledger_surplus: [], ledger_adjustments: [] };
-  const writeRows = async () => {
-    for (const [name, list] of Object.entries(rows))
-      if (list.length > 0) await work.insert(name, [[jsonText(list.splice(0))]]);
-  };
-  let saleCount = 0;
+  const orders = await RowWriter.ofNewTable(work, 'ledger_orders', ORDER_COLUMNS);
+  const surplus = await RowWriter.ofNewTable(work, 'ledger_surplus', SURPLUS_COLUMNS);
+  const adjustments = await RowWriter.ofNewTable(work, 'ledger_adjustments', ADJUSTMENT_COLUMNS);
+  const writers = [orders, surplus, adjustments];
   for await (const ledger of ledgersOf(work.pages<[string]>(eventsSql(whose))))
     for (const view of viewsOf(ledger)) {
-      addRows(rows, view);
-      if (++saleCount % SALES_PER_BATCH === 0) await writeRows();
+      for (const order of view.orders) orders.add(orderRow(order));
+      for (const { customerId, revision } of view.surplus) surplus.add([customerId, revision]);
+      for (const { customerId, type, data, occurredAtMs } of view.adjustments)
+        adjustments.add([customerId, type, jsonText(data), occurredAtMs]);
+      for (const writer of writers) if (writer.isFull) await writer.write();
     }
-  await writeRows();
-  for (const [name, columns] of Object.entries(COLUMNS))
-    await work.run(`create or replace temp table ${name} as ${unpackedSql(name, columns)}`);
-  await work.run(`insert into ledger_orders
-    ${unpackedSql('folded_orders', COLUMNS.ledger_orders)} where one.customerId in (from folded)`);
-}
-
-function unpackedSql(table: string, columns: object): string {
-  return `select one.* from (select unnest(from_json(list, '${JSON.stringify([columns])}')) as one from ${table})`;
+  for (const writer of writers) await writer.write();
+  await work.run('insert into ledger_orders from folded_orders where customerId in (from folded)');
 }
 
 /** Yields one ledger for each person. @throws REQUEST_TOO_LARGE */
@@ -105,31 +102,22 @@ function eventsSql(whose: 'all' | 'linked'): string {
     from sales order by person, customer_id, revision`;
 }
 
-function addRows(rows: Rows, { orders, surplus, adjustments }: SalesView): void {
-  for (const order of orders) rows.ledger_orders.push(orderRow(order));
-  for (const event of surplus) rows.ledger_surplus.push(placeOf(event));
-  for (const event of adjustments) rows.ledger_adjustments.push(event);
-}
-
-export function orderRow(order: OrderSums): Record<keyof typeof COLUMNS.ledger_orders, unknown> {
+export function orderRow(order: OrderSums): Cell[] {
   // The amounts of a user's own model may have another form. They are unknown, not zero.
   const ifKnown = (minor: number) => (order.currency === undefined ? undefined : minor);
-  return {
-    customerId: order.customerId,
-    id: order.id,
-    placedAtMs: order.placedAtMs,
-    cancelledAtMs: order.cancelledAtMs,
-    itemCount: order.itemCount,
-    currency: order.currency,
-    totalMinor: ifKnown(order.totalMinor),
-    cancelledMinor: order.cancelledMinor,
-    paidMinor: ifKnown(order.paidMinor),
-    refundedMinor: ifKnown(order.refundedMinor),
-    netSalesMinor: ifKnown(order.netSalesMinor),
-    itemsEvent: order.itemsEvent && placeOf(order.itemsEvent),
-  };
-}
-
-function placeOf({ customerId, revision }: SaleEvent) {
-  return { customerId, revision };
+  return [
+    order.customerId,
+    order.id,
+    order.placedAtMs,
+    order.cancelledAtMs,
+    order.itemCount,
+    order.currency,
+    ifKnown(order.totalMinor),
+    order.cancelledMinor,
+    ifKnown(order.paidMinor),
+    ifKnown(order.refundedMinor),
+    ifKnown(order.netSalesMinor),
+    order.itemsEvent?.customerId,
+    order.itemsEvent?.revision,
+  ];
 }

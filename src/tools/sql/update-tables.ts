@@ -6,7 +6,7 @@ import { SALE_EVENTS } from '../../core/shop/sales/report.js';
 import { deriveCustomers } from './derive-customers.js';
 import { deriveSales } from './derive-sales.js';
 import { canFoldCustomers } from './feed-folds.js';
-import { applyRedactions, applyRemovals, applyRetention, followEvents } from './load-events.js';
+import { applyRedactions, applyRemovals, applyRetention, followEvents, readOmitted } from './load-events.js';
 import { loadPersons } from './load-persons.js';
 import { loadSegments } from './load-segments.js';
 import { loadStates } from './load-states.js';
@@ -44,16 +44,18 @@ async function followFeed(work: Workspace, update: Update): Promise<Updated> {
   // A failed fold is tried again, because the model may have been corrected.
   await work.run(`
     create or replace temp table changed as select customer_id, aggregate from states where revision is null;
-    create or replace temp table folded (customer_id VARCHAR);
-    create or replace temp table folded_orders (list VARCHAR);
-    create or replace temp table removals (digest VARCHAR, aggregate VARCHAR, last_revision VARCHAR);
-    create or replace temp table redactions (customer_id VARCHAR, aggregate VARCHAR, revision VARCHAR)`);
+    create or replace temp table folded (customer_id VARCHAR)`);
   const filter = filterOf(update);
   // For `customers` alone, states are less to transfer than events.
   const needsBoth = isWanted('states') || (isWanted('customers') && isWanted('events', ...SALES_TABLES));
   const folds = needsBoth && update.checkpoint === undefined && canFoldCustomers(model);
   const withOrders = isWanted('orders', 'order_items');
-  const { checkpoint, notices } = await followEvents(work, filter, folds ? { withOrders } : undefined);
+  const withEvents = isWanted('events', 'order_items', 'payments');
+  const { checkpoint, notices } = await followEvents(
+    work,
+    filter,
+    folds ? { withOrders, withEvents } : undefined,
+  );
   let erased = notices === 0 ? 0 : (await applyRemovals(work)) + (await applyRedactions(work));
   if (update.checkpoint !== undefined) erased += await applyRetention(work, model);
   if (!folds && filter.eventTypes !== undefined && isWanted('customers')) await listCustomers(work);
@@ -62,6 +64,7 @@ async function followFeed(work: Workspace, update: Update): Promise<Updated> {
     if (isWanted('states', 'customers')) await loadStates(work, folds);
     if (isWanted('customers', ...SALES_TABLES) && readsCustomers(model)) {
       await loadPersons(work, model);
+      if (folds && !withEvents) await readOmitted(work);
       work.source.report('building the tables');
       for (const table of ['events', 'states'])
         await selectTouched(work, table, update.checkpoint === undefined);

@@ -62,4 +62,13 @@ it('looks up only the streams that the feed has not given whole', async () => {
   expect(await load(SALES, () => client.remove('gone'))).toHaveLength(3);
   await load(SALES, () => client.append('buyer-3', orderEvent('order-cancelled', 'one', 500)));
   await load(SALES, () => client.redact('buyer-4', 0, 'name'));
+
+  // These tables leave the events of folded streams out, and read them again for a link or a later change.
+  const orders = rowsOf('customers', 'orders');
+  await client.append('copy', orderEvent('order-placed', 'one', 500));
+  await client.link('copy', 'buyer-5');
+  await load(orders);
+  await load(orders, () => client.append('buyer-6', orderEvent('order-cancelled', 'one', 500)));
+  await load(orders, () => client.redact('buyer-8', 0, 'name'));
+  await load(orders, () => client.remove('buyer-9'));
 });
