@@ -5,6 +5,7 @@ import type { AppendRequest, CallContext } from '../../src/core/customer-store.j
 import { createModel, customer } from '../../src/core/model/index.js';
 import type { Condition } from '../../src/core/segments.js';
 import { activity } from '../../src/core/shop/activity.js';
+import { CHEAP_EVENTS_MAX } from '../../src/features/reading/pinned-streams.js';
 import { utf8Bytes } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
@@ -87,6 +88,30 @@ it('an append on facts that have changed since is corrected', async () => {
   await entering.release();
   await waitUntil(async () => (await changes('ana')).length > 1, 'the person leaves');
   expect(await changes('ana')).toEqual(['entered good', 'left good']);
+});
+
+it('an event counts that arrives while an evaluation starts over for another customer', async () => {
+  const tagged = (tag: string) => anEvent('tagged', { tag });
+  const tags = Array.from({ length: CHEAP_EVENTS_MAX }, (_, at) => tagged(`${at % 2}`));
+  await node.store.append(anAppend('ana', [anOrder('1', 1), ...tags]), anyCall);
+  await append('guest', tagged('guest'));
+  await link('ana', 'guest');
+  await built('big', BIG);
+  await built('repeat', { did: 'order-placed', within: '36500d', gte: 2 });
+  const state = holdCall<WantedCustomer>(
+    node,
+    'readCustomer',
+    ({ customerId, streams }) =>
+      customerId === 'ana' && streams.some((one) => one.aggregateType === 'customer' && one.withState),
+  );
+  await append('ana', tagged('first'));
+  await state.caught();
+  await append('guest', anOrder('2', 1));
+  await append('ana', tagged('second'));
+  await othersEnter();
+  await state.release();
+  await settled('repeat');
+  expect(await changes('ana')).toEqual(['entered repeat']);
 });
 
 describe('linked customers', () => {

@@ -91,11 +91,11 @@ export interface Reconciled {
  */
 export function reconcile(parts: RoutedParts, customerId: string, trigger: Trigger, context: CallContext) {
   const { readings } = parts.parts;
-  const plan = () =>
+  // A reading that starts over keeps the heads of unchanged customers, so its tick must precede the first attempt.
+  const plan = (tick = readings.tick()) =>
     readings.attempt(
       context,
       async (reading) => {
-        const tick = readings.tick();
         if (await isSettled(parts, customerId, tick, reading)) return { readEvents: 0 };
         parts.onEvaluation?.();
         reading.want(...wantedStreams(parts.definitions.latest));
