@@ -16,6 +16,7 @@ import {
 import { type Beginning, type Claim, claim, identity, NO_RULE, type Rule, rule } from './aggregates.js';
 import { ClaimLookup, type StoredClaim } from './claim-lookup.js';
 import type { HiddenIds } from './hidden-ids.js';
+import { CUSTOMER_ID } from './identifiers.js';
 import type { Member, Members } from './members.js';
 
 /** The customer to give a free identifier to. With `beginning`, the claim creates it. */
@@ -310,8 +311,13 @@ export class Claims {
    * the same reason it does nothing after a release or a removal, and the result is then undefined.
    */
   private async complete(identifier: Identifier, staked: Claim, context: CallContext) {
-    await this.addIdentifier(identifier, staked, context);
+    if (!(await this.#namesRemoved(staked, context))) await this.addIdentifier(identifier, staked, context);
     return await this.holderOf(staked, context);
+  }
+
+  /** The removal of a customer without events leaves nothing for a guard to see. Only its id is suppressed. */
+  async #namesRemoved({ isNamed, customerId: value }: Claim, context: CallContext): Promise<boolean> {
+    return isNamed === true && (await this.ruleOf({ kind: CUSTOMER_ID, value }, context)).removedAtMs > 0;
   }
 
   private async addIdentifier(

@@ -79,6 +79,8 @@ export class Links {
     // After another join, the revision would be out of date.
     if (member.revision === undefined || !isFreeDevice(device) || this.#joins.isBusy(member.customerId))
       return undefined;
+    // Another call may be about to complete this half, and its link must not be withdrawn below.
+    if (halfOf(member, device.customerId) !== undefined) return undefined;
     return await this.#joins.run(member.customerId, async () => {
       if (verdictOf(await this.members.walkKnown(member, context), [device], grounds) !== undefined)
         return undefined;

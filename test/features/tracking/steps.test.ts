@@ -221,6 +221,46 @@ it('a call that completes the claim second finds the linked device', async () =>
   expect(await visit).toMatchObject({ customerId: linked[0] });
 });
 
+it('a second log-in that loses the race for the device leaves the link of the first', async () => {
+  const { beforeEntry, identify, reader, person } = await open();
+  await identify(DEVICE);
+  const logIn = () => reader.identify(anIdentify(ADA, { isPassive: true }), anyCall);
+  let second: Promise<unknown> | undefined;
+  // Entries 1 and 3 are the device's halves of the two calls.
+  beforeEntry.set(
+    1,
+    () =>
+      new Promise<void>((resume) => {
+        beforeEntry.set(3, () => {
+          resume();
+          return first;
+        });
+        second = logIn().catch(() => undefined);
+      }),
+  );
+  // If the second call withdrew its half, it would die here before it could link them again.
+  beforeEntry.set(6, () => Promise.reject(new RingfoldError('UNAVAILABLE', 'the node has died')));
+  const first = logIn();
+  const { linked } = await first;
+  await second;
+  expect((await person(DEVICE)).ids).toEqual(['ada', linked[0]]);
+});
+
+it('a claim does not begin a user who was removed before her first event', async () => {
+  const { beforeEntry, reader, identify, person } = await open();
+  const address = { email: 'ada@example.com' };
+  beforeEntry.set(1, () => Promise.reject(new RingfoldError('UNAVAILABLE', 'the node has died')));
+  await expect(reader.identify(anIdentify({ customerId: 'ada', ...address }), anyCall)).rejects.toThrow(
+    'died',
+  );
+  await reader.removePerson(
+    { customerId: 'ada', expectedCustomerIds: ['ada'], expectedIdentifiers: 0 },
+    anyCall,
+  );
+  await identify({ ...address, customerId: 'bob' });
+  expect([(await person('ada')).ids, (await person(address)).ids]).toEqual([[], ['bob']]);
+});
+
 it('a user with events is not new, and keeps its age', async () => {
   const { append, logIn, people } = await open();
   await append('ada', orderOnDay(10_000, 'A', 100));
