@@ -19,7 +19,7 @@ import {
   type Visitor,
 } from './shop.js';
 
-const CONDITIONS: Record<SegmentName, Condition> = {
+export const CONDITIONS: Record<SegmentName, Condition> = {
   'big-spender': { state: 'spend.EUR.placedMinor', gte: BIG_SPENDER_MINOR },
   club: { state: 'profile.traits.plan', eq: 'club' },
   engaged: { did: 'page', aggregate: 'activity', within: '30d', gte: ENGAGED_VIEWS },
