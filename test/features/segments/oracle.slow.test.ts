@@ -141,7 +141,8 @@ class Workload {
         amountMinor: 20 + random.below(70),
         sku: random.pick(['rare', 'usual']),
       },
-      { kind: 'consent', atMs: world.nowMs, isGiven: random.chance(0.7) },
+      // A time that equals the time of recording counts as none, and an import's undated consent has a rule of its own.
+      { kind: 'consent', atMs: world.nowMs - 1, isGiven: random.chance(0.7) },
       this.aView(),
     ]);
     await this.store(customerId, fact, isImported);
