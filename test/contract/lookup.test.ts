@@ -396,7 +396,7 @@ onEmbeddedEngine(() => {
 
   describe('a read', () => {
     it('asks the store for no more rows than it is to show', async () => {
-      for (let id = 0; id < 40; id++) await append('ada', [anOrder(`${id}`)]);
+      for (let id = 0; id < 80; id++) await append('ada', [anOrder(`${id}`)]);
       let rowsRead = 0;
       const storage = storageOn(diskOf(database));
       const { scan } = storage;
@@ -409,12 +409,11 @@ onEmbeddedEngine(() => {
         };
         return { next, close: () => rows.close() };
       };
-      expect(await ids({ direction: 'backwards', limit: 2 })).toEqual(['39', '38']);
-      expect(rowsRead).toBe(2);
-      expect(await ids({ direction: 'backwards', limit: 20 })).toHaveLength(20);
-      expect(rowsRead).toBe(22);
+      expect(await ids({ direction: 'backwards', limit: 70 })).toHaveLength(70);
+      expect(rowsRead).toBe(70);
+      expect(await ids({ direction: 'backwards', limit: 2 })).toEqual(['79', '78']);
       expect(await ids({ limit: 20 })).toHaveLength(20);
-      expect(rowsRead, 'the start of a stream is read by key').toBe(22);
+      expect(rowsRead, 'a short range is read by key').toBe(70);
     });
   });
 });
