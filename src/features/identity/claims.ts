@@ -18,6 +18,7 @@ import { ClaimLookup, type StoredClaim } from './claim-lookup.js';
 import type { HiddenIds } from './hidden-ids.js';
 import { CUSTOMER_ID } from './identifiers.js';
 import type { Member, Members } from './members.js';
+import { TakeBack } from './take-back.js';
 
 /** The customer to give a free identifier to. With `beginning`, the claim creates it. */
 export type Claimant = Omit<Claim, 'claimId'>;
@@ -311,8 +312,22 @@ export class Claims {
    * the same reason it does nothing after a release or a removal, and the result is then undefined.
    */
   private async complete(identifier: Identifier, staked: Claim, context: CallContext) {
-    if (!(await this.#namesRemoved(staked, context))) await this.addIdentifier(identifier, staked, context);
+    const isRemoved = () => this.#namesRemoved(staked, context);
+    if (!(await isRemoved())) {
+      const takeBack = new TakeBack<true>();
+      takeBack.add(() => this.#undoCompletion(staked, context));
+      await takeBack.after(this.addIdentifier(identifier, staked, context), isRemoved);
+    }
     return await this.holderOf(staked, context);
+  }
+
+  /** A customer who has returned since the removal keeps its identity, and loses only the identifier. */
+  async #undoCompletion(staked: Claim, context: CallContext): Promise<void> {
+    const holder = await this.holderOf(staked, context);
+    if (holder === undefined) return;
+    if (holder.removedAtMs === 0) await this.takeBack(holder, context);
+    await this.releaseAt(staked.customerId, staked.claimId, context);
+    await this.redactValue(staked, context);
   }
 
   /** The removal of a customer without events leaves nothing for a guard to see. Only its id is suppressed. */

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import { digestKeys } from '../../../src/features/identity/aggregates.js';
+import { digestKeys, identity } from '../../../src/features/identity/aggregates.js';
 import { anyCall } from '../../support/open-node.js';
 import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { anIdentify, orderOnDay } from '../../support/people.js';
@@ -246,19 +246,56 @@ it('a second log-in that loses the race for the device leaves the link of the fi
   expect((await person(DEVICE)).ids).toEqual(['ada', linked[0]]);
 });
 
-it('a claim does not begin a user who was removed before her first event', async () => {
-  const { beforeEntry, reader, identify, person } = await open();
+describe('the claim of a crashed log-in, whose user is removed before her first event,', () => {
   const address = { email: 'ada@example.com' };
-  beforeEntry.set(1, () => Promise.reject(new RingfoldError('UNAVAILABLE', 'the node has died')));
-  await expect(reader.identify(anIdentify({ customerId: 'ada', ...address }), anyCall)).rejects.toThrow(
-    'died',
-  );
-  await reader.removePerson(
-    { customerId: 'ada', expectedCustomerIds: ['ada'], expectedIdentifiers: 0 },
-    anyCall,
-  );
-  await identify({ ...address, customerId: 'bob' });
-  expect([(await person('ada')).ids, (await person(address)).ids]).toEqual([[], ['bob']]);
+  const COMPLETION = 2;
+
+  async function crash() {
+    const opened = await open();
+    const { beforeEntry, reader, people } = opened;
+    beforeEntry.set(1, () => Promise.reject(new RingfoldError('UNAVAILABLE', 'the node has died')));
+    const logIn = reader.identify(anIdentify({ customerId: 'ada', ...address }), anyCall);
+    await expect(logIn).rejects.toThrow('died');
+    const removal = { customerId: 'ada', expectedCustomerIds: ['ada'], expectedIdentifiers: 0 };
+    return {
+      ...opened,
+      remove: () => people.removePerson(removal, anyCall),
+      visitAsGuest: () => reader.identify(anIdentify(address), anyCall),
+      async identityEvents() {
+        const events: unknown[] = [];
+        for await (const { data } of people.parts.streams.events('ada', identity, anyCall)) events.push(data);
+        return events;
+      },
+    };
+  }
+
+  it('does not begin her afterwards', async () => {
+    const { remove, identify, person } = await crash();
+    await remove();
+    await identify({ ...address, customerId: 'bob' });
+    expect([(await person('ada')).ids, (await person(address)).ids]).toEqual([[], ['bob']]);
+  });
+
+  it('is taken back if the removal comes just before its completion', async () => {
+    const { beforeEntry, remove, visitAsGuest, person, identityEvents } = await crash();
+    beforeEntry.set(COMPLETION, remove);
+    const { customerId } = await visitAsGuest();
+    expect([(await person('ada')).ids, (await person(address)).ids]).toEqual([[], [customerId]]);
+    expect(await identityEvents()).toEqual([]);
+  });
+
+  it.each(['identified', 'ordered'])('leaves no address with her if she has %s since', async (how) => {
+    const { beforeEntry, remove, identify, append, visitAsGuest, person, identityEvents } = await crash();
+    beforeEntry.set(COMPLETION, async () => {
+      await remove();
+      await (how === 'ordered'
+        ? append('ada', orderOnDay(10_000, 'A', 100))
+        : identify({ customerId: 'ada' }));
+    });
+    const { customerId } = await visitAsGuest();
+    expect([(await person('ada')).ids, (await person(address)).ids]).toEqual([['ada'], [customerId]]);
+    expect(JSON.stringify(await identityEvents())).not.toContain(address.email);
+  });
 });
 
 it('a user with events is not new, and keeps its age', async () => {
