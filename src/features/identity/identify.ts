@@ -1,36 +1,23 @@
-import { untilDecided } from '../../core/attempts.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { RemovalGuards } from '../../core/guarded-write.js';
-import { checkCustomerId } from '../../core/names.js';
-import type {
-  Identifier,
-  IdentifyRequest,
-  IdentifyResult,
-  Refusal,
-  RefusalReason,
-} from '../../core/people.js';
+import type { Identifier, IdentifyRequest, IdentifyResult } from '../../core/people.js';
 import { CONTACT_EVIDENCE, DEVICE_EVIDENCE } from '../../core/provisional-marks.js';
-import { checkOrdinary } from '../../core/reserved.js';
-import { isSaleName } from '../../core/shop/sales/sale-names.js';
 import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
 import { asBuffer } from '../../lib/bytes.js';
-import { shorten } from '../../lib/shorten.js';
-import { unchanged } from '../own-streams.js';
-import { type Beginning, identity } from './aggregates.js';
+import type { Beginning } from './aggregates.js';
 import type { ClaimLookup } from './claim-lookup.js';
 import type { CheckedRule, Claimant } from './claims.js';
+import { givenNames, namesNobody } from './given-names.js';
 import {
   ANONYMOUS,
-  byStrength,
   CUSTOMER_ID,
   EMAIL,
   isAddressId,
   isJunk,
   isSameIdentifier,
   nameOf,
-  normalized,
   PHONE,
 } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
@@ -44,11 +31,11 @@ import {
   type LinkRecord,
 } from './links.js';
 import { areLinked, halfOf, type Member, type Members } from './members.js';
-import { redactMentions } from './mentions.js';
 import { createCustomer, type Stake } from './new-customer.js';
 import type { IdentityParts } from './parts.js';
 import { isKnown } from './person-graph.js';
 import { endDisprovedLinks, endLinksInTheWay, sideOf } from './provisional-links.js';
+import { Refusals } from './refusals.js';
 import { recordNamedSale } from './related-customers.js';
 import { TakeBack } from './take-back.js';
 
@@ -73,7 +60,7 @@ export class Identification {
   private readonly guards: RemovalGuards;
   private readonly request: IdentifyRequest;
   private readonly context: CallContext;
-  private readonly refusals: Refusal[] = [];
+  readonly #refusals: Refusals;
   private readonly linked: string[] = [];
   /** A removal does not reach a customer that is not linked to the person yet, so no guard protects its writes. */
   readonly #takeBack = new TakeBack<ReadonlySet<string>>();
@@ -95,6 +82,7 @@ export class Identification {
     this.parts = parts;
     this.request = request;
     this.context = context;
+    this.#refusals = new Refusals(parts, this.#takeBack, context);
   }
 
   /** The names in the request that a removal has suppressed, except for devices. */
@@ -145,7 +133,7 @@ export class Identification {
     // This read travels together with those of the rules. Its failure counts only in a step that needs the answer.
     if (given[0]?.kind === CUSTOMER_ID && !isJunk(given[0])) this.#readNamed().catch(() => undefined);
     let usable = await this.screen(given);
-    if (usable.length === 0) throw this.namesNobody();
+    if (usable.length === 0) throw namesNobody(this.#refusals.all[0]);
     this.usable = usable;
     if (contact !== undefined) [this.contact] = await this.screen([contact]);
     let found = await this.find(usable[0]!);
@@ -183,7 +171,7 @@ export class Identification {
     }
     if (given.length === 1 && naming.kind === CUSTOMER_ID && !request.isPassive)
       await parts.claims.restore(subject, context);
-    await this.recordRefusals(subject);
+    await this.#refusals.store(subject);
     if (request.namedSale) await recordNamedSale(parts, subject, request.namedSale, context);
     return this.result(
       (isNew && isCreated) || this.#isCreator ? 'created' : 'found',
@@ -253,7 +241,7 @@ export class Identification {
     // other names, and that concerns the customer, has suppressed this one too.
     if (rest.length === 0) this.usable = [naming];
     await this.attachAll(subject, rest);
-    await this.recordRefusals(subject);
+    await this.#refusals.store(subject);
     return this.result('created', customerId, 0);
   }
 
@@ -321,21 +309,10 @@ export class Identification {
     for (const [at, identifier] of given.entries()) {
       const one = inspected[at];
       if (one === undefined || one.rule.isBlocked)
-        this.refuse(identifier, one === undefined ? 'junk' : 'blocked');
+        this.#refusals.add(identifier, one === undefined ? 'junk' : 'blocked');
       else usable.push({ kind: identifier.kind, value: identifier.value, lookup: one.lookup, ...one.rule });
     }
     return usable;
-  }
-
-  private namesNobody(): RingfoldError {
-    const [first] = this.refusals;
-    if (first === undefined) return invalid('identify needs a customerId, or an identifier such as email');
-    const { kind, value, reason } = first;
-    const what = `the ${kind === CUSTOMER_ID ? 'customer id' : `${kind} identifier`} ${JSON.stringify(shorten(value, 80))}`;
-    const why = reason === 'junk' ? 'is a placeholder or malformed' : 'is on the block list';
-    return new RingfoldError('INVALID_ARGUMENT', `${what} ${why}, and nothing else names the customer`, {
-      details: { reason },
-    });
   }
 
   private async find(identifier: Usable): Promise<Member | undefined> {
@@ -428,7 +405,7 @@ export class Identification {
   private async endDisproved(subject: Member): Promise<void> {
     if (this.marksLinks && (this.hasNewNames || subject.links.some(({ isAnonymous }) => !isAnonymous))) {
       // An own address that a guard has refused must count too.
-      await this.recordRefusals(subject);
+      await this.#refusals.store(subject);
       await endDisprovedLinks(this.parts, subject.customerId, this.context);
     }
   }
@@ -464,7 +441,7 @@ export class Identification {
     this.usesContact = isJoined(outcome);
     if (outcome === 'linked' && !isCreated) this.linked.push(guest.customerId);
     // Accounts that stay apart despite a contact need no review.
-    if (outcome === 'too-many-customers') this.refuse(contact, outcome);
+    if (outcome === 'too-many-customers') this.#refusals.add(contact, outcome);
   }
 
   /** The customer whose id is the address gets it before any link, so that it keeps the address after an unlink. */
@@ -491,7 +468,7 @@ export class Identification {
     if (holder === undefined) {
       if (staysFree) return;
       if (subject.identifiers.length >= IDENTITY_LIMITS.identifiersMax)
-        return this.refuse(identifier, 'too-many-identifiers');
+        return this.#refusals.add(identifier, 'too-many-identifiers');
       holder = await this.take(identifier, { customerId: subject.customerId });
       this.hasNewNames ||= kind === EMAIL;
       this.#isSubjectStale = true;
@@ -511,7 +488,7 @@ export class Identification {
     } else if (await this.makesWay(subject, other, kind, outcome))
       outcome = await this.link(subject, other, kind, '');
     if (outcome === 'linked') this.linked.push(partner.customerId);
-    if (!isJoined(outcome)) this.refuse(evidence, outcome);
+    if (!isJoined(outcome)) this.#refusals.add(evidence, outcome);
   }
 
   /** Weak evidence yields: provisional links end if only they have made a guard refuse. */
@@ -577,31 +554,9 @@ export class Identification {
     return removedAtMs === 0 || occurredAtMs === undefined || occurredAtMs > removedAtMs;
   }
 
-  private refuse({ kind, value }: Identifier, reason: RefusalReason): void {
-    this.refusals.push({ kind, value, reason });
-  }
-
-  /** Refusals are kept in the customer's own stream, so that they are removed with it. */
-  private async recordRefusals(subject: Member): Promise<void> {
-    const { members, streams } = this.parts;
-    const unlisted = (member: Member) => this.refusals.filter((refusal) => needsListing(refusal, member));
-    if (unlisted(subject).length === 0) return;
-    this.#takeBack.add((names) => redactMentions(this.parts, subject.customerId, names, this.context));
-    await untilDecided('the customer', this.context, async () => {
-      const member = await members.read(subject.customerId, this.context);
-      const events = unlisted(member).map((data) => ({ type: 'refused' as const, data }));
-      if (events.length === 0 || member.revision === undefined) return true;
-      return await streams.append(
-        member.customerId,
-        identity,
-        { events, expected: unchanged(member) },
-        this.context,
-      );
-    });
-  }
-
   private result(status: IdentifyResult['status'], customerId: string, removedAtMs: number): IdentifyResult {
-    const { linked, refusals, hasKeys: hasIdentities, usesContact, contact } = this;
+    const { linked, hasKeys: hasIdentities, usesContact, contact } = this;
+    const refusals = this.#refusals.all;
     // Below feature level 9, a contact is an identifier like any other.
     const isClaimed = !this.marksLinks && Boolean(this.request.contact) && refusals.length === 0;
     return {
@@ -614,53 +569,4 @@ export class Identification {
       ...((usesContact || isClaimed) && { usesContact: true }),
     };
   }
-}
-
-/** A contact counts only beside a name that is no email address. */
-function givenNames(
-  request: IdentifyRequest,
-  marksLinks: boolean,
-): { given: Identifier[]; contact?: Identifier } {
-  const { contact: value, namedSale } = request;
-  if (namedSale && (namedSale.length > IDENTITY_LIMITS.identifierLengthMax || !isSaleName(namedSale)))
-    throw invalid('namedSale is no name of a sale: only `ringfold import` sets it');
-  const given = givenIdentifiers(request);
-  if (!value || given.some(({ kind }) => kind === EMAIL)) return { given };
-  const contact = normalized({ kind: EMAIL, value });
-  if (marksLinks && given.some(({ kind }) => kind !== ANONYMOUS)) return { given, contact };
-  return { given: givenIdentifiers({ ...request, identifiers: [...request.identifiers, contact] }) };
-}
-
-/** In their normal forms: the customer id first, then the strongest. Empty ones are left out. */
-function givenIdentifiers({ customerId, identifiers }: IdentifyRequest): Identifier[] {
-  if (identifiers.length > IDENTITY_LIMITS.identifiersPerCallMax)
-    throw invalid(
-      `identify takes at most ${IDENTITY_LIMITS.identifiersPerCallMax} identifiers, not ${identifiers.length}`,
-    );
-  const given = identifiers
-    .filter(({ value }) => value !== '')
-    .map(normalized)
-    .sort(byStrength);
-  for (const [at, { kind }] of given.entries()) {
-    if (kind === CUSTOMER_ID) throw invalid("a customer's id is given as customerId, not as an identifier");
-    if (given[at - 1]?.kind === kind)
-      throw invalid(`identify takes one identifier of each kind, but got two of ${kind}`);
-  }
-  if (customerId === undefined) return given;
-  checkCustomerId(customerId);
-  checkOrdinary(customerId);
-  return [{ kind: CUSTOMER_ID, value: customerId }, ...given];
-}
-
-/** An unlink was somebody's decision, and needs no review. A limit is listed once, not for each of a bot's ids. */
-function needsListing(refusal: Refusal, { refusals: listed }: Member): boolean {
-  const { reason } = refusal;
-  if (reason === 'unlinked' || listed.length >= IDENTITY_LIMITS.refusalsMax) return false;
-  return !listed.some(
-    (one) => one.reason === reason && (reason.startsWith('too-many') || isSameIdentifier(one, refusal)),
-  );
-}
-
-function invalid(message: string): RingfoldError {
-  return new RingfoldError('INVALID_ARGUMENT', message);
 }
