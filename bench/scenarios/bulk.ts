@@ -1,10 +1,9 @@
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { finished } from 'node:stream/promises';
-import { promisify } from 'node:util';
 import { connect } from '../../src/client/index.js';
 import {
   checkThat,
@@ -18,6 +17,7 @@ import {
 import { type ClusterNode, MAIN, withCluster } from '../ringfold-cluster.js';
 import { patiently } from '../ringfold-nodes.js';
 import type { Run, Scenario } from '../scenario.js';
+import { timedCommand } from '../timed-command.js';
 
 const CUSTOMERS: Record<Scale['name'], number> = { full: 50_000, small: 10 };
 
@@ -106,9 +106,8 @@ async function generate(paths: readonly string[], customers: number): Promise<st
 
 /** Runs a command that reports a number of events. @throws Error when it fails */
 async function command(...args: string[]): Promise<{ events: number; seconds: number }> {
-  const startedAtMs = performance.now();
-  const { stdout } = await promisify(execFile)(process.execPath, [MAIN, ...args, '--json']);
-  return { events: JSON.parse(stdout).events, seconds: (performance.now() - startedAtMs) / 1000 };
+  const { lines, seconds } = await timedCommand<{ events: number }>(args);
+  return { events: lines[0]!.events, seconds };
 }
 
 async function search(address: string, customerId: string): Promise<void> {

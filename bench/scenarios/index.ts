@@ -1,6 +1,7 @@
 import type { Scenario } from '../scenario.js';
 import { accessScenario } from './access.js';
 import { appendsScenario } from './appends.js';
+import { backupsScenario } from './backups.js';
 import { bulkScenario } from './bulk.js';
 import { consumersScenario } from './consumers.js';
 import { costScenario } from './cost.js';
@@ -53,6 +54,7 @@ export const SCENARIOS: readonly Scenario[] = [
   indexBuildScenario,
   segmentsScenario,
   bulkScenario,
+  backupsScenario,
   sqlScenario,
   updatesScenario,
   valuesScenario,

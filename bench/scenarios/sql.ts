@@ -1,10 +1,8 @@
-import { execFile } from 'node:child_process';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { connect } from '../../src/client/index.js';
 import { checkThat, type Measurement, measurement, type Scale, SEED, withDirectory } from '../harness.js';
-import { MAIN, withCluster } from '../ringfold-cluster.js';
+import { withCluster } from '../ringfold-cluster.js';
 import { patiently } from '../ringfold-nodes.js';
 import type { Run, Scenario } from '../scenario.js';
 import {
@@ -16,6 +14,7 @@ import {
   ORDERS_PER_CUSTOMER,
   orderOf,
 } from '../shop-customers.js';
+import { timeAndMemory, timedCommand } from '../timed-command.js';
 
 const MIRROR_QUERIES: Record<Scale['name'], number> = { full: 3, small: 1 };
 const LONG_STREAM_EVENTS: Record<Scale['name'], number> = { full: 1_000_000, small: 1000 };
@@ -28,8 +27,6 @@ const MIB = 1024 * 1024;
 
 const REVENUE = `select country, date_trunc('month', placed_at) as month, sum(net_minor) as minor
   from orders join customers using (customer_id) group by all`;
-/** Makes the command print its peak memory in KiB. */
-const REPORT_MEMORY = `data:text/javascript,process.on('exit', () => console.error(process.resourceUsage().maxRSS))`;
 
 export const sqlScenario: Scenario = {
   name: 'sql',
@@ -74,11 +71,7 @@ async function measure(address: string, file: string, { scale, note }: Run): Pro
       await before();
       answers.push(await ask(address, words, expectedMinor));
     }
-    const [seconds, peaks] = [answers.map(({ seconds }) => seconds), answers.map(({ peakMiB }) => peakMiB)];
-    measurements.push(
-      measurement(`SQL, ${name}`, 's', seconds),
-      measurement(`SQL, ${name}, peak memory`, 'MiB', peaks),
-    );
+    measurements.push(...timeAndMemory(`SQL, ${name}`, answers));
   };
   const mirror = ['--mirror', file];
   await record('first answer', []);
@@ -109,12 +102,9 @@ async function measure(address: string, file: string, { scale, note }: Run): Pro
 }
 
 async function ask(address: string, words: readonly string[], expectedMinor: number) {
-  const startedAtMs = performance.now();
-  const args = ['--import', REPORT_MEMORY, MAIN, 'sql', REVENUE, '--json', '--address', address, ...words];
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, [HEAP_FLAG, ...args]);
-  const seconds = (performance.now() - startedAtMs) / 1000;
-  const lines = stdout.trim().split('\n');
-  const minor = lines.reduce((sum, line) => sum + JSON.parse(line).minor, 0);
+  const args = ['sql', REVENUE, '--address', address, ...words];
+  const answer = await timedCommand<{ minor: number }>(args, [HEAP_FLAG]);
+  const minor = answer.lines.reduce((sum, line) => sum + line.minor, 0);
   checkThat(minor === expectedMinor, `SQL found a revenue of ${minor}, not ${expectedMinor}`);
-  return { seconds, peakMiB: (Number(stderr) * 1024) / MIB };
+  return answer;
 }
