@@ -74,6 +74,7 @@ async function run(): Promise<void> {
     writeFileSync(RESULTS_FILE, renderResults(report, process.argv.slice(2), charts));
   }
   console.log(json ? JSON.stringify(report) : renderTables(report));
+  if (small) console.error('--small only shows that the scenarios run. Its figures mean nothing.');
 }
 
 function chosen(names: readonly string[]): readonly Scenario[] {

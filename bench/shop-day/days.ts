@@ -28,7 +28,7 @@ const BEHIND_HTTP: Day = {
 export const DAYS: readonly Day[] = [
   {
     title: "A shop's day, PostgreSQL called directly",
-    scenario: "a shop's day, one node",
+    scenario: "a shop's day with PostgreSQL called directly, one node",
     nodeCount: 1,
     callers: 64,
     isDirect: true,
