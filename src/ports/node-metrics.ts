@@ -145,11 +145,11 @@ export const NODE_METRICS = {
   ),
   customerReads: counter(
     'ringfold_customer_reads_total',
-    'Reads of one customer that this node has served, also for features such as tracking and segments.',
+    'Times that this node has read a customer, for a caller, a feature such as tracking, or a background job.',
   ),
   customerWrites: counter(
     'ringfold_customer_writes_total',
-    'Writes of one customer that this node has put into its logs, also for those features.',
+    'Writes to a customer that this node has put into its logs, for a caller, a feature or a background job.',
   ),
   segmentEvaluations: counter(
     'ringfold_segment_evaluations_total',

@@ -189,7 +189,7 @@ function removePerson({ calls }: HttpEnvironment): Operation {
       if (versionOf(person) !== version)
         throw new RingfoldError(
           'REVISION_CONFLICT',
-          'the person has other customers or identifiers now: get it again',
+          '`version` does not match the person, whose customers or identifiers may have changed: get it again from GET /v1/persons/{id}',
         );
       const doubtful = await doubtfulCustomers(customerSearch(calls, context), person.customers);
       // An interrupted removal may have removed the named customer already.
