@@ -193,6 +193,15 @@ export async function readOmitted(work: Workspace): Promise<void> {
   await events.write();
 }
 
+/**
+ * Returns a statement that adds streams to the temporary table `changed`. It needs `distinct` because of a fault in
+ * DuckDB 2.0.0: if a transaction's first insert into a table keeps the order of its source and has no rows, and the next
+ * has 122,880 or more, then scans of that table find nothing.
+ */
+export function markChangedSql(fromClause: string): string {
+  return `insert into changed select distinct customer_id, aggregate ${fromClause}`;
+}
+
 /** Returns the number of deleted events. A removal names its customer by `customerDigest`. */
 export async function applyRemovals(work: Workspace): Promise<number> {
   return await work.run(`
@@ -203,7 +212,7 @@ export async function applyRemovals(work: Workspace): Promise<number> {
         union select customer_id from states union select person_id from segment_members)
       join removals on digest = left(sha256(chr(0) || customer_id), 32)
       group by all;
-    insert into changed select customer_id, aggregate from removed;
+    ${markChangedSql('from removed')};
     delete from segment_members where person_id in (select customer_id from removed);
     delete from events e using removed r
       where e.customer_id = r.customer_id and e.aggregate = r.aggregate and e.revision <= r.last_revision`);
@@ -214,7 +223,7 @@ type EventKey = [customerId: string, aggregate: string, revision: bigint];
 /** Reads redacted events again. Returns how many of them differed. */
 export async function applyRedactions(work: Workspace): Promise<number> {
   await work.run(`
-    insert into changed select customer_id, aggregate from redactions;
+    ${markChangedSql('from redactions')};
     create or replace temp table redacted (
       customer_id VARCHAR, aggregate VARCHAR, revision VARCHAR, data VARCHAR, metadata VARCHAR)`);
   const keys = 'select distinct customer_id, aggregate, revision from redactions';
@@ -261,7 +270,7 @@ export async function applyRetention(work: Workspace, { aggregates }: ReadableMo
     'e.customer_id = s.customer_id and e.aggregate = s.aggregate and e.revision < s.revision::BIGINT';
   // Orders and payments are derived from the events that are left.
   return await work.run(`
-    insert into changed select distinct e.customer_id, e.aggregate from events e join starts s on ${isTruncated};
+    ${markChangedSql(`from events e semi join starts s on ${isTruncated}`)};
     delete from events e using starts s where ${isTruncated}`);
 }
 

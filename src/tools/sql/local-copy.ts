@@ -8,7 +8,7 @@ import { updateTables } from './update-tables.js';
 import type { Workspace } from './workspace.js';
 
 /** Raise it when the same events would give other rows. Changed columns are noticed without it. */
-const DERIVATION_VERSION = 4;
+const DERIVATION_VERSION = 5;
 
 /** What the tables are a copy of. It changes in the same transaction as they do. */
 interface Position {

@@ -3,10 +3,18 @@ import type { ReadableModel, SubscribeOptions } from '../../client/types.js';
 import { CUSTOMER } from '../../core/access/caller.js';
 import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved.js';
 import { SALE_EVENTS } from '../../core/shop/sales/report.js';
+import { assert } from '../../lib/assert.js';
 import { deriveCustomers } from './derive-customers.js';
 import { deriveSales } from './derive-sales.js';
 import { canFoldCustomers } from './feed-folds.js';
-import { applyRedactions, applyRemovals, applyRetention, followEvents, readOmitted } from './load-events.js';
+import {
+  applyRedactions,
+  applyRemovals,
+  applyRetention,
+  followEvents,
+  markChangedSql,
+  readOmitted,
+} from './load-events.js';
 import { loadPersons } from './load-persons.js';
 import { loadSegments } from './load-segments.js';
 import { loadStates } from './load-states.js';
@@ -43,7 +51,8 @@ async function followFeed(work: Workspace, update: Update): Promise<Updated> {
   const isWanted = (...names: readonly TableName[]) => names.some((name) => tables.includes(name));
   // A failed fold is tried again, because the model may have been corrected.
   await work.run(`
-    create or replace temp table changed as select customer_id, aggregate from states where revision is null;
+    create or replace temp table changed (customer_id VARCHAR, aggregate VARCHAR);
+    ${markChangedSql('from states where revision is null')};
     create or replace temp table folded (customer_id VARCHAR)`);
   const filter = filterOf(update);
   // For `customers` alone, states are less to transfer than events.
@@ -60,7 +69,7 @@ async function followFeed(work: Workspace, update: Update): Promise<Updated> {
   if (update.checkpoint !== undefined) erased += await applyRetention(work, model);
   if (!folds && filter.eventTypes !== undefined && isWanted('customers')) await listCustomers(work);
 
-  if ((await work.rows('from changed limit 1')).length > 0) {
+  if (await hasChanges(work)) {
     if (isWanted('states', 'customers')) await loadStates(work, folds);
     if (isWanted('customers', ...SALES_TABLES) && readsCustomers(model)) {
       await loadPersons(work, model);
@@ -78,6 +87,16 @@ async function followFeed(work: Workspace, update: Update): Promise<Updated> {
     await work.run(`drop ${type === 'VIEW' ? 'view' : 'table'} temp.${name}`);
   // A state may be newer than the events, so it can hold erased data although no event had to change.
   return { checkpoint, hasErased: erased > 0 || (notices > 0 && update.checkpoint !== undefined) };
+}
+
+/** `count(*)` needs no scan, so it reveals the fault that `markChangedSql` avoids. */
+async function hasChanges(work: Workspace): Promise<boolean> {
+  const [row] = await work.rows<[boolean, boolean]>(
+    'select (select count(*) from changed) > 0, exists(from changed)',
+  );
+  const [isCounted, isFound] = row!;
+  assert(isCounted === isFound, 'DuckDB finds the rows that it counts');
+  return isFound;
 }
 
 /**
