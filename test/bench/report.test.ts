@@ -165,10 +165,10 @@ describe('the report of a benchmark', () => {
     ]);
   });
 
-  it('is published with eleven headline figures', () => {
+  it('is published with fourteen headline figures', () => {
     const published = readFileSync(new URL('../../bench/RESULTS.md', import.meta.url), 'utf8');
     const [, firstTable] = published.split('\n\n');
-    expect(firstTable?.split('\n').slice(2)).toHaveLength(11);
+    expect(firstTable?.split('\n').slice(2)).toHaveLength(14);
   });
 
   it('is the source of the figures in the README', () => {
