@@ -1,13 +1,13 @@
 import type { RecordedEvent } from '../core/customer-store.js';
 import { metadataOf } from '../core/model/stored-json.js';
-import { factOf, type SaleEvent } from '../core/shop/sales/report.js';
+import { entryKindOf, type SaleEvent } from '../core/shop/sales/report.js';
 import { parseJsonBytes } from '../lib/bytes.js';
 import { uuidText } from '../lib/uuid.js';
 
 /** Parses an event of the aggregate `customer` for a ledger. Returns undefined if it is not about a sale. */
 export function saleEventOf(event: RecordedEvent): SaleEvent | undefined {
   const { type, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs } = event;
-  if (factOf(type) === undefined) return undefined;
+  if (entryKindOf(type) === undefined) return undefined;
   return {
     type,
     data: parseJsonBytes(event.data),

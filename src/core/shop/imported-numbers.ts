@@ -41,9 +41,9 @@ export function numberKindOf(
   { vendor, shop, number }: VendorNumber,
   sha256: (bytes: Uint8Array) => Uint8Array,
 ): string | undefined {
-  const facts = vendorOf(vendor);
-  if (!hasUniqueNumbers(facts) || !number.startsWith(facts.numberPrefix ?? '')) return undefined;
-  if (shop === '' || facts.numbers === 'payer') return vendor;
+  const properties = vendorOf(vendor);
+  if (!hasUniqueNumbers(properties) || !number.startsWith(properties.numberPrefix ?? '')) return undefined;
+  if (shop === '' || properties.numbers === 'payer') return vendor;
   return `${vendor}-${PLAIN_SHOP.test(shop) ? shop : hexText(sha256(utf8Bytes(shop))).slice(0, 12)}`;
 }
 

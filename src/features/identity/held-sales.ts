@@ -3,7 +3,7 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { type Identifier, REMOVED_RECORD } from '../../core/people.js';
-import type { Claim } from '../../core/shop/sales/claim.js';
+import type { LedgerEntry } from '../../core/shop/sales/claim.js';
 import { ledgerOf } from '../../core/shop/sales/ledger.js';
 import type { SaleEvent } from '../../core/shop/sales/report.js';
 import {
@@ -21,12 +21,12 @@ import { IDENTITY_LIMITS } from './limits.js';
 import type { Member } from './members.js';
 import type { IdentityParts } from './parts.js';
 
-/** Returns the claims of a customer's latest sales, even if a sale has since moved to another customer. */
+/** Returns the ledger entries of a customer's latest sales, even if a sale has since moved to another customer. */
 export async function claimsHeldBy(
   { streams, model }: IdentityParts,
   customerId: string,
   context: CallContext,
-): Promise<Claim[]> {
+): Promise<LedgerEntry[]> {
   if (!model.aggregates.some(({ type }) => type === CUSTOMER)) return [];
   const stream = { customerId, aggregateType: CUSTOMER, ...LINEARIZABLE };
   const latest = { ...stream, direction: 'backwards', limit: Number.POSITIVE_INFINITY } as const;
@@ -73,7 +73,7 @@ export async function holdersOfOrder(
   const customerIds: string[] = [];
   for (const customerId of new Set(search.customerIds)) {
     const held = (await claimsHeldBy(parts, customerId, context)).filter(({ move }) => move !== 'out');
-    if (held.some((claim) => mayBeSameOrder(saleNameOf(claim), order))) customerIds.push(customerId);
+    if (held.some((entry) => mayBeSameOrder(saleNameOf(entry), order))) customerIds.push(customerId);
   }
   return { ...search, customerIds };
 }

@@ -2,7 +2,7 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
-import { factOf } from '../../core/shop/sales/report.js';
+import { entryKindOf } from '../../core/shop/sales/report.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 
 /** Raise it when the same events give a person another state or other orders. Segments are then built again. */
@@ -67,7 +67,7 @@ const CONSENT_EVENTS = ['consent-given', 'consent-withdrawn'];
 
 export function sharedTopicOf({ aggregateType, type }: RecordedEvent): SharedTopic | undefined {
   if (aggregateType !== 'customer') return undefined;
-  if (factOf(type) !== undefined) return 'sales';
+  if (entryKindOf(type) !== undefined) return 'sales';
   return CONSENT_EVENTS.includes(type) ? 'consents' : undefined;
 }
 

@@ -94,10 +94,10 @@ export class ProfileStreams {
   }
 
   /** Describes the read of a profile for an update. @param more reads what else the decision needs */
-  wanted<Facts>(
+  wanted<Inputs>(
     customerId: string,
-    more: (profile: ReadProfile, reading: Reading) => Facts | Promise<Facts>,
-  ): Wanted<Facts> {
+    more: (profile: ReadProfile, reading: Reading) => Inputs | Promise<Inputs>,
+  ): Wanted<Inputs> {
     const { keepsTimes } = this;
     const ofTimes = { customerId, aggregateType: statedTimes.type, ...LINEARIZABLE };
     return {

@@ -55,7 +55,7 @@ const REPEATED: ProfileOutcome = {
 };
 
 /** What the decision on a statement depends on. */
-interface Facts {
+interface DecisionInputs {
   /** It has events only if the statement's version needs them. */
   readonly own: ReadProfile & TracedProfile;
   /** The person's other customers, if the statement needs them. */
@@ -116,7 +116,7 @@ export class ProfileWriter {
     const own = { customerId: request.customerId, state, times: {}, keepsTimes: this.streams.keepsTimes };
     const decision = this.#decide(
       request,
-      await this.#factsOf(request, { own, isAlone: false }, context, context),
+      await this.#readInputs(request, { own, isAlone: false }, context, context),
     );
     return { decision, streams: this.streams.streamsOf(own, decision, request.metadata) };
   }
@@ -154,15 +154,15 @@ export class ProfileWriter {
       if (awaitsRestore && (await this.streams.overriddenIn(own, reading)).length > 0) return undefined;
       const isAlone =
         aloneAt !== undefined && (await reading.head(customerId, identity.type))?.lastRevision === aloneAt;
-      return await this.#factsOf(request, { own, isAlone }, reading, context);
+      return await this.#readInputs(request, { own, isAlone }, reading, context);
     });
-    const decide = (facts: Facts | undefined): Change & { profile?: ProfileDecision } => {
-      if (facts === undefined) return NO_CHANGE;
-      const profile = this.#decide(request, facts);
+    const decide = (inputs: DecisionInputs | undefined): Change & { profile?: ProfileDecision } => {
+      if (inputs === undefined) return NO_CHANGE;
+      const profile = this.#decide(request, inputs);
       if (request.isDryRun) return { ...NO_CHANGE, profile };
       const streams = [
         ...(message ? [message.activity] : []),
-        ...this.streams.streamsOf(facts.own, profile, metadata),
+        ...this.streams.streamsOf(inputs.own, profile, metadata),
       ];
       return { profile, streams, appendId: message?.appendId, notRemovedAfter, onStreamBegun, isImported };
     };
@@ -180,12 +180,12 @@ export class ProfileWriter {
   }
 
   /** The other customers are no part of the reading. The write cannot check their revisions, so `restate` follows it. */
-  async #factsOf(
+  async #readInputs(
     { customerId, statement, isAccount, isImported, message }: ProfileRequest,
     { own, isAlone }: { own: ReadProfile; isAlone: boolean },
     reading: CallContext,
     context: CallContext,
-  ): Promise<Facts> {
+  ): Promise<DecisionInputs> {
     const { model, personOf } = this.#parts;
     const { streams } = this;
     let others: ReadProfile[] | undefined = isAlone ? [] : undefined;
@@ -215,10 +215,10 @@ export class ProfileWriter {
     let tagged: TaggedProfile[] | undefined;
     if (tags !== undefined && own.keepsTimes && streams.canStoreTags) {
       // Most customers of a list have no tags, and then need no event whatever the others have.
-      const rivals = tags.names.length > 0 || hasTagEvents(own) ? await readOthers() : [];
+      const otherProfiles = tags.names.length > 0 || hasTagEvents(own) ? await readOthers() : [];
       tagged = [
         ...(await streams.withTagEvents([own], reading)),
-        ...(await streams.withTagEvents(rivals, context)),
+        ...(await streams.withTagEvents(otherProfiles, context)),
       ];
     } else if (tags !== undefined && tags.names.length > 0) unsupported.push('tags');
     return {
@@ -232,7 +232,7 @@ export class ProfileWriter {
 
   #decide(
     { customerId, message }: ProfileRequest,
-    { own, linked, statement, unsupported, tagged }: Facts,
+    { own, linked, statement, unsupported, tagged }: DecisionInputs,
   ): ProfileDecision {
     const decision = decideProfile(own, statement, {
       canStore: (type) => this.streams.canStore(type),

@@ -31,7 +31,7 @@ interface RedactionParts {
 }
 
 /** A profile's value within an event. */
-interface Placed extends Field {
+interface ValueInEvent extends Field {
   readonly value: unknown;
   readonly path: ValuePath;
   readonly isRestated?: boolean;
@@ -72,7 +72,7 @@ export async function redactWithCopies(
 async function redactLateCopies(
   parts: RedactionParts,
   request: RedactRequest,
-  erased: readonly Placed[],
+  erased: readonly ValueInEvent[],
   redacted: readonly RedactRequest[],
   context: CallContext,
 ): Promise<void> {
@@ -107,7 +107,7 @@ async function erasedBy(
   parts: RedactionParts,
   request: RedactRequest,
   context: CallContext,
-): Promise<Placed[]> {
+): Promise<ValueInEvent[]> {
   const { aggregateType, revision, replacement } = request;
   const [part, ...path] = eventPath(request.path);
   const mayHaveValues =
@@ -137,7 +137,7 @@ async function erasedBy(
 async function copiesOf(
   parts: RedactionParts,
   request: RedactRequest,
-  erased: readonly Placed[],
+  erased: readonly ValueInEvent[],
   context: CallContext,
 ): Promise<RedactRequest[]> {
   const { customerId } = request;
@@ -171,8 +171,8 @@ function isCopy(event: RecordedEvent): boolean {
 
 /** A caller who names `activity` may lack the right to put values of its own choice into `customer`. */
 function replacementOf(
-  copy: Placed,
-  original: Placed,
+  copy: ValueInEvent,
+  original: ValueInEvent,
   request: RedactRequest,
 ): Pick<RedactRequest, 'path' | 'replacement'> {
   const path = eventPath(request.path).slice(1);
@@ -218,7 +218,7 @@ async function outdateStatements(
   await updates.update(customerId, wanted, decide, context).catch(unlessModelFailure);
 }
 
-function valuesIn({ aggregateType, type, data }: RecordedEvent): Placed[] {
+function valuesIn({ aggregateType, type, data }: RecordedEvent): ValueInEvent[] {
   const placed = (kind: Field['kind'], values: object, ...path: string[]) =>
     Object.entries(values).map(([name, value]) => ({ kind, name, value, path: [...path, name] }));
   const parsed = () => Object(parseJsonBytes(data));

@@ -22,7 +22,7 @@ const REFUSALS: readonly ErrorCode[] = [
 ];
 
 /** What a sale says of its buyer. */
-export interface BuyerFacts {
+export interface BuyerDetails {
   /** The address that has identified the buyer. */
   readonly address: string | undefined;
   /** As `ProfileWriter.plan` takes it. */
@@ -30,33 +30,33 @@ export interface BuyerFacts {
 }
 
 /** Adds the buyer's facts to a sale that begins a stream. It tries once; after that, each has a write of its own. */
-export class FirstEntry {
+export class NewBuyerWrite {
   /** Set once the entry is stored. */
   stored: { readonly address: string | undefined; readonly profile: ProfileDecision | undefined } | undefined;
   readonly #parts: SalesParts;
-  #facts: BuyerFacts | undefined;
+  #details: BuyerDetails | undefined;
 
-  constructor(parts: SalesParts, facts: BuyerFacts) {
+  constructor(parts: SalesParts, details: BuyerDetails) {
     const { model } = parts;
     const aggregate = model.aggregate(CUSTOMER);
     // Stages and rules judge each of the three separately, and the profile depends on what they leave of the address.
     const isJudged =
       aggregate.rules !== undefined || model.intake.some((stage) => stage.aggregateType === CUSTOMER);
     this.#parts = parts;
-    this.#facts =
-      hasBuiltInFields(aggregate) && !isJudged && model.previous === undefined ? facts : undefined;
+    this.#details =
+      hasBuiltInFields(aggregate) && !isJudged && model.previous === undefined ? details : undefined;
   }
 
   get isOpen(): boolean {
-    return this.#facts !== undefined;
+    return this.#details !== undefined;
   }
 
   /** As `append`. Returns undefined if the entry was refused, and the sale must be appended alone. */
   async append(sale: AppendRequest, context: CallContext): Promise<AppendResult | undefined> {
     const { calls, people } = this.#parts;
     const { customerId, appendId, notRemovedAfter } = sale;
-    const { address, profile } = this.#facts!;
-    this.#facts = undefined;
+    const { address, profile } = this.#details!;
+    this.#details = undefined;
     const standIns =
       address === undefined || address === customerId ? [] : people.parts.ownAddresses.standInEvents(address);
     const planned =

@@ -9,7 +9,7 @@ import type { IdentifyRequest, IdentifyResult } from '../../core/people.js';
 import type { ReportRequest } from '../../core/reports.js';
 import { type NodeReportResult, SUPPRESSED } from '../../core/reports.js';
 import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
-import { factOf, isMoney, type Report, STATING_EVENTS } from '../../core/shop/sales/report.js';
+import { entryKindOf, isMoney, type Report, STATING_EVENTS } from '../../core/shop/sales/report.js';
 import { namesOfPaidOrders, namesToCheck, reportedSaleOf } from '../../core/shop/sales/sale-names.js';
 import { reportOf } from '../../core/shop/sales/sale-report.js';
 import { forCustomer } from '../identity/for-customer.js';
@@ -18,7 +18,7 @@ import { recordNamedSale } from '../identity/related-customers.js';
 import { InnerContext } from '../own-streams.js';
 import { leftOutWarning } from '../profiles/warnings.js';
 import { checkReport } from './check-report.js';
-import { type BuyerFacts, FirstEntry } from './first-entry.js';
+import { type BuyerDetails, NewBuyerWrite } from './first-entry.js';
 import type { SalesParts } from './parts.js';
 import { isPlainStatement, profileResult, reportProfile } from './report-profile.js';
 import type { SaleOutcome, SaleWriter } from './sale-write.js';
@@ -28,7 +28,7 @@ export interface SaleOptions {
   /** The address that has identified the buyer completes the profile. */
   readonly keepsAddress: boolean;
   /** The caller reports it for the same buyer next, unless the result says that it is stored. */
-  readonly profile?: BuyerFacts['profile'];
+  readonly profile?: BuyerDetails['profile'];
 }
 
 export interface SaleResult extends NodeReportResult {
@@ -84,11 +84,14 @@ export class Reporter {
     const result = await forCustomer(people, customer, context, async (recipient, identified) => {
       const { customerId } = identified;
       const completes = keepsAddress && identified.refusals.length === 0;
-      const facts = { address: buyerAddressOf(customer, identified), profile: isPlain ? profile : undefined };
+      const details = {
+        address: buyerAddressOf(customer, identified),
+        profile: isPlain ? profile : undefined,
+      };
       // Without a guard, only the sale's own stream could be taken back.
-      const firstEntry =
-        completes && !recipient.onStreamBegun ? new FirstEntry(this.#parts, facts) : undefined;
-      const outcome = await this.#writer.write({ ...recipient, report, isRemoved, firstEntry }, context);
+      const newBuyerWrite =
+        completes && !recipient.onStreamBegun ? new NewBuyerWrite(this.#parts, details) : undefined;
+      const outcome = await this.#writer.write({ ...recipient, report, isRemoved, newBuyerWrite }, context);
       if (outcome.isRemoved) return 'suppressed';
       const sale = outcome.customerId === customerId ? undefined : reportedSaleOf(report);
       if (sale !== undefined)
@@ -98,7 +101,7 @@ export class Reporter {
           sale,
           context,
         );
-      const stored = firstEntry?.stored;
+      const stored = newBuyerWrite?.stored;
       if (stored === undefined && completes && outcome.refusal === undefined)
         await people.completeProfile(customer, identified, context);
       if (stored?.address !== undefined && identified.usesContact)
@@ -108,7 +111,8 @@ export class Reporter {
       return { ...resultOf(outcome, identified), ofProfile: profileResult(customerId, stored.profile, []) };
     });
     if (result !== 'suppressed') return result;
-    if (report.lines[0]!.type === STATING_EVENTS.order) await this.#writer.withdraw(report, context);
+    if (report.lines[0]!.type === STATING_EVENTS.order)
+      await this.#writer.takeFromFormerBuyers(report, context);
     return SUPPRESSED;
   }
 }
@@ -118,7 +122,11 @@ function checkEvents({ lines }: Report, aggregate: Aggregate): void {
   if (hasBuiltInFields(aggregate)) return;
   for (const { type, data, role } of lines)
     if (role !== 'none')
-      aggregate.check(type, undefined, isMoney(factOf(type)!) ? data : { itemCount: 1, ...Object(data) });
+      aggregate.check(
+        type,
+        undefined,
+        isMoney(entryKindOf(type)!) ? data : { itemCount: 1, ...Object(data) },
+      );
 }
 
 function resultOf(

@@ -9,7 +9,7 @@ import { canStore } from '../../core/shop/event-levels.js';
 import { decide } from '../../core/shop/sales/decide.js';
 import { asOneAppend, type Decision, type Refusal } from '../../core/shop/sales/decision.js';
 import { type Buyer, hasOrderOf, hasSaleOf, isFormerBuyer } from '../../core/shop/sales/holders.js';
-import { isOvertaken, type Move, type Step, withdrawalsOf } from '../../core/shop/sales/moves.js';
+import { isOvertaken, type Move, type Step, stepsOutOf } from '../../core/shop/sales/moves.js';
 import { type Placement, placementOf } from '../../core/shop/sales/placement.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
@@ -17,7 +17,7 @@ import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { type HolderSearch, NO_SEARCH, searchHolders } from '../holder-search.js';
 import { unchanged } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
-import type { FirstEntry } from './first-entry.js';
+import type { NewBuyerWrite } from './first-entry.js';
 import type { SalesParts } from './parts.js';
 import { type StreamLedger, StreamLedgers } from './stream-ledgers.js';
 import type { SaleWarning } from './warnings.js';
@@ -32,7 +32,7 @@ export interface SaleRequest extends Recipient {
   /** Whether a removal has suppressed the sale. It is asked after the reads, because a removal suppresses first. */
   readonly isRemoved?: (() => Promise<boolean>) | undefined;
   /** Makes the write if the sale begins the stream of the request's customer. */
-  readonly firstEntry?: FirstEntry | undefined;
+  readonly newBuyerWrite?: NewBuyerWrite | undefined;
 }
 
 export interface SaleOutcome {
@@ -84,8 +84,8 @@ export class SaleWriter {
   }
 
   /** Takes an order from its holder, because its source has given it to a person who was removed. */
-  withdraw(report: Report, context: CallContext): Promise<void> {
-    return new SaleWrite(this.#shared, { customerId: '', report }, context).withdraw();
+  takeFromFormerBuyers(report: Report, context: CallContext): Promise<void> {
+    return new SaleWrite(this.#shared, { customerId: '', report }, context).takeFromFormerBuyers();
   }
 }
 
@@ -127,13 +127,13 @@ class SaleWrite {
    * Takes the order from its former buyers, because the buyer whom the report names was removed. They keep the report's
    * date, so that earlier statements do not bring the order back.
    */
-  async withdraw(): Promise<void> {
+  async takeFromFormerBuyers(): Promise<void> {
     const { report } = this.#request;
     for (const customerId of new Set((await this.#search()).customerIds)) {
       const stream = await this.#read(customerId);
       if (stream.isTruncated || !isFormerBuyer(report, stream)) continue;
       await this.#step({ customerId, report });
-      for (const step of withdrawalsOf(report, await this.#read(customerId))) await this.#step(step);
+      for (const step of stepsOutOf(report, await this.#read(customerId))) await this.#step(step);
     }
   }
 
@@ -243,16 +243,16 @@ class SaleWrite {
     return buyers;
   }
 
-  async #move({ gift, withdrawal }: Move): Promise<MoveResult> {
-    for (const { customerId, report } of [gift, withdrawal]) {
+  async #move({ moveIn, moveOut }: Move): Promise<MoveResult> {
+    for (const { customerId, report } of [moveIn, moveOut]) {
       const stream = await this.#read(customerId);
       const { refusal, warnings } = asOneAppend(this.#decide(stream, report));
       const isLacking = stream.isTruncated || stream.revision === undefined;
       if (isLacking || refusal !== undefined || warnings.includes('not-stored'))
         return { events: [], end: 'not-moved' };
     }
-    const given = await this.#step(gift);
-    const last = isWhole(given) ? await this.#step(withdrawal) : given;
+    const given = await this.#step(moveIn);
+    const last = isWhole(given) ? await this.#step(moveOut) : given;
     return {
       events: typeof given === 'string' ? [] : given.events,
       end: last === 'overtaken' ? last : isWhole(last) ? 'moved' : 'not-moved',
@@ -323,9 +323,9 @@ class SaleWrite {
       notRemovedAfter: isOwn ? this.#request.notRemovedAfter : guards.of(customerId),
     };
     try {
-      const { firstEntry } = this.#request;
-      const appended = await (isOwn && stream.revision === undefined && firstEntry?.isOpen
-        ? firstEntry.append(request, this.#context)
+      const { newBuyerWrite } = this.#request;
+      const appended = await (isOwn && stream.revision === undefined && newBuyerWrite?.isOpen
+        ? newBuyerWrite.append(request, this.#context)
         : this.#parts.calls.append(request, this.#context));
       if (appended?.beganStream && !appended.repeated) this.#request.onStreamBegun?.(customerId, CUSTOMER);
       return appended;
@@ -371,11 +371,11 @@ function isWhole(stored: StepResult): boolean {
 }
 
 /** Whether the report adds money with a provider's id, which no other source in the stream confirms. */
-function mayBeElsewhere({ lines: [head] }: Report, { lines }: Decision): boolean {
+function mayBeElsewhere({ lines: [main] }: Report, { lines }: Decision): boolean {
   return (
-    head!.metadata?.paymentReference !== undefined &&
+    main!.metadata?.paymentReference !== undefined &&
     lines.some(({ events }) => events.length > 0) &&
-    lines.every(({ partners }) => partners.length === 0)
+    lines.every(({ matches }) => matches.length === 0)
   );
 }
 

@@ -1,15 +1,15 @@
 /** A shop's deletion of an order names only its internal id, and may have no time. The stored order supplies the rest. */
 import type { CallContext } from '../../core/customer-store.js';
 import type { NodeReportResult } from '../../core/reports.js';
-import { type Claim, isAffirming } from '../../core/shop/sales/claim.js';
-import { claimsOf } from '../../core/shop/sales/draft.js';
+import { isActive, type LedgerEntry } from '../../core/shop/sales/claim.js';
+import { entriesOf } from '../../core/shop/sales/draft.js';
 import { internalIdIn, paymentKeys } from '../../core/shop/sales/evidence.js';
-import { isTwin } from '../../core/shop/sales/holders.js';
+import { isActiveCopy } from '../../core/shop/sales/holders.js';
 import { best } from '../../core/shop/sales/rank.js';
 import type { Report } from '../../core/shop/sales/report.js';
 import { internalIdNameOf } from '../../core/shop/sales/sale-names.js';
 import { deletedOrderOf, reportOf } from '../../core/shop/sales/sale-report.js';
-import { isHead } from '../../core/shop/sales/same-order.js';
+import { placesOrder } from '../../core/shop/sales/same-order.js';
 import { storedReportOf } from '../../core/shop/sales/stored-report.js';
 import { vendorOf } from '../../core/shop/vendors.js';
 import { searchHolders, searchSale } from '../holder-search.js';
@@ -29,10 +29,10 @@ const WARNINGS = {
     'The order was restored, and this deletion has no time, so it may be a late copy of the first one. The order still counts. If it is in the trash again, import it with --as-of and --on-change correct.',
 } as const;
 
-/** An order, with the other claims that its shop has about it. */
+/** An order, with the other ledger entries that its shop has stated for it. */
 interface StoredOrder {
-  readonly head: Claim;
-  readonly others: readonly Claim[];
+  readonly main: LedgerEntry;
+  readonly others: readonly LedgerEntry[];
 }
 
 type Parts = SalesParts & { readonly reporter: Reporter };
@@ -44,7 +44,7 @@ export async function cancelDeletedOrder(
 ): Promise<NodeReportResult> {
   const keys = { orders: [], payments: paymentKeys([], [reference], undefined) };
   const { customerIds } = await searchSale(parts, keys, context);
-  const hasId = ({ line }: Claim) => internalIdIn(line.metadata) === reference;
+  const hasId = ({ line }: LedgerEntry) => internalIdIn(line.metadata) === reference;
   const order = await storedOrderOf(parts, customerIds, origin, hasId, context);
   if (order !== undefined) return await cancel(parts, order, context);
   // The order's own webhooks may be late.
@@ -60,23 +60,29 @@ export async function cancelIfDeleted(parts: Parts, report: Report, context: Cal
     !(await parts.people.isRecordRemoved([internalIdNameOf(report, reference)], context))
   )
     return;
-  const [fresh] = claimsOf(report, { customerId: '', nowMs: 0 });
+  const [fresh] = entriesOf(report, { customerId: '', nowMs: 0 });
   const { customerIds } = await searchHolders(parts, report, context);
-  const order = await storedOrderOf(parts, customerIds, report, (claim) => isTwin(claim, fresh!), context);
+  const order = await storedOrderOf(
+    parts,
+    customerIds,
+    report,
+    (entry) => isActiveCopy(entry, fresh!),
+    context,
+  );
   if (order !== undefined) await cancel(parts, order, context);
 }
 
 async function cancel(parts: Parts, order: StoredOrder, context: CallContext): Promise<NodeReportResult> {
-  const { head, others } = order;
-  const { customerId, source, shop } = head;
-  const facts = others.filter(isAffirming).map(({ fact }) => fact);
-  if (facts.length === 1 && facts[0] === 'cancellation') return unchanged(customerId);
-  if (!isFinal(head) && wasJustRestored(order)) return unchanged(customerId, 'deletion-undated');
+  const { main, others } = order;
+  const { customerId, source, shop } = main;
+  const kinds = others.filter(isActive).map(({ kind }) => kind);
+  if (kinds.length === 1 && kinds[0] === 'cancellation') return unchanged(customerId);
+  if (!isFinal(main) && wasJustRestored(order)) return unchanged(customerId, 'deletion-undated');
   const nowMs = parts.clock.nowMs();
   // An undated file may be as new as its import.
-  const dates = [head, ...others].map(({ asOfMs, changed }) => asOfMs ?? changed.recordedAtMs);
-  const asOfMs = Math.max(Math.max(...dates) + DELETED_AFTER_MS, isFinal(head) ? nowMs : 0);
-  const report = reportOf({ source, shop, asOfMs, order: deletedOrderOf(head, nowMs) }, parts.digest);
+  const dates = [main, ...others].map(({ asOfMs, changed }) => asOfMs ?? changed.recordedAtMs);
+  const asOfMs = Math.max(Math.max(...dates) + DELETED_AFTER_MS, isFinal(main) ? nowMs : 0);
+  const report = reportOf({ source, shop, asOfMs, order: deletedOrderOf(main, nowMs) }, parts.digest);
   const lines = report.lines.map((line) => ({ ...line, metadata: { deletedByMs: nowMs } }));
   const customer = { customerId, identifiers: [], isPassive: true };
   return await parts.reporter.reportSale({ ...report, lines }, customer, { keepsAddress: false }, context);
@@ -90,24 +96,24 @@ async function storedOrderOf(
   parts: SalesParts,
   customerIds: readonly string[],
   { source, shop }: Deletion['origin'],
-  isWanted: (head: Claim) => boolean,
+  isWanted: (main: LedgerEntry) => boolean,
   context: CallContext,
 ): Promise<StoredOrder | undefined> {
   const found: StoredOrder[] = [];
   for (const customerId of new Set(customerIds)) {
-    const claims = (await claimsHeldBy(parts.people.parts, customerId, context)).filter(
-      (claim) => claim.source === source && claim.shop === shop && claim.move !== 'out',
+    const entries = (await claimsHeldBy(parts.people.parts, customerId, context)).filter(
+      (entry) => entry.source === source && entry.shop === shop && entry.move !== 'out',
     );
-    const head = claims.find((claim) => isHead(claim) && isWanted(claim));
-    if (head)
-      found.push({ head, others: claims.filter((claim) => claim !== head && claim.key === head.key) });
+    const main = entries.find((entry) => placesOrder(entry) && isWanted(entry));
+    if (main)
+      found.push({ main, others: entries.filter((entry) => entry !== main && entry.key === main.key) });
   }
-  return best(found, ({ head }) => [head.asOfMs ?? 0]);
+  return best(found, ({ main }) => [main.asOfMs ?? 0]);
 }
 
 /** Whether the order's latest statement is a restoration, or has reopened it. */
-function wasJustRestored({ head: { asOfMs = 0 }, others }: StoredOrder): boolean {
-  const last = others.find(({ fact }) => fact === 'cancellation')?.events.at(-1);
+function wasJustRestored({ main: { asOfMs = 0 }, others }: StoredOrder): boolean {
+  const last = others.find(({ kind }) => kind === 'cancellation')?.events.at(-1);
   const reopenedAtMs = Object(last?.data).reopened === true ? storedReportOf(last!).asOfMs : undefined;
   return asOfMs % SECOND_MS === RESTORED_AFTER_MS || asOfMs - reopenedAtMs! < SECOND_MS;
 }

@@ -13,7 +13,7 @@ import {
   withoutSecrets,
 } from '../../core/model/stage.js';
 import { CORRECTED_TO_FIELD, checkEventType } from '../../core/names.js';
-import { factOf } from '../../core/shop/sales/report.js';
+import { entryKindOf } from '../../core/shop/sales/report.js';
 import { quoteIn } from '../../core/shop/sales/stored-report.js';
 import { moneyIn } from '../../core/shop/sales/sums.js';
 import { asBuffer, utf8Bytes } from '../../lib/bytes.js';
@@ -192,7 +192,7 @@ function withoutQuotedSecrets(
   });
   const own = stagesFor(intake, aggregateType, event.type);
   const inherited =
-    quotes.length === 1 && factOf(event.type) !== undefined
+    quotes.length === 1 && entryKindOf(event.type) !== undefined
       ? stagesFor(intake, aggregateType, String(quotes[0]?.type))
       : [];
   const { data, metadata } = withoutSecrets(

@@ -1,5 +1,5 @@
 /** Derives `orders`, `order_items` and `payments` from the ledger, so that their sums equal the persons' states. */
-import { type Fact, factOf, SALE_EVENTS } from '../../core/shop/sales/report.js';
+import { type EntryKind, entryKindOf, SALE_EVENTS } from '../../core/shop/sales/report.js';
 import { decimalsOf } from '../../lib/money.js';
 import { readLedgers } from './read-ledgers.js';
 import { quoted } from './statements.js';
@@ -41,8 +41,8 @@ async function unitSql(work: Workspace, table: string): Promise<string> {
   return cases.length === 0 ? '1' : `(case currency ${cases.join(' ')} else 1 end)::DECIMAL(5,4)`;
 }
 
-function typesSql(...facts: Fact[]): string {
-  const types = SALE_EVENTS.filter((type) => facts.includes(factOf(type)!));
+function typesSql(...kinds: EntryKind[]): string {
+  const types = SALE_EVENTS.filter((type) => kinds.includes(entryKindOf(type)!));
   return `(${types.map(quoted).join(', ')})`;
 }
 

@@ -4,9 +4,9 @@ import { sha256Digest } from '../../../src/adapters/sha256-digest.js';
 import { customerModel } from '../../../src/core/shop/customer.js';
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { decide } from '../../../src/core/shop/sales/decide.js';
-import { asOneAppend, CLAIMS_PER_SALE_MAX, type Target } from '../../../src/core/shop/sales/decision.js';
+import { asOneAppend, ENTRIES_PER_SALE_MAX, type Target } from '../../../src/core/shop/sales/decision.js';
 import { ledgerOf } from '../../../src/core/shop/sales/ledger.js';
-import { isOvertaken, withdrawalsOf } from '../../../src/core/shop/sales/moves.js';
+import { isOvertaken, stepsOutOf } from '../../../src/core/shop/sales/moves.js';
 import { placementOf } from '../../../src/core/shop/sales/placement.js';
 import type { NewSaleEvent, SaleEvent } from '../../../src/core/shop/sales/report.js';
 import { type ReportedOrder, reportOf, type SaleReport } from '../../../src/core/shop/sales/sale-report.js';
@@ -196,7 +196,7 @@ describe('a report', () => {
 
   it('is refused for an order with too many payments', () => {
     const ana = new Stream();
-    ana.append(...Array.from({ length: CLAIMS_PER_SALE_MAX + 1 }, () => money('payment-received', 1)));
+    ana.append(...Array.from({ length: ENTRIES_PER_SALE_MAX + 1 }, () => money('payment-received', 1)));
     expect(ana.report(order(1)).refusal).toEqual({ reason: 'too-many' });
   });
 });
@@ -262,13 +262,13 @@ it('a withdrawal is overtaken by a later statement for the former buyer', () => 
   const ana = new Stream();
   const ledger = () => ledgerOf(ana.events, sha256Digest);
   ana.report(order(1));
-  const withdrawal = withdrawalsOf(reportOf(order(2), sha256Digest), {
+  const moveOut = stepsOutOf(reportOf(order(2), sha256Digest), {
     customerId: 'ana',
     ledger: ledger(),
   }).at(-1)!;
-  expect(isOvertaken(withdrawal, ledger())).toBe(false);
+  expect(isOvertaken(moveOut, ledger())).toBe(false);
   ana.report(order(3));
-  expect(isOvertaken(withdrawal, ledger())).toBe(true);
+  expect(isOvertaken(moveOut, ledger())).toBe(true);
 });
 
 it("moves a payer's refund to a linked customer who has its charge", () => {
@@ -288,5 +288,5 @@ it("moves a payer's refund to a linked customer who has its charge", () => {
     others,
     day(100),
   );
-  expect(moves).toMatchObject([{ gift: { customerId: 'account' }, withdrawal: { customerId: 'payer' } }]);
+  expect(moves).toMatchObject([{ moveIn: { customerId: 'account' }, moveOut: { customerId: 'payer' } }]);
 });

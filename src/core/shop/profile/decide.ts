@@ -98,9 +98,9 @@ export function decideProfile(
 ): ProfileDecision {
   const { traits, skipped } = comparedTraits(stored, statement.profile.traits ?? {});
   const all = comparisonsOf(stored, { ...statement, profile: { ...statement.profile, traits } }, policy);
-  const outdated = all.filter(({ verdict }) => verdict === 'outdated');
-  const repeats = all.filter(({ verdict }) => verdict === 'repeat');
-  const differing = all.filter(({ verdict }) => verdict === 'change');
+  const outdated = all.filter(({ outcome }) => outcome === 'outdated');
+  const repeats = all.filter(({ outcome }) => outcome === 'repeat');
+  const differing = all.filter(({ outcome }) => outcome === 'change');
   const registeredAtMs = registrationTime(stored, statement, policy);
   const inRegistration = ({ kind, value, eventAtMs }: NewFact) =>
     kind === 'contact' && value !== null && eventAtMs === registeredAtMs;
@@ -158,7 +158,7 @@ function comparedTraits(
 interface Comparison {
   readonly fact: Fact;
   readonly known: StoredFact;
-  readonly verdict: 'repeat' | 'change' | 'outdated';
+  readonly outcome: 'repeat' | 'change' | 'outdated';
   /** The version of the record that the field is from afterwards, if that is a record of the statement's account. */
   readonly versionMs?: number | undefined;
 }
@@ -176,10 +176,10 @@ function comparisonsOf(
       atMs ?? Math.max(asOfMs, after(known), ...linked.map((one) => after(storedFact(one, stated))));
     const fact = { ...stated, statedAtMs };
     const hasNewEvidence = fact.evidence !== undefined && ownAtMs !== undefined && ownAtMs > known.statedAtMs;
-    if (isSameValue(fact.value, known.value) && !hasNewEvidence) return { fact, known, verdict: 'repeat' };
+    if (isSameValue(fact.value, known.value) && !hasNewEvidence) return { fact, known, outcome: 'repeat' };
     const winsByArrival =
       !keepsTimes && fact.kind !== 'consents' && statedAtMs === known.statedAtMs && !isRedacted(known);
-    return { fact, known, verdict: winsByArrival || compareFacts(fact, known) > 0 ? 'change' : 'outdated' };
+    return { fact, known, outcome: winsByArrival || compareFacts(fact, known) > 0 ? 'change' : 'outdated' };
   };
   const { traits = {}, ...contact } = profile;
   return [
@@ -203,20 +203,20 @@ function comparisonsOf(
 
 /** Among the records of one account, their versions decide instead of their dates. */
 function withVersion(comparison: Comparison, stored: TracedProfile, version: RecordVersion): Comparison {
-  const { fact, known, verdict } = comparison;
+  const { fact, known, outcome } = comparison;
   const knownMs = storedVersionMs(stored, known, version);
   if (knownMs === undefined) {
     const isStated = fact.value !== null || version.previous !== undefined;
-    const counts = isStated && verdict !== 'outdated' && fact.statedAtMs >= known.statedAtMs;
+    const counts = isStated && outcome !== 'outdated' && fact.statedAtMs >= known.statedAtMs;
     return counts ? { ...comparison, versionMs: version.atMs } : comparison;
   }
   const versionMs = Math.max(knownMs, version.atMs);
-  const order = verdict === 'repeat' ? 0 : compareVersions(version, known, knownMs);
+  const order = outcome === 'repeat' ? 0 : compareVersions(version, known, knownMs);
   if (order === 0) return { ...comparison, versionMs };
   // An earlier record still shows that the stored value is no older than its own.
-  if (order < 0) return { fact: { ...fact, value: known.value }, known, verdict: 'repeat', versionMs };
+  if (order < 0) return { fact: { ...fact, value: known.value }, known, outcome: 'repeat', versionMs };
   const statedAtMs = Math.max(fact.statedAtMs, known.statedAtMs + 1);
-  return { fact: { ...fact, statedAtMs }, known, verdict: 'change', versionMs };
+  return { fact: { ...fact, statedAtMs }, known, outcome: 'change', versionMs };
 }
 
 function versionsOf(
@@ -224,8 +224,8 @@ function versionsOf(
   comparisons: readonly Comparison[],
   version: RecordVersion | undefined,
 ): StatedTimes {
-  const entries = comparisons.flatMap(({ fact, known, verdict, versionMs }) => {
-    const winsTie = verdict === 'change' && fact.statedAtMs === known.statedAtMs;
+  const entries = comparisons.flatMap(({ fact, known, outcome, versionMs }) => {
+    const winsTie = outcome === 'change' && fact.statedAtMs === known.statedAtMs;
     if (versionMs === undefined && !(winsTie && fact.kind === 'contact' && hasVersion(stored, known)))
       return [];
     const from = versionMs === undefined ? undefined : { ...version!, atMs: versionMs };

@@ -33,8 +33,8 @@ function readAddress(value: unknown): StatedAddress | undefined {
   for (const [part, schema] of Object.entries(addressParts.shape)) {
     const given = Object(value)[part];
     const text = given !== undefined && isEmpty(given) ? '' : textOf(given);
-    const mended = text && part === 'country' ? (countryCode(text) ?? text.toUpperCase()) : text;
-    const usable = schema.safeParse(mended).data;
+    const normalized = text && part === 'country' ? (countryCode(text) ?? text.toUpperCase()) : text;
+    const usable = schema.safeParse(normalized).data;
     if (usable !== undefined) address[part] = usable;
   }
   return Object.values(address).some(Boolean) ? address : undefined;

@@ -97,21 +97,21 @@ export function decideTags(
   const events = [...tags].flatMap((tag) => {
     const last = after.eventsOf(tag).at(-1);
     // A list goes on repeating a tag that a program has removed, so only a later addition brings it back.
-    const isVetoed = last !== undefined && isVeto(last);
-    const isNew = isVetoed
+    const wasRemovedByProgram = last !== undefined && isRemovalByProgram(last);
+    const isNew = wasRemovedByProgram
       ? stated.kind === 'added' && asOfMs > last.occurredAtMs
       : // A tag that was listed before and has no event was redacted, or changed by a stage.
-        !before.claimOf(listing, tag).isSet;
+        !before.statusIn(listing, tag).isSet;
     const hasEvent = after.settersOf(tag).some((one) => isSameListing(one.listing, listing));
     const metadata = { ...stated.metadata, [STATED_AT_FIELD]: asOfMs };
-    if (!isNew || hasEvent || !after.claimOf(listing, tag).isSet)
-      return after.mendsOf(tag, 0, { listing, metadata });
+    if (!isNew || hasEvent || !after.statusIn(listing, tag).isSet)
+      return after.repairsOf(tag, 0, { listing, metadata });
     const isListed = stated.kind !== 'added' && last?.isSet !== false;
     const atMs = isListed ? (stated.sinceMs ?? UNDATED_AT_MS) : asOfMs;
     return [after.eventOf(tag, true, atMs, metadata)];
   });
   const hasLost = [...tags].some(
-    (tag) => after.claimOf(listing, tag).isSet !== (stated.kind !== 'removed' && stated.names.includes(tag)),
+    (tag) => after.statusIn(listing, tag).isSet !== (stated.kind !== 'removed' && stated.names.includes(tag)),
   );
   return { events, times, outdated: hasLost ? ['tags'] : [] };
 }
@@ -120,7 +120,7 @@ export function decideTags(
 export function restatedTags(profiles: readonly TaggedProfile[]): ProfileChange[] {
   const history = new TagHistory(profiles);
   return profiles.map(({ times }, at) => {
-    const events = history.tags.flatMap((tag) => history.mendsOf(tag, at));
+    const events = history.tags.flatMap((tag) => history.repairsOf(tag, at));
     // Rules let a restatement pass only if it writes to `$profile` too.
     return { events, times: events.length === 0 ? {} : { [TAGS_KEY]: times[TAGS_KEY] ?? [null, 0] } };
   });
@@ -180,11 +180,11 @@ class TagHistory {
   /** Returns the events that have set the tag since a program last removed it. */
   settersOf(tag: string): TagEvent[] {
     const events = this.eventsOf(tag);
-    return events.slice(events.findLastIndex(isVeto) + 1).filter(({ isSet }) => isSet);
+    return events.slice(events.findLastIndex(isRemovalByProgram) + 1).filter(({ isSet }) => isSet);
   }
 
   /** Returns a list's latest word on a tag. In a tie, a removal wins over a mention, and a mention over an omission. */
-  claimOf(listing: Listing, tag: string): { isSet: boolean; atMs: number; wasNamed: boolean } {
+  statusIn(listing: Listing, tag: string): { isSet: boolean; atMs: number; wasNamed: boolean } {
     // Undated lists and earlier releases leave only events.
     const isUnstated = (event: TagEvent) => isSameListing(event.listing, listing) && !isStatedTag(event);
     const events = this.eventsOf(tag).filter(isUnstated);
@@ -205,19 +205,19 @@ class TagHistory {
   }
 
   /** Returns the event that one profile needs if the stored events and the claims disagree. */
-  mendsOf(
+  repairsOf(
     tag: string,
     profileAt: number,
     stating?: { listing: Listing; metadata: Metadata },
   ): ProfileEvent[] {
     const events = this.eventsOf(tag);
-    const holder = this.settersOf(tag).findLast((event) => this.#stands(event));
+    const holder = this.settersOf(tag).findLast((event) => this.#isInForce(event));
     const cause = holder ?? events.findLast((event) => event.profileAt === profileAt);
     if (cause?.profileAt !== profileAt) return [];
-    const isRight = holder ? events.at(-1)!.isSet : !cause.isSet || this.#stands(cause);
+    const isRight = holder ? events.at(-1)!.isSet : !cause.isSet || this.#isInForce(cause);
     if (isRight) return [];
     if (cause.listing === undefined) return [this.eventOf(tag, true, cause.occurredAtMs, RESTATED)];
-    const { atMs } = this.claimOf(cause.listing, tag);
+    const { atMs } = this.statusIn(cause.listing, tag);
     const { [LIST_FIELD]: list, customerNumber } = cause.metadata;
     const metadata =
       stating && isSameListing(cause.listing, stating.listing)
@@ -228,25 +228,25 @@ class TagHistory {
 
   /** The new event is dated after the events that it overrides, or the fold would ignore it. */
   eventOf(tag: string, isSet: boolean, atMs: number, metadata: Metadata): ProfileEvent {
-    const rival = this.eventsOf(tag).findLast((event) => event.isSet !== isSet);
-    const occurredAtMs = Math.max(atMs, (rival?.occurredAtMs ?? NEVER) + 1);
+    const opposite = this.eventsOf(tag).findLast((event) => event.isSet !== isSet);
+    const occurredAtMs = Math.max(atMs, (opposite?.occurredAtMs ?? NEVER) + 1);
     return { type: isSet ? 'tagged' : 'untagged', data: { tag }, occurredAtMs, metadata };
   }
 
   /** If no statement names a tag, it comes from a redaction or a stage, or its times are forgotten. Its last event then counts. */
-  #stands({ listing, tag }: TagEvent): boolean {
+  #isInForce({ listing, tag }: TagEvent): boolean {
     if (listing === undefined) return true;
-    const { isSet, wasNamed } = this.claimOf(listing, tag);
+    const { isSet, wasNamed } = this.statusIn(listing, tag);
     if (wasNamed && !isRedacted({ value: tag })) return isSet;
     return this.eventsOf(tag).findLast((event) => isSameListing(event.listing, listing))!.isSet;
   }
 
-  #statedAtMs(listing: Listing, word: Word, tag?: string): number {
+  #statedAtMs(listing: Listing, kind: TimeKind, tag?: string): number {
     const timesMs = this.#profiles.flatMap(({ times }, profileAt) => {
       const unnumbered = { ...listing, number: this.#numbers[profileAt]!.get(listing.list), profileAt };
       const keys = [
-        ...(listing.number === undefined ? [] : [keyOf(listing, word, tag)]),
-        ...(isSameListing(unnumbered, listing) ? [keyOf({ ...listing, number: undefined }, word, tag)] : []),
+        ...(listing.number === undefined ? [] : [keyOf(listing, kind, tag)]),
+        ...(isSameListing(unnumbered, listing) ? [keyOf({ ...listing, number: undefined }, kind, tag)] : []),
       ];
       return keys.map((key) => times[key]?.[1] ?? NEVER);
     });
@@ -254,10 +254,10 @@ class TagHistory {
   }
 }
 
-type Word = 'set' | 'removed' | 'all';
+type TimeKind = 'set' | 'removed' | 'all';
 
-function keyOf({ list, number }: Listing, word: Word, tag?: string): string {
-  return hashedKey(JSON.stringify(['tags', list, number, word, tag]));
+function keyOf({ list, number }: Listing, kind: TimeKind, tag?: string): string {
+  return hashedKey(JSON.stringify(['tags', list, number, kind, tag]));
 }
 
 function listOf(metadata: Metadata): string | undefined {
@@ -275,6 +275,6 @@ function isSameListing(one: Listing | undefined, other: Listing): boolean {
 }
 
 /** Whether a program has removed the tag. */
-function isVeto({ isSet, listing }: TagEvent): boolean {
+function isRemovalByProgram({ isSet, listing }: TagEvent): boolean {
   return !isSet && listing === undefined;
 }

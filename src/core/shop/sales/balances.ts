@@ -3,29 +3,29 @@ import { flatMap } from '../../../lib/flat-map.js';
 import { groupBy } from '../../../lib/group-by.js';
 import type { Money } from '../customer-events.js';
 import {
-  type Claim,
   countedBy,
-  isAffirming,
+  isActive,
+  isAdHoc,
   isCharge,
-  isLoose,
   isManual,
   isReversal,
-  voiceOf,
+  type LedgerEntry,
+  sourceGroupOf,
 } from './claim.js';
-import { CLAIMS_PER_SALE_MAX } from './decision.js';
+import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import { shares } from './evidence.js';
 import { itemsIn, moneyOfMajor, type OrderValue, orderValueOf } from './order-value.js';
 import { best } from './rank.js';
-import type { Fact } from './report.js';
+import type { EntryKind } from './report.js';
 import type { Sale } from './same-money.js';
 import { areEqual, isSameMoney, minorIn, minus, NOTHING, plus, type Sums, sumsOf, total } from './sums.js';
-import { latestOfEach, looseSums, mayIncludeFailed, providerSums } from './voices.js';
+import { adHocSums, latestOfEach, mayIncludeFailed, providerSums } from './voices.js';
 import type { WarningCode } from './warnings.js';
 
 /** One fact of an order, or all payments or all refunds of a sale. */
 export interface Balance {
-  readonly fact: Fact;
-  readonly claims: readonly Claim[];
+  readonly kind: EntryKind;
+  readonly entries: readonly LedgerEntry[];
   /** What the events of the claims should add up to. */
   readonly target: Sums;
   /** For money, the sale's first order. */
@@ -40,17 +40,17 @@ export function balancesOf(sale: Sale): Balance[] {
 
 /** The same balances for sums that count as they are stored. It does not weigh the sources of money against each other. */
 export function countedBalancesOf(sale: Sale): Balance[] {
-  const balances = balancesWith(sale, (fact, claims) => ({
-    fact,
-    claims: ofFact(claims, fact),
+  const balances = balancesWith(sale, (kind, entries) => ({
+    kind,
+    entries: ofKind(entries, kind),
     target: NOTHING,
     value: undefined,
     warnings: [],
   }));
-  return balances.map(({ fact, claims, value }) => ({
-    fact,
-    claims,
-    target: countedBy(claims),
+  return balances.map(({ kind, entries, value }) => ({
+    kind,
+    entries,
+    target: countedBy(entries),
     value,
     warnings: [],
   }));
@@ -61,44 +61,48 @@ function balancesWith(sale: Sale, balanceOfMoney: typeof moneyBalanceOf): Balanc
   const balances: Balance[] = [];
   for (const value of values) {
     const { order, placed, cancelled, currency } = value;
-    const claims = ofFact(order.claims, 'order');
+    const entries = ofKind(order.entries, 'order');
     const warnings: WarningCode[] = order.isDoubtful ? ['doubtful-order'] : [];
     if (
-      order.heads.some(
+      order.placings.some(
         ({ amount, line }) => currency && line.open === undefined && amount?.currency !== currency,
       )
     )
       warnings.push('two-currencies');
-    balances.push({ fact: 'order', claims, target: placed, value, warnings });
-    const cancelling = ofFact(order.claims, 'cancellation');
+    balances.push({ kind: 'order', entries, target: placed, value, warnings });
+    const cancelling = ofKind(order.entries, 'cancellation');
     if (cancelling.length > 0)
-      balances.push({ fact: 'cancellation', claims: cancelling, target: cancelled, value, warnings: [] });
+      balances.push({ kind: 'cancellation', entries: cancelling, target: cancelled, value, warnings: [] });
   }
-  for (const fact of ['payment', 'refund'] as const) {
-    if (sale.claims.some((claim) => claim.fact === fact))
-      balances.push(balanceOfMoney(fact, sale.claims, values));
+  for (const kind of ['payment', 'refund'] as const) {
+    if (sale.entries.some((entry) => entry.kind === kind))
+      balances.push(balanceOfMoney(kind, sale.entries, values));
   }
   return balances;
 }
 
-export function ofFact(claims: readonly Claim[], fact: Fact): Claim[] {
-  return claims.filter((claim) => claim.fact === fact);
+export function ofKind(entries: readonly LedgerEntry[], kind: EntryKind): LedgerEntry[] {
+  return entries.filter((entry) => entry.kind === kind);
 }
 
 /** The source that reports the most is right: it has the newer export, or knows of a second charge or a gift card. */
-export function moneyBalanceOf(fact: Fact, ofSale: readonly Claim[], values: readonly OrderValue[]): Balance {
-  const claims = ofFact(ofSale, fact);
+export function moneyBalanceOf(
+  kind: EntryKind,
+  ofSale: readonly LedgerEntry[],
+  values: readonly OrderValue[],
+): Balance {
+  const entries = ofKind(ofSale, kind);
   const value = values.find(({ winner }) => winner !== undefined) ?? values[0];
   // A program's correction belongs to its own payments, if it has any.
-  const hasOwn = claims.some((claim) => isLoose(claim) && !isManual(claim)) || claims.every(isManual);
-  const byHand = hasOwn ? [] : claims.filter(isManual);
-  const stating = hasOwn ? claims : claims.filter((claim) => !isManual(claim));
-  const further = furtherMoney(stating, values);
-  const included = further.length === 0 ? stating : stating.filter((claim) => !further.includes(claim));
-  const voices = [...groupBy(included, voiceOf).values()];
-  const payments = ofFact(ofSale, 'payment');
-  const sums = voices
-    .map((own) => sumsOfVoice(own, values, payments))
+  const hasOwn = entries.some((entry) => isAdHoc(entry) && !isManual(entry)) || entries.every(isManual);
+  const byHand = hasOwn ? [] : entries.filter(isManual);
+  const stating = hasOwn ? entries : entries.filter((entry) => !isManual(entry));
+  const additional = additionalMoney(stating, values);
+  const included = additional.length === 0 ? stating : stating.filter((entry) => !additional.includes(entry));
+  const sourceGroups = [...groupBy(included, sourceGroupOf).values()];
+  const payments = ofKind(ofSale, 'payment');
+  const sums = sourceGroups
+    .map((own) => sumsOfSourceGroup(own, values, payments))
     .filter(({ amounts }) => amounts.length > 0);
   const warnings: WarningCode[] = [];
   let target = sums[0] ?? NOTHING;
@@ -110,47 +114,49 @@ export function moneyBalanceOf(fact: Fact, ofSale: readonly Claim[], values: rea
     const currency = best(currencies, (code) => [code === counted, code === value?.currency, code]);
     target = best(sums, (one) => [minorIn(one, currency), one.amounts.length])!;
     if (currencies.some((code) => minorIn(target, code) === 0)) warnings.push('two-currencies');
-    if (mayBeParts(voices.flat().filter(isAffirming))) warnings.push('several-providers');
+    if (mayBeParts(sourceGroups.flat().filter(isActive))) warnings.push('several-providers');
   }
-  if (further.length > 0) target = plus(target, sumsOfVoice(further, values));
+  if (additional.length > 0) target = plus(target, sumsOfSourceGroup(additional, values));
   if (hasEqualLines(stating)) warnings.push('may-count-twice');
   if (stating.some(isReversal) && stating.some((sum) => mayIncludeFailed(sum, stating)))
     warnings.push('undated-stays');
   if (byHand.length > 0) target = withCorrections(target, countedBy(stating), countedBy(byHand));
-  return { fact, claims, target, value, warnings };
+  return { kind, entries, target, value, warnings };
 }
 
 /**
  * Returns the loose claims that no other source can have included: they are newer than every running sum, and have
  * another amount. If the order is too small for them, they are taken for repeats after all.
  */
-function furtherMoney(claims: readonly Claim[], values: readonly OrderValue[]): Claim[] {
-  const loose = claims.filter(isLoose);
-  const others = claims.filter((claim) => !isLoose(claim) && isAffirming(claim));
-  if (loose.length === 0 || others.length === 0 || claims.length > CLAIMS_PER_SALE_MAX) return [];
-  const covers = (other: Claim, claim: Claim) =>
-    isSameMoney(other.amount, claim.amount) ||
-    other.amount?.currency !== claim.amount?.currency ||
+function additionalMoney(entries: readonly LedgerEntry[], values: readonly OrderValue[]): LedgerEntry[] {
+  const adHoc = entries.filter(isAdHoc);
+  const others = entries.filter((entry) => !isAdHoc(entry) && isActive(entry));
+  if (adHoc.length === 0 || others.length === 0 || entries.length > ENTRIES_PER_SALE_MAX) return [];
+  const covers = (other: LedgerEntry, entry: LedgerEntry) =>
+    isSameMoney(other.amount, entry.amount) ||
+    other.amount?.currency !== entry.amount?.currency ||
     (other.scope === 'single'
-      ? shares(other.references, claim.references)
-      : claim.seenAtMs <= (other.asOfMs ?? other.changed.recordedAtMs));
-  const further = loose.filter((claim) => !isManual(claim) && !others.some((other) => covers(other, claim)));
-  if (further.length === 0 || loose.some(isManual)) return [];
-  const [added, all] = [sumsOfVoice(further, values), sumsOfVoice(loose, values)];
+      ? shares(other.references, entry.references)
+      : entry.seenAtMs <= (other.asOfMs ?? other.changed.recordedAtMs));
+  const additional = adHoc.filter(
+    (entry) => !isManual(entry) && !others.some((other) => covers(other, entry)),
+  );
+  if (additional.length === 0 || adHoc.some(isManual)) return [];
+  const [added, all] = [sumsOfSourceGroup(additional, values), sumsOfSourceGroup(adHoc, values)];
   const placed = total(values.map((value) => value.placed));
   const hasRoom = (stated: Sums) =>
     !areEqual(stated, added) &&
     !areEqual(stated, all) &&
     (placed.count === 0 ||
       plus(stated, added).amounts.every((sum) => sum.amountMinor <= minorIn(placed, sum.currency)));
-  return [...groupBy(others, voiceOf).values()].every((own) => hasRoom(sumsOfVoice(own, values)))
-    ? further
+  return [...groupBy(others, sourceGroupOf).values()].every((own) => hasRoom(sumsOfSourceGroup(own, values)))
+    ? additional
     : [];
 }
 
 /** Lines of a user's own files add up, even if a shop and its provider each have one for the same money. */
-function hasEqualLines(claims: readonly Claim[]): boolean {
-  const lines = claims.filter((claim) => isLoose(claim) && claim.asOfMs !== undefined);
+function hasEqualLines(entries: readonly LedgerEntry[]): boolean {
+  const lines = entries.filter((entry) => isAdHoc(entry) && entry.asOfMs !== undefined);
   const first = lines[0];
   return lines.some(
     ({ source, amount, references }) =>
@@ -160,25 +166,25 @@ function hasEqualLines(claims: readonly Claim[]): boolean {
   );
 }
 
-function sumsOfVoice(
-  claims: readonly Claim[],
+function sumsOfSourceGroup(
+  entries: readonly LedgerEntry[],
   values: readonly OrderValue[],
-  payments: readonly Claim[] = [],
+  payments: readonly LedgerEntry[] = [],
 ): Sums {
-  const [first] = claims as [Claim];
-  if (isLoose(first))
-    return looseSums(
-      claims,
-      flatMap(values, ({ order }) => order.heads),
+  const [first] = entries as [LedgerEntry];
+  if (isAdHoc(first))
+    return adHocSums(
+      entries,
+      flatMap(values, ({ order }) => order.placings),
     );
-  const latest = latestOfEach(claims);
-  if (first.entrance !== 'tracking' || first.fact !== 'refund' || values.length === 0)
+  const latest = latestOfEach(entries);
+  if (first.entrance !== 'tracking' || first.kind !== 'refund' || values.length === 0)
     return providerSums(latest, payments);
   const counting = new Set(latest);
   return total(
     values.map((value) =>
       trackedRefunds(
-        value.order.claims.filter((one) => counting.has(one)),
+        value.order.entries.filter((one) => counting.has(one)),
         value,
       ),
     ),
@@ -186,8 +192,8 @@ function sumsOfVoice(
 }
 
 /** A message may list prices before a discount, or be sent under two ids. So tracked refunds never exceed their order. */
-function trackedRefunds(claims: readonly Claim[], value: OrderValue): Sums {
-  const { amounts } = total(claims.map((claim) => sumsOf(amountOf(claim, value))));
+function trackedRefunds(entries: readonly LedgerEntry[], value: OrderValue): Sums {
+  const { amounts } = total(entries.map((entry) => sumsOf(amountOf(entry, value))));
   const limitOf = (currency: string) =>
     currency === value.currency ? Math.max(0, minorIn(value.placed, currency)) : Number.POSITIVE_INFINITY;
   return total(
@@ -199,7 +205,7 @@ function trackedRefunds(claims: readonly Claim[], value: OrderValue): Sums {
 
 /** Resolves a refund whose amount depends on its order. Returns undefined while the order or a price is unknown. */
 export function amountOf(
-  { line: { open }, amount }: Claim,
+  { line: { open }, amount }: LedgerEntry,
   value: OrderValue | undefined,
 ): Money | undefined {
   const currency = value?.currency;
@@ -208,7 +214,7 @@ export function amountOf(
   if (major === undefined && products.length === 0)
     return { amountMinor: minorIn(value.placed, currency), currency };
   // An edit may have removed the refunded product, so earlier lists count too.
-  const lists = products.length === 0 ? [] : ofFact(value.order.claims, 'order');
+  const lists = products.length === 0 ? [] : ofKind(value.order.entries, 'order');
   const items = lists.flatMap(({ line, events }) => [...events, line].flatMap((one) => itemsIn(one) ?? []));
   // A tracked order pairs the ids of its products with their SKUs, because a refund may name either.
   const pairs = lists.flatMap(({ line }) => line.metadata?.productIds).filter(Array.isArray);
@@ -223,12 +229,13 @@ export function amountOf(
 }
 
 /** Two providers may each have taken a part of the total. Only the shop's own sum can show that. */
-function mayBeParts(claims: readonly Claim[]): boolean {
-  const charge = claims.find(isCharge);
-  if (charge === undefined || claims.some(({ scope }) => scope === 'order')) return false;
-  const references = claims.flatMap((one) => (one.source === charge.source ? one.references : []));
-  const isOther = (one: Claim) => voiceOf(one) !== voiceOf(charge) && one.entrance !== 'tracking';
-  return claims.some((one) => isOther(one) && !shares(one.references, references));
+function mayBeParts(entries: readonly LedgerEntry[]): boolean {
+  const charge = entries.find(isCharge);
+  if (charge === undefined || entries.some(({ scope }) => scope === 'order')) return false;
+  const references = entries.flatMap((one) => (one.source === charge.source ? one.references : []));
+  const isOther = (one: LedgerEntry) =>
+    sourceGroupOf(one) !== sourceGroupOf(charge) && one.entrance !== 'tracking';
+  return entries.some((one) => isOther(one) && !shares(one.references, references));
 }
 
 /** A correction by hand stays. It counts towards a difference in the same direction, which it may have anticipated. */

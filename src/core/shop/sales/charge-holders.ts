@@ -1,35 +1,35 @@
 /** Chooses the customer for a provider's payment. */
 import { groupBy } from '../../../lib/group-by.js';
-import { type Claim, isAffirming, isCharge, referenceName } from './claim.js';
+import { isActive, isCharge, type LedgerEntry, referenceName } from './claim.js';
 import { isUnique, shares } from './evidence.js';
 import { type Holding, latestHolderOf } from './holders.js';
 import { areCompatible } from './overlaps.js';
 import { best } from './rank.js';
 import { mayPay } from './same-money.js';
-import { areOtherShops, isHead, shareAmount } from './same-order.js';
+import { areOtherShops, placesOrder, shareAmount } from './same-order.js';
 
 /** A customer's charges, each with its refunds. */
-export function chargesIn({ claims }: Holding): Claim[][] {
-  const all = claims.filter(isCharge);
-  const payments = all.filter(({ fact }) => fact === 'payment');
-  const paymentOf = (claim: Claim) =>
+export function chargesIn({ entries }: Holding): LedgerEntry[][] {
+  const all = entries.filter(isCharge);
+  const payments = all.filter(({ kind }) => kind === 'payment');
+  const paymentOf = (entry: LedgerEntry) =>
     payments.find(
       (one) =>
-        one.source === claim.source &&
-        (shares(one.references, claim.references) || claim.sameAs.includes(one.id)),
+        one.source === entry.source &&
+        (shares(one.references, entry.references) || entry.sameAs.includes(one.id)),
     );
-  return [...groupBy([...new Set([...payments, ...all])], (claim) => paymentOf(claim) ?? claim).values()];
+  return [...groupBy([...new Set([...payments, ...all])], (entry) => paymentOf(entry) ?? entry).values()];
 }
 
-export function isSameCharge(one: Claim, other: Claim): boolean {
+export function isSameCharge(one: LedgerEntry, other: LedgerEntry): boolean {
   if (!isCharge(one) || one.source !== other.source) return false;
   // Earlier releases stored charges without references. An id alone may be unique only within its customer.
   const isSameLine =
     one.id === other.id &&
     one.atMs === other.atMs &&
     (one.atMs !== undefined || shares(one.numbers, other.numbers));
-  const namesOf = (claim: Claim) =>
-    claim.references.filter(isUnique).map((reference) => referenceName(claim, reference));
+  const namesOf = (entry: LedgerEntry) =>
+    entry.references.filter(isUnique).map((reference) => referenceName(entry, reference));
   return isSameLine || shares(namesOf(one), namesOf(other));
 }
 
@@ -38,39 +38,39 @@ export function isSameCharge(one: Claim, other: Claim): boolean {
  * number alone proves nothing about a stranger, because one account with a provider may serve several shops.
  */
 export function buyerOf(
-  given: readonly Claim[],
+  given: readonly LedgerEntry[],
   payer: Holding,
   holdings: readonly Holding[],
-  head?: Claim,
+  main?: LedgerEntry,
 ): Holding {
-  const isOfCharge = (claim: Claim) => given.some((one) => isSameCharge(claim, one));
-  const charge = [...given, ...holdings.flatMap(({ claims }) => claims.filter(isOfCharge))];
-  const references = charge.flatMap((claim) => claim.references).filter(isUnique);
-  const payments = charge.filter(({ fact }) => fact === 'payment');
-  const isHeld = (claim: Claim) => isOfCharge(claim) && claim.move !== 'out';
-  const holders = holdings.filter(({ claims }) => claims.some(isHeld));
-  const isDating = (claim: Claim) => isHeld(claim) && claim.fact === 'payment';
-  const latest = holders.length === 0 ? payer : latestHolderOf(payer, holders, isDating, head);
+  const isOfCharge = (entry: LedgerEntry) => given.some((one) => isSameCharge(entry, one));
+  const charge = [...given, ...holdings.flatMap(({ entries }) => entries.filter(isOfCharge))];
+  const references = charge.flatMap((entry) => entry.references).filter(isUnique);
+  const payments = charge.filter(({ kind }) => kind === 'payment');
+  const isHeld = (entry: LedgerEntry) => isOfCharge(entry) && entry.move !== 'out';
+  const holders = holdings.filter(({ entries }) => entries.some(isHeld));
+  const isDating = (entry: LedgerEntry) => isHeld(entry) && entry.kind === 'payment';
+  const latest = holders.length === 0 ? payer : latestHolderOf(payer, holders, isDating, main);
   const rankOf = (holding: Holding) => {
-    const ofOrders = holding.claims.filter((claim) => !isCharge(claim) && isAffirming(claim));
-    const named = ofOrders.filter((claim) => charge.some((one) => names(one, claim)));
+    const ofOrders = holding.entries.filter((entry) => !isCharge(entry) && isActive(entry));
+    const named = ofOrders.filter((entry) => charge.some((one) => names(one, entry)));
     const holds = holders.includes(holding);
-    const isPaid = (claim: Claim) =>
-      claim.scope === 'order' &&
-      (claim.fact === 'order' || claim.fact === 'payment') &&
-      payments.some((payment) => shareAmount(payment, claim) && areCompatible(payment, claim));
-    const isOfShop = ({ shop }: Claim) =>
+    const isPaid = (entry: LedgerEntry) =>
+      entry.scope === 'order' &&
+      (entry.kind === 'order' || entry.kind === 'payment') &&
+      payments.some((payment) => shareAmount(payment, entry) && areCompatible(payment, entry));
+    const isOfShop = ({ shop }: LedgerEntry) =>
       shop !== undefined && charge.some((one) => one.key !== undefined && one.shop === shop);
     const isPerson = holding === payer || holds || (holding.isLinked && payer.isLinked);
     return [
       ofOrders.some(
-        (claim) =>
-          claim.scope === 'order' && shares(claim.references, references) && mayPay(given[0]!, claim),
+        (entry) =>
+          entry.scope === 'order' && shares(entry.references, references) && mayPay(given[0]!, entry),
       ),
       named.some(isOfShop),
-      isPerson && named.some(isHead),
+      isPerson && named.some(placesOrder),
       named.some(isPaid),
-      ofOrders.some((claim) => charge.some((one) => areMerged(one, claim))),
+      ofOrders.some((entry) => charge.some((one) => areMerged(one, entry))),
       holding === latest,
     ];
   };
@@ -78,19 +78,23 @@ export function buyerOf(
 }
 
 /** Whether an import has taken the two for the same money. */
-function areMerged(one: Claim, other: Claim): boolean {
+function areMerged(one: LedgerEntry, other: LedgerEntry): boolean {
   return one.sameAs.includes(other.id) || other.sameAs.includes(one.id);
 }
 
-function names(charge: Claim, ofOrder: Claim): boolean {
+function names(charge: LedgerEntry, ofOrder: LedgerEntry): boolean {
   return (
     shares(charge.numbers, ofOrder.numbers) && (charge.key === undefined || !areOtherShops(charge, ofOrder))
   );
 }
 
 /** Whether only a stranger has the order that a charge names. */
-export function isUnproven(charge: readonly Claim[], buyer: Holding, holdings: readonly Holding[]): boolean {
-  const hasOrder = ({ claims }: Holding) =>
-    claims.some((claim) => isHead(claim) && isAffirming(claim) && charge.some((one) => names(one, claim)));
-  return charge.some(isAffirming) && !hasOrder(buyer) && holdings.some(hasOrder);
+export function isUnproven(
+  charge: readonly LedgerEntry[],
+  buyer: Holding,
+  holdings: readonly Holding[],
+): boolean {
+  const hasOrder = ({ entries }: Holding) =>
+    entries.some((entry) => placesOrder(entry) && isActive(entry) && charge.some((one) => names(one, entry)));
+  return charge.some(isActive) && !hasOrder(buyer) && holdings.some(hasOrder);
 }

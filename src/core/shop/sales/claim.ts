@@ -4,8 +4,8 @@ import { internalIdIn, mentionsIn, orderKey, referencesIn, textOf, timesOf } fro
 import { compareRanks, type Rank } from './rank.js';
 import {
   type Entrance,
-  type Fact,
-  factOf,
+  type EntryKind,
+  entryKindOf,
   isMoney,
   isStating,
   type Line,
@@ -24,10 +24,10 @@ export const SEPARATE_FROM = 'separateFrom';
 export type Arrival = Pick<SaleEvent, 'recordedAtMs' | 'revision'>;
 
 /** What one source says about one fact, in one stream, with the events that were appended for it. */
-export interface Claim {
+export interface LedgerEntry {
   readonly id: string;
   readonly customerId: string;
-  readonly fact: Fact;
+  readonly kind: EntryKind;
   readonly entrance: Entrance;
   readonly source: string;
   /** Undefined if it has no name, or if an earlier release has stored the claim. */
@@ -61,15 +61,15 @@ export interface Claim {
 
 const NO_IDS: readonly string[] = [];
 
-export function claimOf(
+export function entryOf(
   report: Omit<Report, 'lines'>,
   line: Line,
   arrival: Arrival & Pick<SaleEvent, 'customerId' | 'occurredAtMs'>,
   events: SaleEvent[] = [],
-): Claim {
+): LedgerEntry {
   const { entrance, source, shop, asOfMs, move } = report;
   const { id, metadata = {} } = line;
-  const fact = factOf(line.type)!;
+  const kind = entryKindOf(line.type)!;
   const orderId = textOf(Object(line.data).orderId);
   const key = orderId === undefined ? undefined : orderKey(orderId);
   const amount = moneyIn(line.data);
@@ -77,11 +77,11 @@ export function claimOf(
   return {
     id,
     customerId: arrival.customerId,
-    fact,
+    kind,
     entrance,
     source,
     shop,
-    scope: line.scope ?? defaultScope(report, fact),
+    scope: line.scope ?? defaultScope(report, kind),
     line,
     amount,
     asOfMs,
@@ -92,7 +92,7 @@ export function claimOf(
     key,
     numbers: union(
       key === undefined ? NO_IDS : [key.toLowerCase()],
-      isMoney(fact) ? mentionsIn(metadata) : NO_IDS,
+      isMoney(kind) ? mentionsIn(metadata) : NO_IDS,
     ),
     references: references.length === 0 ? NO_IDS : references,
     sameAs: idsIn(metadata[SAME_AS]),
@@ -104,13 +104,16 @@ export function claimOf(
   };
 }
 
-export function defaultScope({ entrance, source }: Pick<Report, 'entrance' | 'source'>, fact: Fact): Scope {
+export function defaultScope(
+  { entrance, source }: Pick<Report, 'entrance' | 'source'>,
+  kind: EntryKind,
+): Scope {
   if (entrance === 'report' || (entrance === 'file' && isShop(source))) return 'order';
-  return entrance === 'file' && isProvider(source) && fact === 'refund' ? 'payment' : 'single';
+  return entrance === 'file' && isProvider(source) && kind === 'refund' ? 'payment' : 'single';
 }
 
 /** Among dated statements the latest wins, and in a tie the greater one. So their order of arrival does not matter. */
-export function rankByDate({ asOfMs, line, amount }: Claim): Rank {
+export function rankByDate({ asOfMs, line, amount }: LedgerEntry): Rank {
   const amountRank = [amount?.amountMinor ?? 0, amount?.currency ?? ''];
   return [
     asOfMs ?? Number.NEGATIVE_INFINITY,
@@ -125,7 +128,7 @@ export function rankByArrival({ recordedAtMs, revision }: Arrival): Rank {
 }
 
 /** Whether a further statement of a source replaces its stored one. */
-export function replaces(fresh: Claim, stored: Claim): boolean {
+export function replaces(fresh: LedgerEntry, stored: LedgerEntry): boolean {
   if (fresh.line.role === 'repeat' || fresh.move === 'out') return false;
   // Several events may repeat a reversal, and the first has its time.
   if (isReversal(fresh) && isReversal(stored)) return fresh.asOfMs! < stored.asOfMs!;
@@ -133,7 +136,7 @@ export function replaces(fresh: Claim, stored: Claim): boolean {
 }
 
 /** Returns a claim after a further statement. Even an older statement adds what the claim lacks. */
-export function restated(stored: Claim, fresh: Claim): Claim {
+export function restated(stored: LedgerEntry, fresh: LedgerEntry): LedgerEntry {
   const isReplaced = replaces(fresh, stored);
   const [current, other] = isReplaced ? [fresh, stored] : [stored, fresh];
   const itemCount = itemCountIn(current.line.data) ?? itemCountIn(other.line.data);
@@ -141,7 +144,7 @@ export function restated(stored: Claim, fresh: Claim): Claim {
   const isKnownAmount =
     fresh.line.role === 'repeat' || stored.amounts.some((amount) => isSameMoney(amount, fresh.amount));
   const { entrance, scope } =
-    stored.entrance === 'report' || (isLoose(fresh) && fresh.asOfMs === undefined) ? stored : fresh;
+    stored.entrance === 'report' || (isAdHoc(fresh) && fresh.asOfMs === undefined) ? stored : fresh;
   // A source may assign a payment to another order.
   const isReassigned = stored.key !== undefined && fresh.key !== undefined && stored.key !== fresh.key;
   const { orderId, key } = isReassigned ? current : stored;
@@ -180,36 +183,36 @@ export function restated(stored: Claim, fresh: Claim): Claim {
 }
 
 /** A program's append, or a line of a user's own file. Nothing says whether such claims are all that the source knows. */
-export function isLoose({ entrance, source }: Claim): boolean {
+export function isAdHoc({ entrance, source }: LedgerEntry): boolean {
   return entrance === 'append' || (entrance === 'file' && !isKnownSource(source));
 }
 
 /** A correction that somebody has appended by hand. */
-export function isManual({ line }: Claim): boolean {
+export function isManual({ line }: LedgerEntry): boolean {
   return !isStating(line.type);
 }
 
 /** Whether it says that an order, cancellation, payment or refund exists. */
-export function isAffirming(claim: Claim): boolean {
-  return claim.move !== 'out' && claim.line.role !== 'none' && !isManual(claim);
+export function isActive(entry: LedgerEntry): boolean {
+  return entry.move !== 'out' && entry.line.role !== 'none' && !isManual(entry);
 }
 
 /** A refund that has failed, or a dispute that was won. `atMs` is its beginning, and `asOfMs` its end. */
-export function isReversal({ line, amount }: Claim): boolean {
+export function isReversal({ line, amount }: LedgerEntry): boolean {
   return line.role === 'none' && (amount?.amountMinor ?? 0) > 0;
 }
 
 /** Whether the stored amount is what an earlier release has read from the same record as this line. */
-export function isMisreading(stored: Claim, line: Line, asOfMs: number | undefined): boolean {
+export function isMisreading(stored: LedgerEntry, line: Line, asOfMs: number | undefined): boolean {
   if (line.misreadMinor === undefined || line.misreadMinor !== stored.amount?.amountMinor) return false;
   if (line.role === 'repeat' || (asOfMs ?? 0) < (stored.asOfMs ?? 0)) return false;
   // A later total may as well be an edit. Earlier releases did not store the shop's id of the order.
-  const isOfEarlierRelease = stored.fact !== 'payment' && internalIdIn(stored.line.metadata) === undefined;
+  const isOfEarlierRelease = stored.kind !== 'payment' && internalIdIn(stored.line.metadata) === undefined;
   return isOfEarlierRelease || (asOfMs !== undefined && asOfMs === stored.asOfMs);
 }
 
 /** The time between two orders or payments, by the times of theirs that are closest. Infinite if one has none. */
-export function timeApartMs(one: Claim, other: Claim): number {
+export function timeApartMs(one: LedgerEntry, other: LedgerEntry): number {
   const others = timesOf(other.atMs, other.line.metadata);
   return Math.min(
     ...timesOf(one.atMs, one.line.metadata).flatMap((atMs) => others.map((time) => Math.abs(time - atMs))),
@@ -217,28 +220,28 @@ export function timeApartMs(one: Claim, other: Claim): number {
 }
 
 /** A provider's payment or refund, which has an id of its own. */
-export function isCharge(claim: Claim): boolean {
-  return isMoney(claim.fact) && claim.scope !== 'order' && !isLoose(claim) && claim.entrance !== 'tracking';
+export function isCharge(entry: LedgerEntry): boolean {
+  return isMoney(entry.kind) && entry.scope !== 'order' && !isAdHoc(entry) && entry.entrance !== 'tracking';
 }
 
 /** Each shop may number its payments from one. Stripe's ids are the same everywhere. */
-export function referenceName({ shop = '' }: Claim, reference: string): string {
+export function referenceName({ shop = '' }: LedgerEntry, reference: string): string {
   return /^(?:refund:)?(?:ch|pi|py|re|pyr|dp|du|pdp)_/.test(reference) ? reference : `${reference} ${shop}`;
 }
 
 /** The claims of one voice add up. Different voices describe the same money. */
-export function voiceOf(claim: Claim): string {
-  return isLoose(claim) ? '' : `${claim.scope === 'order' ? 'sum' : 'parts'} ${claim.source}`;
+export function sourceGroupOf(entry: LedgerEntry): string {
+  return isAdHoc(entry) ? '' : `${entry.scope === 'order' ? 'sum' : 'parts'} ${entry.source}`;
 }
 
-export function statedBy({ line, move }: Claim): Sums {
+export function statedBy({ line, move }: LedgerEntry): Sums {
   return move === 'out' || line.role === 'none' ? NOTHING : effectOf(line);
 }
 
 /** What the claims' events have added to the state. */
-export function countedBy(claims: readonly Claim[]): Sums {
+export function countedBy(entries: readonly LedgerEntry[]): Sums {
   let sums = NOTHING;
-  for (const { events } of claims) for (const event of events) sums = plus(sums, effectOf(event));
+  for (const { events } of entries) for (const event of events) sums = plus(sums, effectOf(event));
   return sums;
 }
 

@@ -5,7 +5,7 @@ import { sorted } from '../../../lib/sorted.js';
 import { REDACTED } from '../../redaction.js';
 import type { Money, OrderItem } from '../customer-events.js';
 import type { Balance } from './balances.js';
-import { type Claim, isLoose, isReversal } from './claim.js';
+import { isAdHoc, isReversal, type LedgerEntry } from './claim.js';
 import { itemsEventOf, itemsIn, type OrderValue } from './order-value.js';
 import { CORRECTING_EVENTS, isMoney, type NewSaleEvent, type SaleEvent, STATING_EVENTS } from './report.js';
 import { areEqual, effectOf, isNothing, minorIn, minus, type Sums } from './sums.js';
@@ -14,48 +14,50 @@ import { areEqual, effectOf, isNothing, minorIn, minus, type Sums } from './sums
  * Returns events without metadata and times, which add `lacking` to the sums.
  * @param owner the claim that they are appended for
  */
-export function differenceEvents(balance: Balance, lacking: Sums, owner: Claim): NewSaleEvent[] {
+export function differenceEvents(balance: Balance, lacking: Sums, owner: LedgerEntry): NewSaleEvent[] {
   if (isNothing(lacking)) return [];
-  return isMoney(balance.fact)
+  return isMoney(balance.kind)
     ? lacking.amounts.map((amount) => moneyEvent(balance, amount, owner))
     : orderEvents(balance, lacking, owner);
 }
 
 /** More money is a payment or refund like the owner's own. Zero or less is a correction. */
-export function moneyEvent(balance: Balance, amount: Money, owner: Claim): NewSaleEvent {
-  const { fact, claims } = balance;
+export function moneyEvent(balance: Balance, amount: Money, owner: LedgerEntry): NewSaleEvent {
+  const { kind, entries } = balance;
   if (amount.amountMinor > 0) {
     const data = { ...Object(owner.line.data), amount };
     if (owner.entrance === 'tracking') data.orderId = orderIdOf(balance, owner);
-    return { type: STATING_EVENTS[fact], data };
+    return { type: STATING_EVENTS[kind], data };
   }
-  const orderId = [owner, ...claims].find((one) => one.orderId !== undefined)?.orderId;
+  const orderId = [owner, ...entries].find((one) => one.orderId !== undefined)?.orderId;
   const reason =
     amount.amountMinor === 0
-      ? `${owner.source || 'the file'} reports a ${fact} that is already counted`
+      ? `${owner.source || 'the file'} reports a ${kind} that is already counted`
       : isReversal(owner)
         ? 'the refund has failed, or the dispute was won'
         : `more was counted for this customer than the sources report`;
   return {
-    type: CORRECTING_EVENTS[amount.amountMinor === 0 ? 'payment' : fact],
+    type: CORRECTING_EVENTS[amount.amountMinor === 0 ? 'payment' : kind],
     data: { amount, ...(orderId !== undefined && { orderId }), reason },
   };
 }
 
 /** The id as the stored order spells it. */
-export function orderIdOf({ value }: Balance, owner: Claim): string | undefined {
-  const placing = value?.order.heads.find(({ events }) => events.some(({ type }) => type === 'order-placed'));
+export function orderIdOf({ value }: Balance, owner: LedgerEntry): string | undefined {
+  const placing = value?.order.placings.find(({ events }) =>
+    events.some(({ type }) => type === 'order-placed'),
+  );
   return (placing ?? owner).orderId;
 }
 
-function orderEvents(balance: Balance, lacking: Sums, owner: Claim): NewSaleEvent[] {
-  const { fact, claims, target, value } = balance;
+function orderEvents(balance: Balance, lacking: Sums, owner: LedgerEntry): NewSaleEvent[] {
+  const { kind, entries, target, value } = balance;
   const { type, data } = owner.line;
-  if (isLoose(owner) && type === STATING_EVENTS[fact] && areEqual(effectOf(owner.line), lacking))
+  if (isAdHoc(owner) && type === STATING_EVENTS[kind] && areEqual(effectOf(owner.line), lacking))
     return [{ type, data }];
   const orderId = orderIdOf(balance, owner);
   const currency =
-    value?.currency ?? lacking.amounts[0]?.currency ?? claims.find(({ amount }) => amount)?.amount?.currency;
+    value?.currency ?? lacking.amounts[0]?.currency ?? entries.find(({ amount }) => amount)?.amount?.currency;
   const events: NewSaleEvent[] = [];
   let rest = lacking;
   const add = (type: string, data: object) => {
@@ -73,18 +75,18 @@ function orderEvents(balance: Balance, lacking: Sums, owner: Claim): NewSaleEven
       reopened: _reopened,
       ...others
     } = Object(data);
-    add(STATING_EVENTS[fact], { orderId, itemCount: Math.max(1, sums.itemCount), total, ...others });
+    add(STATING_EVENTS[kind], { orderId, itemCount: Math.max(1, sums.itemCount), total, ...others });
   }
-  const copies = placementsOf(claims);
-  while (fact === 'order' && rest.count < 0 && copies.length > 0) {
+  const copies = placedEventsOf(entries);
+  while (kind === 'order' && rest.count < 0 && copies.length > 0) {
     const { orderId, itemCount, total } = Object(copies.pop()!.data);
     add('order-voided', { orderId, itemCount, total });
   }
-  while (!isNothing(fact === 'order' ? { ...rest, count: 0 } : rest)) {
+  while (!isNothing(kind === 'order' ? { ...rest, count: 0 } : rest)) {
     const [total = { amountMinor: 0, currency }] = rest.amounts;
-    const reopens = fact === 'cancellation' && rest.count < 0;
+    const reopens = kind === 'cancellation' && rest.count < 0;
     const before = rest;
-    add(CORRECTING_EVENTS[fact], {
+    add(CORRECTING_EVENTS[kind], {
       orderId,
       itemCount: rest.itemCount,
       total,
@@ -97,9 +99,9 @@ function orderEvents(balance: Balance, lacking: Sums, owner: Claim): NewSaleEven
 }
 
 /** The `order-placed` events of the claims that no later event has voided, in their order of arrival. */
-export function placementsOf(claims: readonly Claim[]) {
+export function placedEventsOf(entries: readonly LedgerEntry[]) {
   const events = sorted(
-    flatMap(claims, (claim) => claim.events),
+    flatMap(entries, (entry) => entry.events),
     (one, other) => one.recordedAtMs - other.recordedAtMs || one.revision - other.revision,
   );
   const placements: SaleEvent[] = [];
@@ -120,8 +122,8 @@ export function placementsOf(claims: readonly Claim[]) {
 export function withItems(
   events: readonly NewSaleEvent[],
   balance: Balance,
-  owner: Claim,
-  offered: readonly OrderItem[] | undefined,
+  owner: LedgerEntry,
+  submitted: readonly OrderItem[] | undefined,
   wins: boolean,
 ): readonly NewSaleEvent[] {
   const value = balance.value!;
@@ -130,13 +132,13 @@ export function withItems(
   const stored = storedEvent && itemsIn(storedEvent);
   const [first, ...others] = events;
   if (first?.type === 'order-placed') {
-    const items = wins ? (offered ?? stored) : (stored ?? offered);
+    const items = wins ? (submitted ?? stored) : (stored ?? submitted);
     if (items === undefined) return events;
     const data = { ...Object(first.data), items: inCurrency(items, value) };
     return [{ ...first, data }, ...others];
   }
-  if (offered === undefined) return events;
-  const items = inCurrency(offered, value);
+  if (submitted === undefined) return events;
+  const items = inCurrency(submitted, value);
   const pricesOf = (list: readonly OrderItem[]) => JSON.stringify(list.map((item) => item?.price));
   const isEdited = (list: readonly OrderItem[]) =>
     !areSameGoods(list, items) || (events.length > 0 && pricesOf(list) !== pricesOf(items));
@@ -146,7 +148,7 @@ export function withItems(
 
 /** The prices of a message that names no currency are in the order's currency. */
 function inCurrency(items: readonly OrderItem[], { order, currency }: OrderValue): readonly OrderItem[] {
-  if (currency === undefined || !order.claims.some(({ fact, line }) => fact === 'order' && line.open))
+  if (currency === undefined || !order.entries.some(({ kind, line }) => kind === 'order' && line.open))
     return items;
   return items.map((item) => {
     if (typeof item?.price?.currency !== 'string' || item.price.currency === currency) return item;

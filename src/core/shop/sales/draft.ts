@@ -1,167 +1,171 @@
 /** A report's lines among the stored claims, before anything is appended. */
-import { amountOf, ofFact } from './balances.js';
+import { amountOf, ofKind } from './balances.js';
 import {
-  type Claim,
-  claimOf,
-  isAffirming,
+  entryOf,
+  isActive,
   isMisreading,
+  type LedgerEntry,
   rankByDate,
   replaces,
   restated,
   statedBy,
   timeApartMs,
 } from './claim.js';
-import { CLAIMS_PER_SALE_MAX, type LineDecision, type Refusal, type Target } from './decision.js';
+import { ENTRIES_PER_SALE_MAX, type LineDecision, type Refusal, type Target } from './decision.js';
 import type { Ledger } from './ledger.js';
 import { orderValueOf } from './order-value.js';
 import { overlapsOf } from './overlaps.js';
 import { compareRanks } from './rank.js';
 import { isMoney, type Line, type Report } from './report.js';
 import { type Sale, salesOf } from './same-money.js';
-import { isHead, SAME_ORDER_WITHIN_MS } from './same-order.js';
+import { placesOrder, SAME_ORDER_WITHIN_MS } from './same-order.js';
 import { areEqual, isSameMoney } from './sums.js';
 import { mayBeNewer } from './voices.js';
 
-export interface Entry {
+export interface DraftLine {
   readonly line: Line;
   /** The date of the line's report. */
   readonly asOfMs: number | undefined;
-  readonly stored: Claim | undefined;
+  readonly stored: LedgerEntry | undefined;
   /** The claim as it will be after the line. */
-  claim: Claim;
+  entry: LedgerEntry;
   /** Whether the line's statement is in force for its source now. */
   readonly isAccepted: boolean;
   readonly decision: LineDecision;
 }
 
 /** Returns the claims of a report that is not stored yet. */
-export function claimsOf(
+export function entriesOf(
   report: Report,
   { customerId, nowMs }: Pick<Target, 'customerId' | 'nowMs'>,
-): Claim[] {
+): LedgerEntry[] {
   return report.lines.map((line, at) => {
     const revision = Number.MAX_SAFE_INTEGER - report.lines.length + at;
-    return claimOf(report, line, { customerId, occurredAtMs: nowMs, recordedAtMs: nowMs, revision });
+    return entryOf(report, line, { customerId, occurredAtMs: nowMs, recordedAtMs: nowMs, revision });
   });
 }
 
 export class Draft {
   readonly decisions: readonly LineDecision[];
   /** The lines that are neither refused nor mere repeats of other claims. */
-  entries: readonly Entry[];
+  lines: readonly DraftLine[];
   /** The stored claims that the report touches. */
-  stored: readonly Claim[] = [];
+  stored: readonly LedgerEntry[] = [];
   sales: readonly Sale[] = [];
   readonly #ledger: Ledger;
-  readonly #all: readonly Entry[];
+  readonly #all: readonly DraftLine[];
 
   constructor(ledger: Ledger, report: Report, target: Target) {
     this.#ledger = ledger;
-    this.#all = claimsOf(report, target).map((fresh) =>
-      entryOf(fresh, ledger.find(target.customerId, report, fresh.line)),
+    this.#all = entriesOf(report, target).map((fresh) =>
+      draftLineOf(fresh, ledger.find(target.customerId, report, fresh.line)),
     );
-    this.entries = this.#all;
+    this.lines = this.#all;
     this.decisions = this.#all.map(({ decision }) => decision);
     this.#match();
-    for (const entry of this.#all) {
-      if (report.entrance === 'tracking' && this.entries.includes(entry)) this.#checkMessage(entry);
-      if (this.entries.includes(entry)) this.#checkOverlap(entry, target.onOverlap ?? 'warn');
+    for (const drafted of this.#all) {
+      if (report.entrance === 'tracking' && this.lines.includes(drafted)) this.#checkMessage(drafted);
+      if (this.lines.includes(drafted)) this.#checkOverlap(drafted, target.onOverlap ?? 'warn');
     }
   }
 
-  saleOf({ claim }: Entry): Sale {
-    return this.sales.find(({ claims }) => claims.includes(claim))!;
+  saleOf({ entry }: DraftLine): Sale {
+    return this.sales.find(({ entries }) => entries.includes(entry))!;
   }
 
   #match(): void {
     const around = this.#ledger.index.around(
-      this.#all.flatMap(({ claim, stored }) => (stored === undefined ? claim : [claim, stored])),
-      CLAIMS_PER_SALE_MAX,
+      this.#all.flatMap(({ entry, stored }) => (stored === undefined ? entry : [entry, stored])),
+      ENTRIES_PER_SALE_MAX,
     );
     if (around === undefined) {
       for (const decision of this.decisions) decision.refusal = { reason: 'too-many' };
-      this.entries = [];
+      this.lines = [];
     }
     this.stored = around ?? [];
-    const others = this.stored.filter((claim) => !this.entries.some(({ stored }) => stored === claim));
-    this.sales = salesOf([...others, ...this.entries.map(({ claim }) => claim)]);
+    const others = this.stored.filter((entry) => !this.lines.some(({ stored }) => stored === entry));
+    this.sales = salesOf([...others, ...this.lines.map(({ entry }) => entry)]);
   }
 
   /** Makes a stored claim a part of the line's sale, for good. */
-  join(entry: Entry, other: Claim): void {
-    entry.claim = { ...entry.claim, sameAs: [...entry.claim.sameAs, other.id] };
+  join(drafted: DraftLine, other: LedgerEntry): void {
+    drafted.entry = { ...drafted.entry, sameAs: [...drafted.entry.sameAs, other.id] };
     this.#match();
   }
 
   /** Takes lines out of the draft, as if the report lacked them. */
-  drop(dropped: readonly Entry[], refusal?: Refusal): void {
+  drop(dropped: readonly DraftLine[], refusal?: Refusal): void {
     if (refusal !== undefined) for (const { decision } of dropped) decision.refusal = refusal;
-    this.entries = this.entries.filter((entry) => !dropped.includes(entry));
+    this.lines = this.lines.filter((drafted) => !dropped.includes(drafted));
     this.#match();
   }
 
   /** Tracking places, cancels and fully refunds an order once, whatever the ids of its messages. */
-  #checkMessage(entry: Entry): void {
-    const { claim, stored } = entry;
-    const order = this.saleOf(entry).orders.find(({ claims }) => claims.includes(claim));
+  #checkMessage(drafted: DraftLine): void {
+    const { entry, stored } = drafted;
+    const order = this.saleOf(drafted).orders.find(({ entries }) => entries.includes(entry));
     if (stored !== undefined || order === undefined) return;
-    const isOnce = (one: Claim) =>
+    const isOnce = (one: LedgerEntry) =>
       one.entrance === 'tracking' &&
-      (isHead(one) || (one.move === claim.move && (one.fact === 'cancellation' || isWholeRefund(one))));
+      (placesOrder(one) || (one.move === entry.move && (one.kind === 'cancellation' || isWholeRefund(one))));
     const value = orderValueOf(order);
-    if (isOnce(claim) && ofFact(order.claims, claim.fact).some((other) => other !== claim && isOnce(other))) {
-      if (order.isDoubtful) entry.decision.warnings.add('doubtful-order');
-      const isOtherTotal = (other: Claim) => isOnce(other) && !isSameMoney(other.amount, claim.amount);
-      if (isHead(claim) && order.heads.some(isOtherTotal)) entry.decision.warnings.add('total-stays');
-      this.drop([entry]);
-    } else if (claim.fact === 'refund' && value.winner !== undefined && amountOf(claim, value) === undefined)
-      this.drop([entry], { reason: 'price-unknown' });
+    if (
+      isOnce(entry) &&
+      ofKind(order.entries, entry.kind).some((other) => other !== entry && isOnce(other))
+    ) {
+      if (order.isDoubtful) drafted.decision.warnings.add('doubtful-order');
+      const isOtherTotal = (other: LedgerEntry) => isOnce(other) && !isSameMoney(other.amount, entry.amount);
+      if (placesOrder(entry) && order.placings.some(isOtherTotal))
+        drafted.decision.warnings.add('total-stays');
+      this.drop([drafted]);
+    } else if (entry.kind === 'refund' && value.winner !== undefined && amountOf(entry, value) === undefined)
+      this.drop([drafted], { reason: 'price-unknown' });
   }
 
-  #checkOverlap(entry: Entry, choice: NonNullable<Target['onOverlap']>): void {
-    const { claim, stored, decision } = entry;
-    if (choice === 'ignore' || !isMoney(claim.fact) || !isAffirming(claim)) return;
-    const overlaps = overlapsOf(claim, this.saleOf(entry), this.#ledger);
+  #checkOverlap(drafted: DraftLine, choice: NonNullable<Target['onOverlap']>): void {
+    const { entry, stored, decision } = drafted;
+    if (choice === 'ignore' || !isMoney(entry.kind) || !isActive(entry)) return;
+    const overlaps = overlapsOf(entry, this.saleOf(drafted), this.#ledger);
     const [other] = overlaps;
     if (other === undefined) return;
-    const isNew = stored === undefined || !isAffirming(stored);
+    const isNew = stored === undefined || !isActive(stored);
     if (choice === 'warn' || (choice === 'fail' && !isNew)) decision.warnings.add('may-count-twice');
     else if (choice === 'fail') {
       // A refund waits for the decision about its payment.
-      const waiting = this.entries.filter((one) => one === entry || one.claim.fact === 'refund');
-      this.drop(waiting, { reason: 'overlap', claim, other });
-    } else if (choice === 'merge') this.join(entry, other);
+      const waiting = this.lines.filter((one) => one === drafted || one.entry.kind === 'refund');
+      this.drop(waiting, { reason: 'overlap', entry, other });
+    } else if (choice === 'merge') this.join(drafted, other);
     else if (isNew) {
-      entry.claim = { ...claim, separateFrom: overlaps.map(({ id }) => id) };
+      drafted.entry = { ...entry, separateFrom: overlaps.map(({ id }) => id) };
       this.#match();
     }
   }
 }
 
-function isWholeRefund({ fact, line: { open } }: Claim): boolean {
-  return fact === 'refund' && open !== undefined && open.major === undefined && open.products === undefined;
+function isWholeRefund({ kind, line: { open } }: LedgerEntry): boolean {
+  return kind === 'refund' && open !== undefined && open.major === undefined && open.products === undefined;
 }
 
-function entryOf(given: Claim, stored: Claim | undefined): Entry {
-  const decision: LineDecision = { events: [], warnings: new Set(), partners: [] };
+function draftLineOf(given: LedgerEntry, stored: LedgerEntry | undefined): DraftLine {
+  const decision: LineDecision = { events: [], warnings: new Set(), matches: [] };
   const isMisread = stored !== undefined && isMisreading(stored, given.line, given.asOfMs);
   if (isMisread) decision.warnings.add('misread');
   // In a tie the greater amount wins, so the same record must be dated later to mend its first reading.
   const isRepeat = isMisread && given.asOfMs !== undefined && given.asOfMs === stored.asOfMs;
   const fresh = isRepeat ? { ...given, asOfMs: given.asOfMs + 1 } : given;
   const { line, asOfMs } = fresh;
-  if (stored === undefined) return { line, asOfMs, stored, claim: fresh, isAccepted: true, decision };
+  if (stored === undefined) return { line, asOfMs, stored, entry: fresh, isAccepted: true, decision };
   const isLower = compareRanks(rankByDate(fresh).slice(1, 3), rankByDate(stored).slice(1, 3)) < 0;
-  const isCancelled = fresh.fact === 'cancellation' && isAffirming(fresh);
+  const isCancelled = fresh.kind === 'cancellation' && isActive(fresh);
   const mayBeOlder =
-    fresh.fact !== 'order' &&
+    fresh.kind !== 'order' &&
     !isCancelled &&
     isLower &&
     fresh.asOfMs !== undefined &&
     mayBeNewer(stored, fresh);
   // A retried message has another time, and still says nothing new.
   const isRetry = fresh.entrance === 'tracking';
-  const isOlderGift = fresh.move === 'in' && fresh.asOfMs === undefined && isLower;
+  const isOlderMoveIn = fresh.move === 'in' && fresh.asOfMs === undefined && isLower;
   // A deletion without a time happened before its arrival. An export from before that is older, but a webhook may be a restoration.
   const mayPrecedeDeletion = fresh.move === undefined && asOfMs! < Number(stored.line.metadata?.deletedByMs);
   // A charge's own record lacks the lost dispute that a file has added to its refunds.
@@ -170,23 +174,27 @@ function entryOf(given: Claim, stored: Claim | undefined): Entry {
     stored.line.metadata?.sumWithoutDispute === fresh.amount?.amountMinor &&
     fresh.amount !== undefined;
   const stays =
-    mayBeOlder || isRetry || isOlderGift || lacksDispute || (mayPrecedeDeletion && fresh.entrance === 'file');
-  const offered: Claim = stays ? { ...fresh, line: { ...line, role: 'repeat' } } : fresh;
-  const isAccepted = replaces(offered, stored);
+    mayBeOlder ||
+    isRetry ||
+    isOlderMoveIn ||
+    lacksDispute ||
+    (mayPrecedeDeletion && fresh.entrance === 'file');
+  const submitted: LedgerEntry = stays ? { ...fresh, line: { ...line, role: 'repeat' } } : fresh;
+  const isAccepted = replaces(submitted, stored);
   const differs = !isSameMoney(fresh.amount, stored.amount) && !areEqual(statedBy(fresh), statedBy(stored));
   const apartMs = timeApartMs(fresh, stored);
   if (
     fresh.entrance === 'report' &&
-    isHead(fresh) &&
+    placesOrder(fresh) &&
     Number.isFinite(apartMs) &&
     apartMs > SAME_ORDER_WITHIN_MS
   )
     decision.warnings.add('doubtful-order');
-  if (mayPrecedeDeletion && isAccepted && fresh.fact === 'cancellation' && !isCancelled)
+  if (mayPrecedeDeletion && isAccepted && fresh.kind === 'cancellation' && !isCancelled)
     decision.warnings.add('deletion-undated');
   if (mayPrecedeDeletion && stays && differs) decision.warnings.add('older');
   if (mayBeOlder) decision.warnings.add('undated-stays');
-  else if (!isAccepted && differs && offered.line.role !== 'repeat' && fresh.move !== 'out')
+  else if (!isAccepted && differs && submitted.line.role !== 'repeat' && fresh.move !== 'out')
     decision.warnings.add('older');
-  return { line, asOfMs, stored, claim: restated(stored, offered), isAccepted, decision };
+  return { line, asOfMs, stored, entry: restated(stored, submitted), isAccepted, decision };
 }

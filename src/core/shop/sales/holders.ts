@@ -1,14 +1,14 @@
 import { haveDifferentAddresses } from '../buyer-names.js';
 import { isShop } from '../vendors.js';
-import { type Claim, isAffirming, isCharge, isLoose, timeApartMs } from './claim.js';
-import { CLAIMS_PER_SALE_MAX } from './decision.js';
-import { claimsOf } from './draft.js';
+import { isActive, isAdHoc, isCharge, type LedgerEntry, timeApartMs } from './claim.js';
+import { ENTRIES_PER_SALE_MAX } from './decision.js';
+import { entriesOf } from './draft.js';
 import { shares } from './evidence.js';
 import type { Ledger } from './ledger.js';
 import { TIME_TOLERANCE_MS } from './line-events.js';
 import { best } from './rank.js';
 import type { Report } from './report.js';
-import { isHead } from './same-order.js';
+import { placesOrder } from './same-order.js';
 
 /** What tells two persons apart. */
 export interface Buyer {
@@ -31,54 +31,54 @@ export interface Holder {
 
 /** The claims of one customer that the report touches. */
 export interface Holding extends Holder {
-  readonly claims: readonly Claim[];
+  readonly entries: readonly LedgerEntry[];
 }
 
 /** Whether the customer has placed the order that the report is about. */
 export function hasOrderOf(report: Report, holder: Omit<Holder, 'isLinked'>): boolean {
-  return hasClaim(
+  return hasEntry(
     report,
     holder,
-    (claim, head) => isHead(claim) && isAffirming(claim) && claim.key === head.key,
+    (entry, main) => placesOrder(entry) && isActive(entry) && entry.key === main.key,
   );
 }
 
 /** Whether the report's own source has stated its order or payment for the customer. */
 export function hasSaleOf(report: Report, holder: Omit<Holder, 'isLinked'>): boolean {
-  return hasClaim(
+  return hasEntry(
     report,
     holder,
-    (claim, head) =>
-      isTwin(claim, head) || (isCharge(claim) && isCharge(head) && claim.source === head.source),
+    (entry, main) =>
+      isActiveCopy(entry, main) || (isCharge(entry) && isCharge(main) && entry.source === main.source),
   );
 }
 
 /** Whether the customer has the report's order from an earlier statement that named another buyer, or may have. */
 export function isFormerBuyer(report: Report, holder: Omit<Holder, 'isLinked'>): boolean {
-  return hasClaim(report, holder, (claim, head) => {
-    const number = head.line.metadata?.customerNumber;
-    const isSameAccount = number !== undefined && claim.line.metadata?.customerNumber === number;
-    return isTwin(claim, head) && !isSameAccount && dateOf(claim) <= dateOf(head);
+  return hasEntry(report, holder, (entry, main) => {
+    const number = main.line.metadata?.customerNumber;
+    const isSameAccount = number !== undefined && entry.line.metadata?.customerNumber === number;
+    return isActiveCopy(entry, main) && !isSameAccount && dateOf(entry) <= dateOf(main);
   });
 }
 
-function hasClaim(
+function hasEntry(
   report: Report,
   { customerId, ledger }: Omit<Holder, 'isLinked'>,
-  matches: (stored: Claim, head: Claim) => boolean,
+  matches: (stored: LedgerEntry, main: LedgerEntry) => boolean,
 ): boolean {
-  const fresh = claimsOf(report, { customerId, nowMs: 0 });
-  return (ledger.index.around(fresh, CLAIMS_PER_SALE_MAX) ?? []).some((claim) => matches(claim, fresh[0]!));
+  const fresh = entriesOf(report, { customerId, nowMs: 0 });
+  return (ledger.index.around(fresh, ENTRIES_PER_SALE_MAX) ?? []).some((entry) => matches(entry, fresh[0]!));
 }
 
 /** If only undated files have the order, the import's own rules for customers apply. */
-export function twinsOf(head: Claim, holdings: readonly Holding[]): Holding[] {
-  const twins = holdings.flatMap(({ claims }) => claims.filter((claim) => isTwin(claim, head)));
-  const isDated = [head, ...twins].some(({ asOfMs }) => asOfMs !== undefined);
-  return isDated ? holdings.filter(({ claims }) => twins.some((twin) => claims.includes(twin))) : [];
+export function holdersOfCopies(main: LedgerEntry, holdings: readonly Holding[]): Holding[] {
+  const copies = holdings.flatMap(({ entries }) => entries.filter((entry) => isActiveCopy(entry, main)));
+  const isDated = [main, ...copies].some(({ asOfMs }) => asOfMs !== undefined);
+  return isDated ? holdings.filter(({ entries }) => copies.some((copy) => entries.includes(copy))) : [];
 }
 
-function dateOf({ asOfMs }: Claim): number {
+function dateOf({ asOfMs }: LedgerEntry): number {
   return asOfMs ?? 0;
 }
 
@@ -88,69 +88,71 @@ function dateOf({ asOfMs }: Claim): number {
  * @param head the statement that names `home`, if it can take the sale there
  */
 export function latestHolderOf(
-  home: Holding,
+  own: Holding,
   holders: readonly Holding[],
-  isOfSale: (claim: Claim) => boolean,
-  head: Claim | undefined,
+  isOfSale: (entry: LedgerEntry) => boolean,
+  main: LedgerEntry | undefined,
 ): Holding {
-  const dateAt = ({ claims }: Holding) => Math.max(...claims.filter(isOfSale).map(dateOf));
+  const dateAt = ({ entries }: Holding) => Math.max(...entries.filter(isOfSale).map(dateOf));
   // Writers who mend a race must agree on the customer, or each could take the sale from the other.
   const latest = best(holders, (one) => [
     dateAt(one),
     -holders.filter(({ customerId }) => customerId < one.customerId).length,
   ])!;
-  const isOfPerson = (one: Holding) => one === home || (one.isLinked && home.isLinked);
-  if (isOfPerson(latest) || head?.asOfMs === undefined) return latest;
+  const isOfPerson = (one: Holding) => one === own || (one.isLinked && own.isLinked);
+  if (isOfPerson(latest) || main?.asOfMs === undefined) return latest;
   // A tie moves the sale only to a customer who has never had it, so that repeats move nothing back.
-  const isNew = !home.claims.some(({ id, source }) => id === head.id && source === head.source);
-  const isLater = head.asOfMs > dateAt(latest) || (head.asOfMs === dateAt(latest) && isNew);
+  const isNew = !own.entries.some(({ id, source }) => id === main.id && source === main.source);
+  const isLater = main.asOfMs > dateAt(latest) || (main.asOfMs === dateAt(latest) && isNew);
   const moves =
     isLater &&
-    namesOtherBuyer(head, home, latest, latest.claims.find(isOfSale)) &&
-    !isOutranked(head, latest);
-  return moves ? (holders.find(isOfPerson) ?? home) : latest;
+    namesOtherBuyer(main, own, latest, latest.entries.find(isOfSale)) &&
+    !isOutranked(main, latest);
+  return moves ? (holders.find(isOfPerson) ?? own) : latest;
 }
 
 /** A caller's id and a vendor's guest may be one buyer whom nothing has linked yet. */
 function namesOtherBuyer(
-  head: Claim,
+  main: LedgerEntry,
   { buyer: named }: Holding,
   { buyer: holder }: Holding,
-  stored?: Claim,
+  stored?: LedgerEntry,
 ): boolean {
   if (named === undefined || holder === undefined) return false;
   if (haveDifferentAddresses(named.addresses, holder.addresses)) return true;
-  const [number, storedNumber] = [head, stored].map((claim) => claim?.line.metadata?.customerNumber);
+  const [number, storedNumber] = [main, stored].map((entry) => entry?.line.metadata?.customerNumber);
   if (number !== undefined && storedNumber !== undefined) return number !== storedNumber;
   return named.hasCallerId === holder.hasCallerId && !shares([...named.addresses], [...holder.addresses]);
 }
 
 /** If a shop has the order too, only the shop can give it to another buyer. */
-function isOutranked(head: Claim, { claims }: Holding): boolean {
-  const isOfShop = (claim: Claim) => isHead(claim) && isAffirming(claim) && isShop(claim.source);
+function isOutranked(main: LedgerEntry, { entries }: Holding): boolean {
+  const isOfShop = (entry: LedgerEntry) => placesOrder(entry) && isActive(entry) && isShop(entry.source);
   return (
-    isHead(head) && !isShop(head.source) && claims.some((claim) => isOfShop(claim) && claim.key === head.key)
+    placesOrder(main) &&
+    !isShop(main.source) &&
+    entries.some((entry) => isOfShop(entry) && entry.key === main.key)
   );
 }
 
 /** Whether nobody has the order, because a later statement than this one has withdrawn it. */
-export function hasLeftForGood(head: Claim, holdings: readonly Holding[]): boolean {
-  const copies = holdings.flatMap(({ claims }) => claims.filter((claim) => isCopy(claim, head)));
-  return copies.every(({ move }) => move === 'out') && copies.some((claim) => dateOf(claim) > dateOf(head));
+export function hasMovedToNobody(main: LedgerEntry, holdings: readonly Holding[]): boolean {
+  const copies = holdings.flatMap(({ entries }) => entries.filter((entry) => isCopy(entry, main)));
+  return copies.every(({ move }) => move === 'out') && copies.some((entry) => dateOf(entry) > dateOf(main));
 }
 
-export function isTwin(stored: Claim, head: Claim): boolean {
-  return isAffirming(stored) && isCopy(stored, head);
+export function isActiveCopy(stored: LedgerEntry, main: LedgerEntry): boolean {
+  return isActive(stored) && isCopy(stored, main);
 }
 
 /**
  * One source has reported one order for two customers. A source may number each customer's orders from one, so the time
  * must match too.
  */
-function isCopy(stored: Claim, head: Claim): boolean {
-  if (!isHead(stored) || !isHead(head) || isLoose(stored) || isLoose(head)) return false;
-  if (head.entrance === 'tracking') return false;
-  const isOneName = stored.id === head.id || (stored.key === head.key && stored.shop === head.shop);
-  const toleranceMs = stored.entrance === 'report' && head.entrance === 'report' ? 0 : TIME_TOLERANCE_MS;
-  return isOneName && stored.source === head.source && timeApartMs(stored, head) <= toleranceMs;
+function isCopy(stored: LedgerEntry, main: LedgerEntry): boolean {
+  if (!placesOrder(stored) || !placesOrder(main) || isAdHoc(stored) || isAdHoc(main)) return false;
+  if (main.entrance === 'tracking') return false;
+  const isOneName = stored.id === main.id || (stored.key === main.key && stored.shop === main.shop);
+  const toleranceMs = stored.entrance === 'report' && main.entrance === 'report' ? 0 : TIME_TOLERANCE_MS;
+  return isOneName && stored.source === main.source && timeApartMs(stored, main) <= toleranceMs;
 }

@@ -1,162 +1,164 @@
 /** Gives the events of a line their metadata and times, so that the ledger reads the line's statement from them. */
 import { amountOf, type Balance } from './balances.js';
-import { type Claim, isAffirming, rankByDate, SAME_AS, SEPARATE_FROM, statedBy } from './claim.js';
+import { isActive, type LedgerEntry, rankByDate, SAME_AS, SEPARATE_FROM, statedBy } from './claim.js';
 import type { Target } from './decision.js';
 import { moneyEvent, orderIdOf } from './differences.js';
-import type { Entry } from './draft.js';
+import type { DraftLine } from './draft.js';
 import { internalIdIn, mentionsIn } from './evidence.js';
 import { itemsIn } from './order-value.js';
 import { best } from './rank.js';
 import { isMoney, isStating, type Metadata, type NewSaleEvent, NOTE_EVENT } from './report.js';
-import { evidenceIn, statementOf } from './stored-report.js';
+import { evidenceIn, reportMetadataOf } from './stored-report.js';
 import { areEqual, effectOf, isNothing } from './sums.js';
 
 /** Tables round times to the minute. */
 export const TIME_TOLERANCE_MS = 60_000;
 /** Bounds the metadata of an event. */
-const PARTNERS_MAX = 100;
+const MATCHES_MAX = 100;
 
 /** Whether the line changes what its source claims. */
-export function hasOtherSums({ claim, stored }: Entry): boolean {
-  if (stored === undefined) return isAffirming(claim);
-  return isAffirming(claim) !== isAffirming(stored) || !areEqual(statedBy(claim), statedBy(stored));
+export function hasOtherSums({ entry, stored }: DraftLine): boolean {
+  if (stored === undefined) return isActive(entry);
+  return isActive(entry) !== isActive(stored) || !areEqual(statedBy(entry), statedBy(stored));
 }
 
 /** An undated file brings its evidence along each time, so that is stored only together with a change. */
-function hasNewEvidence({ claim, stored }: Entry): boolean {
+function hasNewEvidence({ entry, stored }: DraftLine): boolean {
   if (stored === undefined) return false;
-  if (claim.sameAs.length > stored.sameAs.length) return true;
-  const sizeOf = (one: Claim) =>
+  if (entry.sameAs.length > stored.sameAs.length) return true;
+  const sizeOf = (one: LedgerEntry) =>
     one.references.length +
     one.numbers.length +
-    (one.fact === 'order' ? one.amounts.length + Number(internalIdIn(one.line.metadata) !== undefined) : 0);
-  return claim.asOfMs !== undefined && claim.entrance !== 'tracking' && sizeOf(claim) > sizeOf(stored);
+    (one.kind === 'order' ? one.amounts.length + Number(internalIdIn(one.line.metadata) !== undefined) : 0);
+  return entry.asOfMs !== undefined && entry.entrance !== 'tracking' && sizeOf(entry) > sizeOf(stored);
 }
 
-function hasNewDate({ claim, stored }: Entry): boolean {
-  return claim.asOfMs !== stored?.asOfMs || (claim.move === 'out') !== (stored?.move === 'out');
+function hasNewDate({ entry, stored }: DraftLine): boolean {
+  return entry.asOfMs !== stored?.asOfMs || (entry.move === 'out') !== (stored?.move === 'out');
 }
 
 /** Whether the event of the report's first line can keep this line's date, so that the line needs no event. */
-export function isCompanion(entry: Entry, head: Entry): boolean {
-  const { asOfMs, amount, move, key, line } = entry.claim;
-  const fitsHead =
-    asOfMs === head.claim.asOfMs &&
-    amount?.currency === head.claim.amount?.currency &&
-    key === head.claim.key &&
+export function canBeEmbedded(drafted: DraftLine, main: DraftLine): boolean {
+  const { asOfMs, amount, move, key, line } = drafted.entry;
+  const fitsMain =
+    asOfMs === main.entry.asOfMs &&
+    amount?.currency === main.entry.amount?.currency &&
+    key === main.entry.key &&
     line.metadata?.sumWithDispute === undefined;
   return (
-    fitsHead &&
-    head.isAccepted &&
+    fitsMain &&
+    main.isAccepted &&
     move !== 'out' &&
-    hasNewDate(entry) &&
-    !hasOtherSums(entry) &&
-    !hasNewEvidence(entry)
+    hasNewDate(drafted) &&
+    !hasOtherSums(drafted) &&
+    !hasNewEvidence(drafted)
   );
 }
 
 /** @param differences what the line's balance lacks */
 export function lineEvents(
-  entry: Entry,
+  drafted: DraftLine,
   balance: Balance,
   differences: readonly NewSaleEvent[],
-  companions: readonly Claim[],
+  embedded: readonly LedgerEntry[],
   target: Target,
 ): NewSaleEvent[] {
-  const claim = statingClaim(entry, balance, differences);
-  const isNews = hasOtherSums(entry) || hasNewEvidence(entry) || hasNewDate(entry) || companions.length > 0;
-  const events = differences.length > 0 || !isNews ? differences : noteOf(entry, claim, balance, target);
+  const entry = entryToRecord(drafted, balance, differences);
+  const hasChanges =
+    hasOtherSums(drafted) || hasNewEvidence(drafted) || hasNewDate(drafted) || embedded.length > 0;
+  const events =
+    differences.length > 0 || !hasChanges ? differences : noteOf(drafted, entry, balance, target);
   const [first] = events;
   if (first === undefined) return [];
-  const isFirst = claim.events.length === 0;
+  const isFirst = entry.events.length === 0;
   const isAsStated =
-    events.length === 1 && first.type === claim.line.type && areEqual(effectOf(first), statedBy(claim));
+    events.length === 1 && first.type === entry.line.type && areEqual(effectOf(first), statedBy(entry));
   const isQuoted = !isFirst || !isAsStated;
-  const metadata = { ...ownMetadata(entry, isQuoted), ...statementOf(claim, isQuoted, companions) };
-  const { occurredAtMs } = entry.line;
+  const metadata = { ...ownMetadata(drafted, isQuoted), ...reportMetadataOf(entry, isQuoted, embedded) };
+  const { occurredAtMs } = drafted.line;
   // If a source repeats the time of its first payment or refund, the time of the second one is unknown.
-  const isTimeNew = claim.events.every(
+  const isTimeNew = entry.events.every(
     (event) => Math.abs(event.occurredAtMs - (occurredAtMs ?? 0)) > TIME_TOLERANCE_MS,
   );
-  const teachesTime = claim.asOfMs !== undefined && entry.stored?.atMs === undefined;
+  const addsTime = entry.asOfMs !== undefined && drafted.stored?.atMs === undefined;
   return events.map(({ type, data }) => ({
     type,
     data,
     metadata: Object.keys(metadata).length > 0 ? metadata : undefined,
     occurredAtMs:
-      isFirst || teachesTime || type === 'order-placed' || (isTimeNew && isStating(type))
+      isFirst || addsTime || type === 'order-placed' || (isTimeNew && isStating(type))
         ? occurredAtMs
         : undefined,
   }));
 }
 
 /** Returns the claim with the statement that its events should keep. */
-function statingClaim(entry: Entry, balance: Balance, [first]: readonly NewSaleEvent[]): Claim {
-  const { claim, line, stored, isAccepted, asOfMs } = entry;
+function entryToRecord(drafted: DraftLine, balance: Balance, [first]: readonly NewSaleEvent[]): LedgerEntry {
+  const { entry, line, stored, isAccepted, asOfMs } = drafted;
   // An order's earlier total is evidence for matches, so it is kept with its own date.
   const isEarlierTotal =
-    !isAccepted && claim.fact === 'order' && claim.amounts.length > stored!.amounts.length;
-  if (isEarlierTotal && asOfMs !== undefined && line.role !== 'repeat') return { ...claim, line, asOfMs };
-  if (claim.entrance !== 'tracking' || claim.fact === 'order') return claim;
+    !isAccepted && entry.kind === 'order' && entry.amounts.length > stored!.amounts.length;
+  if (isEarlierTotal && asOfMs !== undefined && line.role !== 'repeat') return { ...entry, line, asOfMs };
+  if (entry.entrance !== 'tracking' || entry.kind === 'order') return entry;
   // Nodes of earlier releases cannot resolve an amount that depends on the order.
-  if (claim.fact === 'cancellation')
+  if (entry.kind === 'cancellation')
     return first?.type === line.type
-      ? { ...claim, line: { ...line, data: first.data, open: undefined } }
-      : claim;
-  const amount = amountOf(claim, balance.value);
+      ? { ...entry, line: { ...line, data: first.data, open: undefined } }
+      : entry;
+  const amount = amountOf(entry, balance.value);
   return amount === undefined
-    ? claim
-    : { ...claim, amount, line: { ...claim.line, data: { ...Object(claim.line.data), amount } } };
+    ? entry
+    : { ...entry, amount, line: { ...entry.line, data: { ...Object(entry.line.data), amount } } };
 }
 
 /** Returns an event that changes no sum, or none if the cluster cannot store it. */
-function noteOf(entry: Entry, claim: Claim, balance: Balance, target: Target): NewSaleEvent[] {
-  const { fact, line, amount, entrance, asOfMs } = claim;
+function noteOf(drafted: DraftLine, entry: LedgerEntry, balance: Balance, target: Target): NewSaleEvent[] {
+  const { kind, line, amount, entrance, asOfMs } = entry;
   const waits = entrance === 'tracking' && balance.value?.winner === undefined;
   // A free order may have a payment of zero.
   if (
-    entry.stored === undefined &&
-    isAffirming(claim) &&
+    drafted.stored === undefined &&
+    isActive(entry) &&
     entrance !== 'tracking' &&
-    isNothing(statedBy(claim))
+    isNothing(statedBy(entry))
   )
     return [line];
   const isCountedMoney =
-    isMoney(fact) && amount !== undefined && (hasOtherSums(entry) || asOfMs === undefined);
-  const orderId = orderIdOf(balance, claim);
-  const itemized = balance.claims.filter((one) => one === entry.claim || one.events.some(itemsIn));
-  const items = waits && best(itemized, rankByDate) === entry.claim ? itemsIn(line) : undefined;
+    isMoney(kind) && amount !== undefined && (hasOtherSums(drafted) || asOfMs === undefined);
+  const orderId = orderIdOf(balance, entry);
+  const itemized = balance.entries.filter((one) => one === drafted.entry || one.events.some(itemsIn));
+  const items = waits && best(itemized, rankByDate) === drafted.entry ? itemsIn(line) : undefined;
   const event = isCountedMoney
     ? moneyEvent(
         balance,
         { amountMinor: 0, currency: balance.target.amounts[0]?.currency ?? amount.currency },
-        claim,
+        entry,
       )
     : { type: NOTE_EVENT, data: { ...(orderId !== undefined && { orderId }), ...(items && { items }) } };
   if (target.supports(event.type)) return [event];
-  if (waits) entry.decision.refusal = { reason: 'unsupported', event };
-  else if (asOfMs !== undefined) entry.decision.warnings.add('not-stored');
+  if (waits) drafted.decision.refusal = { reason: 'unsupported', event };
+  else if (asOfMs !== undefined) drafted.decision.warnings.add('not-stored');
   return [];
 }
 
-function ownMetadata(entry: Entry, isQuoted: boolean): Metadata {
-  const { claim, stored, line, decision } = entry;
-  const isFirst = claim.events.length === 0;
+function ownMetadata(drafted: DraftLine, isQuoted: boolean): Metadata {
+  const { entry, stored, line, decision } = drafted;
+  const isFirst = entry.events.length === 0;
   // Of a repeated description only the order numbers are kept, because the rest may have been redacted.
   const mentions = isFirst
     ? []
     : mentionsIn({ description: line.metadata?.description }).filter((one) => !stored?.numbers.includes(one));
   // The matches of an undated file are final. Those of a dated report may change with later reports.
-  const isFinal = isQuoted && claim.asOfMs === undefined && isMoney(claim.fact);
-  const partners = isFinal ? decision.partners.slice(0, PARTNERS_MAX).map(({ id }) => id) : [];
-  const sameAs = [...new Set([...claim.sameAs, ...partners])].filter((id) => !stored?.sameAs.includes(id));
+  const isFinal = isQuoted && entry.asOfMs === undefined && isMoney(entry.kind);
+  const matches = isFinal ? decision.matches.slice(0, MATCHES_MAX).map(({ id }) => id) : [];
+  const sameAs = [...new Set([...entry.sameAs, ...matches])].filter((id) => !stored?.sameAs.includes(id));
   return {
     ...(isFirst ? line.metadata : evidenceIn(line.metadata)),
     ...(mentions.length > 0 && { description: mentions.map((number) => `order ${number}`).join(', ') }),
-    ...(claim.source !== '' && { source: claim.source }),
+    ...(entry.source !== '' && { source: entry.source }),
     ...(sameAs.length > 0 && { [SAME_AS]: sameAs }),
-    ...(claim.separateFrom.length > (stored?.separateFrom.length ?? 0) && {
-      [SEPARATE_FROM]: claim.separateFrom,
+    ...(entry.separateFrom.length > (stored?.separateFrom.length ?? 0) && {
+      [SEPARATE_FROM]: entry.separateFrom,
     }),
   };
 }

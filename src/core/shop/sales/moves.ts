@@ -1,8 +1,8 @@
 import { CORRECTED_TO_FIELD } from '../../names.js';
-import { type Claim, isManual, SAME_AS, SEPARATE_FROM } from './claim.js';
-import { CLAIMS_PER_SALE_MAX } from './decision.js';
-import { claimsOf } from './draft.js';
-import { type Holder, type Holding, isTwin } from './holders.js';
+import { isManual, type LedgerEntry, SAME_AS, SEPARATE_FROM } from './claim.js';
+import { ENTRIES_PER_SALE_MAX } from './decision.js';
+import { entriesOf } from './draft.js';
+import { type Holder, type Holding, isActiveCopy } from './holders.js';
 import type { Ledger } from './ledger.js';
 import { itemsEventOf, itemsIn, orderValueOf } from './order-value.js';
 import type { Line, Report } from './report.js';
@@ -18,33 +18,33 @@ export interface Step {
 
 /** Store the gift before the withdrawal, and neither if one of them is refused. */
 export interface Move {
-  readonly gift: Step;
-  readonly withdrawal: Step;
+  readonly moveIn: Step;
+  readonly moveOut: Step;
 }
 
 /** Returns the claims of one customer that move with the order. */
-export function partsOfOrder(head: Claim, claims: readonly Claim[]): Claim[] {
-  const twin = claims.find((claim) => isTwin(claim, head));
-  if (twin === undefined) return [];
-  const order = orderOf(twin, claims)!;
+export function partsOfOrder(main: LedgerEntry, entries: readonly LedgerEntry[]): LedgerEntry[] {
+  const copy = entries.find((entry) => isActiveCopy(entry, main));
+  if (copy === undefined) return [];
+  const order = orderOf(copy, entries)!;
   const itemsEvent = itemsEventOf(orderValueOf(order));
-  const data = { ...Object(twin.line.data), ...(itemsEvent && { items: itemsIn(itemsEvent) }) };
+  const data = { ...Object(copy.line.data), ...(itemsEvent && { items: itemsIn(itemsEvent) }) };
   // The twin leaves last, because it leads the next report to the rest.
-  const parts = order.claims.filter((claim) => claim !== twin && claim.move !== 'out' && !isManual(claim));
-  return [...parts, { ...twin, line: { ...twin.line, data } }];
+  const parts = order.entries.filter((entry) => entry !== copy && entry.move !== 'out' && !isManual(entry));
+  return [...parts, { ...copy, line: { ...copy.line, data } }];
 }
 
 /** Whether a correction that was appended by hand stays behind when the order leaves. */
-export function leavesCorrection(head: Claim, { claims }: Holding): boolean {
-  const twin = claims.find((claim) => isTwin(claim, head));
-  return twin !== undefined && orderOf(twin, claims)!.claims.some(isManual);
+export function leavesCorrection(main: LedgerEntry, { entries }: Holding): boolean {
+  const copy = entries.find((entry) => isActiveCopy(entry, main));
+  return copy !== undefined && orderOf(copy, entries)!.entries.some(isManual);
 }
 
 /** Returns the steps that take the report's order from a customer, and give it to nobody. */
-export function withdrawalsOf(report: Report, holder: Omit<Holder, 'isLinked'>): Step[] {
-  const fresh = claimsOf(report, { customerId: holder.customerId, nowMs: 0 });
-  const claims = holder.ledger.index.around(fresh, CLAIMS_PER_SALE_MAX) ?? [];
-  return partsOfOrder(fresh[0]!, claims).map((claim) => moveOf(claim, holder).withdrawal);
+export function stepsOutOf(report: Report, holder: Omit<Holder, 'isLinked'>): Step[] {
+  const fresh = entriesOf(report, { customerId: holder.customerId, nowMs: 0 });
+  const entries = holder.ledger.index.around(fresh, ENTRIES_PER_SALE_MAX) ?? [];
+  return partsOfOrder(fresh[0]!, entries).map((entry) => moveOf(entry, holder).moveOut);
 }
 
 /** Whether another writer has restated the claim since its withdrawal was planned. The withdrawal must then not be stored. */
@@ -53,22 +53,22 @@ export function isOvertaken({ customerId, report }: Step, ledger: Ledger): boole
   return report.move === 'out' && stored !== undefined && stored.asOfMs !== report.asOfMs;
 }
 
-export function moveOf(claim: Claim, to: Pick<Holder, 'customerId'>): Move {
-  const { id, entrance, source, shop, asOfMs, scope, atMs } = claim;
-  const metadata = { ...claim.line.metadata };
+export function moveOf(entry: LedgerEntry, to: Pick<Holder, 'customerId'>): Move {
+  const { id, entrance, source, shop, asOfMs, scope, atMs } = entry;
+  const metadata = { ...entry.line.metadata };
   for (const field of [CORRECTED_TO_FIELD, REPORTED_FIELD, SAME_AS, SEPARATE_FROM]) delete metadata[field];
   // The claims that it was merged with may move too.
-  if (claim.sameAs.length > 0) metadata[SAME_AS] = claim.sameAs;
-  const line: Line = { ...claim.line, id, scope, metadata, occurredAtMs: atMs };
+  if (entry.sameAs.length > 0) metadata[SAME_AS] = entry.sameAs;
+  const line: Line = { ...entry.line, id, scope, metadata, occurredAtMs: atMs };
   const report = { entrance, source, shop, asOfMs };
   return {
-    gift: { customerId: to.customerId, report: { ...report, move: 'in', lines: [line] } },
-    withdrawal: { customerId: claim.customerId, report: { ...report, move: 'out', lines: [line] } },
+    moveIn: { customerId: to.customerId, report: { ...report, move: 'in', lines: [line] } },
+    moveOut: { customerId: entry.customerId, report: { ...report, move: 'out', lines: [line] } },
   };
 }
 
-export function orderOf(claim: Claim, claims: readonly Claim[]): Order | undefined {
-  return salesOf(claims)
+export function orderOf(entry: LedgerEntry, entries: readonly LedgerEntry[]): Order | undefined {
+  return salesOf(entries)
     .flatMap(({ orders }) => orders)
-    .find((order) => order.claims.includes(claim));
+    .find((order) => order.entries.includes(entry));
 }

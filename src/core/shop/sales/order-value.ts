@@ -5,16 +5,16 @@ import { decimalsOf } from '../../../lib/money.js';
 import { sorted } from '../../../lib/sorted.js';
 import type { Money, OrderItem } from '../customer-events.js';
 import {
-  type Claim,
   countedBy,
-  isAffirming,
-  isLoose,
+  isActive,
+  isAdHoc,
   isManual,
+  type LedgerEntry,
   rankByArrival,
   rankByDate,
   statedBy,
 } from './claim.js';
-import { CLAIMS_PER_SALE_MAX } from './decision.js';
+import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import { best, compareRanks } from './rank.js';
 import type { SaleEvent } from './report.js';
 import { type Order, shareAmount } from './same-order.js';
@@ -30,24 +30,24 @@ import {
   sumsOf,
   total,
 } from './sums.js';
-import { latestOfEach, looseSums } from './voices.js';
+import { adHocSums, latestOfEach } from './voices.js';
 
 export interface OrderValue {
   readonly order: Order;
   /** The claim whose total counts. Undefined if nothing places the order. */
-  readonly winner: Claim | undefined;
+  readonly winner: LedgerEntry | undefined;
   readonly currency: string | undefined;
   readonly placed: Sums;
   readonly cancelled: Sums;
 }
 
 export function orderValueOf(order: Order): OrderValue {
-  const own = order.claims.filter(({ fact }) => fact === 'order');
-  const stating = order.heads.some(isAffirming) ? own.filter(isAffirming) : [];
+  const own = order.entries.filter(({ kind }) => kind === 'order');
+  const stating = order.placings.some(isActive) ? own.filter(isActive) : [];
   const corrections = own.filter(isManual);
   const winner = winnerOf(stating, corrections);
   if (winner === undefined) {
-    const placed = looseSums(corrections, []);
+    const placed = adHocSums(corrections, []);
     return { order, winner, currency: undefined, placed, cancelled: cancelledOf(order, undefined, placed) };
   }
   const byDate = [
@@ -59,14 +59,14 @@ export function orderValueOf(order: Order): OrderValue {
   const amount =
     major === undefined || currency === undefined ? winner.amount : moneyOfMajor(major, currency);
   const itemCount = byDate.map(({ line }) => itemCountIn(line.data)).find((count) => count !== undefined);
-  const stated = sumsOf(amount, 1, itemCount ?? (isLoose(winner) ? 0 : 1));
+  const stated = sumsOf(amount, 1, itemCount ?? (isAdHoc(winner) ? 0 : 1));
   // A correction by hand holds until a source states another total, or a later date.
-  const isOnlyWord = stating.length === 1 && winner.asOfMs === undefined;
-  const holds = ({ customerId, first }: Claim) =>
-    isOnlyWord ||
+  const isOnlyStatement = stating.length === 1 && winner.asOfMs === undefined;
+  const holds = ({ customerId, first }: LedgerEntry) =>
+    isOnlyStatement ||
     (customerId === winner.customerId
       ? first.revision > winner.changed.revision
-      : !stating.some((claim) => claim.customerId === customerId));
+      : !stating.some((entry) => entry.customerId === customerId));
   const placed = corrections.length === 0 ? stated : plus(stated, countedBy(corrections.filter(holds)));
   return { order, winner, currency, placed, cancelled: cancelledOf(order, winner, placed) };
 }
@@ -75,10 +75,13 @@ export function orderValueOf(order: Order): OrderValue {
  * The latest date wins. A tracked placement says nothing about later edits, so it does not outrank an undated claim.
  * Without dates, the stored total stays: the winner is the claim that changed it last.
  */
-function winnerOf(stating: readonly Claim[], corrections: readonly Claim[]): Claim | undefined {
-  const isDated = ({ asOfMs }: Claim) => asOfMs !== undefined;
-  const outranks = (claim: Claim) =>
-    isDated(claim) && (claim.entrance !== 'tracking' || claim.line.role === 'update');
+function winnerOf(
+  stating: readonly LedgerEntry[],
+  corrections: readonly LedgerEntry[],
+): LedgerEntry | undefined {
+  const isDated = ({ asOfMs }: LedgerEntry) => asOfMs !== undefined;
+  const outranks = (entry: LedgerEntry) =>
+    isDated(entry) && (entry.entrance !== 'tracking' || entry.line.role === 'update');
   if (stating.every(isDated) || stating.some(outranks)) return best(stating, rankByDate);
   return best(stating, ({ events, changed, first, customerId }) => {
     const later = corrections.filter((one) => one.customerId === customerId).map((one) => one.first);
@@ -88,44 +91,44 @@ function winnerOf(stating: readonly Claim[], corrections: readonly Claim[]): Cla
 }
 
 /** A shop cancels an order as a whole, whatever its total has become. A loose claim may cancel a part. */
-function cancelledOf(order: Order, winner: Claim | undefined, placed: Sums): Sums {
-  const { claims, heads } = order;
-  const all = claims.filter(({ fact }) => fact === 'cancellation');
+function cancelledOf(order: Order, winner: LedgerEntry | undefined, placed: Sums): Sums {
+  const { entries, placings } = order;
+  const all = entries.filter(({ kind }) => kind === 'cancellation');
   if (all.length === 0) return NOTHING;
   // A file of one's own may name a shop as its source, and still cancel a part.
-  const isPart = (claim: Claim) =>
-    claim.asOfMs === undefined &&
-    heads.some(({ source }) => source === claim.source) &&
-    !heads.some((head) => shareAmount(head, claim)) &&
-    (claim.amount?.amountMinor ?? 0) < minorIn(placed, claim.amount?.currency);
-  const isOwn = (claim: Claim) => isLoose(claim) || isManual(claim) || isPart(claim);
-  const whole = latestOfEach(all.filter((claim) => !isOwn(claim))).filter(isAffirming);
-  const loose = all.filter(isOwn);
+  const isPart = (entry: LedgerEntry) =>
+    entry.asOfMs === undefined &&
+    placings.some(({ source }) => source === entry.source) &&
+    !placings.some((placing) => shareAmount(placing, entry)) &&
+    (entry.amount?.amountMinor ?? 0) < minorIn(placed, entry.amount?.currency);
+  const isOwn = (entry: LedgerEntry) => isAdHoc(entry) || isManual(entry) || isPart(entry);
+  const whole = latestOfEach(all.filter((entry) => !isOwn(entry))).filter(isActive);
+  const adHoc = all.filter(isOwn);
   if (winner === undefined) {
     const stated = best(
       whole.filter(({ line, amount }) => line.open === undefined && amount !== undefined),
       rankByDate,
     );
-    return stated === undefined ? looseSums(loose, []) : statedBy(stated);
+    return stated === undefined ? adHocSums(adHoc, []) : statedBy(stated);
   }
-  const isShared = heads.length > 1 || winner.asOfMs !== undefined;
-  const isWhole = (claim: Claim) => isShared && isAffirming(claim) && cancelsTotal(claim, order);
-  if (whole.length === 0 && !loose.some(isWhole)) return looseSums(loose, heads);
+  const isShared = placings.length > 1 || winner.asOfMs !== undefined;
+  const isWhole = (entry: LedgerEntry) => isShared && isActive(entry) && cancelsTotal(entry, order);
+  if (whole.length === 0 && !adHoc.some(isWhole)) return adHocSums(adHoc, placings);
   const stated = best(
-    all.filter(isAffirming).map(({ changed }) => changed),
+    all.filter(isActive).map(({ changed }) => changed),
     rankByArrival,
   )!;
-  const holds = (claim: Claim) =>
-    isManual(claim) && compareRanks(rankByArrival(claim.first), rankByArrival(stated)) > 0;
+  const holds = (entry: LedgerEntry) =>
+    isManual(entry) && compareRanks(rankByArrival(entry.first), rankByArrival(stated)) > 0;
   return plus(placed, countedBy(all.filter(holds)));
 }
 
 /** Whether a cancellation has a source's total, or the total that its stream had at that moment. */
-function cancelsTotal({ amount, customerId, first }: Claim, { heads, claims }: Order): boolean {
-  if (heads.some((head) => isSameMoney(head.amount, amount))) return true;
-  if (claims.length > CLAIMS_PER_SALE_MAX) return false;
-  const events = claims.flatMap((claim) =>
-    claim.fact === 'order' && claim.customerId === customerId ? claim.events : [],
+function cancelsTotal({ amount, customerId, first }: LedgerEntry, { placings, entries }: Order): boolean {
+  if (placings.some((placing) => isSameMoney(placing.amount, amount))) return true;
+  if (entries.length > ENTRIES_PER_SALE_MAX) return false;
+  const events = entries.flatMap((entry) =>
+    entry.kind === 'order' && entry.customerId === customerId ? entry.events : [],
   );
   const before = total(events.filter(({ revision }) => revision < first.revision).map(effectOf));
   return isSameMoney(before.amounts[0], amount);
@@ -146,8 +149,8 @@ export function itemsIn({ data }: { readonly data: unknown }): readonly OrderIte
 
 /** The stored event that has the order's current items. The winner's stream takes precedence over other holders. */
 export function itemsEventOf({ order, winner }: OrderValue): SaleEvent | undefined {
-  const events = flatMap(order.claims, ({ fact, events }) =>
-    fact === 'order' ? events.filter(itemsIn) : [],
+  const events = flatMap(order.entries, ({ kind, events }) =>
+    kind === 'order' ? events.filter(itemsIn) : [],
   );
   if (events.length < 2) return events[0];
   const lasts = Array.from(
@@ -156,7 +159,7 @@ export function itemsEventOf({ order, winner }: OrderValue): SaleEvent | undefin
   );
   return best(lasts, (event) => [
     storedReportOf(event).asOfMs === undefined &&
-      !order.heads.some(({ customerId }) => customerId === event.customerId),
+      !order.placings.some(({ customerId }) => customerId === event.customerId),
     event.customerId === winner?.customerId,
     event.recordedAtMs,
   ]);

@@ -1,8 +1,8 @@
 /** Finds payments and refunds that look like the same money, although nothing proves it. */
 
 import { isProvider } from '../vendors.js';
-import { ofFact } from './balances.js';
-import { type Claim, isAffirming, isLoose, voiceOf } from './claim.js';
+import { ofKind } from './balances.js';
+import { isActive, isAdHoc, type LedgerEntry, sourceGroupOf } from './claim.js';
 import { STRIPE_ID, shares } from './evidence.js';
 import type { Ledger } from './ledger.js';
 import { type Sale, salesOf } from './same-money.js';
@@ -14,49 +14,48 @@ const SIMULTANEOUS_WITHIN_MS = 10 * 60_000;
 const METHOD_WITHOUT_STRIPE =
   /cash|\bcod\b|bacs|bank|transfer|che(?:que|ck)\b|money.order|manual|paypal|ppcp|gift|vorkasse|berweisung|nachnahme/;
 /** The sale of a candidate is not examined if it has more claims. */
-const EXAMINED_CLAIMS_MAX = 100;
+const EXAMINED_ENTRIES_MAX = 100;
 
 /** Other voices' claims to the same money as this one. */
-export function partnersOf(claim: Claim, { claims }: Sale): Claim[] {
-  return ofFact(claims, claim.fact).filter(
-    (other) => isAffirming(other) && voiceOf(other) !== voiceOf(claim),
+export function matchesOf(entry: LedgerEntry, { entries }: Sale): LedgerEntry[] {
+  return ofKind(entries, entry.kind).filter(
+    (other) => isActive(other) && sourceGroupOf(other) !== sourceGroupOf(entry),
   );
 }
 
 /** Returns the stored claims outside its sale that a claim may repeat, the likeliest first. */
-export function overlapsOf(claim: Claim, sale: Sale, { index }: Ledger): Claim[] {
-  const similar = index.withAmountOf(claim).filter((other) => isAffirming(other) && areSimilar(claim, other));
-  if (similar.length === 0 || partnersOf(claim, sale).length > 0) return [];
-  const isFree = (other: Claim) => {
-    const sales = salesOf(index.around([other], EXAMINED_CLAIMS_MAX) ?? [other]);
-    const its = sales.find(({ claims }) => claims.includes(other))!;
+export function overlapsOf(entry: LedgerEntry, sale: Sale, { index }: Ledger): LedgerEntry[] {
+  const similar = index.withAmountOf(entry).filter((other) => isActive(other) && areSimilar(entry, other));
+  if (similar.length === 0 || matchesOf(entry, sale).length > 0) return [];
+  const isFree = (other: LedgerEntry) => {
+    const sales = salesOf(index.around([other], EXAMINED_ENTRIES_MAX) ?? [other]);
+    const its = sales.find(({ entries }) => entries.includes(other))!;
     if (hasOrder(sale) && hasOrder(its)) return false;
-    if (ofFact(its.claims, claim.fact).some((one) => isAffirming(one) && !mayOverlap(one, claim)))
-      return false;
+    if (ofKind(its.entries, entry.kind).some((one) => isActive(one) && !mayOverlap(one, entry))) return false;
     // Two refunds can be the same only if their payments can.
-    const [own, others] = [sale, its].map(({ claims }) => ofFact(claims, 'payment').filter(isAffirming)) as [
-      Claim[],
-      Claim[],
+    const [own, others] = [sale, its].map(({ entries }) => ofKind(entries, 'payment').filter(isActive)) as [
+      LedgerEntry[],
+      LedgerEntry[],
     ];
-    if (claim.fact === 'payment' || own.length === 0 || others.length === 0) return true;
+    if (entry.kind === 'payment' || own.length === 0 || others.length === 0) return true;
     return own.every((one) => others.every((another) => areSimilar(one, another)));
   };
-  return similar.filter(isFree).sort((one, other) => apartMs(claim, one) - apartMs(claim, other));
+  return similar.filter(isFree).sort((one, other) => apartMs(entry, one) - apartMs(entry, other));
 }
 
 export function hasOrder({ orders }: Sale): boolean {
-  return orders.some(({ heads }) => heads.some(isAffirming));
+  return orders.some(({ placings }) => placings.some(isActive));
 }
 
 /** A source does not report one payment under two ids, and the sums of two orders are different money. */
-function mayOverlap(one: Claim, other: Claim): boolean {
-  const isOfOrder = (claim: Claim) => claim.scope === 'order' || claim.entrance === 'tracking';
-  const isOwnAppend = one.source === other.source && (isLoose(one) || isLoose(other));
-  return voiceOf(one) !== voiceOf(other) && !isOwnAppend && !(isOfOrder(one) && isOfOrder(other));
+function mayOverlap(one: LedgerEntry, other: LedgerEntry): boolean {
+  const isOfOrder = (entry: LedgerEntry) => entry.scope === 'order' || entry.entrance === 'tracking';
+  const isOwnAppend = one.source === other.source && (isAdHoc(one) || isAdHoc(other));
+  return sourceGroupOf(one) !== sourceGroupOf(other) && !isOwnAppend && !(isOfOrder(one) && isOfOrder(other));
 }
 
 /** The claims have the same amount at about the same time, and nothing in them shows that they differ. */
-function areSimilar(one: Claim, other: Claim): boolean {
+function areSimilar(one: LedgerEntry, other: LedgerEntry): boolean {
   if (!isSameMoney(one.amount, other.amount) || !one.amount?.amountMinor || !mayOverlap(one, other))
     return false;
   if (one.separateFrom.includes(other.id) || other.separateFrom.includes(one.id)) return false;
@@ -64,7 +63,7 @@ function areSimilar(one: Claim, other: Claim): boolean {
 }
 
 /** Neither their times, nor their ids, nor their methods of payment tell the claims apart. */
-export function areCompatible(one: Claim, other: Claim): boolean {
+export function areCompatible(one: LedgerEntry, other: LedgerEntry): boolean {
   if (apartMs(one, other) > SAME_PAYMENT_WITHIN_MS) return false;
   if (contradict(one.numbers, other.numbers, (number) => number.replace(/\d/g, '0'))) return false;
   if (contradict(one.references, other.references, (id) => STRIPE_ID.exec(id)?.[0])) return false;
@@ -75,7 +74,7 @@ export function areCompatible(one: Claim, other: Claim): boolean {
 }
 
 /** Zero if a time is not known. */
-function apartMs({ atMs: one }: Claim, { atMs: other }: Claim): number {
+function apartMs({ atMs: one }: LedgerEntry, { atMs: other }: LedgerEntry): number {
   return one === undefined || other === undefined ? 0 : Math.abs(one - other);
 }
 
@@ -89,7 +88,7 @@ function contradict(
   return !shares(one, other) && shares(formsOf(one), formsOf(other));
 }
 
-function bypassesStripe({ scope, line }: Claim, other: Claim): boolean {
+function bypassesStripe({ scope, line }: LedgerEntry, other: LedgerEntry): boolean {
   const { method } = Object(line.data);
   const isOtherMethod =
     typeof method === 'string' && METHOD_WITHOUT_STRIPE.test(method) && !method.includes(other.source);

@@ -1,10 +1,17 @@
 import { isProvider } from '../vendors.js';
 import { buyerOf, chargesIn, isSameCharge, isUnproven } from './charge-holders.js';
-import { type Claim, isAffirming, isCharge, isLoose } from './claim.js';
-import { CLAIMS_PER_SALE_MAX } from './decision.js';
-import { claimsOf } from './draft.js';
+import { isActive, isAdHoc, isCharge, type LedgerEntry } from './claim.js';
+import { ENTRIES_PER_SALE_MAX } from './decision.js';
+import { entriesOf } from './draft.js';
 import { paymentKeys } from './evidence.js';
-import { type Holder, type Holding, hasLeftForGood, isTwin, latestHolderOf, twinsOf } from './holders.js';
+import {
+  type Holder,
+  type Holding,
+  hasMovedToNobody,
+  holdersOfCopies,
+  isActiveCopy,
+  latestHolderOf,
+} from './holders.js';
 import { leavesCorrection, type Move, moveOf, orderOf, partsOfOrder, type Step } from './moves.js';
 import type { Report } from './report.js';
 import type { WarningCode } from './warnings.js';
@@ -19,17 +26,17 @@ export interface Placement extends Step {
 
 /** The keys under which the indexes `order` and `payment` have the other holders of a report. */
 export function searchKeysOf(report: Report): { orders: string[]; payments: string[] } {
-  const claims = claimsOf(report, { customerId: '', nowMs: 0 });
-  const [head] = claims as [Claim];
+  const entries = entriesOf(report, { customerId: '', nowMs: 0 });
+  const [main] = entries as [LedgerEntry];
   const ids =
-    head.key === undefined ? head.numbers.flatMap((number) => [number, number.toUpperCase()]) : [head.key];
-  const chargedAtMs = isProvider(head.source) && head.entrance === 'file' ? head.atMs : undefined;
-  const references = claims.flatMap((claim) => claim.references);
+    main.key === undefined ? main.numbers.flatMap((number) => [number, number.toUpperCase()]) : [main.key];
+  const chargedAtMs = isProvider(main.source) && main.entrance === 'file' ? main.atMs : undefined;
+  const references = entries.flatMap((entry) => entry.references);
   return {
     orders: [...new Set(ids)].flatMap((id) => [id, `#${id}`]),
-    payments: isLoose(head)
+    payments: isAdHoc(main)
       ? []
-      : [...new Set(paymentKeys(references, isCharge(head) ? [] : head.numbers, chargedAtMs))],
+      : [...new Set(paymentKeys(references, isCharge(main) ? [] : main.numbers, chargedAtMs))],
   };
 }
 
@@ -40,66 +47,66 @@ export function placementOf(
   others: readonly Holder[],
   nowMs: number,
 ): Placement {
-  const atHome = { customerId: own.customerId, report, moves: [], warnings: [] };
-  if (others.length === 0 && !own.ledger.hasWithdrawals) return atHome;
-  const fresh = claimsOf(report, { customerId: own.customerId, nowMs });
-  const [head] = fresh as [Claim];
+  const unmoved = { customerId: own.customerId, report, moves: [], warnings: [] };
+  if (others.length === 0 && !own.ledger.hasMovesOut) return unmoved;
+  const fresh = entriesOf(report, { customerId: own.customerId, nowMs });
+  const [main] = fresh as [LedgerEntry];
   const holdings = [
     own,
     ...others.toSorted((one, other) => (one.customerId < other.customerId ? -1 : 1)),
   ].map(
     (holder): Holding => ({
       ...holder,
-      claims: holder.ledger.index.around(fresh, CLAIMS_PER_SALE_MAX) ?? [],
+      entries: holder.ledger.index.around(fresh, ENTRIES_PER_SALE_MAX) ?? [],
     }),
   );
-  const home = holdings[0]!;
-  if (hasLeftForGood(head, holdings)) return { ...atHome, isOutdated: true, warnings: ['older'] };
-  if (others.length === 0) return atHome;
-  const holder = isCharge(head)
-    ? buyerOf(fresh, home, holdings, head.fact === 'payment' ? head : undefined)
-    : holderOfOrder(head, holdings);
+  const ownHolding = holdings[0]!;
+  if (hasMovedToNobody(main, holdings)) return { ...unmoved, isOutdated: true, warnings: ['older'] };
+  if (others.length === 0) return unmoved;
+  const holder = isCharge(main)
+    ? buyerOf(fresh, ownHolding, holdings, main.kind === 'payment' ? main : undefined)
+    : holderOfOrder(main, holdings);
   const { customerId } = holder;
-  const formerHolders = isCharge(head)
+  const formerHolders = isCharge(main)
     ? []
-    : twinsOf(head, holdings).filter((one) => one !== holder && !(one.isLinked && holder.isLinked));
-  const leaving = formerHolders.flatMap(({ claims }) => partsOfOrder(head, claims));
-  const moves = leaving.map((claim) => moveOf(claim, holder));
+    : holdersOfCopies(main, holdings).filter((one) => one !== holder && !(one.isLinked && holder.isLinked));
+  const leaving = formerHolders.flatMap(({ entries }) => partsOfOrder(main, entries));
+  const moves = leaving.map((entry) => moveOf(entry, holder));
   const warnings = new Set<WarningCode>();
-  if (formerHolders.some((from) => leavesCorrection(head, from))) warnings.add('correction-stays');
+  if (formerHolders.some((from) => leavesCorrection(main, from))) warnings.add('correction-stays');
   // The charges follow the order, so they are placed as if it had already moved.
   const after = holdings.map((one) => ({
     ...one,
-    claims:
+    entries:
       one === holder
-        ? [...one.claims, ...leaving, ...fresh]
-        : one.claims.filter(
-            (claim) =>
-              !leaving.some(({ id, customerId }) => id === claim.id && customerId === claim.customerId),
+        ? [...one.entries, ...leaving, ...fresh]
+        : one.entries.filter(
+            (entry) =>
+              !leaving.some(({ id, customerId }) => id === entry.id && customerId === entry.customerId),
           ),
   }));
   for (const from of holdings) {
     for (const charge of chargesIn(from)) {
-      const isReported = isCharge(head) && charge.some((claim) => isSameCharge(claim, head));
+      const isReported = isCharge(main) && charge.some((entry) => isSameCharge(entry, main));
       const payer = after.find((one) => one.customerId === from.customerId)!;
       const buyer = isReported ? holder : buyerOf(charge, payer, after);
       const isForPerson =
         buyer.customerId === customerId || (buyer.isLinked && holder.isLinked && !from.isLinked);
       if (!isForPerson || from === holder) {
-        if (from !== holder && !isCharge(head) && isUnproven(charge, buyer, after))
+        if (from !== holder && !isCharge(main) && isUnproven(charge, buyer, after))
           warnings.add('maybe-other-customer');
         continue;
       }
       // A move may have ended after its withdrawal.
-      const isLost = ({ id }: Claim) =>
-        !holdings.some(({ claims }) => claims.some((one) => one.id === id && one.move !== 'out'));
-      for (const claim of charge) if (claim.move !== 'out' || isLost(claim)) moves.push(moveOf(claim, buyer));
+      const isLost = ({ id }: LedgerEntry) =>
+        !holdings.some(({ entries }) => entries.some((one) => one.id === id && one.move !== 'out'));
+      for (const entry of charge) if (entry.move !== 'out' || isLost(entry)) moves.push(moveOf(entry, buyer));
     }
   }
-  if (isCharge(head) && isUnproven(fresh, holder, holdings)) warnings.add('maybe-other-customer');
-  if (holder !== home && !holder.isLinked) warnings.add('other-customer');
+  if (isCharge(main) && isUnproven(fresh, holder, holdings)) warnings.add('maybe-other-customer');
+  if (holder !== ownHolding && !holder.isLinked) warnings.add('other-customer');
   if (moves.length > 0) warnings.add('moved');
-  const isMarked = holder !== home && report.entrance === 'tracking';
+  const isMarked = holder !== ownHolding && report.entrance === 'tracking';
   return {
     customerId,
     report: isMarked ? { ...report, move: 'in' } : report,
@@ -109,19 +116,18 @@ export function placementOf(
 }
 
 /** The customer's own stream if it has the order, else the one that a link or the report's own id proves. */
-function holderOfOrder(head: Claim, holdings: readonly Holding[]): Holding {
-  const home = holdings[0]!;
-  const twins = twinsOf(head, holdings);
-  if (twins.some((one) => one !== home && !one.isLinked))
-    return latestHolderOf(home, twins, (claim) => isTwin(claim, head), head);
-  const person = holdings.filter((one) => one === home || one.isLinked);
-  const isStored = ({ id, source, move }: Claim) =>
-    id === head.id && source === head.source && move !== 'out';
-  const retried = (head.entrance === 'tracking' ? person : [home]).find(({ claims }) =>
-    claims.some(isStored),
+function holderOfOrder(main: LedgerEntry, holdings: readonly Holding[]): Holding {
+  const ownHolding = holdings[0]!;
+  const copies = holdersOfCopies(main, holdings);
+  if (copies.some((one) => one !== ownHolding && !one.isLinked))
+    return latestHolderOf(ownHolding, copies, (entry) => isActiveCopy(entry, main), main);
+  const person = holdings.filter((one) => one === ownHolding || one.isLinked);
+  const isStored = ({ id, source, move }: LedgerEntry) =>
+    id === main.id && source === main.source && move !== 'out';
+  const retried = (main.entrance === 'tracking' ? person : [ownHolding]).find(({ entries }) =>
+    entries.some(isStored),
   );
-  const placing = orderOf(head, [...person.flatMap(({ claims }) => claims), head])?.heads ?? [];
-  const holds = ({ claims }: Holding) =>
-    placing.some((claim) => isAffirming(claim) && claims.includes(claim));
-  return retried ?? person.find(holds) ?? home;
+  const placing = orderOf(main, [...person.flatMap(({ entries }) => entries), main])?.placings ?? [];
+  const holds = ({ entries }: Holding) => placing.some((entry) => isActive(entry) && entries.includes(entry));
+  return retried ?? person.find(holds) ?? ownHolding;
 }

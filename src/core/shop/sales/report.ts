@@ -1,7 +1,7 @@
 /** What writers give to the ledger, and what they get back. docs/reference/sales.md states the rules. */
 import type { Money, OrderItem } from '../customer-events.js';
 
-export type Fact = 'order' | 'cancellation' | 'payment' | 'refund';
+export type EntryKind = 'order' | 'cancellation' | 'payment' | 'refund';
 
 /** The event that first states each fact. */
 export const STATING_EVENTS = {
@@ -9,7 +9,7 @@ export const STATING_EVENTS = {
   cancellation: 'order-cancelled',
   payment: 'payment-received',
   refund: 'payment-refunded',
-} as const satisfies Record<Fact, string>;
+} as const satisfies Record<EntryKind, string>;
 
 /** The event that changes the sums of each fact by a difference. */
 export const CORRECTING_EVENTS = {
@@ -17,33 +17,33 @@ export const CORRECTING_EVENTS = {
   cancellation: 'cancellation-corrected',
   payment: 'payment-corrected',
   refund: 'refund-corrected',
-} as const satisfies Record<Fact, string>;
+} as const satisfies Record<EntryKind, string>;
 
 /** The event that keeps a statement which changes no sum. */
 export const NOTE_EVENT = 'order-reported';
 
-const FACTS = new Map([
+const KINDS = new Map([
   ...[...Object.entries(STATING_EVENTS), ...Object.entries(CORRECTING_EVENTS)].map(
-    ([fact, type]): [string, Fact] => [type, fact as Fact],
+    ([kind, type]): [string, EntryKind] => [type, kind as EntryKind],
   ),
-  ...['order-itemized', 'order-voided', NOTE_EVENT].map((type): [string, Fact] => [type, 'order']),
+  ...['order-itemized', 'order-voided', NOTE_EVENT].map((type): [string, EntryKind] => [type, 'order']),
 ]);
 
 /** The event types that the ledger reads. */
-export const SALE_EVENTS: readonly string[] = [...FACTS.keys()];
+export const SALE_EVENTS: readonly string[] = [...KINDS.keys()];
 
 /** Returns undefined for an event type that the ledger ignores. */
-export function factOf(type: string): Fact | undefined {
-  return FACTS.get(type);
+export function entryKindOf(type: string): EntryKind | undefined {
+  return KINDS.get(type);
 }
 
 export function isStating(type: string): boolean {
-  const fact = factOf(type);
-  return fact !== undefined && STATING_EVENTS[fact] === type;
+  const kind = entryKindOf(type);
+  return kind !== undefined && STATING_EVENTS[kind] === type;
 }
 
-export function isMoney(fact: Fact): boolean {
-  return fact === 'payment' || fact === 'refund';
+export function isMoney(kind: EntryKind): boolean {
+  return kind === 'payment' || kind === 'refund';
 }
 
 export type Metadata = Readonly<Record<string, unknown>>;

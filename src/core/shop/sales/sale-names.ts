@@ -1,17 +1,17 @@
 /** Names that find a sale under any buyer. Suppressions are stored under their digests, so the forms cannot change. */
-import { type Claim, isCharge, isLoose, referenceName } from './claim.js';
-import { claimsOf } from './draft.js';
+import { isAdHoc, isCharge, type LedgerEntry, referenceName } from './claim.js';
+import { entriesOf } from './draft.js';
 import { internalIdIn, isUnique, timesOf } from './evidence.js';
 import type { Report } from './report.js';
-import { isHead } from './same-order.js';
+import { placesOrder } from './same-order.js';
 
 /** Tables round times to the minute. */
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
 
 /** Returns the name of a source's order or of a provider's payment. Other claims have none. */
-export function saleNameOf(claim: Claim): string | undefined {
-  return (isCharge(claim) ? paymentNamesOf(claim) : orderNamesOf(claim))[0];
+export function saleNameOf(entry: LedgerEntry): string | undefined {
+  return (isCharge(entry) ? paymentNamesOf(entry) : orderNamesOf(entry))[0];
 }
 
 /** Names an order by the shop's internal id, which is all that its deletion says. */
@@ -24,22 +24,22 @@ export function internalIdNameOf(
 
 /** Returns the name of the order or payment that a report is about. */
 export function reportedSaleOf(report: Report): string | undefined {
-  return saleNameOf(headOf(report));
+  return saleNameOf(mainEntryOf(report));
 }
 
 /** Returns the names to suppress when the claim's holder is removed. */
-export function namesToSuppress(claim: Claim): string[] {
-  const names = [...orderNamesOf(claim), ...paymentNamesOf(claim)];
-  return isHead(claim) ? [...names, ...mentionNamesOf(claim, 0), ...numberNamesOf(claim)] : names;
+export function namesToSuppress(entry: LedgerEntry): string[] {
+  const names = [...orderNamesOf(entry), ...paymentNamesOf(entry)];
+  return placesOrder(entry) ? [...names, ...mentionNamesOf(entry, 0), ...numberNamesOf(entry)] : names;
 }
 
 /** Returns the names whose suppression keeps the report out. A charge also stays out with the order that it pays. */
 export function namesToCheck(report: Report): string[] {
-  const head = headOf(report);
-  if (isCharge(head))
-    return [...paymentNamesOf(head), ...mentionNamesOf(head, 0), ...mentionNamesOf(head, 1)];
-  const id = internalIdIn(head.line.metadata);
-  return [...orderNamesOf(head), ...(id === undefined ? [] : [internalIdNameOf(head, id)])];
+  const main = mainEntryOf(report);
+  if (isCharge(main))
+    return [...paymentNamesOf(main), ...mentionNamesOf(main, 0), ...mentionNamesOf(main, 1)];
+  const id = internalIdIn(main.line.metadata);
+  return [...orderNamesOf(main), ...(id === undefined ? [] : [internalIdNameOf(main, id)])];
 }
 
 /**
@@ -47,8 +47,8 @@ export function namesToCheck(report: Report): string[] {
  * keeps a late payment from bringing its payer back.
  */
 export function namesOfPaidOrders(report: Report): string[] {
-  const head = headOf(report);
-  return isCharge(head) ? numberNamesOf(head) : [];
+  const main = mainEntryOf(report);
+  return isCharge(main) ? numberNamesOf(main) : [];
 }
 
 /** Returns the keys under which the indexes `order` and `payment` have the holders of a named sale. */
@@ -78,31 +78,31 @@ export function isSaleName(text: string): boolean {
   }
 }
 
-function headOf(report: Report): Claim {
-  return claimsOf(report, { customerId: '', nowMs: 0 })[0]!;
+function mainEntryOf(report: Report): LedgerEntry {
+  return entriesOf(report, { customerId: '', nowMs: 0 })[0]!;
 }
 
 /** A source may number each customer's orders from one, so the time is part of the name. */
-function orderNamesOf(claim: Claim): string[] {
-  const { source, shop = '', key, atMs, entrance, line } = claim;
-  if (!isHead(claim) || isLoose(claim) || entrance === 'tracking') return [];
+function orderNamesOf(entry: LedgerEntry): string[] {
+  const { source, shop = '', key, atMs, entrance, line } = entry;
+  if (!placesOrder(entry) || isAdHoc(entry) || entrance === 'tracking') return [];
   return timesOf(atMs, line.metadata).map((timeMs) =>
     JSON.stringify(['order', key, source, shop, Math.floor(timeMs / MINUTE_MS)]),
   );
 }
 
-function paymentNamesOf(claim: Claim): string[] {
-  return claim.references
+function paymentNamesOf(entry: LedgerEntry): string[] {
+  return entry.references
     .filter(isUnique)
-    .map((reference) => JSON.stringify(['payment', referenceName(claim, reference)]));
+    .map((reference) => JSON.stringify(['payment', referenceName(entry, reference)]));
 }
 
-function numberNamesOf({ numbers }: Claim): string[] {
+function numberNamesOf({ numbers }: LedgerEntry): string[] {
   return numbers.map((number) => JSON.stringify(['number', number]));
 }
 
 /** An order's number, amount and day are what a charge repeats of it. */
-function mentionNamesOf({ numbers, amount, atMs }: Claim, daysEarlier: number): string[] {
+function mentionNamesOf({ numbers, amount, atMs }: LedgerEntry, daysEarlier: number): string[] {
   if (amount === undefined || atMs === undefined) return [];
   const day = Math.floor(atMs / DAY_MS) - daysEarlier;
   return numbers.map((number) => JSON.stringify(['paid', number, amount.currency, amount.amountMinor, day]));

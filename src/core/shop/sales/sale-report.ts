@@ -2,11 +2,11 @@
 
 import type { OrderItem } from '../customer-events.js';
 import { isProvider, isShop } from '../vendors.js';
-import type { Claim } from './claim.js';
+import type { LedgerEntry } from './claim.js';
 import { derivedId, keyName, type Sha256 } from './derived-ids.js';
 import { referencesIn } from './evidence.js';
-import { type Fact, type Line, type Report, STATING_EVENTS } from './report.js';
-import { companionOf } from './stored-report.js';
+import { type EntryKind, type Line, type Report, STATING_EVENTS } from './report.js';
+import { relatedLineOf } from './stored-report.js';
 import { itemCountIn } from './sums.js';
 
 export interface ReportedOrder {
@@ -57,16 +57,16 @@ export type SaleReport = {
   | { readonly refund: ReportedRefund }
 );
 
-type IdOf = (fact: Fact, id: string) => string;
+type IdOf = (kind: EntryKind, id: string) => string;
 
 /** Returns the id of a source's claim about the order or charge with this id. */
-export function claimId(sha256: Sha256, shop: string | undefined, fact: Fact, id: string): string {
-  return derivedId(sha256, keyName(shop ?? '', 'customer', `${fact}-${id}`));
+export function entryId(sha256: Sha256, shop: string | undefined, kind: EntryKind, id: string): string {
+  return derivedId(sha256, keyName(shop ?? '', 'customer', `${kind}-${id}`));
 }
 
 export function reportOf(given: SaleReport, sha256: Sha256): Report {
   const { source, shop, asOfMs } = given;
-  const idOf: IdOf = (fact, id) => claimId(sha256, shop, fact, id);
+  const idOf: IdOf = (kind, id) => entryId(sha256, shop, kind, id);
   const lines =
     'order' in given
       ? orderLines(given.order, idOf)
@@ -82,22 +82,22 @@ export function reportOf(given: SaleReport, sha256: Sha256): Report {
  */
 export function denialsOf(
   { source, shop, asOfMs }: Omit<Report, 'lines'>,
-  head: Line,
+  main: Line,
   statedTypes: readonly string[],
   sha256: Sha256,
 ): Line[] {
   if (asOfMs === undefined) return [];
-  const [chargeId] = referencesIn(head.metadata ?? {});
-  if (isProvider(source) && head.type === STATING_EVENTS.payment && chargeId !== undefined) {
-    const denial = companionOf(head, claimId(sha256, shop, 'refund', chargeId), STATING_EVENTS.refund);
+  const [chargeId] = referencesIn(main.metadata ?? {});
+  if (isProvider(source) && main.type === STATING_EVENTS.payment && chargeId !== undefined) {
+    const denial = relatedLineOf(main, entryId(sha256, shop, 'refund', chargeId), STATING_EVENTS.refund);
     return statedTypes.includes(denial.type) ? [] : [{ ...denial, scope: 'payment' }];
   }
-  if (!isShop(source) || head.type !== STATING_EVENTS.order) return [];
-  const facts: Fact[] = ['payment', 'refund', 'cancellation'];
-  return facts
-    .filter((fact) => !statedTypes.includes(STATING_EVENTS[fact]))
-    .map((fact) =>
-      companionOf(head, claimId(sha256, shop, fact, Object(head.data).orderId), STATING_EVENTS[fact]),
+  if (!isShop(source) || main.type !== STATING_EVENTS.order) return [];
+  const kinds: EntryKind[] = ['payment', 'refund', 'cancellation'];
+  return kinds
+    .filter((kind) => !statedTypes.includes(STATING_EVENTS[kind]))
+    .map((kind) =>
+      relatedLineOf(main, entryId(sha256, shop, kind, Object(main.data).orderId), STATING_EVENTS[kind]),
     );
 }
 
@@ -108,7 +108,10 @@ export function reversalOf(given: SaleReport & { readonly refund: ReportedRefund
 }
 
 /** Returns a stored order as it is after its deletion: cancelled, and without any money that its shop states. */
-export function deletedOrderOf({ orderId, amount, atMs, line }: Claim, deletedAtMs: number): ReportedOrder {
+export function deletedOrderOf(
+  { orderId, amount, atMs, line }: LedgerEntry,
+  deletedAtMs: number,
+): ReportedOrder {
   return {
     id: orderId!,
     placedAtMs: atMs,
@@ -130,7 +133,7 @@ function orderLines(order: ReportedOrder, idOf: IdOf): Line[] {
   const { id, placedAtMs, currency, totalMinor, paidMinor, refundedMinor, cancelledAtMs, paymentId } = order;
   const items = order.items?.length ? order.items : undefined;
   const itemCount = order.itemCount ?? (items && itemCountOf(items));
-  const head: Line = {
+  const main: Line = {
     id: idOf('order', id),
     type: STATING_EVENTS.order,
     data: {
@@ -142,12 +145,12 @@ function orderLines(order: ReportedOrder, idOf: IdOf): Line[] {
     metadata: paymentId === undefined ? undefined : { paymentReference: paymentId },
     occurredAtMs: placedAtMs,
   };
-  const part = (fact: Fact, amountMinor: number | undefined, atMs: number | undefined): Line => ({
-    ...companionOf(head, idOf(fact, id), STATING_EVENTS[fact], amountMinor),
+  const part = (kind: EntryKind, amountMinor: number | undefined, atMs: number | undefined): Line => ({
+    ...relatedLineOf(main, idOf(kind, id), STATING_EVENTS[kind], amountMinor),
     occurredAtMs: amountMinor === undefined ? undefined : atMs,
   });
   return [
-    head,
+    main,
     ...(paidMinor === undefined ? [] : [part('payment', paidMinor || undefined, placedAtMs)]),
     ...(refundedMinor === undefined
       ? []
@@ -158,24 +161,24 @@ function orderLines(order: ReportedOrder, idOf: IdOf): Line[] {
 
 function paymentLines(payment: ReportedPayment, idOf: IdOf): Line[] {
   const { id, paidAtMs, refundedMinor } = payment;
-  const head = moneyLine('payment', payment, paidAtMs, idOf);
-  if (refundedMinor === undefined) return [head];
-  const refunds = companionOf(head, idOf('refund', id), STATING_EVENTS.refund, refundedMinor || undefined);
-  return [head, { ...refunds, scope: 'payment', occurredAtMs: paidAtMs }];
+  const main = moneyLine('payment', payment, paidAtMs, idOf);
+  if (refundedMinor === undefined) return [main];
+  const refunds = relatedLineOf(main, idOf('refund', id), STATING_EVENTS.refund, refundedMinor || undefined);
+  return [main, { ...refunds, scope: 'payment', occurredAtMs: paidAtMs }];
 }
 
 function moneyLine(
-  fact: Fact,
+  kind: EntryKind,
   money: ReportedPayment & ReportedRefund,
   atMs: number | undefined,
   idOf: IdOf,
 ): Line {
   const { id, amountMinor, currency, orderId, method, paymentId } = money;
   // A provider may number its payments and its refunds alike, so a refund's id must not pass for a payment's.
-  const name = fact === 'refund' ? `refund:${id}` : id;
+  const name = kind === 'refund' ? `refund:${id}` : id;
   return {
-    id: idOf(fact, name),
-    type: STATING_EVENTS[fact],
+    id: idOf(kind, name),
+    type: STATING_EVENTS[kind],
     data: { amount: { amountMinor, currency }, ...(orderId && { orderId }), ...(method && { method }) },
     metadata: {
       paymentReference: paymentId ? `${name} ${paymentId}` : name,

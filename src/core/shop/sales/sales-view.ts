@@ -2,14 +2,14 @@
 
 import { flatMap } from '../../../lib/flat-map.js';
 import { groupBy } from '../../../lib/group-by.js';
-import { type Balance, balancesOf, countedBalancesOf, moneyBalanceOf, ofFact } from './balances.js';
-import { type Claim, isAffirming } from './claim.js';
+import { type Balance, balancesOf, countedBalancesOf, moneyBalanceOf, ofKind } from './balances.js';
+import { isActive, type LedgerEntry } from './claim.js';
 import { correctedCopies } from './corrected-copies.js';
-import { differenceEvents, placementsOf } from './differences.js';
+import { differenceEvents, placedEventsOf } from './differences.js';
 import type { Ledger } from './ledger.js';
 import { itemsEventOf, type OrderValue } from './order-value.js';
 import { best } from './rank.js';
-import { type Fact, NOTE_EVENT, type SaleEvent } from './report.js';
+import { type EntryKind, NOTE_EVENT, type SaleEvent } from './report.js';
 import { type Sale, salesOf } from './same-money.js';
 import { effectOf, isNothing, minorIn, minus, NOTHING, type Sums, sumsOf, total } from './sums.js';
 
@@ -94,18 +94,18 @@ export function* viewsOf(ledger: Ledger, wanted: WantedSales = 'all'): Generator
 }
 
 function voidedIn(
-  { claims }: Sale,
+  { entries }: Sale,
   surplus: readonly SaleEvent[],
   adjustments: readonly SaleEvent[],
 ): SaleEvent[] {
   const voids = adjustments.filter(({ type }) => type === 'order-voided');
-  if (voids.length === 0 && !claims.some(hasVoid)) return [];
-  const placements = new Set(placementsOf(ofFact(claims, 'order')));
+  if (voids.length === 0 && !entries.some(hasVoid)) return [];
+  const placements = new Set(placedEventsOf(ofKind(entries, 'order')));
   for (const _ of voids) placements.delete([...placements].findLast((event) => !surplus.includes(event))!);
-  return eventsOf(claims).filter((event) => event.type === 'order-placed' && !placements.has(event));
+  return eventsOf(entries).filter((event) => event.type === 'order-placed' && !placements.has(event));
 }
 
-function hasVoid({ events }: Claim): boolean {
+function hasVoid({ events }: LedgerEntry): boolean {
   return events.some(({ type }) => type === 'order-voided');
 }
 
@@ -118,19 +118,19 @@ function distinct<Value>(values: readonly Value[]): Value[] {
   return values.every((value) => value === values[0]) ? values.slice(0, 1) : [...new Set(values)];
 }
 
-function eventsOf(claims: readonly Claim[]): SaleEvent[] {
-  return flatMap(claims, ({ events }) => events);
+function eventsOf(entries: readonly LedgerEntry[]): SaleEvent[] {
+  return flatMap(entries, ({ events }) => events);
 }
 
 /** Chooses stored events that add up to the target where it can, because a user's own model may lack corrections. */
 function selectionOf(balance: Balance): Pick<SalesView, 'surplus' | 'adjustments'> {
-  const { claims, target, value, fact } = balance;
-  const all = eventsOf(claims);
+  const { entries, target, value, kind } = balance;
+  const all = eventsOf(entries);
   const lackOf = (events: readonly SaleEvent[]) => minus(target, total(events.map(effectOf)));
   const byStream = (events: readonly SaleEvent[]) => [
     ...groupBy(events, ({ customerId }) => customerId).values(),
   ];
-  const holderIds = new Set(value?.order.heads.map(({ customerId }) => customerId));
+  const holderIds = new Set(value?.order.placings.map(({ customerId }) => customerId));
   const streams = byStream(all);
   const ofOthers = all.filter(({ customerId }) => !holderIds.has(customerId));
   const withoutRepeats = (events: readonly SaleEvent[]) =>
@@ -140,7 +140,7 @@ function selectionOf(balance: Balance): Pick<SalesView, 'surplus' | 'adjustments
   const completed = streams.map((own) => withoutRepeats([...new Set([...own, ...ofOthers])]));
   const kept = best([...completed, ...streams, withoutRepeats(all), all, []], (events) => {
     const { count, amounts } = lackOf(events);
-    const isOfWinner = fact === 'order' && events.some((one) => one.customerId === value?.winner?.customerId);
+    const isOfWinner = kind === 'order' && events.some((one) => one.customerId === value?.winner?.customerId);
     const lackingMinor = amounts.reduce((sum, { amountMinor }) => sum + Math.abs(amountMinor), 0);
     return [
       isNothing(lackOf(events)),
@@ -154,8 +154,8 @@ function selectionOf(balance: Balance): Pick<SalesView, 'surplus' | 'adjustments
   const counting = new Set(kept);
   const surplus = all.filter((event) => !counting.has(event) && event.type !== NOTE_EVENT);
   const owner =
-    claims.findLast((claim) => isAffirming(claim) && claim.events.length > 0) ??
-    claims.find(({ events }) => events.length > 0);
+    entries.findLast((entry) => isActive(entry) && entry.events.length > 0) ??
+    entries.find(({ events }) => events.length > 0);
   if (owner === undefined) return { surplus, adjustments: [] };
   const adjustments = differenceEvents(balance, lackOf(kept), owner).map(({ type, data }) => ({
     ...owner.events[0]!,
@@ -166,12 +166,12 @@ function selectionOf(balance: Balance): Pick<SalesView, 'surplus' | 'adjustments
 }
 
 function ordersOf(sale: Sale, balances: readonly Balance[]): OrderSums[] {
-  const targetOf = (fact: Fact, value?: OrderValue) =>
-    balances.find((one) => one.fact === fact && (value === undefined || one.value === value))?.target ??
+  const targetOf = (kind: EntryKind, value?: OrderValue) =>
+    balances.find((one) => one.kind === kind && (value === undefined || one.value === value))?.target ??
     NOTHING;
   const values: OrderValue[] = [];
-  for (const { fact, value, target: placed } of balances) {
-    if (fact !== 'order') continue;
+  for (const { kind, value, target: placed } of balances) {
+    if (kind !== 'order') continue;
     const { order, winner, currency } = value!;
     const cancelled = targetOf('cancellation', value);
     if (!isNothing(placed) || !isNothing(cancelled))
@@ -180,16 +180,16 @@ function ordersOf(sale: Sale, balances: readonly Balance[]): OrderSums[] {
   const paid = sharesOf('payment', targetOf('payment'), values);
   const refunded = sharesOf('refund', targetOf('refund'), values);
   const sources = distinct(
-    sale.claims.filter(({ move }) => move !== 'out').map((one) => one.source || one.entrance),
+    sale.entries.filter(({ move }) => move !== 'out').map((one) => one.source || one.entrance),
   ).sort();
   return flatMap(values, (value, at) => rowsOf(value, paid[at]!, refunded[at]!, sources));
 }
 
 /** Divides the money of several orders: each gets what its own claims state, and the first gets the rest. */
-function sharesOf(fact: Fact, whole: Sums, values: readonly OrderValue[]): Sums[] {
+function sharesOf(kind: EntryKind, whole: Sums, values: readonly OrderValue[]): Sums[] {
   let rest = whole;
   const others = values.slice(1).map((value) => {
-    const { amounts } = moneyBalanceOf(fact, value.order.claims, [value]).target;
+    const { amounts } = moneyBalanceOf(kind, value.order.entries, [value]).target;
     const share = total(
       amounts.map(({ amountMinor, currency }) =>
         sumsOf({ amountMinor: Math.min(amountMinor, minorIn(rest, currency)), currency }),
@@ -203,14 +203,14 @@ function sharesOf(fact: Fact, whole: Sums, values: readonly OrderValue[]): Sums[
 
 function rowsOf(value: OrderValue, paid: Sums, refunded: Sums, sources: readonly string[]): OrderSums[] {
   const { order, winner, placed, cancelled } = value;
-  const placements = placementsOf(order.heads);
+  const placements = placedEventsOf(order.placings);
   const placement = placements.find(({ customerId }) => customerId === winner?.customerId) ?? placements[0];
-  const head = order.heads.find(({ events }) => events.includes(placement!)) ?? winner ?? order.claims[0]!;
-  const cancellation =
-    cancelled.count > 0 ? ofFact(order.claims, 'cancellation').find(isAffirming) : undefined;
+  const placing =
+    order.placings.find(({ events }) => events.includes(placement!)) ?? winner ?? order.entries[0]!;
+  const cancellation = cancelled.count > 0 ? ofKind(order.entries, 'cancellation').find(isActive) : undefined;
   const amounts = flatMap([placed, cancelled, paid, refunded], (sums) => sums.amounts);
   const currencies = distinct([
-    value.currency ?? head.amount?.currency ?? amounts[0]?.currency,
+    value.currency ?? placing.amount?.currency ?? amounts[0]?.currency,
     ...amounts.map(({ currency }) => currency),
   ]);
   return currencies.map((currency, at) => {
@@ -218,10 +218,10 @@ function rowsOf(value: OrderValue, paid: Sums, refunded: Sums, sources: readonly
     const cancelledMinor = minorIn(cancelled, currency);
     const refundedMinor = minorIn(refunded, currency);
     return {
-      id: head.orderId,
-      shop: order.heads.find(({ shop }) => shop !== undefined)?.shop,
-      customerId: head.customerId,
-      placedAtMs: winner && (order.heads.find(({ atMs }) => atMs !== undefined) ?? head).seenAtMs,
+      id: placing.orderId,
+      shop: order.placings.find(({ shop }) => shop !== undefined)?.shop,
+      customerId: placing.customerId,
+      placedAtMs: winner && (order.placings.find(({ atMs }) => atMs !== undefined) ?? placing).seenAtMs,
       cancelledAtMs: cancellation?.seenAtMs,
       currency,
       totalMinor,

@@ -39,7 +39,7 @@ export function isPlacedByLedger(stored: SaleEvent, order: NewSaleEvent): boolea
 }
 
 /** Whether the ledger takes the two for one order, whoever has them. */
-export function isTwinLine(stored: SaleEvent, order: NewSaleEvent): boolean {
+export function isCopyOfLine(stored: SaleEvent, order: NewSaleEvent): boolean {
   return isKnownSource(sourceOf(stored)) && linesApartMs(stored, order) <= TIME_TOLERANCE_MS;
 }
 

@@ -2,61 +2,61 @@
 import { flatMap } from '../../../lib/flat-map.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { sorted } from '../../../lib/sorted.js';
-import { type Claim, isCharge, isLoose, referenceName, voiceOf } from './claim.js';
-import { CLAIMS_PER_REFERENCE_MAX, momentKey } from './claim-index.js';
+import { isAdHoc, isCharge, type LedgerEntry, referenceName, sourceGroupOf } from './claim.js';
+import { ENTRIES_PER_REFERENCE_MAX, momentKey } from './claim-index.js';
 import { isUnique } from './evidence.js';
 import { best, compareRanks } from './rank.js';
 import { isMoney } from './report.js';
-import { areOtherShops, isHead, type Order, Orders } from './same-order.js';
+import { areOtherShops, type Order, Orders, placesOrder } from './same-order.js';
 
 /** Orders with their money. A sale has several orders if one charge paid them all, and none if a charge names none. */
 export interface Sale {
   readonly orders: readonly Order[];
-  readonly claims: readonly Claim[];
+  readonly entries: readonly LedgerEntry[];
 }
 
 /** Groups claims. The result depends on the set of claims, and not on their order. */
-export function salesOf(unsorted: readonly Claim[]): Sale[] {
-  const claims = sorted(unsorted, compareByTime);
-  const orders = new Orders(claims);
-  const charges: Claim[] = [];
-  for (const claim of claims) {
-    if (needsEvidence(claim)) charges.push(claim);
-    else if (!isHead(claim)) orders.orderFor(claim, claim.numbers[0]).claims.push(claim);
+export function salesOf(unsorted: readonly LedgerEntry[]): Sale[] {
+  const entries = sorted(unsorted, compareByTime);
+  const orders = new Orders(entries);
+  const charges: LedgerEntry[] = [];
+  for (const entry of entries) {
+    if (needsEvidence(entry)) charges.push(entry);
+    else if (!placesOrder(entry)) orders.orderFor(entry, entry.numbers[0]).entries.push(entry);
   }
-  if (charges.length === 0 && orders.all.length === 1) return [{ orders: orders.all, claims }];
+  if (charges.length === 0 && orders.all.length === 1) return [{ orders: orders.all, entries }];
   const sets = new DisjointSets();
-  for (const order of orders.all) sets.join([order, ...order.claims]);
+  for (const order of orders.all) sets.join([order, ...order.entries]);
   joinCharges(charges, orders, sets);
-  const byId = groupBy(claims, ({ id, customerId }) => id + customerId);
-  for (const claim of claims)
-    for (const id of claim.sameAs) sets.join([claim, ...(byId.get(id + claim.customerId) ?? [])]);
+  const byId = groupBy(entries, ({ id, customerId }) => id + customerId);
+  for (const entry of entries)
+    for (const id of entry.sameAs) sets.join([entry, ...(byId.get(id + entry.customerId) ?? [])]);
   const ordersBySet = groupBy(orders.all, (order) => sets.find(order));
   return Array.from(
-    groupBy(claims, (claim) => sets.find(claim)),
-    ([set, own]) => ({ orders: ordersBySet.get(set) ?? [], claims: own }),
+    groupBy(entries, (entry) => sets.find(entry)),
+    ([set, own]) => ({ orders: ordersBySet.get(set) ?? [], entries: own }),
   );
 }
 
-function compareByTime(one: Claim, other: Claim): number {
-  const tie = ({ customerId, first, id }: Claim) => [customerId, first.revision, id];
+function compareByTime(one: LedgerEntry, other: LedgerEntry): number {
+  const tie = ({ customerId, first, id }: LedgerEntry) => [customerId, first.revision, id];
   return one.seenAtMs - other.seenAtMs || compareRanks(tie(one), tie(other));
 }
 
 /** Whether references and mentions decide where a claim belongs, instead of its order id. */
-function needsEvidence(claim: Claim): boolean {
-  if (!isMoney(claim.fact)) return false;
-  return claim.key === undefined || isCharge(claim) || (isLoose(claim) && claim.references.length > 0);
+function needsEvidence(entry: LedgerEntry): boolean {
+  if (!isMoney(entry.kind)) return false;
+  return entry.key === undefined || isCharge(entry) || (isAdHoc(entry) && entry.references.length > 0);
 }
 
-function joinCharges(charges: readonly Claim[], orders: Orders, sets: DisjointSets): void {
+function joinCharges(charges: readonly LedgerEntry[], orders: Orders, sets: DisjointSets): void {
   for (const same of groupBy(charges, (one) =>
-    isLoose(one) ? (momentKey(one) ?? one) : one.source + one.id,
+    isAdHoc(one) ? (momentKey(one) ?? one) : one.source + one.id,
   ).values())
     sets.join(same);
   // Programs may give unrelated payments one reference, so it joins loose claims only if they have no order id.
   for (const [reference, same] of byReference(charges)) {
-    const nameOf = (one: Claim) =>
+    const nameOf = (one: LedgerEntry) =>
       `${referenceName(one, reference)}\0${isUnique(reference) ? '' : one.source}`;
     const [first = [], ...others] = groupBy(same.filter(isCharge), nameOf).values();
     sets.join([
@@ -65,41 +65,41 @@ function joinCharges(charges: readonly Claim[], orders: Orders, sets: DisjointSe
     ]);
     for (const other of others) sets.join(other);
   }
-  const ofOrders = byReference(flatMap(orders.all, ({ claims }) => claims));
+  const ofOrders = byReference(flatMap(orders.all, ({ entries }) => entries));
   const ofStream = groupBy(
-    flatMap(orders.all, ({ claims }) => claims),
+    flatMap(orders.all, ({ entries }) => entries),
     ({ id, customerId }) => id + customerId,
   );
-  for (const charge of groupBy(charges, (claim) => sets.find(claim)).values()) {
-    const payment = charge.find(({ fact, move }) => fact === 'payment' && move !== 'out') ?? charge[0]!;
+  for (const charge of groupBy(charges, (entry) => sets.find(entry)).values()) {
+    const payment = charge.find(({ kind, move }) => kind === 'payment' && move !== 'out') ?? charge[0]!;
     const linked = charge.flatMap(({ sameAs, customerId }) =>
       sameAs.flatMap((id) => ofStream.get(id + customerId) ?? []),
     );
     const naming = charge
       .flatMap(({ references }) => references.flatMap((reference) => ofOrders.get(reference) ?? []))
-      .filter((claim) => voiceOf(claim) !== voiceOf(payment) && mayPay(payment, claim));
+      .filter((entry) => sourceGroupOf(entry) !== sourceGroupOf(payment) && mayPay(payment, entry));
     // A charge pays the orders of one shop.
     const nearest = best(naming, ({ seenAtMs }) => [-Math.abs(seenAtMs - payment.seenAtMs)]);
-    const proven = [...linked, ...naming.filter((claim) => !areOtherShops(claim, nearest!))];
+    const proven = [...linked, ...naming.filter((entry) => !areOtherShops(entry, nearest!))];
     const numbers = new Set(charge.flatMap(({ numbers }) => numbers));
-    for (const claim of proven) numbers.delete(claim.numbers[0]!);
+    for (const entry of proven) numbers.delete(entry.numbers[0]!);
     sets.join([payment, ...proven, ...Array.from(numbers, (number) => orders.orderFor(payment, number))]);
   }
 }
 
 /** A provider's file may have a `--source` that names no shop, but the shop of a report is binding. */
-export function mayPay(charge: Claim, ofOrder: Claim): boolean {
+export function mayPay(charge: LedgerEntry, ofOrder: LedgerEntry): boolean {
   return charge.entrance !== 'report' || !areOtherShops(charge, ofOrder);
 }
 
-function byReference(claims: readonly Claim[]): Map<string, Claim[]> {
-  const pairs = flatMap(claims, (claim) => claim.references.map((reference) => ({ reference, claim })));
-  const sharing = new Map<string, Claim[]>();
+function byReference(entries: readonly LedgerEntry[]): Map<string, LedgerEntry[]> {
+  const pairs = flatMap(entries, (entry) => entry.references.map((reference) => ({ reference, entry })));
+  const sharing = new Map<string, LedgerEntry[]>();
   for (const [reference, same] of groupBy(pairs, ({ reference }) => reference))
-    if (same.length <= CLAIMS_PER_REFERENCE_MAX)
+    if (same.length <= ENTRIES_PER_REFERENCE_MAX)
       sharing.set(
         reference,
-        same.map(({ claim }) => claim),
+        same.map(({ entry }) => entry),
       );
   return sharing;
 }

@@ -2,7 +2,7 @@
 import { groupBy } from '../../../lib/group-by.js';
 import { sorted } from '../../../lib/sorted.js';
 import { isShop } from '../vendors.js';
-import { type Claim, isLoose, isManual, timeApartMs } from './claim.js';
+import { isAdHoc, isManual, type LedgerEntry, timeApartMs } from './claim.js';
 import { best, compareRanks, type Rank } from './rank.js';
 import { isSameMoney } from './sums.js';
 import { Timeline } from './timeline.js';
@@ -16,15 +16,15 @@ export const SAME_PAYMENT_WITHIN_MS = 27 * DAY_MS;
 
 export interface Order {
   /** The claims that place it. Empty while only its payments, refunds or changes are known. */
-  readonly heads: Claim[];
+  readonly placings: LedgerEntry[];
   /** The heads, and all other claims that have its id. */
-  readonly claims: Claim[];
+  readonly entries: LedgerEntry[];
   /** A claim may as well belong to another order with the same number. */
   isDoubtful: boolean;
 }
 
-export function isHead(claim: Claim): boolean {
-  return claim.fact === 'order' && claim.line.role !== 'update' && !isManual(claim);
+export function placesOrder(entry: LedgerEntry): boolean {
+  return entry.kind === 'order' && entry.line.role !== 'update' && !isManual(entry);
 }
 
 /** The orders of some claims, by their number. */
@@ -34,39 +34,44 @@ export class Orders {
   readonly #unplaced = new Map<string | undefined, Order[]>();
 
   /** @param claims in order of time. Only the heads among them are added. */
-  constructor(claims: readonly Claim[]) {
-    const heads = claims.filter(isHead);
-    const undone = heads.length > 1 ? copiesUndoneByHand(claims) : undefined;
+  constructor(entries: readonly LedgerEntry[]) {
+    const placings = entries.filter(placesOrder);
+    const undone = placings.length > 1 ? copiesUndoneByHand(entries) : undefined;
     // Claims that know their shop come first, so that the others can choose among all orders.
-    for (const head of sorted(heads, (one, other) => vaguenessOf(one) - vaguenessOf(other))) {
-      const rivals = head.key === undefined || undone?.has(head) ? [] : this.#near(head.numbers[0], head);
-      const fitting = rivals.filter((order) => fits(head, order));
-      const order = choose(fitting, (one) => rankForHead(head, one), head) ?? this.#place(head);
-      if (order.heads.length > 0) order.isDoubtful ||= !order.heads.some((other) => areAlike(head, other));
-      else order.isDoubtful = rivals.some(({ heads }) => heads.every((other) => mayBeCopies(head, other)));
-      order.heads.push(head);
-      order.claims.push(head);
+    for (const placing of sorted(placings, (one, other) => matchingPassOf(one) - matchingPassOf(other))) {
+      const candidates =
+        placing.key === undefined || undone?.has(placing) ? [] : this.#near(placing.numbers[0], placing);
+      const fitting = candidates.filter((order) => fits(placing, order));
+      const order = choose(fitting, (one) => rankForPlacing(placing, one), placing) ?? this.#place(placing);
+      if (order.placings.length > 0)
+        order.isDoubtful ||= !order.placings.some((other) => areAlike(placing, other));
+      else
+        order.isDoubtful = candidates.some(({ placings }) =>
+          placings.every((other) => mayBeCopies(placing, other)),
+        );
+      order.placings.push(placing);
+      order.entries.push(placing);
     }
   }
 
   /** Returns the order with this number that a payment, refund, cancellation or change belongs to. */
-  orderFor(claim: Claim, number: string | undefined): Order {
-    const near = number === undefined ? [] : this.#near(number, claim);
-    const placed = near.filter((order) => mayBelongTo(claim, order));
-    const found = choose(placed, (order) => rankForPart(claim, order), claim);
+  orderFor(entry: LedgerEntry, number: string | undefined): Order {
+    const near = number === undefined ? [] : this.#near(number, entry);
+    const placed = near.filter((order) => mayBelongTo(entry, order));
+    const found = choose(placed, (order) => rankForPart(entry, order), entry);
     if (found !== undefined) return found;
     const unplaced = this.#unplaced.get(number) ?? [];
-    const isOfShop = ({ claims: [first] }: Order) => first === undefined || !areOtherShops(first, claim);
+    const isOfShop = ({ entries: [first] }: Order) => first === undefined || !areOtherShops(first, entry);
     const order = unplaced.find(isOfShop) ?? this.#newOrder();
     if (!unplaced.includes(order)) this.#unplaced.set(number, [...unplaced, order]);
     return order;
   }
 
-  #near(number: string | undefined, { seenAtMs }: Claim): Order[] {
+  #near(number: string | undefined, { seenAtMs }: LedgerEntry): Order[] {
     return this.#placed.get(number)?.nearest(seenAtMs) ?? [];
   }
 
-  #place({ numbers: [number], seenAtMs }: Claim): Order {
+  #place({ numbers: [number], seenAtMs }: LedgerEntry): Order {
     const order = this.#newOrder();
     const timeline = this.#placed.get(number) ?? new Timeline();
     this.#placed.set(number, timeline);
@@ -75,15 +80,19 @@ export class Orders {
   }
 
   #newOrder(): Order {
-    this.all.push({ heads: [], claims: [], isDoubtful: false });
+    this.all.push({ placings: [], entries: [], isDoubtful: false });
     return this.all.at(-1)!;
   }
 }
 
 /** Chooses by the evidence. If that ties, the time decides, and the order is marked as doubtful. */
-function choose(orders: readonly Order[], rankOf: (order: Order) => Rank, claim: Claim): Order | undefined {
-  const byTime = ({ heads }: Order) => {
-    const laterMs = claim.seenAtMs - heads[0]!.seenAtMs;
+function choose(
+  orders: readonly Order[],
+  rankOf: (order: Order) => Rank,
+  entry: LedgerEntry,
+): Order | undefined {
+  const byTime = ({ placings }: Order) => {
+    const laterMs = entry.seenAtMs - placings[0]!.seenAtMs;
     return [laterMs > -SAME_ORDER_WITHIN_MS, -Math.abs(laterMs)];
   };
   const chosen = best(orders, (order) => [...rankOf(order), ...byTime(order)]);
@@ -92,20 +101,23 @@ function choose(orders: readonly Order[], rankOf: (order: Order) => Rank, claim:
   return chosen;
 }
 
-function vaguenessOf({ shop, entrance }: Claim): number {
+function matchingPassOf({ shop, entrance }: LedgerEntry): number {
   return shop !== undefined ? 0 : entrance === 'file' || entrance === 'report' ? 1 : 2;
 }
 
-function fits(head: Claim, { heads }: Order): boolean {
-  return heads.every((other) => mayBeCopies(head, other)) && heads.some((other) => isSameOrder(head, other));
+function fits(placing: LedgerEntry, { placings }: Order): boolean {
+  return (
+    placings.every((other) => mayBeCopies(placing, other)) &&
+    placings.some((other) => isSameOrder(placing, other))
+  );
 }
 
-export function areOtherShops(one: Claim, other: Claim): boolean {
+export function areOtherShops(one: LedgerEntry, other: LedgerEntry): boolean {
   if (one.shop !== undefined && other.shop !== undefined && one.shop !== other.shop) return true;
   return one.source !== other.source && isShop(one.source) && isShop(other.source);
 }
 
-function mayBeCopies(one: Claim, other: Claim): boolean {
+function mayBeCopies(one: LedgerEntry, other: LedgerEntry): boolean {
   if (one.key !== other.key || areOtherShops(one, other)) return false;
   if (one.id === other.id) return true;
   // A source that names one of its shops means another shop when it names none.
@@ -117,91 +129,95 @@ function mayBeCopies(one: Claim, other: Claim): boolean {
 }
 
 /** Within one stream the number is enough, unless the sources disagree on both the total and the time. */
-function isSameOrder(one: Claim, other: Claim): boolean {
-  const lacksTime = ({ atMs, entrance }: Claim) => atMs === undefined || entrance === 'tracking';
+function isSameOrder(one: LedgerEntry, other: LedgerEntry): boolean {
+  const lacksTime = ({ atMs, entrance }: LedgerEntry) => atMs === undefined || entrance === 'tracking';
   return (
     areAlike(one, other) || (one.customerId === other.customerId && (lacksTime(one) || lacksTime(other)))
   );
 }
 
 /** Two shops may number their orders alike, so a match needs more than the number. */
-function areAlike(one: Claim, other: Claim): boolean {
+function areAlike(one: LedgerEntry, other: LedgerEntry): boolean {
   if (one.shop !== undefined && one.shop === other.shop) return true;
   const isUntimed = one.atMs === undefined || other.atMs === undefined;
   if (isUntimed && one.entrance === 'report' && one.source === other.source) return true;
   return shareAmount(one, other) || areClose(one, other);
 }
 
-export function shareAmount(one: Claim, other: Claim): boolean {
+export function shareAmount(one: LedgerEntry, other: LedgerEntry): boolean {
   if (isSameMoney(one.amount, other.amount)) return true;
   return one.amounts.some((amount) => other.amounts.some((another) => isSameMoney(amount, another)));
 }
 
-function areClose(one: Claim, other: Claim, withinMs = SAME_ORDER_WITHIN_MS): boolean {
+function areClose(one: LedgerEntry, other: LedgerEntry, withinMs = SAME_ORDER_WITHIN_MS): boolean {
   return Math.abs(one.seenAtMs - other.seenAtMs) <= withinMs || timeApartMs(one, other) <= withinMs;
 }
 
-function rankForHead(head: Claim, { heads }: Order): Rank {
+function rankForPlacing(placing: LedgerEntry, { placings }: Order): Rank {
   return [
-    heads.some(({ id }) => id === head.id),
-    heads.some((other) => areClose(head, other, SAME_CHECKOUT_WITHIN_MS)),
-    heads.some((other) => areClose(head, other)),
-    heads.some((other) => shareAmount(head, other)),
+    placings.some(({ id }) => id === placing.id),
+    placings.some((other) => areClose(placing, other, SAME_CHECKOUT_WITHIN_MS)),
+    placings.some((other) => areClose(placing, other)),
+    placings.some((other) => shareAmount(placing, other)),
   ];
 }
 
-function areSiblings(one: Claim, other: Claim): boolean {
-  const isOneWriter = isLoose(one)
-    ? isLoose(other) && one.entrance === other.entrance
+function haveSameWriter(one: LedgerEntry, other: LedgerEntry): boolean {
+  const isOneWriter = isAdHoc(one)
+    ? isAdHoc(other) && one.entrance === other.entrance
     : one.source === other.source;
   return isOneWriter && one.customerId === other.customerId;
 }
 
-function mayBelongTo(claim: Claim, { heads }: Order): boolean {
-  if (claim.key === undefined) return true;
-  if (claim.key !== heads[0]!.key && claim.references.length === 0) return false;
-  if (!isLoose(claim)) return !heads.some((head) => areOtherShops(head, claim));
-  const isLongBefore = ({ atMs, entrance }: Claim) =>
-    entrance !== 'tracking' && atMs !== undefined && claim.seenAtMs < atMs - SAME_PAYMENT_WITHIN_MS;
-  return heads.some((head) => areSiblings(head, claim) || !isLongBefore(head));
+function mayBelongTo(entry: LedgerEntry, { placings }: Order): boolean {
+  if (entry.key === undefined) return true;
+  if (entry.key !== placings[0]!.key && entry.references.length === 0) return false;
+  if (!isAdHoc(entry)) return !placings.some((placing) => areOtherShops(placing, entry));
+  const isLongBefore = ({ atMs, entrance }: LedgerEntry) =>
+    entrance !== 'tracking' && atMs !== undefined && entry.seenAtMs < atMs - SAME_PAYMENT_WITHIN_MS;
+  return placings.some((placing) => haveSameWriter(placing, entry) || !isLongBefore(placing));
 }
 
-function rankForPart(claim: Claim, { heads, claims }: Order): Rank {
-  const siblings = heads.filter((head) => areSiblings(head, claim));
+function rankForPart(entry: LedgerEntry, { placings, entries }: Order): Rank {
+  const ofSameWriter = placings.filter((placing) => haveSameWriter(placing, entry));
   // A shop's file has one line for each fact of an order.
-  const isRival = (other: Claim) =>
-    other.fact === claim.fact && other.entrance === claim.entrance && areSiblings(other, claim);
+  const isSameKindOfLine = (other: LedgerEntry) =>
+    other.kind === entry.kind && other.entrance === entry.entrance && haveSameWriter(other, entry);
   // A message that a link has brought here came from a customer who did not have the order yet.
-  const isForeign = ({ entrance, move }: Claim) => entrance === 'tracking' && move === 'in';
-  const isAtHome = (head: Claim) =>
-    (head.customerId === claim.customerId && !isForeign(head)) !== isForeign(claim);
-  const earlier = isLoose(claim) ? siblings.filter(({ first }) => first.revision < claim.first.revision) : [];
+  const wasRedirected = ({ entrance, move }: LedgerEntry) => entrance === 'tracking' && move === 'in';
+  const isOfSender = (placing: LedgerEntry) =>
+    (placing.customerId === entry.customerId && !wasRedirected(placing)) !== wasRedirected(entry);
+  const earlier = isAdHoc(entry)
+    ? ofSameWriter.filter(({ first }) => first.revision < entry.first.revision)
+    : [];
   return [
-    claim.scope !== 'order' || !claims.some(isRival),
-    claim.shop !== undefined && heads.some(({ shop }) => shop === claim.shop),
-    !isForeign(claim) && siblings.some(({ shop }) => shop === claim.shop),
-    !isForeign(claim) && siblings.length > 0,
-    claim.key !== undefined && heads.some(isAtHome),
-    earlier.some(({ orderId }) => orderId === claim.orderId),
+    entry.scope !== 'order' || !entries.some(isSameKindOfLine),
+    entry.shop !== undefined && placings.some(({ shop }) => shop === entry.shop),
+    !wasRedirected(entry) && ofSameWriter.some(({ shop }) => shop === entry.shop),
+    !wasRedirected(entry) && ofSameWriter.length > 0,
+    entry.key !== undefined && placings.some(isOfSender),
+    earlier.some(({ orderId }) => orderId === entry.orderId),
     earlier[0]?.first.revision ?? -1,
-    heads.some((head) => shareAmount(head, claim)),
+    placings.some((placing) => shareAmount(placing, entry)),
   ];
 }
 
 /** Somebody who saw an order twice may have cancelled or corrected one copy. Voiding it would subtract it again. */
-function copiesUndoneByHand(claims: readonly Claim[]): Set<Claim> {
-  const undone = new Set<Claim>();
-  for (const own of groupBy(claims, ({ customerId, key }) => `${key}\0${customerId}`).values()) {
-    const placing = own.filter((claim) => isHead(claim) && claim.events[0]?.type === 'order-placed');
-    const isVoided = own.some((one) => isHead(one) && one.events.some(({ type }) => type === 'order-voided'));
-    if (placing.length !== 2 || isVoided || !mayBeCopies(placing[0]!, placing[1]!)) continue;
-    const copy = best(placing, ({ first }) => [first.revision])!;
-    const undoes = ({ entrance, fact, first, amount, line }: Claim) =>
+function copiesUndoneByHand(entries: readonly LedgerEntry[]): Set<LedgerEntry> {
+  const undone = new Set<LedgerEntry>();
+  for (const own of groupBy(entries, ({ customerId, key }) => `${key}\0${customerId}`).values()) {
+    const placedTwice = own.filter((entry) => placesOrder(entry) && entry.events[0]?.type === 'order-placed');
+    const isVoided = own.some(
+      (one) => placesOrder(one) && one.events.some(({ type }) => type === 'order-voided'),
+    );
+    if (placedTwice.length !== 2 || isVoided || !mayBeCopies(placedTwice[0]!, placedTwice[1]!)) continue;
+    const copy = best(placedTwice, ({ first }) => [first.revision])!;
+    const undoes = ({ entrance, kind, first, amount, line }: LedgerEntry) =>
       entrance === 'append' &&
       first.revision > copy.first.revision &&
-      (fact === 'cancellation' || line.type === 'order-voided' || line.type === 'order-corrected') &&
-      placing.some((head) => head.amount?.amountMinor === Math.abs(amount?.amountMinor ?? 0));
-    if (own.some(undoes)) for (const head of placing) undone.add(head);
+      (kind === 'cancellation' || line.type === 'order-voided' || line.type === 'order-corrected') &&
+      placedTwice.some((placing) => placing.amount?.amountMinor === Math.abs(amount?.amountMinor ?? 0));
+    if (own.some(undoes)) for (const placing of placedTwice) undone.add(placing);
   }
   return undone;
 }

@@ -1,6 +1,6 @@
 import type { OrderItem } from '../customer-events.js';
-import { type Claim, countedBy, isAffirming, isManual } from './claim.js';
-import { CLAIMS_PER_SALE_MAX } from './decision.js';
+import { countedBy, isActive, isManual, type LedgerEntry } from './claim.js';
+import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import type { Ledger } from './ledger.js';
 import { itemsEventOf, itemsIn, orderValueOf } from './order-value.js';
 import { salesOf } from './same-money.js';
@@ -8,32 +8,32 @@ import { quoteIn } from './stored-report.js';
 import type { Sums } from './sums.js';
 
 /** What else a stream has of a stored claim's sale. */
-export interface Standing {
+export interface SaleSummary {
   /** Only undated lines of one source make up the sale, and the claim was stored as it was given. */
-  readonly isAlone: boolean;
+  readonly isSingleSource: boolean;
   /** The current items of its order. */
   readonly items: readonly OrderItem[] | undefined;
   readonly cancelled: Sums;
   /** Its own source's claims to the order and to its payment. */
-  readonly order: Claim | undefined;
-  readonly payment: Claim | undefined;
+  readonly order: LedgerEntry | undefined;
+  readonly payment: LedgerEntry | undefined;
 }
 
-export function standingOf(claim: Claim, { index }: Ledger): Standing {
-  const sales = salesOf(index.around([claim], CLAIMS_PER_SALE_MAX) ?? [claim]);
-  const sale = sales.find(({ claims }) => claims.includes(claim))!;
-  const order = sale.orders.find(({ claims }) => claims.includes(claim));
-  const claims = order?.claims ?? [];
-  const isOwn = (one: Claim) => one.source === claim.source && one.entrance === claim.entrance;
-  const isAsGiven = quoteIn(claim.events[0]?.metadata ?? {}) === undefined && claim.move === undefined;
-  const itemsEvent = order && claim.fact === 'order' ? itemsEventOf(orderValueOf(order)) : undefined;
-  const own = claims.filter((one) => isOwn(one) && isAffirming(one));
+export function summaryOf(entry: LedgerEntry, { index }: Ledger): SaleSummary {
+  const sales = salesOf(index.around([entry], ENTRIES_PER_SALE_MAX) ?? [entry]);
+  const sale = sales.find(({ entries }) => entries.includes(entry))!;
+  const order = sale.orders.find(({ entries }) => entries.includes(entry));
+  const entries = order?.entries ?? [];
+  const isOwn = (one: LedgerEntry) => one.source === entry.source && one.entrance === entry.entrance;
+  const isAsGiven = quoteIn(entry.events[0]?.metadata ?? {}) === undefined && entry.move === undefined;
+  const itemsEvent = order && entry.kind === 'order' ? itemsEventOf(orderValueOf(order)) : undefined;
+  const own = entries.filter((one) => isOwn(one) && isActive(one));
   return {
-    isAlone:
-      isAsGiven && sale.claims.every((one) => isManual(one) || (isOwn(one) && one.asOfMs === undefined)),
+    isSingleSource:
+      isAsGiven && sale.entries.every((one) => isManual(one) || (isOwn(one) && one.asOfMs === undefined)),
     items: itemsEvent && itemsIn(itemsEvent),
-    cancelled: countedBy(claims.filter(({ fact }) => fact === 'cancellation')),
-    order: own.find(({ fact }) => fact === 'order'),
-    payment: own.find(({ fact }) => fact === 'payment'),
+    cancelled: countedBy(entries.filter(({ kind }) => kind === 'cancellation')),
+    order: own.find(({ kind }) => kind === 'order'),
+    payment: own.find(({ kind }) => kind === 'payment'),
   };
 }

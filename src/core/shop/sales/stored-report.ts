@@ -3,10 +3,10 @@ import { z } from 'zod';
 import { CORRECTED_TO_FIELD } from '../../names.js';
 import { TRACKING_SOURCE } from '../../write-keys.js';
 import { isKnownSource, sourceOf } from '../vendors.js';
-import { type Claim, defaultScope } from './claim.js';
+import { defaultScope, type LedgerEntry } from './claim.js';
 import { isDerivedId } from './derived-ids.js';
 import {
-  factOf,
+  entryKindOf,
   isMoney,
   isStating,
   type Line,
@@ -50,7 +50,7 @@ export interface StoredReport extends Report {
   readonly isNamed: boolean;
   /** Whether the statement stands in the metadata, and may differ from the event. */
   readonly isQuoted: boolean;
-  readonly isMend: boolean;
+  readonly isRepair: boolean;
 }
 
 export function storedReportOf(event: SaleEvent): StoredReport {
@@ -74,7 +74,7 @@ export function storedReportOf(event: SaleEvent): StoredReport {
     role: reported?.role,
   };
   const others = reported?.also?.map(({ id, type, scope, minor }) => ({
-    ...companionOf(line, id, type, minor),
+    ...relatedLineOf(line, id, type, minor),
     scope,
   }));
   return {
@@ -86,7 +86,7 @@ export function storedReportOf(event: SaleEvent): StoredReport {
     lines: others === undefined ? [line] : [line, ...others],
     isNamed: reported !== undefined,
     isQuoted: quote !== undefined,
-    isMend: reported?.by === 'ledger',
+    isRepair: reported?.by === 'ledger',
   };
 }
 
@@ -97,11 +97,11 @@ export function quoteIn(metadata: Metadata): Pick<Line, 'type' | 'data'> | undef
 }
 
 /** Returns a further statement about the order or payment of `head`. Without an amount, it says that there is none. */
-export function companionOf(head: Line, id: string, type: string, amountMinor?: number): Line {
-  const { orderId, itemCount } = Object(head.data);
-  const { source, paymentReference, deletedByMs } = head.metadata ?? {};
-  const amount = { amountMinor: amountMinor ?? 0, currency: moneyIn(head.data)?.currency };
-  const sums = isMoney(factOf(type)!)
+export function relatedLineOf(main: Line, id: string, type: string, amountMinor?: number): Line {
+  const { orderId, itemCount } = Object(main.data);
+  const { source, paymentReference, deletedByMs } = main.metadata ?? {};
+  const amount = { amountMinor: amountMinor ?? 0, currency: moneyIn(main.data)?.currency };
+  const sums = isMoney(entryKindOf(type)!)
     ? { amount }
     : { ...(itemCount !== undefined && { itemCount }), total: amount };
   return {
@@ -109,7 +109,7 @@ export function companionOf(head: Line, id: string, type: string, amountMinor?: 
     type,
     data: { ...(orderId !== undefined && { orderId }), ...sums },
     metadata: evidenceIn(
-      factOf(head.type) === 'order' ? { source, paymentReference, deletedByMs } : head.metadata,
+      entryKindOf(main.type) === 'order' ? { source, paymentReference, deletedByMs } : main.metadata,
     ),
     role: amountMinor === undefined ? 'none' : undefined,
   };
@@ -140,21 +140,25 @@ export function evidenceIn({
  * Returns the metadata from which `storedReportOf` reads the claim's statement. It is empty if the event and its append
  * id say everything.
  */
-export function statementOf(claim: Claim, isQuoted: boolean, companions: readonly Claim[]): Metadata {
-  const { id, entrance, shop, asOfMs, move, line } = claim;
+export function reportMetadataOf(
+  entry: LedgerEntry,
+  isQuoted: boolean,
+  embedded: readonly LedgerEntry[],
+): Metadata {
+  const { id, entrance, shop, asOfMs, move, line } = entry;
   const isTracked = entrance === 'tracking';
-  const also = companions.map((one) =>
+  const also = embedded.map((one) =>
     withoutAbsent({
       id: one.id,
       type: one.line.type,
-      scope: unusualScope(one, claim),
+      scope: unusualScope(one, entry),
       minor: one.line.role === 'none' ? undefined : one.amount?.amountMinor,
     }),
   );
   const details = withoutAbsent({
     shop,
     asOfMs: isTracked && !isQuoted ? undefined : asOfMs,
-    scope: unusualScope(claim, claim),
+    scope: unusualScope(entry, entry),
     role: line.role,
     move: isTracked || move === 'out' ? move : undefined,
     open: line.open,
@@ -163,29 +167,29 @@ export function statementOf(claim: Claim, isQuoted: boolean, companions: readonl
   // Whoever moves a claim appends under another id than the claim's own.
   const isNamed = Object.keys(details).length > 0 || move !== undefined;
   return {
-    ...(isQuoted && { [CORRECTED_TO_FIELD]: [quoteOf(claim)] }),
+    ...(isQuoted && { [CORRECTED_TO_FIELD]: [quoteOf(entry)] }),
     ...(isNamed && { [REPORTED_FIELD]: { id, by: entrance, ...details } }),
   };
 }
 
 /** Returns the metadata of an event that mends a claim's sums. */
-export function mendOf({ id, source }: Claim): Metadata {
+export function repairMetadataOf({ id, source }: LedgerEntry): Metadata {
   return { ...(source !== '' && { source }), [REPORTED_FIELD]: { id, by: 'ledger' } };
 }
 
 /** The items have their own event. Earlier releases recognise a charge that has moved by its amount of zero. */
-function quoteOf({ line, move, fact, amount, asOfMs, events }: Claim): Pick<Line, 'type' | 'data'> {
+function quoteOf({ line, move, kind, amount, asOfMs, events }: LedgerEntry): Pick<Line, 'type' | 'data'> {
   const { items: _, ...all } = Object(line.data);
   const { orderId, itemCount, total, method } = all;
   // A dated statement comes again and again, and must not bring redacted text back.
   const isRestated = asOfMs !== undefined && events.length > 0;
   const data = isRestated ? withoutAbsent({ orderId, itemCount, total, amount: all.amount, method }) : all;
-  if (move === 'out' && isMoney(fact)) data.amount = { ...amount, amountMinor: 0 };
+  if (move === 'out' && isMoney(kind)) data.amount = { ...amount, amountMinor: 0 };
   return { type: line.type, data };
 }
 
-function unusualScope({ scope, fact }: Claim, head: Claim) {
-  return scope === defaultScope(head, fact) ? undefined : scope;
+function unusualScope({ scope, kind }: LedgerEntry, main: LedgerEntry) {
+  return scope === defaultScope(main, kind) ? undefined : scope;
 }
 
 function withoutAbsent(fields: Metadata): Metadata {

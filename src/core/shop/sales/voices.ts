@@ -1,10 +1,10 @@
 /** Adds up the claims of one voice. */
 import { groupBy } from '../../../lib/group-by.js';
 import {
-  type Claim,
-  isAffirming,
-  isLoose,
+  isActive,
+  isAdHoc,
   isReversal,
+  type LedgerEntry,
   rankByDate,
   referenceName,
   statedBy,
@@ -18,8 +18,8 @@ import { Timeline } from './timeline.js';
 const STRIPE_DISPUTE = /^refund:(?:dp|du|pdp)_/;
 
 /** Keeps one of the claims that a source has made about the same thing, in several streams or through two entrances. */
-export function latestOfEach(claims: readonly Claim[]): Claim[] {
-  const present = claims.filter(({ move }) => move !== 'out');
+export function latestOfEach(entries: readonly LedgerEntry[]): LedgerEntry[] {
+  const present = entries.filter(({ move }) => move !== 'out');
   if (present.length < 2) return present;
   // One report may name a payment by its charge, and another by the payment intent that the charge refers to.
   const ownIds = new Map(
@@ -27,41 +27,44 @@ export function latestOfEach(claims: readonly Claim[]): Claim[] {
       others.map((other) => [scope + other, own!]),
     ),
   );
-  const nameOf = (claim: Claim) => {
+  const nameOf = (entry: LedgerEntry) => {
     const {
       source,
       scope,
       key,
       references: [own],
       id,
-    } = claim;
-    if (isLoose(claim) || (scope !== 'order' && own === undefined)) return source + id;
-    return `${source} ${scope} ${scope === 'order' ? key : referenceName(claim, ownIds.get(scope + own) ?? own!)}`;
+    } = entry;
+    if (isAdHoc(entry) || (scope !== 'order' && own === undefined)) return source + id;
+    return `${source} ${scope} ${scope === 'order' ? key : referenceName(entry, ownIds.get(scope + own) ?? own!)}`;
   };
   // Lines of files in one stream are told apart by their ids alone.
-  const areLines = (same: readonly Claim[]) =>
+  const areLines = (same: readonly LedgerEntry[]) =>
     same.every(({ entrance, customerId }) => entrance === 'file' && customerId === same[0]!.customerId);
   const byId = Array.from(groupBy(present, ({ source, id }) => source + id).values(), latestOf);
   return [...groupBy(byId, nameOf).values()].flatMap((same) => (areLines(same) ? same : latestOf(same)));
 }
 
 /** An undated export has running sums, so the highest is the latest. */
-function latestOf(same: readonly Claim[]): Claim {
+function latestOf(same: readonly LedgerEntry[]): LedgerEntry {
   const dated = best(same, rankByDate)!;
-  const rivals = same.filter((claim) => claim === dated || mayBeNewer(claim, dated));
-  return best(rivals, (claim) => rankByDate(claim).slice(1))!;
+  const candidates = same.filter((entry) => entry === dated || mayBeNewer(entry, dated));
+  return best(candidates, (entry) => rankByDate(entry).slice(1))!;
 }
 
 /** An undated statement is known to be older only if it was stored before the other's date. */
-export function mayBeNewer(undated: Claim, { asOfMs = Number.NEGATIVE_INFINITY }: Claim): boolean {
+export function mayBeNewer(
+  undated: LedgerEntry,
+  { asOfMs = Number.NEGATIVE_INFINITY }: LedgerEntry,
+): boolean {
   return undated.asOfMs === undefined && undated.changed.recordedAtMs > asOfMs;
 }
 
 /** A provider may state the sum of a payment's refunds, and each refund too. */
-export function providerSums(claims: readonly Claim[], payments: readonly Claim[]): Sums {
-  const running = claims.filter(({ scope }) => scope === 'payment');
-  if (running.length === 0) return sumOf(claims);
-  const singles = claims.filter(({ scope }) => scope !== 'payment');
+export function providerSums(entries: readonly LedgerEntry[], payments: readonly LedgerEntry[]): Sums {
+  const running = entries.filter(({ scope }) => scope === 'payment');
+  if (running.length === 0) return sumOf(entries);
+  const singles = entries.filter(({ scope }) => scope !== 'payment');
   const parts = groupBy(singles, (single) =>
     running.find(({ references }) => shares(references, single.references)),
   );
@@ -72,14 +75,18 @@ export function providerSums(claims: readonly Claim[], payments: readonly Claim[
 }
 
 /** Stripe's sum of refunds leaves out a lost dispute, unless an import has added it. A bank may dispute the refunded part too. */
-function refundsOfPayment(sum: Claim, parts: readonly Claim[], payments: readonly Claim[]): Sums {
+function refundsOfPayment(
+  sum: LedgerEntry,
+  parts: readonly LedgerEntry[],
+  payments: readonly LedgerEntry[],
+): Sums {
   const running = parts.filter(isReversal).reduce((rest, reversal) => {
     const part = sumsOf({ ...reversal.amount!, amountMinor: reversedMinorOf(sum, reversal) });
     const left = minus(rest, part);
     return left.amounts.every(({ amountMinor }) => amountMinor > 0) ? left : rest;
   }, statedBy(sum));
   const stated = highest([running, sumOf(parts)]);
-  const disputes = parts.filter((part) => isDispute(part) && isAffirming(part));
+  const disputes = parts.filter((part) => isDispute(part) && isActive(part));
   if (disputes.length === 0 || hasDispute(sum)) return stated;
   const both = plus(running, sumOf(disputes));
   const paid = highest(
@@ -92,7 +99,7 @@ function refundsOfPayment(sum: Claim, parts: readonly Claim[], payments: readonl
 }
 
 /** Returns the part of a sum that a reversal takes back. Only a sum from before the reversal's end can include it. */
-function reversedMinorOf(sum: Claim, reversal: Claim): number {
+function reversedMinorOf(sum: LedgerEntry, reversal: LedgerEntry): number {
   const { atMs: beganAtMs = 0, asOfMs: endedAtMs = 0, amount } = reversal;
   const { asOfMs } = sum;
   if (isDispute(reversal)) {
@@ -108,36 +115,39 @@ function reversedMinorOf(sum: Claim, reversal: Claim): number {
 }
 
 /** Whether an undated sum may include a refund that has failed. */
-export function mayIncludeFailed(sum: Claim, claims: readonly Claim[]): boolean {
-  if (sum.scope !== 'payment' || sum.asOfMs !== undefined || !isAffirming(sum)) return false;
-  return claims.some((one) => isReversal(one) && !isDispute(one) && shares(one.references, sum.references));
+export function mayIncludeFailed(sum: LedgerEntry, entries: readonly LedgerEntry[]): boolean {
+  if (sum.scope !== 'payment' || sum.asOfMs !== undefined || !isActive(sum)) return false;
+  return entries.some((one) => isReversal(one) && !isDispute(one) && shares(one.references, sum.references));
 }
 
-function isDispute({ references: [own = ''] }: Claim): boolean {
+function isDispute({ references: [own = ''] }: LedgerEntry): boolean {
   return STRIPE_DISPUTE.test(own);
 }
 
-function hasDispute({ line, amount }: Claim): boolean {
+function hasDispute({ line, amount }: LedgerEntry): boolean {
   return amount !== undefined && line.metadata?.sumWithDispute === amount.amountMinor;
 }
 
-function sumOf(claims: readonly Claim[]): Sums {
-  return total(claims.map(statedBy));
+function sumOf(entries: readonly LedgerEntry[]): Sums {
+  return total(entries.map(statedBy));
 }
 
 /**
  * Equal claims count as often as the customer with the most of them has them. Of the customers that each have their own
  * copy of the order, the one with the highest sum counts.
  */
-export function looseSums(all: readonly Claim[], heads: readonly Claim[]): Sums {
+export function adHocSums(all: readonly LedgerEntry[], placings: readonly LedgerEntry[]): Sums {
   if (all.length < 2) return total(all.map(statedBy));
   const dated = all.filter(({ asOfMs }) => asOfMs !== undefined);
-  const claims = withoutEchoes([...all.filter(({ asOfMs }) => asOfMs === undefined), ...latestOfEach(dated)]);
-  const writerOf = ({ customerId, asOfMs }: Claim) =>
+  const entries = withoutDuplicates([
+    ...all.filter(({ asOfMs }) => asOfMs === undefined),
+    ...latestOfEach(dated),
+  ]);
+  const writerOf = ({ customerId, asOfMs }: LedgerEntry) =>
     asOfMs === undefined ? customerId : dated[0]!.customerId;
-  const holders = new Set(heads.map(({ customerId }) => customerId));
+  const holders = new Set(placings.map(({ customerId }) => customerId));
   const sumFor = (holder?: string) => {
-    const own = claims.filter(
+    const own = entries.filter(
       ({ customerId, asOfMs }) => customerId === holder || !holders.has(customerId) || asOfMs !== undefined,
     );
     const equals = groupBy(own, amountName);
@@ -149,23 +159,23 @@ export function looseSums(all: readonly Claim[], heads: readonly Claim[]): Sums 
   return holders.size === 0 ? sumFor() : highestByCurrency(Array.from(holders, sumFor));
 }
 
-function amountName({ line, amount }: Claim): string {
+function amountName({ line, amount }: LedgerEntry): string {
   return `${line.type} ${amount?.amountMinor} ${amount?.currency}`;
 }
 
 /** Drops the claims that repeat an equal one of their stream. Equal instalments stay, because their times differ. */
-function withoutEchoes(claims: readonly Claim[]): Claim[] {
-  const paired = new Set<Claim>();
-  return [...groupBy(claims, (claim) => `${amountName(claim)} ${claim.customerId}`).values()].flatMap(
+function withoutDuplicates(entries: readonly LedgerEntry[]): LedgerEntry[] {
+  const paired = new Set<LedgerEntry>();
+  return [...groupBy(entries, (entry) => `${amountName(entry)} ${entry.customerId}`).values()].flatMap(
     (equal) => {
-      const kept = new Timeline<Claim>();
+      const kept = new Timeline<LedgerEntry>();
       return equal
         .sort((one, other) => one.seenAtMs - other.seenAtMs)
-        .filter((claim) => {
+        .filter((entry) => {
           const first = kept
-            .nearest(claim.seenAtMs)
-            .find((other) => !paired.has(other) && isEcho(claim, other));
-          if (first === undefined) kept.add(claim.seenAtMs, claim);
+            .nearest(entry.seenAtMs)
+            .find((other) => !paired.has(other) && isDuplicate(entry, other));
+          if (first === undefined) kept.add(entry.seenAtMs, entry);
           else paired.add(first);
           return first === undefined;
         });
@@ -173,12 +183,12 @@ function withoutEchoes(claims: readonly Claim[]): Claim[] {
   );
 }
 
-function isEcho(one: Claim, other: Claim): boolean {
+function isDuplicate(one: LedgerEntry, other: LedgerEntry): boolean {
   const isDated = one.asOfMs !== undefined || other.asOfMs !== undefined;
   if (one.entrance === other.entrance)
     return isDated && one.source !== other.source && shares(one.references, other.references);
   const [line, append] = one.entrance === 'file' ? [one, other] : [other, one];
-  if (shares(one.references, other.references) || one.fact === 'cancellation') return true;
+  if (shares(one.references, other.references) || one.kind === 'cancellation') return true;
   if (line.atMs === undefined) return append.first.revision < line.first.revision;
   return Math.abs(line.atMs - append.seenAtMs) <= SAME_ORDER_WITHIN_MS;
 }

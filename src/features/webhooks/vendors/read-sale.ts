@@ -1,6 +1,6 @@
 import { defaultScope } from '../../../core/shop/sales/claim.js';
 import { internalIdReference, withInternalId } from '../../../core/shop/sales/evidence.js';
-import { factOf, isStating, type Line, type Report } from '../../../core/shop/sales/report.js';
+import { entryKindOf, isStating, type Line, type Report } from '../../../core/shop/sales/report.js';
 import { denialsOf, reportOf, reversalOf } from '../../../core/shop/sales/sale-report.js';
 import { moneyIn } from '../../../core/shop/sales/sums.js';
 import { shortSha256 } from '../../../lib/sha256.js';
@@ -102,7 +102,7 @@ function originOf({ source: { vendor, shop } }: DeliveredRecord, asOfMs: number)
 
 function lineOf(record: DeliveredRecord, event: KeyedEvent): Line {
   // An amount covers what it covers in the vendor's files. A report's default is the whole order.
-  const scope = defaultScope({ entrance: 'file', source: record.source.vendor }, factOf(event.type)!);
+  const scope = defaultScope({ entrance: 'file', source: record.source.vendor }, entryKindOf(event.type)!);
   const line = {
     id: record.idOf(event),
     ...plainEvent(event),

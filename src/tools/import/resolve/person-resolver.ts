@@ -1,7 +1,7 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { isFiledWithOthers } from '../../../core/shop/imported-numbers.js';
 import { fieldOf } from '../../../core/shop/profile/lists/list-history.js';
-import { isPlacedByLedger, isTwinLine } from '../../../core/shop/sales/same-line.js';
+import { isCopyOfLine, isPlacedByLedger } from '../../../core/shop/sales/same-line.js';
 import { hasUniqueNumbers, isProvider, vendorOf } from '../../../core/shop/vendors.js';
 import type { Person } from '../../../sources/person.js';
 import { asAccount, derivedCustomerId, hasOnlyPhone } from '../../../sources/person.js';
@@ -239,7 +239,7 @@ export class PersonResolver {
     const order = orderOf(record)!;
     if (!hasOrder(customer, order) || hasLostOrder(customer, order)) return false;
     const { asOf, onChange } = this.#options;
-    const mayMove = asOf !== undefined && onChange === 'correct' && hasOrder(customer, order, isTwinLine);
+    const mayMove = asOf !== undefined && onChange === 'correct' && hasOrder(customer, order, isCopyOfLine);
     return !(mayMove && namesOtherBuyer(record.person, customer));
   }
 

@@ -28,12 +28,12 @@ export function compareProfile(compared: ComparedRow, difference: RowDifference)
   for (const [field, value] of Object.entries(contactOf(registration, row))) {
     const valueIn = (event: StoredEvent) => fieldOf(event, field);
     const stored = history.events.filter((event) => isAboutProfile(event) && valueIn(event) !== undefined);
-    const verdict = verdictOnChange(value, stored, valueIn, compared);
-    if (verdict === 'same') continue;
+    const outcome = compareValue(value, stored, valueIn, compared);
+    if (outcome === 'same') continue;
     const change = { type: `${field}-changed`, data: { [field]: value } };
     isChanged = true;
-    if (verdict === 'stands') difference.skipped.push(['stored-value-stands', change]);
-    else (verdict === 'kept' ? difference.kept : difference.changes).push(change);
+    if (outcome === 'stands') difference.skipped.push(['stored-value-stands', change]);
+    else (outcome === 'kept' ? difference.kept : difference.changes).push(change);
   }
   if (!isChanged) difference.repeated.push(registration);
 }
@@ -69,7 +69,7 @@ export function contactOf(
  * Decides on a row's value for one field or trait. `stands` means that the stored value takes precedence.
  * @param events the stored events that have the field
  */
-export function verdictOnChange(
+export function compareValue(
   value: unknown,
   events: readonly StoredEvent[],
   valueIn: (event: StoredEvent) => unknown,

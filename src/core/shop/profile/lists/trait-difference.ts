@@ -10,7 +10,7 @@ import {
   TRAITS_CHANGED,
 } from './list-history.js';
 import type { RowEvent, StoredEvent } from './list-row.js';
-import { verdictOnChange } from './profile-difference.js';
+import { compareValue } from './profile-difference.js';
 import type { ComparedRow, RowDifference } from './row-difference.js';
 
 type Trait = [name: string, value: TraitValue | null];
@@ -30,7 +30,7 @@ export function compareTraits(compared: ComparedRow, difference: RowDifference):
   if (stated === undefined) return;
   const { history } = compared;
   const stored = eventsByTrait(history);
-  const traits: Record<ReturnType<typeof verdictOn>, Trait[]> = {
+  const traits: Record<ReturnType<typeof compareTrait>, Trait[]> = {
     same: [],
     first: [],
     change: [],
@@ -38,7 +38,7 @@ export function compareTraits(compared: ComparedRow, difference: RowDifference):
     stands: [],
   };
   for (const trait of Object.entries(traitsIn(stated)))
-    traits[verdictOn(trait, stored.get(trait[0]) ?? [], compared)].push(trait);
+    traits[compareTrait(trait, stored.get(trait[0]) ?? [], compared)].push(trait);
 
   const known = profileStateOf(history.events).profile.traits ?? {};
   const fitting = withTraits(known, [...traits.change, ...traits.first]);
@@ -75,11 +75,11 @@ export function rereadTraits({ events, row, history }: ComparedRow): RowEvent[] 
 }
 
 /** A list can gain a column, so any import may be the first of a trait. */
-function verdictOn([name, value]: Trait, events: readonly StoredEvent[], compared: ComparedRow) {
-  const verdict = verdictOnChange(value, events, (event) => traitsIn(event)[name], compared);
-  if (value === null || events.some((event) => compared.history.isOwn(event))) return verdict;
-  const isAmongLists = verdict === 'change' && compared.onChange !== 'correct';
-  return events.length === 0 || isAmongLists ? 'first' : verdict;
+function compareTrait([name, value]: Trait, events: readonly StoredEvent[], compared: ComparedRow) {
+  const outcome = compareValue(value, events, (event) => traitsIn(event)[name], compared);
+  if (value === null || events.some((event) => compared.history.isOwn(event))) return outcome;
+  const isAmongLists = outcome === 'change' && compared.onChange !== 'correct';
+  return events.length === 0 || isAmongLists ? 'first' : outcome;
 }
 
 function eventsByTrait({ events }: ListHistory): Map<string, StoredEvent[]> {

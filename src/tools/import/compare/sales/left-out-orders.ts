@@ -1,10 +1,10 @@
 import type { CallOptions, Client } from '../../../../client/types.js';
 import { normalOrderId } from '../../../../core/model/normal-forms.js';
-import { type Claim, isAffirming } from '../../../../core/shop/sales/claim.js';
+import { isActive, type LedgerEntry } from '../../../../core/shop/sales/claim.js';
 import type { Ledger } from '../../../../core/shop/sales/ledger.js';
 import { STATING_EVENTS } from '../../../../core/shop/sales/report.js';
 import { deletedOrderOf } from '../../../../core/shop/sales/sale-report.js';
-import { type Standing, standingOf } from '../../../../core/shop/sales/standing.js';
+import { type SaleSummary, summaryOf } from '../../../../core/shop/sales/standing.js';
 import { isShop } from '../../../../core/shop/vendors.js';
 import { counted } from '../../../../lib/printable.js';
 import type { Remark } from '../../../../sources/remark.js';
@@ -73,35 +73,35 @@ export class LeftOutOrders {
     for (const [order, stream] of (await this.#parts.streams.readIfAllowed(candidates)) ?? []) {
       const ledger = ledgers.get(order.customerId) ?? new PlannedStream(stream).ledger;
       ledgers.set(order.customerId, ledger);
-      const claim = ledger.index
+      const entry = ledger.index
         .withId(order.appendId)
-        .find((one) => one.source === order.source && isAffirming(one));
-      const remark = claim && (await this.#settle(order, claim, standingOf(claim, ledger)));
-      if (remark !== undefined) this.#parts.remarks.add(remark, order, [claim!.line]);
+        .find((one) => one.source === order.source && isActive(one));
+      const remark = entry && (await this.#settle(order, entry, summaryOf(entry, ledger)));
+      if (remark !== undefined) this.#parts.remarks.add(remark, order, [entry!.line]);
     }
   }
 
   async #settle(
     order: UnplacedOrder & Pick<NumberedAppend, 'lineNumber' | 'customerId'>,
-    claim: Claim,
-    { cancelled }: Standing,
+    entry: LedgerEntry,
+    { cancelled }: SaleSummary,
   ): Promise<Remark | undefined> {
     if (order.isErased) return BUYER_ERASED;
     const { reports, callOptions, policy, remarks } = this.#parts;
     const { asOfMs, onChange, shop } = policy;
     const isOpen = cancelled.count === 0;
-    if (asOfMs !== undefined && asOfMs < (claim.asOfMs ?? 0)) return undefined;
-    const isSameOrder = Math.abs(order.placedAtMs! - claim.atMs!) <= SAME_TIME_WITHIN_MS;
+    if (asOfMs !== undefined && asOfMs < (entry.asOfMs ?? 0)) return undefined;
+    const isSameOrder = Math.abs(order.placedAtMs! - entry.atMs!) <= SAME_TIME_WITHIN_MS;
     if (asOfMs === undefined || onChange !== 'correct' || !isShop(order.source) || !isSameOrder)
       return isOpen ? ORDER_STAYS : undefined;
-    const { placedAtMs, cancelledAtMs: _, ...deleted } = deletedOrderOf(claim, asOfMs);
+    const { placedAtMs, cancelledAtMs: _, ...deleted } = deletedOrderOf(entry, asOfMs);
     const asOf = new Date(asOfMs);
     const result = await reports?.report(
       {
         source: order.source,
         ...(shop !== '' && { shop }),
         asOf,
-        customerId: claim.customerId,
+        customerId: entry.customerId,
         order: { ...deleted, placedAt: new Date(placedAtMs!), cancelledAt: asOf },
       },
       callOptions,

@@ -8,11 +8,11 @@ import type { KnownLine } from './sale-record.js';
  * Whether an earlier version has stored too much for this line. Some read the cents of Stripe's API as whole units, and
  * some ignored the outstanding balance of a Shopify order.
  */
-export function wasMisread({ record, line, claim, standing, versions }: KnownLine): boolean {
-  const [amount, stored] = [moneyIn(line.data)!, claim.amount!];
-  if (versions === undefined || claim.asOfMs !== undefined || amount.amountMinor >= stored.amountMinor)
+export function wasMisread({ record, line, entry, summary, versions }: KnownLine): boolean {
+  const [amount, stored] = [moneyIn(line.data)!, entry.amount!];
+  if (versions === undefined || entry.asOfMs !== undefined || amount.amountMinor >= stored.amountMinor)
     return false;
-  if (line.misreadMinor === stored.amountMinor || (record.isMisread && claim.fact === 'payment')) return true;
+  if (line.misreadMinor === stored.amountMinor || (record.isMisread && entry.kind === 'payment')) return true;
   const first = versions.events[0]!;
   if (first.isImported || !isSameMoney(moneyIn(first.data), stored)) return false;
   const { misread } = vendorOf(record.report.source);
@@ -23,6 +23,6 @@ export function wasMisread({ record, line, claim, standing, versions }: KnownLin
     );
   const hasOtherTime =
     Math.abs(first.occurredAtMs - (line.occurredAtMs ?? first.occurredAtMs)) > TIME_TOLERANCE_MS;
-  const isOnlyPayment = misread === 'balance' && claim.fact === 'payment' && versions.events.length === 1;
-  return isOnlyPayment && !hasOtherTime && isSameMoney(standing.order?.amounts[0], stored);
+  const isOnlyPayment = misread === 'balance' && entry.kind === 'payment' && versions.events.length === 1;
+  return isOnlyPayment && !hasOtherTime && isSameMoney(summary.order?.amounts[0], stored);
 }

@@ -1,6 +1,11 @@
 import type { Expected, NewEvent, RecordedEvent } from '../../../../client/types.js';
 import { Ledger } from '../../../../core/shop/sales/ledger.js';
-import { factOf, isStating, type NewSaleEvent, type SaleEvent } from '../../../../core/shop/sales/report.js';
+import {
+  entryKindOf,
+  isStating,
+  type NewSaleEvent,
+  type SaleEvent,
+} from '../../../../core/shop/sales/report.js';
 import { quoteIn } from '../../../../core/shop/sales/stored-report.js';
 import { isSame } from '../../../../lib/is-same.js';
 import { shortSha256 } from '../../../../lib/sha256.js';
@@ -121,7 +126,7 @@ export function statementsOf({ events }: Versions): Statement[] {
 export function areMasked({ events }: Versions): boolean {
   const { type, metadata } = events.at(-1)!;
   return (
-    (events.length > 1 || (factOf(type) !== undefined && !isStating(type))) &&
+    (events.length > 1 || (entryKindOf(type) !== undefined && !isStating(type))) &&
     Object.keys(metadata).length === 0
   );
 }

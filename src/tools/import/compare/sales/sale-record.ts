@@ -1,15 +1,15 @@
-import type { Claim } from '../../../../core/shop/sales/claim.js';
+import type { LedgerEntry } from '../../../../core/shop/sales/claim.js';
 import { withInternalId } from '../../../../core/shop/sales/evidence.js';
 import {
   CORRECTING_EVENTS,
-  factOf,
+  entryKindOf,
   isMoney,
   isStating,
   type Line,
   type Report,
 } from '../../../../core/shop/sales/report.js';
 import { denialsOf } from '../../../../core/shop/sales/sale-report.js';
-import type { Standing } from '../../../../core/shop/sales/standing.js';
+import type { SaleSummary } from '../../../../core/shop/sales/standing.js';
 import { moneyIn } from '../../../../core/shop/sales/sums.js';
 import { isKnownSource, sourceOf } from '../../../../core/shop/vendors.js';
 import { shortSha256 } from '../../../../lib/sha256.js';
@@ -27,8 +27,8 @@ export interface KnownLine {
   readonly append: NumberedAppend;
   readonly record: SaleRecord;
   readonly line: Line;
-  readonly claim: Claim;
-  readonly standing: Standing;
+  readonly entry: LedgerEntry;
+  readonly summary: SaleSummary;
   /** Undefined if no file has stored the claim under the line's append id. */
   readonly versions: Versions | undefined;
 }
@@ -47,7 +47,7 @@ export function isReadable({ type, data }: Line): boolean {
   return (
     money !== undefined &&
     money.amountMinor >= 0 &&
-    money === Object(data)[isMoney(factOf(type)!) ? 'amount' : 'total']
+    money === Object(data)[isMoney(entryKindOf(type)!) ? 'amount' : 'total']
   );
 }
 
@@ -66,7 +66,7 @@ export function lineOf({ appendId, events, formerData, internalId }: NumberedApp
 /** The lines of one order or charge. They may come in two batches, and some come again after a conflict. */
 export class SaleRecord {
   /** Lines that needed no append, because the event of the first line keeps their date. */
-  companions: readonly Line[] = [];
+  embedded: readonly Line[] = [];
   /** The fate of all further money of the record, because its order or payment waits for the user's decision. */
   blockedBy: Fate | undefined;
   /** An earlier release has misread the order's total, and so its payment too. */
@@ -119,8 +119,8 @@ export class SaleRecord {
     if (!this.#lines.some(({ id }) => id === append.appendId)) this.#lines.push(lineOf(append));
   }
 
-  denials(head: Line, { recordTypes, person }: NumberedAppend): Line[] {
-    return person?.vendor === undefined ? [] : denialsOf(this.report, head, recordTypes ?? [], shortSha256);
+  denials(main: Line, { recordTypes, person }: NumberedAppend): Line[] {
+    return person?.vendor === undefined ? [] : denialsOf(this.report, main, recordTypes ?? [], shortSha256);
   }
 
   /** Counts a remark once for a line, however often the line is compared. */

@@ -10,15 +10,15 @@ import {
 import type { Move, Step } from '../../../../core/shop/sales/moves.js';
 import { placementOf } from '../../../../core/shop/sales/placement.js';
 import {
-  factOf,
+  entryKindOf,
   isMoney,
   type Line,
   type NewSaleEvent,
   NOTE_EVENT,
 } from '../../../../core/shop/sales/report.js';
 import { reportedSaleOf } from '../../../../core/shop/sales/sale-names.js';
-import { standingOf } from '../../../../core/shop/sales/standing.js';
-import { mendOf, storedReportOf } from '../../../../core/shop/sales/stored-report.js';
+import { summaryOf } from '../../../../core/shop/sales/standing.js';
+import { repairMetadataOf, storedReportOf } from '../../../../core/shop/sales/stored-report.js';
 import { isKnownSource } from '../../../../core/shop/vendors.js';
 import { isSame } from '../../../../lib/is-same.js';
 import type { OnOverlap } from '../../choices.js';
@@ -57,7 +57,7 @@ export interface RecordPart extends Holders {
 }
 
 /** A line that goes to the ledger. */
-interface Offer {
+interface Submission {
   readonly append: NumberedAppend;
   readonly line: Line;
   readonly versions: Versions | undefined;
@@ -72,7 +72,7 @@ export class SalesPlan {
   readonly #streams: ReadonlyMap<string, PlannedStream>;
   readonly #nowMs = Date.now();
   /** Guesses wait for the end of the batch, so that none takes the partner of a proven match. */
-  readonly #guesses: (() => void)[] = [];
+  readonly #postponed: (() => void)[] = [];
 
   /** @param streams by customer */
   constructor(context: SalesContext, streams: ReadonlyMap<string, PlannedStream>) {
@@ -94,10 +94,8 @@ export class SalesPlan {
       for (const append of appends) this.decisions.set(append, 'repeated');
       return;
     }
-    const moves = this.#context.isMasked ? [] : placement.moves.filter((move) => this.#claims(move));
-    const refusal = moves
-      .map(({ withdrawal }) => asOneAppend(this.#decide(withdrawal)).refusal)
-      .find(Boolean);
+    const moves = this.#context.isMasked ? [] : placement.moves.filter((move) => this.#reserve(move));
+    const refusal = moves.map(({ moveOut }) => asOneAppend(this.#decide(moveOut)).refusal).find(Boolean);
     if (refusal !== undefined) record.blockedBy = this.#errorOf(refusal);
     // A line stays where an earlier import has stored it, unless it moves.
     const stays = (append: NumberedAppend) =>
@@ -106,12 +104,12 @@ export class SalesPlan {
       isHeld(this.#streamOf(own.customerId), append);
     const elsewhere =
       placement.customerId === own.customerId ? [] : appends.filter((append) => !stays(append));
-    this.#offer(
+    this.#submit(
       record,
       appends.filter((append) => !elsewhere.includes(append)),
       own.customerId,
     );
-    this.#offer(record, elsewhere, placement.customerId);
+    this.#submit(record, elsewhere, placement.customerId);
     const isRefused = appends.some((append) => this.decisions.get(append) instanceof RingfoldError);
     if (!isRefused) for (const move of moves) this.#move(record, appends.at(-1)!, move);
     const sale = elsewhere.length === 0 ? undefined : reportedSaleOf(record.report);
@@ -125,69 +123,69 @@ export class SalesPlan {
 
   /** Decides on the lines whose money only looks like stored money. */
   end(): void {
-    for (const guess of this.#guesses) guess();
+    for (const submit of this.#postponed) submit();
   }
 
-  #offer(
+  #submit(
     record: SaleRecord,
     appends: readonly NumberedAppend[],
     customerId: string,
     onOverlap?: OnOverlap,
   ): void {
-    const offers = appends.flatMap((append) => this.#offerOf(record, append, customerId) ?? []);
-    const [head] = offers;
-    if (head === undefined) return;
+    const submissions = appends.flatMap((append) => this.#submissionOf(record, append, customerId) ?? []);
+    const [main] = submissions;
+    if (main === undefined) return;
     const { policy, changes } = this.#context;
-    const isOffered = ({ type }: Line) => appends.some(({ events }) => events[0]!.type === type);
+    const isSubmitted = ({ type }: Line) => appends.some(({ events }) => events[0]!.type === type);
     const { ledger } = this.#streamOf(customerId);
     const denials = record
-      .denials(head.line, head.append)
+      .denials(main.line, main.append)
       .filter((line) =>
-        changes.allowsDenial(ledger.find(customerId, record.report, line), record, head.append),
+        changes.allowsDenial(ledger.find(customerId, record.report, line), record, main.append),
       );
-    const others = [...record.companions.filter((line) => !isOffered(line)), ...denials];
-    const report = { ...record.report, lines: [...offers.map(({ line }) => line), ...others] };
-    const { lines, mends } = this.#decide(
+    const others = [...record.embedded.filter((line) => !isSubmitted(line)), ...denials];
+    const report = { ...record.report, lines: [...submissions.map(({ line }) => line), ...others] };
+    const { lines, repairs } = this.#decide(
       { customerId, report },
-      head.append.isNamed ? (onOverlap ?? 'fail') : 'ignore',
+      main.append.isNamed ? (onOverlap ?? 'fail') : 'ignore',
     );
     // After a removal, an import recognises its records only by their append ids. So even a mere repeat stores its id.
     const repeated =
-      head.versions === undefined &&
+      main.versions === undefined &&
       lines[0]!.events.length === 0 &&
-      ledger.find(customerId, report, head.line);
-    if (repeated && head.line.type === record.report.lines[0]!.type && this.#context.probe.has(NOTE_EVENT))
+      ledger.find(customerId, report, main.line);
+    if (repeated && main.line.type === record.report.lines[0]!.type && this.#context.probe.has(NOTE_EVENT))
       lines[0]!.events = [
-        { type: NOTE_EVENT, data: { orderId: repeated.orderId }, metadata: mendOf(repeated) },
+        { type: NOTE_EVENT, data: { orderId: repeated.orderId }, metadata: repairMetadataOf(repeated) },
       ];
-    const isGuess = ({ refusal, warnings }: LineDecision) =>
+    const mayBeDuplicate = ({ refusal, warnings }: LineDecision) =>
       refusal?.reason === 'overlap' || warnings.has('may-count-twice');
     const waiting: NumberedAppend[] = [];
-    for (const [at, offer] of offers.entries()) {
-      const waits = onOverlap === undefined && isGuess(lines[at]!);
-      if (waits) waiting.push(offer.append);
+    for (const [at, submission] of submissions.entries()) {
+      const waits = onOverlap === undefined && mayBeDuplicate(lines[at]!);
+      if (waits) waiting.push(submission.append);
       if (waits) lines[at]!.warnings.delete('may-count-twice');
-      if (!waits || lines[at]!.refusal === undefined) this.#take(record, offer, lines[at]!, customerId);
+      if (!waits || lines[at]!.refusal === undefined) this.#take(record, submission, lines[at]!, customerId);
     }
     if (waiting.length > 0)
-      this.#guesses.push(() => this.#offer(record, waiting, customerId, policy.onOverlap ?? 'fail'));
+      this.#postponed.push(() => this.#submit(record, waiting, customerId, policy.onOverlap ?? 'fail'));
     if (report.asOfMs !== undefined)
-      record.companions = offers
+      record.embedded = submissions
         .filter((_, at) => at > 0 && lines[at]!.events.length === 0 && !lines[at]!.refusal)
         .map(({ line }) => line);
-    const rest = asOneAppend({ lines: lines.slice(offers.length), mends });
-    for (const code of rest.warnings) record.remark(WARNING_REMARKS[code], head.append);
-    if (rest.refusal?.reason === 'unsupported') record.remark(WARNING_REMARKS['not-stored'], head.append);
-    const carrier = offers.findLast((_, at) => lines[at]!.refusal === undefined)?.append;
-    if (carrier !== undefined) this.#addExtra(carrier, customerId, rest.events);
+    const rest = asOneAppend({ lines: lines.slice(submissions.length), repairs });
+    for (const code of rest.warnings) record.remark(WARNING_REMARKS[code], main.append);
+    if (rest.refusal?.reason === 'unsupported') record.remark(WARNING_REMARKS['not-stored'], main.append);
+    const cause = submissions.findLast((_, at) => lines[at]!.refusal === undefined)?.append;
+    if (cause !== undefined) this.#addExtra(cause, customerId, rest.events);
   }
 
   /** Returns undefined if the line's decision does not need the ledger. */
-  #offerOf(record: SaleRecord, append: NumberedAppend, customerId: string): Offer | undefined {
+  #submissionOf(record: SaleRecord, append: NumberedAppend, customerId: string): Submission | undefined {
     const stream = this.#streamOf(customerId);
     const settle = (decision: Decision) => void this.decisions.set(append, decision);
     const given = lineOf(append);
-    if (record.blockedBy !== undefined && isMoney(factOf(given.type)!)) return settle(record.blockedBy);
+    if (record.blockedBy !== undefined && isMoney(entryKindOf(given.type)!)) return settle(record.blockedBy);
     const versions = stream.versionsOf(append);
     if (versions !== undefined && areMasked(versions)) {
       record.remark(NOT_COMPARED, append);
@@ -195,37 +193,42 @@ export class SalesPlan {
     }
     const line =
       versions === undefined ? given : { ...given, id: storedReportOf(versions.events[0]!).lines[0]!.id };
-    const claim = stream.ledger.find(customerId, record.report, line);
-    if (claim === undefined && versions !== undefined)
+    const entry = stream.ledger.find(customerId, record.report, line);
+    if (entry === undefined && versions !== undefined)
       return settle([underStoredId({ ...append, customerId }, versions)]);
-    if (claim === undefined)
+    if (entry === undefined)
       return isReadable(line) ? { append, line, versions } : settle([stream.plan({ ...append, customerId })]);
-    const known = { append, record, line, claim, versions, standing: standingOf(claim, stream.ledger) };
-    const verdict = this.#context.changes.verdictOn(known, () => this.#context.probe.has('order-corrected'));
-    if (verdict === 'defer' || (verdict === 'accept' && !isReadable(line)))
+    const known = { append, record, line, entry, versions, summary: summaryOf(entry, stream.ledger) };
+    const action = this.#context.changes.actionFor(known, () => this.#context.probe.has('order-corrected'));
+    if (action === 'defer' || (action === 'accept' && !isReadable(line)))
       return settle([this.#deferred(known)]);
-    if (verdict !== 'accept' && verdict !== 'repeat') return settle(verdict);
-    if (known.standing.items === undefined && itemsOf(append) !== undefined) {
+    if (action !== 'accept' && action !== 'repeat') return settle(action);
+    if (known.summary.items === undefined && itemsOf(append) !== undefined) {
       const support = this.#context.probe.supportOf('order-itemized');
       if (support !== 'yes') record.remark(ITEMS_LEFT_OUT[support], append);
     }
-    return { append, versions, line: verdict === 'repeat' ? { ...line, role: 'repeat' } : line };
+    return { append, versions, line: action === 'repeat' ? { ...line, role: 'repeat' } : line };
   }
 
-  #deferred({ append, record, claim, standing, versions }: KnownLine): NumberedAppend {
-    const [last, now] = [Object(claim.line.data), Object(append.events[0]!.data)];
+  #deferred({ append, record, entry, summary, versions }: KnownLine): NumberedAppend {
+    const [last, now] = [Object(entry.line.data), Object(append.events[0]!.data)];
     const hasSameSums = last.itemCount === now.itemCount && isSame(last.total, now.total);
     // A model may have transformed the stored data. The node still recognises a line that is sent unchanged.
     const mayBeUnchanged =
       !isKnownSource(record.report.source) && versions?.events.length === 1 && hasSameSums;
-    const hasOtherItems = now.items !== undefined && !isSame(standing.items, now.items);
+    const hasOtherItems = now.items !== undefined && !isSame(summary.items, now.items);
     const keepsItems =
       mayBeUnchanged || (hasOtherItems && (hasSameSums || this.#context.probe.has('order-itemized')));
-    const sent = { ...(keepsItems ? append : itemsLeftOut(append)), customerId: claim.customerId };
+    const sent = { ...(keepsItems ? append : itemsLeftOut(append)), customerId: entry.customerId };
     return versions === undefined ? sent : underStoredId(sent, versions);
   }
 
-  #take(record: SaleRecord, { append, versions }: Offer, decision: LineDecision, customerId: string): void {
+  #take(
+    record: SaleRecord,
+    { append, versions }: Submission,
+    decision: LineDecision,
+    customerId: string,
+  ): void {
     const { events, refusal } = decision;
     const stream = this.#streamOf(customerId);
     const { source, asOfMs } = record.report;
@@ -249,38 +252,38 @@ export class SalesPlan {
     );
   }
 
-  #move(record: SaleRecord, carrier: NumberedAppend, { gift, withdrawal }: Move): void {
-    for (const step of [gift, withdrawal]) {
+  #move(record: SaleRecord, cause: NumberedAppend, { moveIn, moveOut }: Move): void {
+    for (const step of [moveIn, moveOut]) {
       const { events, refusal } = asOneAppend(this.#decide(step));
       if (refusal !== undefined) {
-        record.remark(WARNING_REMARKS['not-stored'], carrier);
+        record.remark(WARNING_REMARKS['not-stored'], cause);
         return;
       }
       const stream = this.#streamOf(step.customerId);
-      const line = { ...carrier, appendId: step.report.lines[0]!.id, contentAppendId: undefined };
-      if (step.report.entrance !== 'file') this.#addExtra(carrier, step.customerId, events);
+      const line = { ...cause, appendId: step.report.lines[0]!.id, contentAppendId: undefined };
+      if (step.report.entrance !== 'file') this.#addExtra(cause, step.customerId, events);
       else if (events.length > 0)
-        this.#add(carrier, [
+        this.#add(cause, [
           stream.plan(appendFor(line, step.customerId, stream.versionsOf(line), events, 'fail')),
         ]);
-      if (step !== gift) continue;
-      if (gift.report.source === record.report.source && record.report.asOfMs !== undefined)
-        record.remark(WARNING_REMARKS.moved, { ...carrier, customerId: gift.customerId });
-      else record.remark(PAID_BY_OTHER_ID, { ...line, customerId: gift.customerId }, gift.report.lines);
+      if (step !== moveIn) continue;
+      if (moveIn.report.source === record.report.source && record.report.asOfMs !== undefined)
+        record.remark(WARNING_REMARKS.moved, { ...cause, customerId: moveIn.customerId });
+      else record.remark(PAID_BY_OTHER_ID, { ...line, customerId: moveIn.customerId }, moveIn.report.lines);
     }
   }
 
-  #claims({ gift, withdrawal }: Move): boolean {
+  #reserve({ moveIn, moveOut }: Move): boolean {
     const { buyers } = this.#context;
-    const name = withdrawal.report.lines[0]!.id + withdrawal.customerId;
-    if (!buyers.has(name)) buyers.set(name, gift.customerId);
-    return buyers.get(name) === gift.customerId;
+    const name = moveOut.report.lines[0]!.id + moveOut.customerId;
+    if (!buyers.has(name)) buyers.set(name, moveIn.customerId);
+    return buyers.get(name) === moveIn.customerId;
   }
 
-  #addExtra(carrier: NumberedAppend, customerId: string, events: readonly NewSaleEvent[]): void {
+  #addExtra(cause: NumberedAppend, customerId: string, events: readonly NewSaleEvent[]): void {
     const stream = this.#streamOf(customerId);
     if (events.length > 0)
-      this.#add(carrier, [stream.plan(extraAppend(carrier, customerId, stream.nextRevision, events))]);
+      this.#add(cause, [stream.plan(extraAppend(cause, customerId, stream.nextRevision, events))]);
   }
 
   #add(append: NumberedAppend, planned: readonly NumberedAppend[]): void {

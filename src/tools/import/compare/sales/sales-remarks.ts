@@ -219,12 +219,12 @@ export const WARNING_REMARKS = {
 
 /** Returns the remarks on a line, each with the events whose money it is about. */
 export function remarksOn(
-  { events, warnings, partners }: LineDecision,
+  { events, warnings, matches }: LineDecision,
   append: NumberedAppend,
 ): [Remark, MoneyEvent[]?][] {
   const { type } = append.events[0]!;
-  const isSharedMoney = type.startsWith('payment-') && partners.length > 0;
-  const isTracked = partners.some(({ entrance }) => entrance === 'tracking');
+  const isSharedMoney = type.startsWith('payment-') && matches.length > 0;
+  const isTracked = matches.some(({ entrance }) => entrance === 'tracking');
   // A line may also mend another fact of its order.
   const takesMoneyBack = events.some(({ data }) => Object(data).amount?.amountMinor < 0);
   const wasCountedTwice = isSharedMoney && takesMoneyBack && warnings.has('mended');
@@ -234,7 +234,7 @@ export function remarksOn(
     return [WARNING_REMARKS[code], code === 'may-count-twice' ? append.events : []];
   });
   if (isSharedMoney && !wasCountedTwice) remarks.push([COUNTED_ONCE, append.events]);
-  if (type === 'order-placed' && partners.length > 0 && !warnings.has('total-stays'))
+  if (type === 'order-placed' && matches.length > 0 && !warnings.has('total-stays'))
     remarks.push([isTracked ? TRACKED_BEFORE : STORED_BEFORE]);
   const changesMoney = events.some(({ data }) => Object(data).total?.amountMinor);
   if (!changesMoney && events.some((event) => event.type === 'order-itemized')) remarks.push([ITEMS_ADDED]);

@@ -3,7 +3,7 @@ import type { Contact, Statement } from './statements.js';
 
 const RISING_TYPES = ['boolean', 'number', 'object', 'string'];
 
-interface Claim {
+interface StatedValue {
   readonly name: string;
   readonly value: unknown;
   readonly atMs: number;
@@ -47,17 +47,17 @@ function tagsOf(statements: readonly Statement[]): string[] {
     tags?.names.includes(tag)
       ? tags.kind === 'removed' && asOfMs >= setAtMs
       : tags?.kind === 'all' && asOfMs > setAtMs;
-  const standing = statements.flatMap((one) =>
+  const inForce = statements.flatMap((one) =>
     (one.tags?.names ?? []).filter(
       (tag) => !statements.some((other) => isSameList(one, other) && ends(other, tag, one.asOfMs)),
     ),
   );
-  return [...new Set(standing)].sort();
+  return [...new Set(inForce)].sort();
 }
 
-function winnersOf(claims: readonly Claim[]): Record<string, unknown> {
-  const unbeaten = claims.filter(
-    (one) => !claims.some((other) => other.name === one.name && beats(other, one)),
+function winnersOf(stated: readonly StatedValue[]): Record<string, unknown> {
+  const unbeaten = stated.filter(
+    (one) => !stated.some((other) => other.name === one.name && beats(other, one)),
   );
   return Object.fromEntries(
     unbeaten.filter(({ value }) => value !== null).map(({ name, value }) => [name, value]),
@@ -65,7 +65,7 @@ function winnersOf(claims: readonly Claim[]): Record<string, unknown> {
 }
 
 /** The later claim wins. In a tie, a withdrawal or deletion does, and then the greater value. */
-function beats(one: Claim, other: Claim): boolean {
+function beats(one: StatedValue, other: StatedValue): boolean {
   if (one.atMs !== other.atMs) return one.atMs > other.atMs;
   if (one.value === null || other.value === null) return other.value !== null;
   if (typeof one.value !== typeof other.value)
