@@ -3,7 +3,7 @@ import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../core/model/built-in-ve
 import type { Model } from '../core/model/model.js';
 import type { Identifier } from '../core/people.js';
 import { paymentKeys } from '../core/shop/sales/evidence.js';
-import { searchKeysOf } from '../core/shop/sales/placement.js';
+import { searchKeysOf } from '../core/shop/sales/plan-sale.js';
 import type { Report } from '../core/shop/sales/report.js';
 import type { Catalog } from '../ports/engine.js';
 import type { FeatureCalls } from './own-streams.js';

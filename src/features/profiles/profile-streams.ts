@@ -31,7 +31,7 @@ import { currentCustomer } from '../current-customer.js';
 import { type FeatureCalls, LINEARIZABLE } from '../own-streams.js';
 import type { Reading } from '../reading/reading.js';
 import type { Snapshot, StreamChange, Updates, Wanted } from '../updates.js';
-import { canRestate } from './staged-values.js';
+import { canRestate } from './apply-intake-stages.js';
 import { statedTimes } from './stated-times.js';
 
 /** A model that cannot fold or take one customer's events must not block links, or the writes of other customers. */

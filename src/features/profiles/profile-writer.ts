@@ -15,14 +15,14 @@ import {
   isPartOf,
   withEmptyParts,
 } from '../../core/shop/profile/partial-address.js';
+import { needsEvents, type TracedProfile } from '../../core/shop/profile/record-versions.js';
 import { decideTags, hasTagEvents, type TaggedProfile } from '../../core/shop/profile/tags.js';
-import { needsEvents, type TracedProfile } from '../../core/shop/profile/versions.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import { identity } from '../identity/aggregates.js';
 import { type Change, NO_CHANGE, type StreamChange } from '../updates.js';
+import { canRestate, withStagedTraits } from './apply-intake-stages.js';
 import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
-import { canRestate, withStagedTraits } from './staged-values.js';
 
 export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImported'> {
   readonly statement: ProfileStatement;

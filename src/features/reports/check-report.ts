@@ -19,8 +19,8 @@ import { shorten } from '../../lib/shorten.js';
 import { similarName } from '../../lib/similar-name.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import { presumedKind } from '../identity/members.js';
+import { withUsableSideFields } from './clean-optional-fields.js';
 import { orderSchema, paymentSchema, profileSchema, refundSchema, reportSchema } from './report-schema.js';
-import { withUsableSideFields } from './side-fields.js';
 
 /**
  * A report from the future would outrank every report until then.

@@ -18,7 +18,7 @@ import { recordNamedSale } from '../identity/related-customers.js';
 import { InnerContext } from '../own-streams.js';
 import { leftOutWarning } from '../profiles/warnings.js';
 import { checkReport } from './check-report.js';
-import { type BuyerDetails, NewBuyerWrite } from './first-entry.js';
+import { type BuyerDetails, NewBuyerWrite } from './new-buyer-write.js';
 import type { SalesParts } from './parts.js';
 import { isPlainStatement, profileResult, reportProfile } from './report-profile.js';
 import type { SaleOutcome, SaleWriter } from './sale-write.js';

@@ -9,15 +9,20 @@ import { canStore } from '../../core/shop/event-levels.js';
 import { decide } from '../../core/shop/sales/decide.js';
 import { asOneAppend, type Decision, type Refusal } from '../../core/shop/sales/decision.js';
 import { type Buyer, hasOrderOf, hasSaleOf, isFormerBuyer } from '../../core/shop/sales/holders.js';
-import { isOvertaken, type Move, type Step, stepsOutOf } from '../../core/shop/sales/moves.js';
-import { type Placement, placementOf } from '../../core/shop/sales/placement.js';
+import {
+  isOvertaken,
+  type Move,
+  type Step,
+  stepsOutOf,
+} from '../../core/shop/sales/moves-between-customers.js';
+import { type Placement, placementOf } from '../../core/shop/sales/plan-sale.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { type HolderSearch, NO_SEARCH, searchHolders } from '../holder-search.js';
 import { unchanged } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
-import type { NewBuyerWrite } from './first-entry.js';
+import type { NewBuyerWrite } from './new-buyer-write.js';
 import type { SalesParts } from './parts.js';
 import { type StreamLedger, StreamLedgers } from './stream-ledgers.js';
 import type { SaleWarning } from './warnings.js';

@@ -21,8 +21,6 @@ import {
   storedFact,
 } from './facts.js';
 import type { StatedProfile } from './fields.js';
-import type { StatedTags } from './tags.js';
-import { DELETED_TRAITS_MAX, type TraitChanges, type TraitValue, withTraits } from './traits.js';
 import {
   compareVersions,
   hasVersion,
@@ -30,7 +28,9 @@ import {
   storedVersionMs,
   type TracedProfile,
   versionTimes,
-} from './versions.js';
+} from './record-versions.js';
+import type { StatedTags } from './tags.js';
+import { DELETED_TRAITS_MAX, type TraitChanges, type TraitValue, withTraits } from './traits.js';
 
 /** Systems record one registration at slightly different times, and some only by its day. */
 const SAME_REGISTRATION_MS_MAX = 86_400_000;

@@ -29,7 +29,7 @@ export interface StoredFact extends Fact {
   readonly isStated: boolean;
 }
 
-/** By `timeKeyOf`. An entry counts only while the field's event has that time. `tags.ts` and `versions.ts` add entries of their own. */
+/** By `timeKeyOf`. An entry counts only while the field's event has that time. `tags.ts` and `record-versions.ts` add entries of their own. */
 export type StatedTimes = Readonly<Record<string, readonly [eventAtMs: number | null, statedAtMs: number]>>;
 
 export interface StoredProfile {

@@ -14,12 +14,12 @@ import {
 } from './claim.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import { shares } from './evidence.js';
+import type { Sale } from './match-payments.js';
 import { itemsIn, moneyOfMajor, type OrderValue, orderValueOf } from './order-value.js';
 import { best } from './rank.js';
 import type { EntryKind } from './report.js';
-import type { Sale } from './same-money.js';
+import { adHocSums, latestOfEach, mayIncludeFailed, providerSums } from './source-totals.js';
 import { areEqual, isSameMoney, minorIn, minus, NOTHING, plus, type Sums, sumsOf, total } from './sums.js';
-import { adHocSums, latestOfEach, mayIncludeFailed, providerSums } from './voices.js';
 import type { WarningCode } from './warnings.js';
 
 /** One fact of an order, or all payments or all refunds of a sale. */

@@ -1,4 +1,5 @@
 import { amountOf, type Balance, balancesOf } from './balances.js';
+import { differenceEvents, withItems } from './balancing-events.js';
 import {
   countedBy,
   isActive,
@@ -10,17 +11,16 @@ import {
   statedBy,
 } from './claim.js';
 import type { Decision, Target } from './decision.js';
-import { differenceEvents, withItems } from './differences.js';
 import { Draft, type DraftLine } from './draft.js';
 import type { Ledger } from './ledger.js';
 import { canBeEmbedded, hasOtherSums, lineEvents } from './line-events.js';
+import { salesOf } from './match-payments.js';
 import { itemsIn, orderValueOf } from './order-value.js';
-import { hasOrder, matchesOf } from './overlaps.js';
+import { hasOrder, matchesOf } from './possible-duplicates.js';
 import { isMoney, isStating, type NewSaleEvent, type Report } from './report.js';
-import { salesOf } from './same-money.js';
+import { mayBeNewer } from './source-totals.js';
 import { repairMetadataOf } from './stored-report.js';
 import { areEqual, isSameMoney, minorIn, minus, moneyIn, NOTHING, type Sums, sumsOf, total } from './sums.js';
-import { mayBeNewer } from './voices.js';
 
 /** The events that one balance lacks. */
 interface Settlement {

@@ -13,14 +13,14 @@ import {
 } from './claim.js';
 import { ENTRIES_PER_SALE_MAX, type LineDecision, type Refusal, type Target } from './decision.js';
 import type { Ledger } from './ledger.js';
+import { type Sale, salesOf } from './match-payments.js';
 import { orderValueOf } from './order-value.js';
-import { overlapsOf } from './overlaps.js';
+import { overlapsOf } from './possible-duplicates.js';
 import { compareRanks } from './rank.js';
 import { isMoney, type Line, type Report } from './report.js';
-import { type Sale, salesOf } from './same-money.js';
 import { placesOrder, SAME_ORDER_WITHIN_MS } from './same-order.js';
+import { mayBeNewer } from './source-totals.js';
 import { areEqual, isSameMoney } from './sums.js';
-import { mayBeNewer } from './voices.js';
 
 export interface DraftLine {
   readonly line: Line;

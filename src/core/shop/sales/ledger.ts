@@ -1,6 +1,6 @@
 import { entryOf, isCharge, type LedgerEntry, restated } from './claim.js';
-import { EntryIndex } from './claim-index.js';
 import { derivedId, followingName, type Sha256 } from './derived-ids.js';
+import { EntryIndex } from './entry-index.js';
 import { orderKey, referencesIn, textOf } from './evidence.js';
 import { entryKindOf, type Line, type Report, type SaleEvent } from './report.js';
 import { entryId } from './sale-report.js';

@@ -1,8 +1,8 @@
 /** Gives the events of a line their metadata and times, so that the ledger reads the line's statement from them. */
 import { amountOf, type Balance } from './balances.js';
+import { moneyEvent, orderIdOf } from './balancing-events.js';
 import { isActive, type LedgerEntry, rankByDate, SAME_AS, SEPARATE_FROM, statedBy } from './claim.js';
 import type { Target } from './decision.js';
-import { moneyEvent, orderIdOf } from './differences.js';
 import type { DraftLine } from './draft.js';
 import { internalIdIn, mentionsIn } from './evidence.js';
 import { itemsIn } from './order-value.js';

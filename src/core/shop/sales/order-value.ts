@@ -18,6 +18,7 @@ import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import { best, compareRanks } from './rank.js';
 import type { SaleEvent } from './report.js';
 import { type Order, shareAmount } from './same-order.js';
+import { adHocSums, latestOfEach } from './source-totals.js';
 import { storedReportOf } from './stored-report.js';
 import {
   effectOf,
@@ -30,7 +31,6 @@ import {
   sumsOf,
   total,
 } from './sums.js';
-import { adHocSums, latestOfEach } from './voices.js';
 
 export interface OrderValue {
   readonly order: Order;

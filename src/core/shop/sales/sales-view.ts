@@ -3,14 +3,14 @@
 import { flatMap } from '../../../lib/flat-map.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { type Balance, balancesOf, countedBalancesOf, moneyBalanceOf, ofKind } from './balances.js';
+import { differenceEvents, placedEventsOf } from './balancing-events.js';
 import { isActive, type LedgerEntry } from './claim.js';
-import { correctedCopies } from './corrected-copies.js';
-import { differenceEvents, placedEventsOf } from './differences.js';
 import type { Ledger } from './ledger.js';
+import { type Sale, salesOf } from './match-payments.js';
 import { itemsEventOf, type OrderValue } from './order-value.js';
 import { best } from './rank.js';
 import { type EntryKind, NOTE_EVENT, type SaleEvent } from './report.js';
-import { type Sale, salesOf } from './same-money.js';
+import { correctedCopies } from './reversed-duplicates.js';
 import { effectOf, isNothing, minorIn, minus, NOTHING, type Sums, sumsOf, total } from './sums.js';
 
 /** An order in one currency. Amounts are in the minor unit. */

@@ -1,5 +1,5 @@
+import { areSameGoods } from '../../../../core/shop/sales/balancing-events.js';
 import { isActive, isMisreading, type LedgerEntry } from '../../../../core/shop/sales/claim.js';
-import { areSameGoods } from '../../../../core/shop/sales/differences.js';
 import { TIME_TOLERANCE_MS } from '../../../../core/shop/sales/line-events.js';
 import type { SaleData } from '../../../../core/shop/sales/report.js';
 import { isSameMoney, moneyIn } from '../../../../core/shop/sales/sums.js';

@@ -4,7 +4,7 @@ import { isActive, type LedgerEntry } from '../../../../core/shop/sales/claim.js
 import type { Ledger } from '../../../../core/shop/sales/ledger.js';
 import { STATING_EVENTS } from '../../../../core/shop/sales/report.js';
 import { deletedOrderOf } from '../../../../core/shop/sales/sale-report.js';
-import { type SaleSummary, summaryOf } from '../../../../core/shop/sales/standing.js';
+import { type SaleSummary, summaryOf } from '../../../../core/shop/sales/sale-summary.js';
 import { isShop } from '../../../../core/shop/vendors.js';
 import { counted } from '../../../../lib/printable.js';
 import type { Remark } from '../../../../sources/remark.js';

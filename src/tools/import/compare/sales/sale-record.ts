@@ -9,7 +9,7 @@ import {
   type Report,
 } from '../../../../core/shop/sales/report.js';
 import { denialsOf } from '../../../../core/shop/sales/sale-report.js';
-import type { SaleSummary } from '../../../../core/shop/sales/standing.js';
+import type { SaleSummary } from '../../../../core/shop/sales/sale-summary.js';
 import { moneyIn } from '../../../../core/shop/sales/sums.js';
 import { isKnownSource, sourceOf } from '../../../../core/shop/vendors.js';
 import { shortSha256 } from '../../../../lib/sha256.js';

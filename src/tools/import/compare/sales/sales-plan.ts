@@ -7,8 +7,8 @@ import {
   refusalText,
   type Target,
 } from '../../../../core/shop/sales/decision.js';
-import type { Move, Step } from '../../../../core/shop/sales/moves.js';
-import { placementOf } from '../../../../core/shop/sales/placement.js';
+import type { Move, Step } from '../../../../core/shop/sales/moves-between-customers.js';
+import { placementOf } from '../../../../core/shop/sales/plan-sale.js';
 import {
   entryKindOf,
   isMoney,
@@ -17,7 +17,7 @@ import {
   NOTE_EVENT,
 } from '../../../../core/shop/sales/report.js';
 import { reportedSaleOf } from '../../../../core/shop/sales/sale-names.js';
-import { summaryOf } from '../../../../core/shop/sales/standing.js';
+import { summaryOf } from '../../../../core/shop/sales/sale-summary.js';
 import { repairMetadataOf, storedReportOf } from '../../../../core/shop/sales/stored-report.js';
 import { isKnownSource } from '../../../../core/shop/vendors.js';
 import { isSame } from '../../../../lib/is-same.js';

@@ -3,7 +3,7 @@ import { flatMap } from '../../../lib/flat-map.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { sorted } from '../../../lib/sorted.js';
 import { isAdHoc, isCharge, type LedgerEntry, referenceName, sourceGroupOf } from './claim.js';
-import { ENTRIES_PER_REFERENCE_MAX, momentKey } from './claim-index.js';
+import { ENTRIES_PER_REFERENCE_MAX, momentKey } from './entry-index.js';
 import { isUnique } from './evidence.js';
 import { best, compareRanks } from './rank.js';
 import { isMoney } from './report.js';

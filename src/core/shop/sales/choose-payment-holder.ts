@@ -3,9 +3,9 @@ import { groupBy } from '../../../lib/group-by.js';
 import { isActive, isCharge, type LedgerEntry, referenceName } from './claim.js';
 import { isUnique, shares } from './evidence.js';
 import { type Holding, latestHolderOf } from './holders.js';
-import { areCompatible } from './overlaps.js';
+import { mayPay } from './match-payments.js';
+import { areCompatible } from './possible-duplicates.js';
 import { best } from './rank.js';
-import { mayPay } from './same-money.js';
 import { areOtherShops, placesOrder, shareAmount } from './same-order.js';
 
 /** A customer's charges, each with its refunds. */

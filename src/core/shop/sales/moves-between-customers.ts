@@ -4,9 +4,9 @@ import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import { entriesOf } from './draft.js';
 import { type Holder, type Holding, isActiveCopy } from './holders.js';
 import type { Ledger } from './ledger.js';
+import { salesOf } from './match-payments.js';
 import { itemsEventOf, itemsIn, orderValueOf } from './order-value.js';
 import type { Line, Report } from './report.js';
-import { salesOf } from './same-money.js';
 import type { Order } from './same-order.js';
 import { REPORTED_FIELD } from './stored-report.js';
 

@@ -5,7 +5,7 @@ import { ofKind } from './balances.js';
 import { isActive, isAdHoc, type LedgerEntry, sourceGroupOf } from './claim.js';
 import { STRIPE_ID, shares } from './evidence.js';
 import type { Ledger } from './ledger.js';
-import { type Sale, salesOf } from './same-money.js';
+import { type Sale, salesOf } from './match-payments.js';
 import { SAME_PAYMENT_WITHIN_MS } from './same-order.js';
 import { isSameMoney } from './sums.js';
 

@@ -1,5 +1,5 @@
 import { isProvider } from '../vendors.js';
-import { buyerOf, chargesIn, isSameCharge, isUnproven } from './charge-holders.js';
+import { buyerOf, chargesIn, isSameCharge, isUnproven } from './choose-payment-holder.js';
 import { isActive, isAdHoc, isCharge, type LedgerEntry } from './claim.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import { entriesOf } from './draft.js';
@@ -12,7 +12,14 @@ import {
   isActiveCopy,
   latestHolderOf,
 } from './holders.js';
-import { leavesCorrection, type Move, moveOf, orderOf, partsOfOrder, type Step } from './moves.js';
+import {
+  leavesCorrection,
+  type Move,
+  moveOf,
+  orderOf,
+  partsOfOrder,
+  type Step,
+} from './moves-between-customers.js';
 import type { Report } from './report.js';
 import type { WarningCode } from './warnings.js';
 

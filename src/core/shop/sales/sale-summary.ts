@@ -2,8 +2,8 @@ import type { OrderItem } from '../customer-events.js';
 import { countedBy, isActive, isManual, type LedgerEntry } from './claim.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import type { Ledger } from './ledger.js';
+import { salesOf } from './match-payments.js';
 import { itemsEventOf, itemsIn, orderValueOf } from './order-value.js';
-import { salesOf } from './same-money.js';
 import { quoteIn } from './stored-report.js';
 import type { Sums } from './sums.js';
 
