@@ -3,8 +3,8 @@ import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../core/model/built-in-ve
 import type { Model } from '../core/model/model.js';
 import type { Identifier } from '../core/people.js';
 import { paymentKeys } from '../core/shop/sales/evidence.js';
-import { searchKeysOf } from '../core/shop/sales/plan-sale.js';
 import type { Report } from '../core/shop/sales/report.js';
+import { type SearchKeys, searchKeysOf } from '../core/shop/sales/search-keys.js';
 import type { Catalog } from '../ports/engine.js';
 import type { FeatureCalls } from './own-streams.js';
 
@@ -37,7 +37,7 @@ export function searchHolders(
 /** As `searchHolders`, by the keys of the indexes `order` and `payment`. */
 export function searchSale(
   parts: SearchParts,
-  { orders, payments }: ReturnType<typeof searchKeysOf>,
+  { orders, payments }: SearchKeys,
   context: CallContext,
 ): Promise<HolderSearch> {
   return search(
@@ -83,27 +83,12 @@ async function search(
 }
 
 /** Finds the customers whose profiles have an email address or a phone number. @throws as `searchHolders` */
-export async function searchProfiles(
+export function searchProfiles(
   parts: SearchParts,
   { kind, value }: Identifier,
   context: CallContext,
 ): Promise<HolderSearch> {
-  if (!hasBuiltInIndex(parts, kind)) return { ...NO_SEARCH, lacksIndex: true };
-  const { customers, nextPageToken } = await parts.calls.find(
-    {
-      index: kind,
-      keys: { equals: value },
-      limit: HOLDERS_PER_KEY_MAX,
-      pageToken: '',
-      isDescending: false,
-    },
-    context,
-  );
-  return {
-    customerIds: customers.map(({ customerId }) => customerId),
-    lacksIndex: false,
-    hasMore: nextPageToken !== '',
-  };
+  return search(parts, [{ index: kind, equals: value }], context);
 }
 
 /** A model's own index of that name may have any keys. */

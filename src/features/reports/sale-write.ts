@@ -15,7 +15,7 @@ import {
   type Step,
   stepsOutOf,
 } from '../../core/shop/sales/moves-between-customers.js';
-import { type Placement, placementOf } from '../../core/shop/sales/plan-sale.js';
+import { nextStep, planSale, type SalePlan } from '../../core/shop/sales/plan-sale.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
@@ -63,10 +63,12 @@ interface WriteParts extends SalesParts {
 type Stored = Omit<SaleOutcome, 'customerId'> & { readonly decision: Decision };
 type StepResult = Stored | 'blocked' | 'overtaken';
 
-interface MoveResult {
-  /** What the new holder has got. */
+interface MovesResult {
+  /** The events that were appended for the new holder. */
   readonly events: readonly NewSaleEvent[];
-  readonly end: 'moved' | 'not-moved' | 'overtaken';
+  readonly warnings: readonly SaleWarning[];
+  /** Whether all moves were stored, or another writer has overtaken one. Either calls for a new plan. */
+  readonly hasMoved: boolean;
 }
 
 const NOTHING_STORED = { refusal: undefined, events: [], warnings: [], appended: undefined };
@@ -153,28 +155,20 @@ class SaleWrite {
     const { report } = this.#request;
     const attempted = await this.#untilStored((guards) => this.#attempt(search.customerIds, guards));
     if (attempted === 'removed') return { ...NOTHING_STORED, customerId: '', isRemoved: true };
-    const { placement, stored } = attempted;
-    const { customerId } = placement;
-    if (stored === undefined) return { ...NOTHING_STORED, customerId, warnings: placement.warnings };
+    const { plan, stored } = attempted;
+    const { customerId } = plan;
+    if (stored === undefined) return { ...NOTHING_STORED, customerId, warnings: plan.warnings };
     const { refusal, appended } = stored;
-    const events = [...stored.events];
-    const warnings = new Set([...placement.warnings.filter((code) => code !== 'moved'), ...stored.warnings]);
+    const warnings = new Set([...plan.warnings, ...stored.warnings]);
     if (search.hasMore) warnings.add('common-id');
     if (search.lacksIndex && mayBeElsewhere(report, stored.decision)) warnings.add('not-searched');
-    let hasMoved = false;
-    for (const move of refusal === undefined ? placement.moves : []) {
-      const { end, events: given } = await this.#move(move);
-      events.push(...given);
-      hasMoved = end !== 'not-moved';
-      if (end !== 'overtaken') warnings.add(end);
-      // The later moves include the claim that leads the next report to this one.
-      if (end !== 'moved') break;
-    }
+    const { hasMoved, ...moved } = await this.#storeMoves(plan, refusal === undefined);
+    for (const code of moved.warnings) warnings.add(code);
     const hasPlaced = stored.events.some(({ type }) => type === report.lines[0]!.type);
     return {
       customerId,
       refusal,
-      events,
+      events: [...stored.events, ...moved.events],
       warnings: [...warnings],
       appended,
       ...(!this.#isTracked && { hasMoved, hasPlaced }),
@@ -192,7 +186,7 @@ class SaleWrite {
   async #attempt(
     foundIds: readonly string[],
     guards: RemovalGuards,
-  ): Promise<{ placement: Placement; stored?: Stored } | 'removed' | undefined> {
+  ): Promise<{ plan: SalePlan; stored?: Stored } | 'removed' | undefined> {
     const { report, appendId, isRemoved } = this.#request;
     const { streams, linkedIds } = await this.#parts.ledgers.readPerson(
       this.#request.customerId,
@@ -211,16 +205,16 @@ class SaleWrite {
       isLinked: linkedIds.has(customerId),
       buyer: buyers.get(customerId),
     }));
-    const placement = placementOf(report, own!, others, this.#parts.clock.nowMs());
-    if (placement.isOutdated) return { placement };
-    const holder = streams.find(({ customerId }) => customerId === placement.customerId)!;
+    const plan = planSale(report, own!, others, this.#parts.clock.nowMs());
+    if (plan.isOutdated) return { plan };
+    const holder = streams.find(({ customerId }) => customerId === plan.customerId)!;
     const truncated = streams.find(
       (one) => one.isTruncated && (one === holder || linkedIds.has(one.customerId)),
     );
     if (truncated !== undefined && !this.#isTracked) throw notRetained(truncated);
     this.#holderId = holder.customerId;
-    const stored = await this.#store(holder, placement.report, guards, appendId);
-    return stored && { placement, stored };
+    const stored = await this.#store(holder, plan.report, guards, appendId);
+    return stored && { plan, stored };
   }
 
   async #otherBuyers(known: readonly StreamLedger[]): Promise<StreamLedger[]> {
@@ -248,20 +242,33 @@ class SaleWrite {
     return buyers;
   }
 
-  async #move({ moveIn, moveOut }: Move): Promise<MoveResult> {
+  /** Stops at the first failure. The order itself moves after its parts, so the next report still finds what is left. */
+  async #storeMoves({ moves }: SalePlan, isReportStored: boolean): Promise<MovesResult> {
+    const events: NewSaleEvent[] = [];
+    const warnings: SaleWarning[] = [];
+    let step = nextStep(moves, 'report', isReportStored ? 'stored' : 'failed');
+    const hasSteps = step !== undefined;
+    while (step !== undefined) {
+      const isIn = step.direction === 'in';
+      const result = isIn && !(await this.#canMove(step.move)) ? 'blocked' : await this.#step(step);
+      const isStored = isWhole(result);
+      if (isIn && typeof result !== 'string') events.push(...result.events);
+      if (!isIn && isStored) warnings.push('moved');
+      if (!isStored && result !== 'overtaken') warnings.push('not-moved');
+      step = nextStep(moves, step, isStored ? 'stored' : 'failed');
+    }
+    return { events, warnings, hasMoved: hasSteps && !warnings.includes('not-moved') };
+  }
+
+  /** Checks both streams before either is written, because half a move counts the money twice. */
+  async #canMove({ moveIn, moveOut }: Move): Promise<boolean> {
     for (const { customerId, report } of [moveIn, moveOut]) {
       const stream = await this.#read(customerId);
       const { refusal, warnings } = asOneAppend(this.#decide(stream, report));
       const isLacking = stream.isTruncated || stream.revision === undefined;
-      if (isLacking || refusal !== undefined || warnings.includes('not-stored'))
-        return { events: [], end: 'not-moved' };
+      if (isLacking || refusal !== undefined || warnings.includes('not-stored')) return false;
     }
-    const given = await this.#step(moveIn);
-    const last = isWhole(given) ? await this.#step(moveOut) : given;
-    return {
-      events: typeof given === 'string' ? [] : given.events,
-      end: last === 'overtaken' ? last : isWhole(last) ? 'moved' : 'not-moved',
-    };
+    return true;
   }
 
   #step(step: Step): Promise<StepResult> {

@@ -7,7 +7,7 @@ import { decide } from '../../../src/core/shop/sales/decide.js';
 import { asOneAppend, ENTRIES_PER_SALE_MAX, type Target } from '../../../src/core/shop/sales/decision.js';
 import { ledgerOf } from '../../../src/core/shop/sales/ledger.js';
 import { isOvertaken, stepsOutOf } from '../../../src/core/shop/sales/moves-between-customers.js';
-import { placementOf } from '../../../src/core/shop/sales/plan-sale.js';
+import { nextStep, planSale, type StepOutcome } from '../../../src/core/shop/sales/plan-sale.js';
 import type { NewSaleEvent, SaleEvent } from '../../../src/core/shop/sales/report.js';
 import { type ReportedOrder, reportOf, type SaleReport } from '../../../src/core/shop/sales/sale-report.js';
 import { viewsOf } from '../../../src/core/shop/sales/sales-view.js';
@@ -258,7 +258,7 @@ describe.each([
   });
 });
 
-it('a withdrawal is overtaken by a later statement for the former buyer', () => {
+it('a move out is overtaken by a later statement for the former buyer', () => {
   const ana = new Stream();
   const ledger = () => ledgerOf(ana.events, sha256Digest);
   ana.report(order(1));
@@ -282,11 +282,24 @@ it("moves a payer's refund to a linked customer who has its charge", () => {
     holderOf('account', true, paid, payment('ch_1', 50)),
     holderOf('payer', false, refund('re_1', 5, 'ch_1')),
   ];
-  const { moves } = placementOf(
-    reportOf(paid, sha256Digest),
-    holderOf('guest', true, paid),
-    others,
-    day(100),
-  );
+  const { moves } = planSale(reportOf(paid, sha256Digest), holderOf('guest', true, paid), others, day(100));
   expect(moves).toMatchObject([{ moveIn: { customerId: 'account' }, moveOut: { customerId: 'payer' } }]);
+});
+
+it.for<[string, StepOutcome[], string[]]>([
+  ['add each entry to its new holder first', [], ['in 1', 'out 1', 'in 2', 'out 2']],
+  ['move nothing after a refused report', ['failed'], []],
+  ['end at a failure', ['stored', 'failed'], ['in 1']],
+  ['leave a skipped entry with its old holder', ['stored', 'skipped'], ['in 1', 'in 2', 'out 2']],
+])('the steps of a plan %s', ([, outcomes, expected]) => {
+  const report = reportOf(order(1), sha256Digest);
+  const moves = [1, 2].map((number) => ({
+    moveIn: { customerId: `in ${number}`, report },
+    moveOut: { customerId: `out ${number}`, report },
+  }));
+  const taken: string[] = [];
+  const outcome = () => outcomes[taken.length] ?? 'stored';
+  for (let step = nextStep(moves, 'report', outcome()); step; step = nextStep(moves, step, outcome()))
+    taken.push(step.customerId);
+  expect(taken).toEqual(expected);
 });

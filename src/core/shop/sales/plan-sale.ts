@@ -1,9 +1,14 @@
-import { isProvider } from '../vendors.js';
+/**
+ * Plans where a report is stored, and which stored entries must move to another customer because of it. Nodes and imports
+ * follow the same plan: they call `planSale`, store the report, and then store each step that `nextStep` returns.
+ *
+ * Two customers cannot be written atomically, so a move adds the entry to its new holder before it takes it from the old
+ * one. After a crash between the two, the money counts twice until the sale's next report finishes the move. It is never lost.
+ */
 import { buyerOf, chargesIn, isSameCharge, isUnproven } from './choose-payment-holder.js';
-import { isActive, isAdHoc, isCharge, type LedgerEntry } from './claim.js';
+import { isActive, isCharge, type LedgerEntry } from './claim.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import { entriesOf } from './draft.js';
-import { paymentKeys } from './evidence.js';
 import {
   type Holder,
   type Holding,
@@ -23,103 +28,135 @@ import {
 import type { Report } from './report.js';
 import type { WarningCode } from './warnings.js';
 
-export interface Placement extends Step {
-  /** Stored claims that count for the wrong customer. The next report finishes an interrupted move. */
+/** The report with the customer who gets it, and the moves that follow. */
+export interface SalePlan extends Step {
+  /** One move for each stored entry that counts for the wrong customer, in the order in which to store them. */
   readonly moves: readonly Move[];
   readonly warnings: readonly WarningCode[];
-  /** The source has since given the order to a buyer who was removed, so the report must not be stored. */
+  /** If true, store nothing: the source has since given the order to a buyer who was removed. */
   readonly isOutdated?: boolean;
 }
 
-/** The keys under which the indexes `order` and `payment` have the other holders of a report. */
-export function searchKeysOf(report: Report): { orders: string[]; payments: string[] } {
-  const entries = entriesOf(report, { customerId: '', nowMs: 0 });
-  const [main] = entries as [LedgerEntry];
-  const ids =
-    main.key === undefined ? main.numbers.flatMap((number) => [number, number.toUpperCase()]) : [main.key];
-  const chargedAtMs = isProvider(main.source) && main.entrance === 'file' ? main.atMs : undefined;
-  const references = entries.flatMap((entry) => entry.references);
-  return {
-    orders: [...new Set(ids)].flatMap((id) => [id, `#${id}`]),
-    payments: isAdHoc(main)
-      ? []
-      : [...new Set(paymentKeys(references, isCharge(main) ? [] : main.numbers, chargedAtMs))],
-  };
+/** One of the two writes of a move. */
+export interface MoveStep extends Step {
+  readonly move: Move;
+  readonly direction: 'in' | 'out';
 }
 
-/** @param own the customer that the report names */
-export function placementOf(
-  report: Report,
-  own: Holder,
-  others: readonly Holder[],
-  nowMs: number,
-): Placement {
+/**
+ * What the writer has done with a step.
+ * - `stored`: the stream has it.
+ * - `failed`: it was not stored, and the plan ends here. A node reports every failure in this way.
+ * - `skipped`: it was not stored, but the other moves are still tried. An import reports a refused move in this way.
+ */
+export type StepOutcome = 'stored' | 'failed' | 'skipped';
+
+/**
+ * Chooses the customer who gets a report, and lists the stored entries that must move.
+ * @param own the customer that the report names
+ * @param others the linked customers, and the customers that `searchKeysOf` has led to
+ */
+export function planSale(report: Report, own: Holder, others: readonly Holder[], nowMs: number): SalePlan {
   const unmoved = { customerId: own.customerId, report, moves: [], warnings: [] };
   if (others.length === 0 && !own.ledger.hasMovesOut) return unmoved;
   const fresh = entriesOf(report, { customerId: own.customerId, nowMs });
   const [main] = fresh as [LedgerEntry];
-  const holdings = [
-    own,
-    ...others.toSorted((one, other) => (one.customerId < other.customerId ? -1 : 1)),
-  ].map(
+  const byId = others.toSorted((one, other) => (one.customerId < other.customerId ? -1 : 1));
+  const holdings = [own, ...byId].map(
     (holder): Holding => ({
       ...holder,
       entries: holder.ledger.index.around(fresh, ENTRIES_PER_SALE_MAX) ?? [],
     }),
   );
-  const ownHolding = holdings[0]!;
   if (hasMovedToNobody(main, holdings)) return { ...unmoved, isOutdated: true, warnings: ['older'] };
   if (others.length === 0) return unmoved;
+
+  const ownHolding = holdings[0]!;
   const holder = isCharge(main)
     ? buyerOf(fresh, ownHolding, holdings, main.kind === 'payment' ? main : undefined)
     : holderOfOrder(main, holdings);
-  const { customerId } = holder;
   const formerHolders = isCharge(main)
     ? []
     : holdersOfCopies(main, holdings).filter((one) => one !== holder && !(one.isLinked && holder.isLinked));
   const leaving = formerHolders.flatMap(({ entries }) => partsOfOrder(main, entries));
-  const moves = leaving.map((entry) => moveOf(entry, holder));
-  const warnings = new Set<WarningCode>();
-  if (formerHolders.some((from) => leavesCorrection(main, from))) warnings.add('correction-stays');
-  // The charges follow the order, so they are placed as if it had already moved.
-  const after = holdings.map((one) => ({
+  const charges = planCharges(main, holder, holdings, holdingsAfter(holdings, holder, leaving, fresh));
+
+  const warnings: WarningCode[] = [];
+  if (formerHolders.some((from) => leavesCorrection(main, from))) warnings.push('correction-stays');
+  if (isCharge(main) ? isUnproven(fresh, holder, holdings) : charges.hasUnproven)
+    warnings.push('maybe-other-customer');
+  if (holder !== ownHolding && !holder.isLinked) warnings.push('other-customer');
+  const isRedirected = holder !== ownHolding && report.entrance === 'tracking';
+  return {
+    customerId: holder.customerId,
+    report: isRedirected ? { ...report, move: 'in' } : report,
+    moves: [...leaving.map((entry) => moveOf(entry, holder)), ...charges.moves],
+    warnings,
+  };
+}
+
+/**
+ * Returns the step to store after `last`, or undefined if the plan has ended. Nothing moves unless the report is stored,
+ * and no entry leaves its old holder unless the new one has it.
+ */
+export function nextStep(
+  moves: readonly Move[],
+  last: MoveStep | 'report',
+  outcome: StepOutcome,
+): MoveStep | undefined {
+  const begin = (move: Move | undefined): MoveStep | undefined =>
+    move && { ...move.moveIn, move, direction: 'in' };
+  if (last === 'report') return outcome === 'stored' ? begin(moves[0]) : undefined;
+  if (outcome === 'failed') return undefined;
+  const { move, direction } = last;
+  if (outcome === 'stored' && direction === 'in') return { ...move.moveOut, move, direction: 'out' };
+  return begin(moves[moves.indexOf(move) + 1]);
+}
+
+/** Returns the holdings as they will be once `holder` has the report's entries and the entries that leave the others. */
+function holdingsAfter(
+  holdings: readonly Holding[],
+  holder: Holding,
+  leaving: readonly LedgerEntry[],
+  fresh: readonly LedgerEntry[],
+): Holding[] {
+  const stays = (entry: LedgerEntry) =>
+    !leaving.some(({ id, customerId }) => id === entry.id && customerId === entry.customerId);
+  return holdings.map((one) => ({
     ...one,
-    entries:
-      one === holder
-        ? [...one.entries, ...leaving, ...fresh]
-        : one.entries.filter(
-            (entry) =>
-              !leaving.some(({ id, customerId }) => id === entry.id && customerId === entry.customerId),
-          ),
+    entries: one === holder ? [...one.entries, ...leaving, ...fresh] : one.entries.filter(stays),
   }));
-  for (const from of holdings) {
+}
+
+/**
+ * Returns the moves that bring other customers' charges to the holder's person. `hasUnproven` is true if a charge stays
+ * where it is although it names another customer's order.
+ * @param after the holdings once the order has moved, because a charge follows its order
+ */
+function planCharges(
+  main: LedgerEntry,
+  holder: Holding,
+  holdings: readonly Holding[],
+  after: readonly Holding[],
+): { moves: Move[]; hasUnproven: boolean } {
+  // An entry that has moved out is moved again if no customer has it.
+  const needsMove = ({ id, move }: LedgerEntry) =>
+    move !== 'out' ||
+    !holdings.some(({ entries }) => entries.some((one) => one.id === id && one.move !== 'out'));
+  const moves: Move[] = [];
+  let hasUnproven = false;
+  for (const from of holdings.filter((one) => one !== holder)) {
+    const payer = after.find(({ customerId }) => customerId === from.customerId)!;
     for (const charge of chargesIn(from)) {
       const isReported = isCharge(main) && charge.some((entry) => isSameCharge(entry, main));
-      const payer = after.find((one) => one.customerId === from.customerId)!;
       const buyer = isReported ? holder : buyerOf(charge, payer, after);
       const isForPerson =
-        buyer.customerId === customerId || (buyer.isLinked && holder.isLinked && !from.isLinked);
-      if (!isForPerson || from === holder) {
-        if (from !== holder && !isCharge(main) && isUnproven(charge, buyer, after))
-          warnings.add('maybe-other-customer');
-        continue;
-      }
-      // A move may have ended after its withdrawal.
-      const isLost = ({ id }: LedgerEntry) =>
-        !holdings.some(({ entries }) => entries.some((one) => one.id === id && one.move !== 'out'));
-      for (const entry of charge) if (entry.move !== 'out' || isLost(entry)) moves.push(moveOf(entry, buyer));
+        buyer.customerId === holder.customerId || (buyer.isLinked && holder.isLinked && !from.isLinked);
+      if (isForPerson) moves.push(...charge.filter(needsMove).map((entry) => moveOf(entry, buyer)));
+      else hasUnproven ||= isUnproven(charge, buyer, after);
     }
   }
-  if (isCharge(main) && isUnproven(fresh, holder, holdings)) warnings.add('maybe-other-customer');
-  if (holder !== ownHolding && !holder.isLinked) warnings.add('other-customer');
-  if (moves.length > 0) warnings.add('moved');
-  const isMarked = holder !== ownHolding && report.entrance === 'tracking';
-  return {
-    customerId,
-    report: isMarked ? { ...report, move: 'in' } : report,
-    moves,
-    warnings: [...warnings],
-  };
+  return { moves, hasUnproven };
 }
 
 /** The customer's own stream if it has the order, else the one that a link or the report's own id proves. */

@@ -4,6 +4,7 @@ import { entriesOf } from './draft.js';
 import { internalIdIn, isUnique, timesOf } from './evidence.js';
 import type { Report } from './report.js';
 import { placesOrder } from './same-order.js';
+import { type SearchKeys, spellingsOf } from './search-keys.js';
 
 /** Tables round times to the minute. */
 const MINUTE_MS = 60_000;
@@ -52,10 +53,10 @@ export function namesOfPaidOrders(report: Report): string[] {
 }
 
 /** Returns the keys under which the indexes `order` and `payment` have the holders of a named sale. */
-export function searchKeysOfSale(name: string): { orders: string[]; payments: string[] } {
+export function searchKeysOfSale(name: string): SearchKeys {
   const [kind, id] = JSON.parse(name) as [string, string];
   return kind === 'order'
-    ? { orders: [id, `#${id}`], payments: [] }
+    ? { orders: spellingsOf(id), payments: [] }
     : { orders: [], payments: id.split(' ').slice(0, 1) };
 }
 

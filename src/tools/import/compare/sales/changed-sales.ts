@@ -3,15 +3,14 @@ import { isActive, isMisreading, type LedgerEntry } from '../../../../core/shop/
 import { TIME_TOLERANCE_MS } from '../../../../core/shop/sales/line-events.js';
 import type { SaleData } from '../../../../core/shop/sales/report.js';
 import { isSameMoney, moneyIn } from '../../../../core/shop/sales/sums.js';
-import { isKnownSource, isProvider, isShop } from '../../../../core/shop/vendors.js';
+import { isKnownSource, isProvider, isShop, vendorOf } from '../../../../core/shop/vendors.js';
 import { isSame } from '../../../../lib/is-same.js';
-import { moneyText } from '../../../../lib/money.js';
+import { decimalsOf, moneyText } from '../../../../lib/money.js';
 import type { OnChange } from '../../choices.js';
 import type { Fate } from '../../fate.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { changedError } from '../changed-lines.js';
 import { changeOf } from '../event-difference.js';
-import { wasMisread } from './misread-amounts.js';
 import { statementsOf } from './planned-stream.js';
 import type { KnownLine, SaleRecord } from './sale-record.js';
 import {
@@ -205,6 +204,29 @@ function reportMissing({ append, record, summary: { cancelled, payment } }: Know
     record.remark(CANCELLATION_STAYS, append, events);
   if (payment !== undefined && !recordTypes.includes('payment-received'))
     record.remark(PAYMENT_STAYS, append, [payment.line]);
+}
+
+/**
+ * Whether an earlier version has stored too much for this line. Some read the cents of Stripe's API as whole units, and
+ * some ignored the outstanding balance of a Shopify order.
+ */
+function wasMisread({ record, line, entry, summary, versions }: KnownLine): boolean {
+  const [amount, stored] = [moneyIn(line.data)!, entry.amount!];
+  if (versions === undefined || entry.asOfMs !== undefined || amount.amountMinor >= stored.amountMinor)
+    return false;
+  if (line.misreadMinor === stored.amountMinor || (record.isMisread && entry.kind === 'payment')) return true;
+  const first = versions.events[0]!;
+  if (first.isImported || !isSameMoney(moneyIn(first.data), stored)) return false;
+  const { misread } = vendorOf(record.report.source);
+  if (misread === 'cents')
+    return (
+      !first.isTimeGiven &&
+      stored.amountMinor === amount.amountMinor * 10 ** (decimalsOf(amount.currency) ?? 0)
+    );
+  const hasOtherTime =
+    Math.abs(first.occurredAtMs - (line.occurredAtMs ?? first.occurredAtMs)) > TIME_TOLERANCE_MS;
+  const isOnlyPayment = misread === 'balance' && entry.kind === 'payment' && versions.events.length === 1;
+  return isOnlyPayment && !hasOtherTime && isSameMoney(summary.order?.amounts[0], stored);
 }
 
 function nameOf({ id, customerId }: LedgerEntry): string {

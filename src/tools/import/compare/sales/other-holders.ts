@@ -5,8 +5,8 @@ import { normalEmail, normalOrderId } from '../../../../core/model/normal-forms.
 import { hasStandIn } from '../../../../core/provisional-marks.js';
 import { paymentKeysOf, REFERENCING_EVENTS } from '../../../../core/shop/sales/evidence.js';
 import type { Buyer } from '../../../../core/shop/sales/holders.js';
-import { searchKeysOf } from '../../../../core/shop/sales/plan-sale.js';
 import type { Report } from '../../../../core/shop/sales/report.js';
+import { searchKeysOf } from '../../../../core/shop/sales/search-keys.js';
 import { isKnownSource } from '../../../../core/shop/vendors.js';
 import { WRITE_KEYS_STREAM } from '../../../../core/write-keys.js';
 import { mapInBatches } from '../../../../lib/batches.js';

@@ -8,7 +8,12 @@ import {
   type Target,
 } from '../../../../core/shop/sales/decision.js';
 import type { Move, Step } from '../../../../core/shop/sales/moves-between-customers.js';
-import { placementOf } from '../../../../core/shop/sales/plan-sale.js';
+import {
+  type MoveStep,
+  nextStep,
+  planSale,
+  type StepOutcome,
+} from '../../../../core/shop/sales/plan-sale.js';
 import {
   entryKindOf,
   isMoney,
@@ -89,36 +94,36 @@ export class SalesPlan {
       ledger: this.#streamOf(customerId).ledger,
     });
     const own = holderOf({ customerId: first.customerId, isLinked: true, buyer });
-    const placement = placementOf(record.report, own, candidates.map(holderOf), this.#nowMs);
-    if (placement.isOutdated) {
+    const plan = planSale(record.report, own, candidates.map(holderOf), this.#nowMs);
+    if (plan.isOutdated) {
       for (const append of appends) this.decisions.set(append, 'repeated');
       return;
     }
-    const moves = this.#context.isMasked ? [] : placement.moves.filter((move) => this.#reserve(move));
+    const moves = this.#context.isMasked ? [] : plan.moves.filter((move) => this.#reserve(move));
     const refusal = moves.map(({ moveOut }) => asOneAppend(this.#decide(moveOut)).refusal).find(Boolean);
     if (refusal !== undefined) record.blockedBy = this.#errorOf(refusal);
     // A line stays where an earlier import has stored it, unless it moves.
     const stays = (append: NumberedAppend) =>
-      !placement.warnings.includes('other-customer') &&
+      !plan.warnings.includes('other-customer') &&
       moves.length === 0 &&
       isHeld(this.#streamOf(own.customerId), append);
-    const elsewhere =
-      placement.customerId === own.customerId ? [] : appends.filter((append) => !stays(append));
+    const elsewhere = plan.customerId === own.customerId ? [] : appends.filter((append) => !stays(append));
     this.#submit(
       record,
       appends.filter((append) => !elsewhere.includes(append)),
       own.customerId,
     );
-    this.#submit(record, elsewhere, placement.customerId);
+    this.#submit(record, elsewhere, plan.customerId);
     const isRefused = appends.some((append) => this.decisions.get(append) instanceof RingfoldError);
-    if (!isRefused) for (const move of moves) this.#move(record, appends.at(-1)!, move);
+    let step = nextStep(moves, 'report', isRefused ? 'failed' : 'stored');
+    while (step !== undefined) step = nextStep(moves, step, this.#addMoveStep(record, appends.at(-1)!, step));
     const sale = elsewhere.length === 0 ? undefined : reportedSaleOf(record.report);
     if (sale !== undefined) this.namedSales.push({ customerId: own.customerId, sale });
     for (const code of ['maybe-other-customer', 'correction-stays'] as const)
-      if (placement.warnings.includes(code)) record.remark(WARNING_REMARKS[code], first);
-    if (placement.warnings.includes('other-customer'))
+      if (plan.warnings.includes(code)) record.remark(WARNING_REMARKS[code], first);
+    if (plan.warnings.includes('other-customer'))
       for (const append of appends)
-        record.remark(PAID_BY_OTHER_ID, { ...append, customerId: placement.customerId }, append.events);
+        record.remark(PAID_BY_OTHER_ID, { ...append, customerId: plan.customerId }, append.events);
   }
 
   /** Decides on the lines whose money only looks like stored money. */
@@ -252,27 +257,28 @@ export class SalesPlan {
     );
   }
 
-  #move(record: SaleRecord, cause: NumberedAppend, { moveIn, moveOut }: Move): void {
-    for (const step of [moveIn, moveOut]) {
-      const { events, refusal } = asOneAppend(this.#decide(step));
-      if (refusal !== undefined) {
-        record.remark(WARNING_REMARKS['not-stored'], cause);
-        return;
-      }
-      const stream = this.#streamOf(step.customerId);
-      const line = { ...cause, appendId: step.report.lines[0]!.id, contentAppendId: undefined };
-      if (step.report.entrance !== 'file') this.#addExtra(cause, step.customerId, events);
-      else if (events.length > 0)
-        this.#add(cause, [
-          stream.plan(appendFor(line, step.customerId, stream.versionsOf(line), events, 'fail')),
-        ]);
-      if (step !== moveIn) continue;
-      if (moveIn.report.source === record.report.source && record.report.asOfMs !== undefined)
-        record.remark(WARNING_REMARKS.moved, { ...cause, customerId: moveIn.customerId });
-      else record.remark(PAID_BY_OTHER_ID, { ...line, customerId: moveIn.customerId }, moveIn.report.lines);
+  /** Plans the append for one half of a move. It is sent with `cause`, the line of the file that has led to the move. */
+  #addMoveStep(record: SaleRecord, cause: NumberedAppend, step: MoveStep): StepOutcome {
+    const { customerId, report } = step;
+    const { events, refusal } = asOneAppend(this.#decide(step));
+    if (refusal !== undefined) {
+      record.remark(WARNING_REMARKS['not-stored'], cause);
+      return 'skipped';
     }
+    const stream = this.#streamOf(customerId);
+    const line = { ...cause, appendId: report.lines[0]!.id, contentAppendId: undefined };
+    if (report.entrance !== 'file') this.#addExtra(cause, customerId, events);
+    else if (events.length > 0)
+      this.#add(cause, [stream.plan(appendFor(line, customerId, stream.versionsOf(line), events, 'fail'))]);
+    if (step.direction === 'in') {
+      if (report.source === record.report.source && record.report.asOfMs !== undefined)
+        record.remark(WARNING_REMARKS.moved, { ...cause, customerId });
+      else record.remark(PAID_BY_OTHER_ID, { ...line, customerId }, report.lines);
+    }
+    return 'stored';
   }
 
+  /** Reserves an entry for its new holder. Returns false if this import already moves it to another customer. */
   #reserve({ moveIn, moveOut }: Move): boolean {
     const { buyers } = this.#context;
     const name = moveOut.report.lines[0]!.id + moveOut.customerId;
