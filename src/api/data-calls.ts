@@ -1,5 +1,6 @@
 import { restoreBackupCodec } from '../codec/restore-step.js';
 import { appendCodec } from '../codec/wire/append.js';
+import { checkAppendsCodec } from '../codec/wire/check-appends.js';
 import {
   changeConsumerCodec,
   finishEventsCodec,
@@ -26,6 +27,7 @@ import { LIMITS } from '../core/limits.js';
 import { readableModel } from '../core/readable-model.js';
 import { IDENTITY_AGGREGATE } from '../core/reserved.js';
 import { ACCESS_REPORT_CALLS } from './access-report-calls.js';
+import { filterAppends } from './append-rights.js';
 import { call, type LoggedRead, type OwnerRoute, table } from './call.js';
 import { filterDeliveries, filterOutcomes, filterViews, needToTake } from './consumer-rights.js';
 import { DIRECTORY_CALLS } from './directory-calls.js';
@@ -76,6 +78,16 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
       eventCount: (result) => (result.repeated ? 0 : eventsIn(result)),
     },
     exchangeField: 4,
+  }),
+
+  checkAppends: call({
+    kind: 'command',
+    codec: checkAppendsCodec,
+    route: { ...READ_AT_OWNER, skipsCopies: () => true, followsSplit: true },
+    right: (caller) => caller.needAny('append'),
+    rightToSend: (caller) => caller.needAny('append'),
+    filter: filterAppends,
+    exchangeField: 21,
   }),
 
   write: call({

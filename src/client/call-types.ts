@@ -1,4 +1,5 @@
 import type { RestoreResult } from '../core/customer-store.js';
+import type { RingfoldError } from '../core/errors.js';
 
 export type RevisionInput = bigint | number;
 
@@ -139,9 +140,7 @@ export interface AppendItem {
   notRemovedAfter?: number | undefined;
 }
 
-export type AppendOutcome =
-  | ({ ok: true } & AppendResult)
-  | { ok: false; error: import('../core/errors.js').RingfoldError };
+export type AppendOutcome = ({ ok: true } & AppendResult) | { ok: false; error: RingfoldError };
 
 export interface GetOptions extends CallOptions {
   aggregate?: string | undefined;
@@ -183,9 +182,7 @@ export type Lookup<State> =
       sessionToken: string;
     };
 
-export type LookupOutcome<State> =
-  | Lookup<State>
-  | { status: 'failed'; error: import('../core/errors.js').RingfoldError };
+export type LookupOutcome<State> = Lookup<State> | { status: 'failed'; error: RingfoldError };
 
 export interface RecordedEvent<Data = unknown> {
   customerId: string;
@@ -231,7 +228,7 @@ export interface HistoriesOptions extends CallOptions {
   customerId?: string | undefined;
 }
 
-export type RestoreOutcome = RestoreResult | import('../core/errors.js').RingfoldError;
+export type RestoreOutcome = RestoreResult | RingfoldError;
 
 export interface ExplainOptions extends CallOptions {
   /** Default `customer`. */
@@ -399,3 +396,30 @@ export interface UpdateOptions extends CallOptions {
 export type Decide<State> = (state: State | undefined, found: Lookup<State>) => Decided | Promise<Decided>;
 
 export type Decided = NewEvent | readonly NewEvent[] | undefined;
+
+/** Where a stream ends. */
+export interface StreamHead {
+  readonly status: 'found' | 'not_found' | 'removed';
+  /** The last revision, even if the stream was removed. Undefined if it never had one. */
+  readonly revision: bigint | undefined;
+}
+
+/** What an append would do, apart from its expected revision. */
+export type AppendCheck =
+  /** The append is invalid or not permitted, or the check itself has failed. */
+  | { readonly status: 'refused'; readonly error: RingfoldError }
+  /** The append is valid, and its id is unused. `rules` is undefined if no rule has judged it. */
+  | { readonly status: 'new'; readonly head: StreamHead; readonly rules: RuleCheck | undefined }
+  /**
+   * The id is used, so the outcome would be a repeat or APPEND_ID_REUSED. `removed`: a removal or retention has dropped
+   * its events since.
+   */
+  | { readonly status: 'stored' | 'removed'; readonly outcome: AppendOutcome };
+
+/** How the model's rules have judged an append. */
+export interface RuleCheck {
+  /** Undefined if they allow it. */
+  readonly error: RingfoldError | undefined;
+  /** False if some earlier items of the stream went into another request, because they were too many or too large. */
+  readonly sawEarlierItems: boolean;
+}

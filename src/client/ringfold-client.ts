@@ -11,6 +11,7 @@ import type { AggregateClient } from './aggregate-types.js';
 import { appendMany } from './calls/append-many.js';
 import { appendRequest } from './calls/append-request.js';
 import { awaitErasure } from './calls/await-erasure.js';
+import { checkAppends } from './calls/check-appends.js';
 import { askClusterId, askFeatureLevel, askReadableModel } from './calls/cluster-facts.js';
 import { QueryClient } from './calls/customer-queries.js';
 import { CustomerValues } from './calls/customer-values.js';
@@ -63,6 +64,7 @@ import { hedged } from './transport/hedge.js';
 import { type CheckedRequest, callAt, callOwner, exchangeWithOwner } from './transport/owner-calls.js';
 import { withRetries } from './transport/retry.js';
 import type {
+  AppendCheck,
   AppendItem,
   AppendOptions,
   AppendOutcome,
@@ -179,6 +181,11 @@ export class RingfoldClient implements Client {
   async appendMany(items: readonly AppendItem[], options: CallOptions = {}): Promise<AppendOutcome[]> {
     const bounds = this.boundsOf(options, CALL_OPTIONS, () => checkArray(items, 'items'));
     return appendMany(this.nodes, items, bounds);
+  }
+
+  async checkAppends(items: readonly AppendItem[], options: CallOptions = {}): Promise<AppendCheck[]> {
+    const bounds = this.boundsOf(options, CALL_OPTIONS, () => checkArray(items, 'items'));
+    return checkAppends(this.nodes, items, bounds);
   }
 
   get<State = unknown>(customerId: string, options: GetOptions = {}): Promise<Lookup<State>> {

@@ -9,6 +9,7 @@ import type { Model } from '../core/model/model.js';
 import type { ReadableModel, ReadableModelRequest } from '../core/readable-model.js';
 import type { AggregateClient } from './aggregate-types.js';
 import type {
+  AppendCheck,
   AppendItem,
   AppendOptions,
   AppendOutcome,
@@ -144,6 +145,8 @@ export interface Client extends CustomerQueries, PeopleCalls, ReportCalls, Segme
    * repeat, and returns one outcome per history. Pass a customer's histories in order, and at most 3 MiB per call.
    */
   restore(histories: readonly CustomerHistory[], options?: CallOptions): Promise<RestoreOutcome[]>;
+  /** Says what `appendMany` would do, and stores nothing. It serves `ringfold import`, and its result may change. */
+  checkAppends(items: readonly AppendItem[], options?: CallOptions): Promise<AppendCheck[]>;
   /** One step of `ringfold restore`. Applications have no use for it, and its arguments may change. */
   restoreBackup(step: RestoreStep, options?: CallOptions): Promise<RestoreAnswer>;
   /** The id of the cluster that answers, as `ringfold status` shows it. It never changes. */

@@ -101,6 +101,8 @@ export const FEATURE_LEVELS = {
   readings: 9,
   /** A claim can begin a customer that a caller has named. Older software would complete it after that customer's removal. */
   namedClaims: 9,
+  /** An owner says what appends would do, without storing them. */
+  appendChecks: 9,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

@@ -143,6 +143,10 @@ export function withoutReserved(handlers: ReturnType<typeof handlersOf>): Handle
   return {
     ...handlers,
     append: checked(handlers.append, checkOrdinaryAppend),
+    checkAppends(request, context) {
+      for (const append of request.appends) checkOrdinaryAppend(append);
+      return handlers.checkAppends(request, context);
+    },
     find(request, context) {
       checkOrdinaryIndex(request.index);
       return handlers.find(request, context);

@@ -1,6 +1,7 @@
 import type { Submitter } from '../api/call.js';
 import { decodeSessionToken, type SessionToken } from '../codec/session-token.js';
 import type { ConsumerState, CustomerRequest } from '../core/access-report.js';
+import type { CheckAppendsRequest, CheckAppendsResult } from '../core/append-checks.js';
 import type { CustomerReading, WantedCustomer } from '../core/customer-reading.js';
 import type {
   AppendRequest,
@@ -42,6 +43,7 @@ import { checkFitsPreviousModel } from '../partition/history/rollout-history.js'
 import type { Partition } from '../partition/partition.js';
 import type { PlacedRead } from '../partition/read/customer-reads.js';
 import { withNewestStates } from '../partition/retention/exported-truncations.js';
+import { checkAppends } from '../partition/write/check-appends.js';
 import { eventsSizeBytes, writeSizeBytes } from '../partition/write/prepare-append.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
@@ -119,6 +121,18 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
       else relay(this.intake.remove(request, context), reply);
     },
   };
+
+  async checkAppends(request: CheckAppendsRequest, context: CallContext): Promise<CheckAppendsResult> {
+    const { partition, hash } = this.partitions.placeOf(request.customerId);
+    const parts = { model: this.options.model, writes: partition.writes, hash, context, stages: this.intake };
+    const sizeBytes = eventsSizeBytes(request.appends.flatMap(({ events }) => events));
+    this.budget.take(sizeBytes);
+    try {
+      return await checkAppends(parts, request);
+    } finally {
+      this.budget.giveBack(sizeBytes);
+    }
+  }
 
   async redact(request: RedactRequest, context: CallContext): Promise<RedactResult> {
     const { partition, hash } = this.partitions.placeOf(request.customerId);

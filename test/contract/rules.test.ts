@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Calls } from '../../src/api/calls.js';
 import type { AppendRequest, ProposedEvent } from '../../src/core/customer-store.js';
@@ -267,5 +268,99 @@ onEmbeddedEngine(() => {
     expect(await next.append([spent(5)], withId)).toEqual({ ...first, repeated: true });
     await next.append([earned(5)]);
     await expect(old.append([spent(5)])).rejects.toMatchObject({ retryable: true });
+  });
+});
+
+describe('checkAppends', () => {
+  const intake = [
+    filter({ name: 'no-zero', of: wallet, keep: ({ data }) => data.points !== 0 }),
+    enrich({
+      name: 'fee',
+      of: wallet,
+      events: ['spent'],
+      add: async ({ data }) => ({ data: { points: data.points + 1 } }),
+    }),
+  ];
+  const event = fc.constantFrom(
+    earned(0),
+    earned(3),
+    earned(5),
+    spent(1),
+    spent(4),
+    earned(0.5),
+    anEvent('broken', { points: 1 }),
+  );
+  const appends = fc.uniqueArray(fc.tuple(fc.nat(7), fc.array(event, { minLength: 1, maxLength: 2 })), {
+    selector: ([id]) => id,
+    minLength: 1,
+    maxLength: 6,
+  });
+
+  it.each([
+    ['rules', model],
+    ['rules and stages', model.withAggregates([], [], intake)],
+  ])('predicts the appends of a model with %s, and stores nothing', async (_, model) => {
+    const { store, fate } = await open({ model });
+    const seen = new Set<unknown>();
+    let count = 0;
+    const property = fc.asyncProperty(appends, appends, async (first, second) => {
+      const customerId = `customer-${count++}`;
+      for (const round of [first, second, first]) {
+        const appends = round.map(([id, events]) =>
+          anAppend(customerId, events, { ...WALLET, appendId: appendIdOf(id) }),
+        );
+        const { checks } = await store.checkAppends({ customerId, ...WALLET, appends }, anyCall);
+        const predicted = checks.map((check) => {
+          if (check.status === 'refused') return check.error.code;
+          if (check.status !== 'new') return 'code' in check.answer ? check.answer.code : 'repeated';
+          return check.ruleError?.code === 'RULE_REFUSED'
+            ? check.ruleError.details.reason
+            : (check.ruleError?.code ?? 'stored');
+        });
+        const real = [];
+        for (const append of appends) real.push(await fate([], append));
+        expect(predicted).toEqual(real);
+        for (const one of real) seen.add(one);
+      }
+    });
+    await fc.assert(property, { numRuns: 25 });
+    expect([...seen]).toEqual(
+      expect.arrayContaining(['stored', 'repeated', 'APPEND_ID_REUSED', 'INVALID_EVENT', 'only 0 left']),
+    );
+  });
+
+  it('counts an append id once, and tells removed events from stored ones', async () => {
+    const { store, append } = await open();
+    const earning = anAppend('ana', [earned(3)], { ...WALLET, ...withId });
+    const appends = [earning, earning, anAppend('ana', [spent(4)], WALLET)];
+    const check = () => store.checkAppends({ customerId: 'ana', ...WALLET, appends }, anyCall);
+    const expected = (status: string, reason: string) => [
+      { status },
+      { status },
+      { ruleError: { details: { reason } } },
+    ];
+    expect(await check()).toMatchObject({
+      lastRevision: undefined,
+      hasEvents: false,
+      checks: expected('new', 'only 3 left'),
+    });
+    await append([earned(3)], withId);
+    expect(await check()).toMatchObject({
+      lastRevision: 0,
+      hasEvents: true,
+      checks: expected('stored', 'only 3 left'),
+    });
+    await store.remove(aRemove('ana'), anyCall);
+    expect(await check()).toMatchObject({
+      lastRevision: 0,
+      hasEvents: false,
+      checks: expected('removed', 'only 0 left'),
+    });
+    await append([earned(1)]);
+    expect(await check()).toMatchObject({
+      lastRevision: 1,
+      hasEvents: true,
+      checks: expected('removed', 'only 1 left'),
+    });
   });
 });

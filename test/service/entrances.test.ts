@@ -19,8 +19,14 @@ const CONSUMER_STATES: Exemption = {
   reason: 'A handler gets its own state, and the access report has all of them.',
 };
 
+const IMPORTS: Exemption = {
+  calls: ['checkAppends'],
+  reason: 'It serves `ringfold import`, which uses the Node.js client.',
+};
+
 const EXEMPTIONS: Record<Entrance, readonly Exemption[]> = {
   http: [
+    IMPORTS,
     { calls: ['watchRoutes'], reason: 'A caller over HTTP does not route: any node forwards its request.' },
     {
       calls: ['getReadableModel'],
@@ -53,6 +59,7 @@ const EXEMPTIONS: Record<Entrance, readonly Exemption[]> = {
   ],
   node: [DIRECTORY, CONSUMER_STATES],
   python: [
+    IMPORTS,
     DIRECTORY,
     CONSUMER_STATES,
     {

@@ -50,7 +50,9 @@ it.each([
   });
   const reports = await response.text();
   expect(reports).toMatch(/RULE_REFUSED.*"stored"/);
-  for (const answer of [...outcomes.slice(0, 2), reports])
+  const checks = await shop.clientWith(token).checkAppends([{ customerId: name, events: tagged('no') }]);
+  expect(checks).toMatchObject([{ rules: { error: { code: 'RULE_REFUSED' } } }]);
+  for (const answer of [...outcomes.slice(0, 2), reports, Object(checks[0]).rules])
     expect(JSON.stringify(answer).includes('secret')).toBe(isShown);
 });
 
@@ -84,6 +86,56 @@ it('reports a refused line of an import, and imports the others once', async () 
     expect(stderr).toMatch(/line 2.*refused it: secret/s);
     expect(await collect(shop.root.read('ida'))).toHaveLength(2);
   }
+});
+
+const dryRun = async (lines: readonly string[], ...words: string[]) => {
+  const { exitCode, stdout, stderr } = await shop.command(
+    shop.rootToken,
+    ['import', '-', '--dry-run', '--keep-going', '--json', ...words],
+    lines.join('\n'),
+  );
+  return { ...JSON.parse(stdout), exitCode, printed: stdout + stderr };
+};
+const renamings = (customerId: string, names: readonly string[]) =>
+  names.map((name) => JSON.stringify({ customerId, type: 'name-changed', data: { name } }));
+
+it('runs the rules in a dry run, on the stored events and the earlier lines', async () => {
+  await shop.root.append('dora', { type: 'name-changed', data: { name: 'A' } });
+  const summary = await dryRun(renamings('dora', ['A', 'B', 'B', 'A']));
+  expect(summary).toMatchObject({ exitCode: 1, events: 2, failed: 2 });
+  expect(summary.printed).not.toContain('without some earlier lines');
+  expect(await collect(shop.root.read('dora'))).toHaveLength(1);
+});
+
+it('only warns in a dry run if a rule has not seen the earlier lines', async () => {
+  await shop.root.append('dirk', { type: 'name-changed', data: { name: 'A' } });
+  const [first, last] = renamings('dirk', ['B', 'A']);
+  const fullBatch = Array(500).fill(JSON.stringify({ customerId: 'dirk', ...tagged('ok') }));
+  const summary = await dryRun([first!, ...fullBatch, last!]);
+  expect(summary).toMatchObject({ exitCode: 0, events: 502, failed: 0 });
+  expect(summary.printed).toContain(
+    "They refused 1, such as for customer dirk: the rule of event 'name-changed'",
+  );
+});
+
+it('runs the rules in the dry run of a dated list', async () => {
+  const list = (name: string) => [
+    'Customer ID,First Name,Last Name,Email,Accepts Email Marketing,Total Spent,Total Orders',
+    `77,${name},,dana@example.com,no,0,0`,
+  ];
+  await shop.command(
+    shop.rootToken,
+    ['import', '-', '--as-of', '2025-01-01T00:00:00Z'],
+    list('Dana').join('\n'),
+  );
+  expect(await dryRun(list('X'), '--as-of', '2025-02-01T00:00:00Z')).toMatchObject({
+    exitCode: 1,
+    failed: 1,
+  });
+  expect(await dryRun(list('Y'), '--as-of', '2025-02-01T00:00:00Z')).toMatchObject({
+    exitCode: 0,
+    events: 1,
+  });
 });
 
 it("stores an order although a rule refuses its buyer's address", async () => {

@@ -32,6 +32,7 @@ import { customerHash } from '../../src/core/hash.js';
 import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
 import { groupBy } from '../../src/lib/group-by.js';
 import { uuidBytes, uuidText } from '../../src/lib/uuid.js';
+import { probeAppends } from '../../src/tools/import/probe-appends.js';
 
 /** One append as it was asked for. */
 export interface FakeAppend {
@@ -98,6 +99,10 @@ export class FakeClient extends ClientWithoutCalls {
         return { ok: false, error: RingfoldError.from(thrown) };
       }
     });
+  }
+
+  override checkAppends(items: readonly AppendItem[], call?: CallOptions) {
+    return probeAppends(this, items, call);
   }
 
   #append(item: AppendItem): AppendResult {

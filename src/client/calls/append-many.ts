@@ -79,7 +79,7 @@ function customerIdOf(item: AppendItem): string {
 }
 
 /** Encodes lazily to bound memory. An invalid item fails alone. */
-function* encodedItems(
+export function* encodedItems(
   items: readonly AppendItem[],
   lane: readonly number[],
   fail: (at: number, error: RingfoldError) => void,

@@ -10,7 +10,7 @@ import { proposedEventFromWire, proposedEventToWire } from './event.js';
 import { expectedRevisionFromWire, expectedRevisionToWire } from './expected-revision.js';
 
 /** The node checks later that the data is JSON and fits the model. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
-function appendRequestFromWire(message: ringfold.v1.AppendRequest): AppendRequest {
+export function appendRequestFromWire(message: ringfold.v1.AppendRequest): AppendRequest {
   checkSpace(message.space);
   checkCustomerId(message.customerId);
   checkAppendId(message.appendId);
@@ -32,7 +32,7 @@ function appendRequestFromWire(message: ringfold.v1.AppendRequest): AppendReques
   return request;
 }
 
-function appendRequestToWire(request: AppendRequest): ringfold.v1.IAppendRequest {
+export function appendRequestToWire(request: AppendRequest): ringfold.v1.IAppendRequest {
   return {
     customerId: request.customerId,
     aggregateType: aggregateTypeToWire(request.aggregateType),
@@ -53,7 +53,7 @@ function appendResultToWire(result: AppendResult): ringfold.v1.IAppendResponse {
   return result;
 }
 
-function appendResultFromWire(message: ringfold.v1.AppendResponse): AppendResult {
+export function appendResultFromWire(message: ringfold.v1.AppendResponse): AppendResult {
   const { firstRevision, lastRevision, sessionToken, repeated, beganStream, filteredEvents } = message;
   const result = { firstRevision, lastRevision, sessionToken, repeated, beganStream };
   return filteredEvents > 0 ? { ...result, filteredEvents } : result;

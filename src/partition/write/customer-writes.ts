@@ -15,7 +15,7 @@ import { writingModel } from '../../core/model/rollout.js';
 import { checkOrdinaryWrite, IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import { expectationFailure, IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import type { AppendEntry, RemoveEntry } from '../../core/stream/log-entry.js';
-import { type CustomerRecord, headOf } from '../../core/stream/records.js';
+import { type CustomerRecord, goneOf, headOf } from '../../core/stream/records.js';
 import type { RemovalGuarded } from '../../core/stream/removal-guard.js';
 import { assert } from '../../lib/assert.js';
 import { NO_BYTES } from '../../lib/bytes.js';
@@ -61,7 +61,7 @@ export class CustomerWrites {
   private readonly positions: Positions;
   private readonly runs: EntryRuns;
   /** Undefined if the model has no rules. */
-  readonly #ruled: RuledWrites | undefined;
+  readonly rules: RuledWrites | undefined;
   private lastOptions: PrepareOptions | undefined;
 
   constructor(
@@ -75,7 +75,7 @@ export class CustomerWrites {
     this.positions = positions;
     const hasRules = environment.model.aggregates.some(({ rules }) => rules !== undefined);
     this.runs = new EntryRuns(copy, hasRules ? new UnansweredEntries() : undefined);
-    this.#ruled = hasRules ? new RuledWrites(environment, copy, reads, this.runs) : undefined;
+    this.rules = hasRules ? new RuledWrites(environment, copy, reads, this.runs) : undefined;
   }
 
   append(call: WriteCall<AppendRequest, AppendResult>): void {
@@ -133,7 +133,7 @@ export class CustomerWrites {
     const { model, featureLevel } = this.environment;
     const options = this.prepareOptions({ principal: '' });
     if (!meetsStages(model, request)) {
-      checkEventLevels(prepareWrite(request, options).streams, model, featureLevel());
+      this.checkedEntry(request, { principal: '' });
       return request;
     }
     const incoming = new IncomingWrite(model, request);
@@ -187,14 +187,31 @@ export class CustomerWrites {
     }
   }
 
-  /** @param passed what the stages have made of `incoming` */
-  async writeStaged(
-    incoming: IncomingWrite,
-    passed: WriteRequest,
-    hash: number,
-    context: CallContext,
-  ): Promise<WriteResult> {
-    this.copy.checkServing();
+  /** Returns the first revision that a stream still has, and the last one that it ever had. Call it after `catchUp`. */
+  async revisionsOf(customerId: string, aggregateType: string, hash: number) {
+    const { copy } = this;
+    const address = customerAddress('', customerId, hash);
+    const read = () => {
+      const customer = copy.customers.latest(address);
+      const head = headOf(customer, aggregateType);
+      const last = head ?? goneOf(copy.customers.latestTombstone(address), aggregateType);
+      return { firstRevision: head?.firstRevision, lastRevision: last?.lastRevision };
+    };
+    return await withRows(copy, () => {
+      this.checkHere(hash);
+      return copy.guard(read);
+    });
+  }
+
+  /** Returns the entry of a write that meets no stage. @throws as `prepareWrite` and `checkEventLevels` */
+  checkedEntry(request: WriteRequest, context: Pick<CallContext, 'principal'>): AppendEntry {
+    const entry = prepareWrite(request, this.prepareOptions(context));
+    checkEventLevels(entry.streams, this.environment.model, this.environment.featureLevel());
+    return entry;
+  }
+
+  /** As `checkedEntry`. @param passed what the stages have made of `incoming` */
+  stagedEntry(incoming: IncomingWrite, passed: WriteRequest, context: CallContext): AppendEntry {
     const { digest, featureLevel } = this.environment;
     const areKept = passed.streams.map(({ events }) => events.length > 0);
     if (!areKept.includes(true))
@@ -211,12 +228,27 @@ export class CustomerWrites {
       const isSpoilt = error.code === 'INVALID_EVENT' && this.isValid(incoming.withRemovalsOnly(), context);
       throw afterStages(error, incoming, isSpoilt);
     }
+    checkEventLevels(entry.streams, this.environment.model, featureLevel());
+    return entry;
+  }
+
+  /** @param passed what the stages have made of `incoming` */
+  async writeStaged(
+    incoming: IncomingWrite,
+    passed: WriteRequest,
+    hash: number,
+    context: CallContext,
+  ): Promise<WriteResult> {
+    this.copy.checkServing();
+    const entry = this.stagedEntry(incoming, passed, context);
     if (passed.isImported) this.markAsImported(entry);
     const result = await promised<WriteResult>((reply) =>
       this.proposeWrite(entry, { ...reply, request: passed, hash, context }, this.writeResult),
     );
     let keptAt = 0;
-    const kept = areKept.map((isKept) => (isKept ? result.streams[keptAt++] : undefined));
+    const kept = passed.streams.map(({ events }) =>
+      events.length > 0 ? result.streams[keptAt++] : undefined,
+    );
     return { ...result, streams: answeredStreams(incoming.request, kept) };
   }
 
@@ -309,13 +341,14 @@ export class CustomerWrites {
       checkGuard(entry, call.hash, this.copy, this.environment.featureLevel());
     }
     const expected = entry.streams[0]?.expected;
-    const isDryRun = expected?.kind === 'exact' && expected.revision === IMPOSSIBLE_REVISION;
-    if (isDryRun) this.runs.add(entry, call, answer, this.dryRunCheck(entry, call.hash, check));
-    else if (this.#ruled?.concerns(entry)) this.#ruled.add(entry, call, answer, check);
+    // Released imports, and any import before `ringfold upgrade`, probe with this revision instead of `checkAppends`.
+    const isProbe = expected?.kind === 'exact' && expected.revision === IMPOSSIBLE_REVISION;
+    if (isProbe) this.runs.add(entry, call, answer, this.probeCheck(entry, call.hash, check));
+    else if (this.rules?.concerns(entry)) this.rules.add(entry, call, answer, check);
     else this.runs.add(entry, call, answer, check);
   }
 
-  private dryRunCheck(entry: AppendEntry, hash: number, before?: () => Promise<void>): () => Promise<void> {
+  private probeCheck(entry: AppendEntry, hash: number, before?: () => Promise<void>): () => Promise<void> {
     return async () => {
       await before?.();
       await this.catchUp(hash);
@@ -341,7 +374,7 @@ export class CustomerWrites {
     if (!hasValueRoom(latest, request.values)) throw tooManyValues(request.customerId);
   }
 
-  /** Keeps the data of a dry run out of the log. Only the log can answer a repeat. @throws REVISION_CONFLICT */
+  /** Keeps the data of a probe out of the log. Only the log can answer a repeat. @throws REVISION_CONFLICT */
   private refuseUnlessRepeat({ customerId, appendId, streams }: AppendEntry, hash: number): void {
     this.checkHere(hash);
     const { customers } = this.copy;

@@ -1,5 +1,5 @@
 import type { Gate } from '../../core/access/gate.js';
-import type { ExpectedRevision, GetResult } from '../../core/customer-store.js';
+import type { CallContext, ExpectedRevision, GetResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import { isRuleError, withoutRuleReason } from '../../core/model/rule-errors.js';
@@ -9,7 +9,7 @@ import { PROFILE_AGGREGATE } from '../../core/reserved.js';
 import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import type { AppendEntry, StreamAppend } from '../../core/stream/log-entry.js';
 import { type CustomerRecord, headOf } from '../../core/stream/records.js';
-import { NO_BYTES, parseJsonBytes } from '../../lib/bytes.js';
+import { latin1Text, NO_BYTES, parseJsonBytes } from '../../lib/bytes.js';
 import type { RequestTrace } from '../../lib/request-trace.js';
 import type { PartitionCopy } from '../copy.js';
 import { guardFailure } from '../erasure/guard-removal.js';
@@ -17,7 +17,7 @@ import type { CustomerReads } from '../read/customer-reads.js';
 import { type CustomerAddress, customerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/with-rows.js';
 import { movedOn } from '../split/moved-on.js';
-import { firstRefusal, newCommit } from './apply-append.js';
+import { advance, firstRefusal, type NewCommit, newCommit } from './apply-append.js';
 import type { Answerer, EntryRuns, WriteCall } from './entry-runs.js';
 
 /** The customer's other writes wait, so only a restored history or another leader can overtake an attempt. */
@@ -72,6 +72,55 @@ export class RuledWrites {
         call.reject(isRuleError(thrown) ? this.#shownTo(call.context.principal, thrown) : thrown);
       }
     });
+  }
+
+  /**
+   * Runs the rules on new entries for one stream, and proposes nothing. Each entry is judged on the stored state and the
+   * earlier entries that were allowed.
+   * @returns the refusal, if any, for each entry that has a rule
+   */
+  async preview(
+    entries: readonly AppendEntry[],
+    hash: number,
+    { principal, trace }: CallContext,
+  ): Promise<Map<AppendEntry, RingfoldError | undefined>> {
+    const errors = new Map<AppendEntry, RingfoldError | undefined>();
+    const first = entries.find((entry) => this.concerns(entry));
+    if (first === undefined) return errors;
+    const [read] = await this.#statesOf(first, hash, trace);
+    const copy = this.#copy;
+    const address = customerAddress('', first.customerId, hash);
+    let [customer, tombstone] = await withRows(copy, () =>
+      copy.guard(() => [copy.customers.published(address), copy.customers.tombstone(address)] as const),
+    );
+    const aggregate = this.#environment.model.aggregate(first.streams[0]!.aggregateType);
+    let failure = read instanceof RingfoldError ? read : undefined;
+    let state =
+      read instanceof RingfoldError || read?.status !== 'found'
+        ? aggregate.initial
+        : parseJsonBytes(read.state);
+    const allowedIds = new Set<string>();
+    for (const entry of entries) {
+      const [stream] = entry.streams;
+      // Filters may have dropped all events, and a second use of an id stores nothing.
+      if (stream === undefined || allowedIds.has(latin1Text(entry.appendId))) continue;
+      const commit = newCommit(entry, stream, 0, NO_BYTES, customer, tombstone);
+      const events = eventsOf(entry, commit);
+      const rules = this.#rulesFor(stream);
+      if (rules !== undefined) {
+        const error = failure
+          ? rules.withoutState(failure, events)
+          : failureOf(() => rules.check(state, events));
+        errors.set(entry, error && this.#shownTo(principal, error));
+        if (error !== undefined) continue;
+      }
+      allowedIds.add(latin1Text(entry.appendId));
+      customer = advance(customer, tombstone, [commit]);
+      failure ??= failureOf(() => {
+        for (const event of events) state = aggregate.fold(state, event.read());
+      });
+    }
+    return errors;
   }
 
   #rulesFor({ aggregateType, events }: StreamAppend): Rules | undefined {
@@ -164,21 +213,7 @@ export class RuledWrites {
   ): NewEvent[] {
     const isBeginning = headOf(customer, stream.aggregateType) === undefined;
     const tombstone = isBeginning ? this.#copy.customers.tombstone(address) : undefined;
-    const { firstRevision, commit } = newCommit(entry, stream, 0, NO_BYTES, customer, tombstone);
-    return commit.events.map((event, at) => ({
-      type: event.type,
-      read: () => ({
-        type: event.type,
-        version: event.version,
-        data: parseJsonBytes(event.data),
-        metadata: metadataOf(event),
-        customerId: entry.customerId,
-        revision: firstRevision + at,
-        occurredAtMs: event.occurredAtMs,
-        isTimeGiven: event.isTimeGiven,
-        recordedAtMs: commit.recordedAtMs,
-      }),
-    }));
+    return eventsOf(entry, newCommit(entry, stream, 0, NO_BYTES, customer, tombstone));
   }
 
   /** The owner hides the reason, so that no entrance has to, and no forwarding node of an earlier release. */
@@ -190,6 +225,32 @@ export class RuledWrites {
       // Write keys and consumers are not accounts, and may read nothing.
     }
     return withoutRuleReason(error);
+  }
+}
+
+function eventsOf({ customerId }: AppendEntry, { firstRevision, commit }: NewCommit): NewEvent[] {
+  return commit.events.map((event, at) => ({
+    type: event.type,
+    read: () => ({
+      type: event.type,
+      version: event.version,
+      data: parseJsonBytes(event.data),
+      metadata: metadataOf(event),
+      customerId,
+      revision: firstRevision + at,
+      occurredAtMs: event.occurredAtMs,
+      isTimeGiven: event.isTimeGiven,
+      recordedAtMs: commit.recordedAtMs,
+    }),
+  }));
+}
+
+function failureOf(work: () => void): RingfoldError | undefined {
+  try {
+    work();
+    return undefined;
+  } catch (thrown) {
+    return RingfoldError.from(thrown);
   }
 }
 

@@ -84,6 +84,11 @@ export class Intake {
     return await this.unstaged(REMOVE, request, context);
   }
 
+  /** Runs the stages for a write that is only checked. It takes no place in its customer's order. */
+  preview(incoming: IncomingWrite, context: CallContext): Promise<WriteRequest> {
+    return this.withRoom(eventCountOf(incoming.request), () => this.passStages(incoming, context));
+  }
+
   /** Requests that are in a stage fail with UNAVAILABLE. */
   close(): void {
     this.closedBy = new RingfoldError('UNAVAILABLE', 'the node is stopping');
@@ -112,11 +117,16 @@ export class Intake {
     return this.admit(request, eventCount, (turn) => turn.propose(() => this.run(write, request, context)));
   }
 
-  private async admit<Result>(
+  private admit<Result>(
     { customerId, appendId = NO_BYTES }: Addressed,
     eventCount: number,
     work: (turn: Turn) => Promise<Result>,
   ): Promise<Result> {
+    return this.withRoom(eventCount, () => this.order.take(customerId, appendId, work));
+  }
+
+  /** @throws RESOURCE_EXHAUSTED if too many events are waiting for stages */
+  private async withRoom<Result>(eventCount: number, work: () => Promise<Result>): Promise<Result> {
     if (this.waitingEvents + eventCount > LIMITS.intakeEventsMax) {
       throw new RingfoldError(
         'RESOURCE_EXHAUSTED',
@@ -126,7 +136,7 @@ export class Intake {
     }
     this.waitingEvents += eventCount;
     try {
-      return await this.order.take(customerId, appendId, work);
+      return await work();
     } finally {
       this.waitingEvents -= eventCount;
     }

@@ -1,7 +1,7 @@
 import type { Client } from '../../client/types.js';
 import { BadLines } from '../import/bad-lines.js';
 import { BATCH_DEADLINE_MS } from '../import/batch-deadline.js';
-import type { Connection } from '../import/import-store.js';
+import { type Connection, importStoreOf } from '../import/import-store.js';
 import type { NumberedAppend } from '../import/imported-append.js';
 import { emptyResults, type ImportTotals, totalsOf } from '../import/report/import-totals.js';
 import { AppendSender } from '../import/write/append-sender.js';
@@ -20,7 +20,12 @@ export async function appendShop(
   const totals = () => totalsOf(results, badLines, performance.now() - startedAtMs);
   const callOptions = { deadlineMs: BATCH_DEADLINE_MS, ...connection.callOptions };
   const send = async (client: Client) => {
-    const writer = new AppendWriter(client, callOptions, { shop: '', onChange: 'fail' }, results.compared);
+    const writer = new AppendWriter(
+      importStoreOf(client),
+      callOptions,
+      { shop: '', onChange: 'fail' },
+      results.compared,
+    );
     const sender = new AppendSender(writer, results.written, badLines);
     let customers = 0;
     let customerId = '';

@@ -7,7 +7,7 @@ import { BATCH_DEADLINE_MS } from './batch-deadline.js';
 import type { ImportFormat, MappingOptions, OnChange, OnOverlap, OnRemoved } from './choices.js';
 import type { WritePolicy } from './compare/comparison.js';
 import { LeftOutOrders } from './compare/sales/left-out-orders.js';
-import type { Connection } from './import-store.js';
+import { type Connection, importStoreOf } from './import-store.js';
 import type { FileNotes } from './read/file-notes.js';
 import { ImportAudience } from './report/import-audience.js';
 import { ImportPreview } from './report/import-preview.js';
@@ -148,7 +148,8 @@ export class FileImport {
     const badLines = this.#badLines;
     const { read, resolved, compared, written } = this.#results;
     const callOptions = { deadlineMs: BATCH_DEADLINE_MS, ...this.#connection.callOptions };
-    const store = dryRun?.storeFor(client, callOptions) ?? client!;
+    const cluster = client && importStoreOf(client);
+    const store = dryRun?.storeFor(cluster, callOptions) ?? cluster!;
     const announced = client ? audience.around(store, client, callOptions) : store;
     const people = client && peopleChecks(client, callOptions, resolved, options);
     const writer = new AppendWriter(announced, callOptions, policyOf(options), compared, people);

@@ -1,12 +1,57 @@
 import type { ImportedProfileReport, ReportResult } from '../../client/report-types.js';
 import type { CallOptions, Client } from '../../client/types.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Session } from '../terminal/session.js';
+import { probeAppends } from './probe-appends.js';
 
 /** The calls that an import makes. A dry run answers them without writing. */
 export type ImportStore = Pick<
   Client,
-  'appendMany' | 'getMany' | 'read' | 'find' | 'subscribe' | 'restore' | 'person' | 'readableModel'
+  | 'appendMany'
+  | 'checkAppends'
+  | 'getMany'
+  | 'read'
+  | 'find'
+  | 'subscribe'
+  | 'restore'
+  | 'person'
+  | 'readableModel'
 > & { report(report: ImportedProfileReport, options?: CallOptions): Promise<ReportResult> };
 
 /** The part of a session that an import uses. It cannot print. */
 export type Connection = Pick<Session, 'withClient' | 'callOptions' | 'stopped'>;
+
+/**
+ * Returns a cluster as an import uses it. `checkAppends` works at every feature level and ignores an item's other fields.
+ * It throws a retryable error instead of returning it, because such an error says nothing about the item.
+ */
+export function importStoreOf(client: Client): ImportStore {
+  let featureLevel: Promise<number> | undefined;
+  return {
+    appendMany: (...given) => client.appendMany(...given),
+    getMany: (...given) => client.getMany(...given),
+    read: (...given) => client.read(...given),
+    find: client.find.bind(client),
+    subscribe: client.subscribe.bind(client),
+    restore: (...given) => client.restore(...given),
+    person: (...given) => client.person(...given),
+    readableModel: (...given) => client.readableModel(...given),
+    report: (...given) => client.report(...given),
+    async checkAppends(appends, options) {
+      if (appends.length === 0) return [];
+      featureLevel ??= client.featureLevel(options);
+      const items = appends.map(({ customerId, aggregate, appendId, events }) => ({
+        customerId,
+        aggregate,
+        appendId,
+        events,
+      }));
+      const hasCall = (await featureLevel) >= FEATURE_LEVELS.appendChecks;
+      const checks = await (hasCall
+        ? client.checkAppends(items, options)
+        : probeAppends(client, items, options));
+      for (const check of checks) if (check.status === 'refused' && check.error.retryable) throw check.error;
+      return checks;
+    },
+  };
+}

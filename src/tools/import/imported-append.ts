@@ -1,4 +1,10 @@
-import type { AppendItem, CustomerHistory, NewEvent } from '../../client/types.js';
+import type {
+  AppendCheck,
+  AppendItem,
+  AppendOutcome,
+  CustomerHistory,
+  NewEvent,
+} from '../../client/types.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { ListRow } from '../../core/shop/profile/lists/list-row.js';
 import type { Person } from '../../sources/person.js';
@@ -64,10 +70,35 @@ export interface NumberedAppend extends ImportedAppend {
   mending?: string;
   /** How it is counted once it is written; default `written`. */
   writtenAs?: 'corrected';
+  /** For a sale, the last revision that its comparison has read. Anything later comes from another writer. */
+  comparedAtRevision?: bigint;
+  /** How many of its events the model's filters have dropped. It is set when the node answers. */
+  filteredEvents?: number;
 }
 
 export function recordOf(append: NumberedAppend): SourceRecord {
   return append.record;
+}
+
+/** Returns a key for the stream that an append goes to. */
+export function streamOf({
+  customerId,
+  aggregate = 'customer',
+}: Pick<AppendItem, 'customerId' | 'aggregate'>): string {
+  return JSON.stringify([customerId, aggregate]);
+}
+
+export function hasUsedId(check: AppendCheck): check is Extract<AppendCheck, { outcome: AppendOutcome }> {
+  return check.status === 'stored' || check.status === 'removed';
+}
+
+/** Returns the revision at which the events under an append's id begin, even if they differ from the append's own. */
+export function firstRevisionOf(outcome: AppendOutcome): bigint | undefined {
+  if (outcome.ok) return outcome.firstRevision;
+  const { code, details } = outcome.error;
+  return code === 'APPEND_ID_REUSED' && details.firstRevision !== undefined
+    ? BigInt(String(details.firstRevision))
+    : undefined;
 }
 
 /** @throws BadLine */

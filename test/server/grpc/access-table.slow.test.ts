@@ -106,6 +106,17 @@ const DATA: Record<string, Row<Client>> = {
     [...WRITERS, 'support'],
     (client) => client.appendMany([{ customerId: 'ana', events: TAGGED }]).then(throwFirstError),
   ],
+  checkAppends: [
+    [...WRITERS, 'support'],
+    (client) => client.checkAppends([{ customerId: 'ana', events: TAGGED }]).then(throwFirstError),
+  ],
+  'check points beside a tag': [
+    WRITERS,
+    (client) =>
+      client
+        .checkAppends([POINTS, TAGGED].map((events) => ({ customerId: 'ana', events })))
+        .then(throwFirstError),
+  ],
   'append a tag and points': [
     WRITERS,
     (client) => client.append('ana', [TAGGED, POINTS]),

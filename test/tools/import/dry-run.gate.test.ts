@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
+import { probeAppends } from '../../../src/tools/import/probe-appends.js';
 import { DryRunStore } from '../../../src/tools/import/write/dry-run-store.js';
 import { collect } from '../../support/collect.js';
 import { run } from '../../support/command-line.js';
@@ -134,6 +135,29 @@ describe('import --dry-run', () => {
     ]);
     await files.client.append('bea', tagged('later'));
     expect(await collect(store.read('bea'))).toMatchObject([tagged('stored'), tagged('planned')]);
+  });
+
+  it('gets the same checks from the call and from the probes for older clusters', async () => {
+    const { client } = files;
+    const item = (customerId: string, appendId: string, tag: unknown = 'a') => ({
+      customerId,
+      appendId,
+      events: { type: 'tagged', data: { tag } },
+    });
+    await client.appendMany(['kept', 'gone', 'back'].map((id) => item(id, 'first')));
+    for (const id of ['gone', 'back']) await client.remove(id);
+    await client.appendMany([item('back', 'second')]);
+    const items = ['kept', 'gone', 'back', 'never'].flatMap((id) => [
+      item(id, 'first'),
+      item(id, 'first', 'b'),
+      item(id, 'second'),
+      item(id, 'first', 7),
+    ]);
+    const checks = await client.checkAppends(items);
+    expect(checks.map(({ status }) => status).join(' ')).toBe(
+      'stored stored new refused removed removed new refused removed removed stored refused new new new refused',
+    );
+    expect(await probeAppends(client, items)).toMatchObject(checks);
   });
 
   it('works for an account that may not read', async () => {

@@ -58,14 +58,10 @@ it.each<[string, () => unknown]>([
   ['ask whether the buyer was removed', () => failIdentify(failure(), ({ email }) => email === ANA)],
   [
     'ask whether the model has items',
-    () => {
-      const appendMany = client.appendMany.bind(client);
-      client.appendMany = async (items, options) => {
-        if (!JSON.stringify(items[0]!.events).includes('"items"')) return await appendMany(items, options);
-        client.appendMany = appendMany;
-        return [{ ok: false, error: failure('UNAVAILABLE') }];
-      };
-    },
+    () =>
+      vi
+        .spyOn(client, 'checkAppends')
+        .mockResolvedValueOnce([{ status: 'refused', error: failure('UNAVAILABLE') }]),
   ],
   [
     'list the consumers before it is cancelled',

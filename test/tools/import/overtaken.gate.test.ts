@@ -1,7 +1,6 @@
 /** Imports whose customer is removed between the check for suppression and the write. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Client, connect } from '../../../src/client/index.js';
-import { IMPOSSIBLE_REVISION } from '../../../src/core/stream/expected-revision.js';
 import { run } from '../../support/command-line.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
 import { ImportedShop, shopifyOrder, table } from '../../support/shop-exports.js';
@@ -26,7 +25,7 @@ async function importOvertaken(remove: () => Promise<unknown>, stdin: string, ..
   const [appendMany, restore] = [client.appendMany.bind(client), client.restore.bind(client)];
   let removal: Promise<unknown> | undefined;
   client.appendMany = async (items, options) => {
-    if (items.some(({ expected }) => expected !== IMPOSSIBLE_REVISION)) removal ??= remove();
+    removal ??= remove();
     await removal;
     return await appendMany(items, options);
   };

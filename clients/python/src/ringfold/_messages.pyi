@@ -84,9 +84,10 @@ class ExchangeCall(_Message):
     get_person_overview: GetPersonOverviewRequest
     list_segment_members: ListSegmentMembersRequest
     read: ReadRequest
+    check_appends: CheckAppendsRequest
     pass_on: bool
     watch: int
-    def __init__(self, *, id: int | None = ..., deadline_ms: int | None = ..., get: GetRequest | None = ..., append: AppendRequest | None = ..., remove: RemoveRequest | None = ..., confirm: ConfirmRequest | None = ..., write: WriteRequest | None = ..., get_values: GetValuesRequest | None = ..., find: FindRequest | None = ..., read_projection: ReadProjectionRequest | None = ..., identify: IdentifyRequest | None = ..., get_person: GetPersonRequest | None = ..., report: ReportRequest | None = ..., finish_events: FinishEventsRequest | None = ..., get_person_segments: GetPersonSegmentsRequest | None = ..., get_person_overview: GetPersonOverviewRequest | None = ..., list_segment_members: ListSegmentMembersRequest | None = ..., read: ReadRequest | None = ..., pass_on: bool | None = ..., watch: int | None = ...) -> None: ...
+    def __init__(self, *, id: int | None = ..., deadline_ms: int | None = ..., get: GetRequest | None = ..., append: AppendRequest | None = ..., remove: RemoveRequest | None = ..., confirm: ConfirmRequest | None = ..., write: WriteRequest | None = ..., get_values: GetValuesRequest | None = ..., find: FindRequest | None = ..., read_projection: ReadProjectionRequest | None = ..., identify: IdentifyRequest | None = ..., get_person: GetPersonRequest | None = ..., report: ReportRequest | None = ..., finish_events: FinishEventsRequest | None = ..., get_person_segments: GetPersonSegmentsRequest | None = ..., get_person_overview: GetPersonOverviewRequest | None = ..., list_segment_members: ListSegmentMembersRequest | None = ..., read: ReadRequest | None = ..., check_appends: CheckAppendsRequest | None = ..., pass_on: bool | None = ..., watch: int | None = ...) -> None: ...
 
 class ConfirmRequest(_Message):
     epochs: Sequence[int]
@@ -126,8 +127,9 @@ class ExchangeAnswer(_Message):
     list_segment_members: ListSegmentMembersResponse
     read: ReadResponse
     finish_events: FinishEventsResponse
+    check_appends: CheckAppendsResponse
     epoch: int
-    def __init__(self, *, id: int | None = ..., get: GetResponse | None = ..., append: AppendResponse | None = ..., remove: RemoveResponse | None = ..., error: ErrorDetail | None = ..., confirm: ConfirmResponse | None = ..., ended: WatchesEnded | None = ..., write: WriteResponse | None = ..., get_values: GetValuesResponse | None = ..., find: FindResponse | None = ..., read_projection: ReadProjectionResponse | None = ..., identify: IdentifyResponse | None = ..., get_person: GetPersonResponse | None = ..., report: ReportResponse | None = ..., get_person_segments: GetPersonSegmentsResponse | None = ..., get_person_overview: GetPersonOverviewResponse | None = ..., list_segment_members: ListSegmentMembersResponse | None = ..., read: ReadResponse | None = ..., finish_events: FinishEventsResponse | None = ..., epoch: int | None = ...) -> None: ...
+    def __init__(self, *, id: int | None = ..., get: GetResponse | None = ..., append: AppendResponse | None = ..., remove: RemoveResponse | None = ..., error: ErrorDetail | None = ..., confirm: ConfirmResponse | None = ..., ended: WatchesEnded | None = ..., write: WriteResponse | None = ..., get_values: GetValuesResponse | None = ..., find: FindResponse | None = ..., read_projection: ReadProjectionResponse | None = ..., identify: IdentifyResponse | None = ..., get_person: GetPersonResponse | None = ..., report: ReportResponse | None = ..., get_person_segments: GetPersonSegmentsResponse | None = ..., get_person_overview: GetPersonOverviewResponse | None = ..., list_segment_members: ListSegmentMembersResponse | None = ..., read: ReadResponse | None = ..., finish_events: FinishEventsResponse | None = ..., check_appends: CheckAppendsResponse | None = ..., epoch: int | None = ...) -> None: ...
 
 class ProposedEvent(_Message):
     type: str
@@ -223,6 +225,24 @@ class AppendBatchResponse(_Message):
         def __init__(self, *, ok: AppendResponse | None = ..., error: ErrorDetail | None = ...) -> None: ...
     results: Sequence[AppendBatchResponse.Result]
     def __init__(self, *, results: Sequence[AppendBatchResponse.Result] | None = ...) -> None: ...
+
+class CheckAppendsRequest(_Message):
+    appends: Sequence[AppendRequest]
+    def __init__(self, *, appends: Sequence[AppendRequest] | None = ...) -> None: ...
+
+class CheckAppendsResponse(_Message):
+    last_revision: int
+    has_events: bool
+    checks: Sequence[AppendCheck]
+    def __init__(self, *, last_revision: int | None = ..., has_events: bool | None = ..., checks: Sequence[AppendCheck] | None = ...) -> None: ...
+
+class AppendCheck(_Message):
+    error: ErrorDetail
+    known: AppendBatchResponse.Result
+    is_removed: bool
+    has_rules: bool
+    rule_error: ErrorDetail
+    def __init__(self, *, error: ErrorDetail | None = ..., known: AppendBatchResponse.Result | None = ..., is_removed: bool | None = ..., has_rules: bool | None = ..., rule_error: ErrorDetail | None = ...) -> None: ...
 
 class GetRequest(_Message):
     customer_id: str

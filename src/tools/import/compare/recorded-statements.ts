@@ -4,9 +4,9 @@ import { CORRECTED_TO_FIELD } from '../../../core/names.js';
 import { followingId } from '../append-ids.js';
 import type { ImportStore } from '../import-store.js';
 import type { ImportedAppend, NumberedAppend } from '../imported-append.js';
+import { firstRevisionOf } from '../imported-append.js';
 import type { GuardedWrites } from '../write/guarded-writes.js';
 import { type Statement, withoutItems } from './event-difference.js';
-import { firstRevisionOf, question } from './impossible-revision.js';
 
 /** The stored version of a named append. */
 export interface Recorded {
@@ -38,7 +38,7 @@ export class RecordedStatements {
     let last: bigint | undefined;
     let corrections = 0;
     while (corrections < CORRECTIONS_MAX) {
-      const next = await this.#findCorrection(append, corrections + 1);
+      const [next] = await this.#findCorrections([append], corrections + 1);
       if (next === undefined) break;
       last = next;
       corrections++;
@@ -50,9 +50,8 @@ export class RecordedStatements {
 
   /** Returns the appends that were corrected after their first version, which matches the file, was stored. */
   async correctedAmong<Append extends ImportedAppend>(appends: readonly Append[]): Promise<Set<Append>> {
-    const questions = appends.map((append) => question(append, correctionId(append, 1)));
-    const outcomes = await this.#client.appendMany(questions, this.#callOptions);
-    return new Set(appends.filter((_, at) => firstRevisionOf(outcomes[at]!) !== undefined));
+    const revisions = await this.#findCorrections(appends, 1);
+    return new Set(appends.filter((_, at) => revisions[at] !== undefined));
   }
 
   /** Appends the events that turn the recorded version into the file's version. */
@@ -78,10 +77,20 @@ export class RecordedStatements {
     if (outcome?.ok === false) throw outcome.error;
   }
 
-  async #findCorrection(append: ImportedAppend, number: number): Promise<bigint | undefined> {
-    const questions = [question(append, correctionId(append, number))];
-    const [outcome] = await this.#client.appendMany(questions, this.#callOptions);
-    return firstRevisionOf(outcome!);
+  /** Returns the first revision of each append's nth correction, if it has one. */
+  async #findCorrections(
+    appends: readonly ImportedAppend[],
+    number: number,
+  ): Promise<(bigint | undefined)[]> {
+    const items = appends.map((append) => ({ ...append, appendId: correctionId(append, number) }));
+    return (await this.#client.checkAppends(items, this.#callOptions)).map((check) => {
+      if (check.status === 'refused') throw check.error;
+      if (check.status === 'new') return undefined;
+      const revision = firstRevisionOf(check.outcome);
+      // A filter has dropped this correction, so its id is used up and it has no events.
+      if (revision === undefined && !check.outcome.ok) throw check.outcome.error;
+      return revision;
+    });
   }
 
   async #eventsFrom(append: ImportedAppend, firstRevision: bigint) {

@@ -1,21 +1,26 @@
-import type { AppendItem, AppendResult, CallOptions, Lookup, RecordedEvent } from '../../../client/types.js';
+import type {
+  AppendItem,
+  AppendResult,
+  CallOptions,
+  Lookup,
+  RecordedEvent,
+  StreamHead,
+} from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { mapInBatches } from '../../../lib/batches.js';
 import { groupBy } from '../../../lib/group-by.js';
 import type { ImportStore } from '../import-store.js';
 import type { ImportedAppend } from '../imported-append.js';
+import { streamOf } from '../imported-append.js';
 import { EventCache } from './event-cache.js';
-import { streamOf } from './removed-streams.js';
 
 const REMEMBERED_BYTES_MAX = 32 * 1024 * 1024;
 const READS_AT_ONCE_MAX = 64;
 
+type ReadStore = Pick<ImportStore, 'getMany' | 'read'>;
 export type StreamName = Pick<ImportedAppend, 'customerId' | 'aggregate'>;
 
-export interface StoredStream {
-  readonly status: 'found' | 'not_found' | 'removed';
-  /** The last revision. Undefined if the stream never had one. */
-  readonly revision: bigint | undefined;
+export interface StoredStream extends StreamHead {
   /** Undefined unless the stream was found. The node's model decides its shape, and it may be masked. */
   readonly state: unknown;
   /** Oldest first. Retention may have dropped the oldest, and their data may be masked. */
@@ -24,12 +29,12 @@ export interface StoredStream {
 
 /** Reads the streams of a batch: one lookup for all of them, then only the events that this import has not seen. */
 export class StoredStreams {
-  readonly #store: ImportStore;
+  readonly #store: ReadStore;
   readonly #callOptions: CallOptions;
   /** A batch holds its streams in memory anyway. Reading a long one again for each batch would take quadratic time. */
   readonly #events = new EventCache(REMEMBERED_BYTES_MAX, REMEMBERED_BYTES_MAX / 4);
 
-  constructor(store: ImportStore, callOptions: CallOptions) {
+  constructor(store: ReadStore, callOptions: CallOptions) {
     this.#store = store;
     this.#callOptions = callOptions;
   }

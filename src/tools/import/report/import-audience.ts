@@ -6,7 +6,6 @@ import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { eventTypeOf } from '../../../core/shop/profile/change.js';
 import { factsOf } from '../../../core/shop/profile/lists/dated-row.js';
 import { TAG_EVENTS } from '../../../core/shop/profile/tags.js';
-import { IMPOSSIBLE_REVISION } from '../../../core/stream/expected-revision.js';
 import { statementIn } from '../compare/lists/row-statement.js';
 import type { ImportStore } from '../import-store.js';
 
@@ -40,6 +39,7 @@ export class ImportAudience {
       await this.#announce(events, await cluster);
     };
     return {
+      checkAppends: store.checkAppends.bind(store),
       getMany: store.getMany.bind(store),
       read: store.read.bind(store),
       find: store.find.bind(store),
@@ -144,11 +144,9 @@ function announcementOf(
   return `The consumer ${consumer} will get the new events of this import, such as ${type}.${remedy}`;
 }
 
-/** Skips appends that expect an impossible revision, because they write nothing. */
 function eventsOf(items: readonly AppendItem[]): FilteredEvent[] {
   const filtered: FilteredEvent[] = [];
-  for (const { aggregate, events, expected } of items) {
-    if (expected === IMPOSSIBLE_REVISION) continue;
+  for (const { aggregate, events } of items) {
     const all: readonly NewEvent[] = Array.isArray(events) ? events : [events];
     for (const { type } of all) filtered.push(importedEvent(type, aggregate));
   }

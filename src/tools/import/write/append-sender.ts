@@ -67,7 +67,7 @@ export class AppendSender implements ImportTarget {
     this.#count(await this.#writer.write(batch.filter((append) => !isRestatedContact(append))));
     const restated = batch.filter(isRestatedContact);
     const unchanged = await storedUnchanged(restated, this.#writer.streams);
-    for (const append of unchanged) this.#result.add('repeated', append, 0);
+    for (const append of unchanged) this.#result.add('repeated', append);
     this.#count(await this.#writer.write(restated.filter((append) => !unchanged.has(append))));
   }
 
@@ -77,8 +77,7 @@ export class AppendSender implements ImportTarget {
     for (const [append, fate] of fates) {
       if ((fate === 'written' || fate === 'revived') && !isReserved(append.aggregate))
         this.#onWritten?.(append);
-      if (!(fate instanceof RingfoldError))
-        this.#result.add(fate, append, this.#writer.filteredEventsOf(append));
+      if (!(fate instanceof RingfoldError)) this.#result.add(fate, append);
       else if (removalPositionOf(fate) !== undefined) suppressed.push(append);
       else if (isFatal(fate)) fatal ??= fate;
       else this.#fail(append, fate);

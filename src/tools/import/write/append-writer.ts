@@ -1,27 +1,22 @@
-import type { AppendItem, AppendOutcome, CallOptions } from '../../../client/types.js';
+import type { CallOptions } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { LIST_FIELD } from '../../../core/shop/profile/lists/list-row.js';
 import { groupBy } from '../../../lib/group-by.js';
-import { followingId } from '../append-ids.js';
-import { alreadyRecorded } from '../compare/already-recorded.js';
 import { ChangedLines } from '../compare/changed-lines.js';
 import type { CompareResult } from '../compare/compare-result.js';
 import type { Comparison, WritePolicy } from '../compare/comparison.js';
-import { EarlierImports } from '../compare/earlier-imports.js';
-import { firstRevisionOf, question } from '../compare/impossible-revision.js';
 import { ListComparison } from '../compare/lists/list-comparison.js';
 import { UndatedConsents } from '../compare/lists/undated-consents.js';
-import { RemovedStreams, streamOf } from '../compare/removed-streams.js';
 import { SalesComparison } from '../compare/sales/sales-comparison.js';
 import { StoredStreams } from '../compare/stored-streams.js';
 import type { Fates } from '../fate.js';
 import type { ImportStore } from '../import-store.js';
 import type { NumberedAppend } from '../imported-append.js';
+import { streamOf } from '../imported-append.js';
+import { DeduplicatingWriter } from './deduplicating-writer.js';
 import { GuardedWrites, type PeopleChecks } from './guarded-writes.js';
 import { RefusedOrders, withdrawalsLeftBy } from './rule-refusals.js';
 import { StatementWriter } from './statement-writer.js';
 import { StoredAppends } from './stored-appends.js';
-import { explained } from './values/explain-refusal.js';
 import { SideFieldMender } from './values/side-field-mender.js';
 import { ValueMender } from './values/value-mender.js';
 
@@ -33,61 +28,46 @@ const RETRIED_APPENDS_MIN = 4;
 /** Writes appends, and decides what to do with the ones that the store already knows. */
 export class AppendWriter {
   readonly streams: StoredStreams;
-  readonly #client: ImportStore;
-  readonly #callOptions: CallOptions;
-  readonly #writes: GuardedWrites;
-  readonly #policy: WritePolicy;
   readonly #people: PeopleChecks | undefined;
   readonly #mender: ValueMender;
   readonly #sideFields: SideFieldMender;
-  readonly #earlierImports: EarlierImports;
-  readonly #removedStreams: RemovedStreams;
+  readonly #writer: DeduplicatingWriter;
   readonly #changedLines: ChangedLines;
   readonly #storedAppends: StoredAppends;
   readonly #lists: ListComparison;
   readonly #statements: StatementWriter;
-  readonly #sales: SalesComparison;
   /** Each comparison gets the appends that the previous one left to send. */
   readonly #comparisons: readonly Comparison[];
   readonly #refusedOrders = new RefusedOrders();
-  readonly #filteredEvents = new WeakMap<NumberedAppend, number>();
 
   constructor(
-    client: ImportStore,
+    store: ImportStore,
     callOptions: CallOptions,
     policy: WritePolicy,
     compared: CompareResult,
     people?: PeopleChecks,
   ) {
-    this.#client = client;
-    this.#callOptions = callOptions;
-    this.#policy = policy;
+    const writes = new GuardedWrites(store, callOptions, people);
+    const streams = new StoredStreams(store, callOptions);
+    const changedLines = new ChangedLines(store, callOptions, writes, policy.onChange, compared.remarks);
+    this.streams = streams;
     this.#people = people;
-    this.#writes = new GuardedWrites(client, callOptions, people);
-    this.#storedAppends = new StoredAppends(this.#writes);
-    this.#mender = new ValueMender(client, callOptions);
-    this.#sideFields = new SideFieldMender(client, callOptions, compared);
-    this.#earlierImports = new EarlierImports(client, callOptions);
-    this.#removedStreams = new RemovedStreams(client, callOptions);
-    this.#changedLines = new ChangedLines(
-      client,
-      callOptions,
-      this.#writes,
-      policy.onChange,
-      compared.remarks,
-    );
-    this.streams = new StoredStreams(client, callOptions);
-    this.#sales = new SalesComparison(client, callOptions, policy, compared.remarks, people?.identities);
-    this.#lists = new ListComparison(client, callOptions, policy, compared);
-    this.#statements = new StatementWriter(this.#writes, this.streams, compared);
-    this.#comparisons = [new UndatedConsents(compared), this.#lists, this.#sales];
+    this.#changedLines = changedLines;
+    this.#storedAppends = new StoredAppends(writes);
+    this.#mender = new ValueMender(store, callOptions);
+    this.#sideFields = new SideFieldMender(store, callOptions, compared);
+    this.#writer = new DeduplicatingWriter({ store, callOptions, policy, writes, streams, changedLines });
+    this.#lists = new ListComparison(store, callOptions, policy, compared);
+    this.#statements = new StatementWriter(writes, streams, compared);
+    const sales = new SalesComparison(store, callOptions, policy, compared.remarks, people?.identities);
+    this.#comparisons = [new UndatedConsents(compared), this.#lists, sales];
   }
 
   async write(batch: readonly NumberedAppend[]): Promise<Fates> {
     const fates = await this.#storedAppends.restore(batch);
     const others = batch.filter((append) => !fates.has(append) && hasContent(append));
-    const restoredNot = [...fates].filter(([, fate]) => fate === 'removed').map(([append]) => append);
-    if (restoredNot.length > 0) await this.#followRemoved(restoredNot, fates);
+    const removed = [...fates].filter(([, fate]) => fate === 'removed').map(([append]) => append);
+    await this.#writer.applyOnRemoved(removed, fates);
     await this.#mender.mend(others);
     await this.#sideFields.mend(others);
     let left: readonly NumberedAppend[] = others.filter(hasContent);
@@ -137,11 +117,11 @@ export class AppendWriter {
     if (toSend.length === 0) return [];
     const overtaken = new Set<NumberedAppend>();
     const changedStreams = new Set<string>();
-    const outcomes = await this.#append(toSend);
+    const outcomes = await this.#writer.append(toSend);
     this.#refusedOrders.record(outcomes);
     const withdrawals = withdrawalsLeftBy(outcomes);
     if (withdrawals.length > 0)
-      for (const [append, fate] of await this.#append(withdrawals)) outcomes.set(append, fate);
+      for (const [append, fate] of await this.#writer.append(withdrawals)) outcomes.set(append, fate);
     for (const append of toSend) {
       const fate = outcomes.get(append)!;
       const original = originals.get(append);
@@ -165,112 +145,9 @@ export class AppendWriter {
     return batch.filter((append) => overtaken.has(append));
   }
 
-  async #append(batch: readonly NumberedAppend[]): Promise<Fates> {
-    const known = await this.#earlierImports.among(batch);
-    const others = known.size === 0 ? batch : batch.filter((append) => !known.has(append));
-    const outcomes = await this.#writes.append(others, others.map(requestOf));
-    const fates: Fates = new Map();
-    const reused = new Map<NumberedAppend, RingfoldError>();
-    for (const [at, append] of others.entries()) {
-      const outcome = outcomes[at]!;
-      if (this.#countFiltered(append, outcome)) fates.set(append, 'filtered');
-      else if (outcome.ok && !outcome.repeated) {
-        this.streams.recordWritten(append, outcome);
-        // Only a removed stream can begin again at a revision above 0.
-        const isRevived = outcome.beganStream && outcome.firstRevision > 0n;
-        fates.set(append, isRevived && this.#policy.onRemoved !== 'restore' ? 'revived' : 'written');
-      } else if (outcome.ok) known.set(append, outcome.firstRevision);
-      else {
-        fates.set(append, explained(outcome.error, append));
-        if (outcome.error.code === 'APPEND_ID_REUSED') reused.set(append, outcome.error);
-      }
-    }
-    if (reused.size > 0) await this.#compareExported(reused, fates);
-    for (const [append, error] of reused) {
-      if (error.details.firstRevision === undefined) continue;
-      const revision = BigInt(String(error.details.firstRevision));
-      if (!this.#sales.isNewerThanDecision(append, revision)) known.set(append, revision);
-      else
-        fates.set(
-          append,
-          new RingfoldError('REVISION_CONFLICT', 'another import is storing this line; try again'),
-        );
-    }
-    if (known.size > 0) await this.#judgeKnown(known, reused, fates);
-    return fates;
-  }
-
   /** Writes the corrections that waited for the end of the file. */
   async end(): Promise<Fates> {
     return await this.#changedLines.correctAll();
-  }
-
-  /** How many events of an answered append the model's filters dropped. */
-  filteredEventsOf(append: NumberedAppend): number {
-    return this.#filteredEvents.get(append) ?? 0;
-  }
-
-  /** Records how many events the model's filters dropped, and returns whether they dropped all. */
-  #countFiltered(append: NumberedAppend, outcome: AppendOutcome): boolean {
-    if (!outcome.ok || outcome.filteredEvents === undefined) return false;
-    this.#filteredEvents.set(append, outcome.filteredEvents);
-    return outcome.filteredEvents === append.events.length;
-  }
-
-  /** Compares export lines with the stored events, and removes them from `reused`, which is compared by name. */
-  async #compareExported(reused: Map<NumberedAppend, RingfoldError>, fates: Fates): Promise<void> {
-    const exported = [...reused.keys()].filter(({ exportedRevision }) => exportedRevision !== undefined);
-    for (const append of exported) reused.delete(append);
-    for (const append of await alreadyRecorded(this.#client, exported, this.#callOptions)) {
-      fates.set(append, 'repeated');
-    }
-  }
-
-  async #judgeKnown(
-    known: Map<NumberedAppend, bigint>,
-    reused: ReadonlyMap<NumberedAppend, RingfoldError>,
-    fates: Fates,
-  ): Promise<void> {
-    const removed = await this.#removedStreams.among(known);
-    for (const append of removed) known.delete(append);
-    await this.#followRemoved([...removed], fates);
-    await this.#changedLines.compare(known, reused, fates);
-  }
-
-  /**
-   * Checks which removed events were restored later, under an id derived from the original one. Restores the others if
-   * the policy asks for it.
-   */
-  async #followRemoved(removed: readonly NumberedAppend[], fates: Fates): Promise<void> {
-    const isToRestore = this.#policy.onRemoved === 'restore';
-    let left = removed;
-    for (let number = 1; left.length > 0; number++) {
-      const items = left.map((append) => {
-        const appendId = followingId(append.appendId, 'restored', number);
-        return isToRestore ? { ...requestOf(append), appendId } : question(append, appendId);
-      });
-      const outcomes = await this.#writes.append(left, items);
-      const known = new Map<NumberedAppend, bigint>();
-      for (const [at, append] of left.entries()) {
-        const outcome = outcomes[at]!;
-        if (this.#countFiltered(append, outcome)) fates.set(append, 'filtered');
-        else if (outcome.ok && outcome.repeated) known.set(append, outcome.firstRevision);
-        else if (outcome.ok) fates.set(append, 'written');
-        else if (this.#differsByExport(append) && outcome.error.details.firstRevision !== undefined)
-          known.set(append, firstRevisionOf(outcome)!);
-        else fates.set(append, isToRestore ? outcome.error : 'removed');
-        if (outcome.ok && !outcome.repeated) this.#removedStreams.forget(append);
-      }
-      // If they were restored and removed again after that, the next id is free.
-      const removedAgain = await this.#removedStreams.among(known);
-      for (const append of known.keys()) if (!removedAgain.has(append)) fates.set(append, 'repeated');
-      left = [...removedAgain];
-    }
-  }
-
-  /** A dated line has other metadata in each export, and any list may have been imported with a date before. */
-  #differsByExport({ events }: NumberedAppend): boolean {
-    return this.#policy.asOfMs !== undefined || events[0]?.metadata?.[LIST_FIELD] !== undefined;
   }
 }
 
@@ -278,10 +155,6 @@ function firstOfEachStream(appends: readonly NumberedAppend[], countMax: number)
   if (appends.length <= countMax) return appends;
   const firsts = new Set([...groupBy(appends, streamOf).values()].flatMap((own) => own.slice(0, countMax)));
   return appends.filter((append) => firsts.has(append));
-}
-
-function requestOf({ customerId, aggregate, appendId, expected, events }: NumberedAppend): AppendItem {
-  return { customerId, aggregate, appendId, expected, events };
 }
 
 function hasContent({ events, row }: NumberedAppend): boolean {

@@ -1,6 +1,8 @@
-import { createHash, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
+import { LRUCache } from 'lru-cache';
 import type { ImportedProfileReport, ReportResult } from '../../../client/report-types.js';
 import type {
+  AppendCheck,
   AppendItem,
   AppendOutcome,
   CallOptions,
@@ -10,23 +12,23 @@ import type {
   ReadOptions,
   RecordedEvent,
   RestoreOutcome,
+  RuleCheck,
+  StreamHead,
 } from '../../../client/types.js';
-import type { ExpectedRevision } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { fieldOf } from '../../../core/shop/profile/lists/list-history.js';
 import { decideFromEvents } from '../../../core/shop/profile/lists/statement-outcome.js';
 import { expectationFailure } from '../../../core/stream/expected-revision.js';
 import { parseJsonBytes } from '../../../lib/bytes.js';
-import { groupBy } from '../../../lib/group-by.js';
 import { isSame } from '../../../lib/is-same.js';
 import { uuidText } from '../../../lib/uuid.js';
-import { EventCache } from '../compare/event-cache.js';
-import { question } from '../compare/impossible-revision.js';
+import { memoryBytesOf, OVERHEAD_BYTES } from '../compare/event-cache.js';
 import { newEventOf, storedEventOf } from '../compare/lists/list-events.js';
 import { statementIn } from '../compare/lists/row-statement.js';
-import { streamOf } from '../compare/removed-streams.js';
 import { asRecorded, type StoredStream, StoredStreams } from '../compare/stored-streams.js';
+import { StreamOverlay } from '../compare/stream-overlay.js';
 import type { ImportStore } from '../import-store.js';
+import { streamOf } from '../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
 
 const NOTHING = {
@@ -44,36 +46,31 @@ const NOTHING = {
 /** @limit import Memory for the events that `--dry-run` would write. The reported counts can be too high. */
 const PLANNED_BYTES_MAX = 128 * 1024 * 1024;
 
-/** An event that the import would have written. */
-interface PlannedEvent extends RecordedEvent {
-  /** Distinguishes a repeat of its append from another append with the same id. */
-  readonly digest: string;
-}
-
-/** The end of a stream on the node, before the import. */
-interface Head {
-  /** The last revision, even if the stream was removed. -1 if it never had one. */
-  readonly revision: bigint;
-  readonly isLive: boolean;
-}
+/** The calls that a dry run makes. It has no way to append or to restore. */
+export type CheckedStore = Omit<ImportStore, 'appendMany' | 'restore'>;
 
 /**
- * Answers an import as the node would, and keeps its appends in memory. The node checks each append against its model
- * and its append ids, but stores none, because each expects a revision that no stream has.
+ * Answers an import as the cluster would, and stores nothing. The node judges each append by itself, through
+ * `checkAppends`. This store adds what only it knows, the appends that it has planned: their ids, revisions and events.
  */
 export class DryRunStore implements ImportStore {
   /** Whether a stream appeared again after its planned events were dropped from memory. */
   hasForgotten = false;
+  /** Counts the appends whose rules have not seen all events that would precede them. They count as allowed. */
+  readonly uncertain = { count: 0, refusedCount: 0, firstRefusal: '' };
   readonly find: ImportStore['find'];
   readonly person: ImportStore['person'];
   readonly readableModel: ImportStore['readableModel'];
   readonly subscribe: ImportStore['subscribe'];
-  readonly #node: ImportStore;
+  readonly #node: CheckedStore;
   readonly #stored: StoredStreams;
-  readonly #planned = new EventCache<PlannedEvent>(PLANNED_BYTES_MAX);
+  readonly #planned = new LRUCache<string, { overlay: StreamOverlay; sizeBytes: number }>({
+    maxSize: PLANNED_BYTES_MAX,
+    sizeCalculation: ({ sizeBytes }) => sizeBytes,
+  });
   readonly #begun = new OccurrenceCounter();
 
-  constructor(node: ImportStore, callOptions: CallOptions) {
+  constructor(node: CheckedStore, callOptions: CallOptions) {
     this.#node = node;
     this.find = node.find.bind(node);
     this.person = node.person.bind(node);
@@ -82,24 +79,25 @@ export class DryRunStore implements ImportStore {
     this.#stored = new StoredStreams(node, callOptions);
   }
 
+  async checkAppends(items: readonly AppendItem[], options?: CallOptions): Promise<AppendCheck[]> {
+    const checks = await this.#node.checkAppends(items, options);
+    return checks.map((check, at) => this.#withPlanned(check, items[at]!));
+  }
+
   async appendMany(items: readonly AppendItem[], options?: CallOptions): Promise<AppendOutcome[]> {
-    const questions = items.map((item) => question(item, item.appendId!));
-    const answers = await this.#node.appendMany(questions, options);
-    const revisions = answers.map((answer) =>
-      !answer.ok && answer.error.code === 'REVISION_CONFLICT'
-        ? String(answer.error.details.actualRevision ?? 'none')
-        : undefined,
+    const checks = await this.#node.checkAppends(items, options);
+    // The streams in which the rules have seen other events than this store has planned.
+    const diverged = new Set(
+      items.filter((item, at) => hasRules(checks[at]!) && this.#hasPlanned(item)).map(streamOf),
     );
-    const empty = items.filter((item, at) => revisions[at] === 'none' && !this.#planned.get(nameOf(item)));
-    const removed = await this.#removedAmong(empty, options);
     return items.map((item, at) => {
-      const revision = revisions[at];
-      if (revision === undefined) return answers[at]!;
-      const isLive = revision !== 'none';
-      return this.#plan(item, {
-        isLive,
-        revision: isLive ? BigInt(revision) : (removed.get(nameOf(item)) ?? -1n),
-      });
+      const check = this.#withPlanned(checks[at]!, item);
+      if (check.status === 'refused') return { ok: false, error: check.error };
+      if (check.status !== 'new') return check.outcome;
+      const error =
+        conflictOf(item, check.head) ?? this.#refusalBy(check.rules, item, diverged.has(streamOf(item)));
+      if (error !== undefined && check.rules?.error === undefined) diverged.add(streamOf(item));
+      return error === undefined ? this.#plan(item, check.head) : { ok: false, error };
     });
   }
 
@@ -110,7 +108,7 @@ export class DryRunStore implements ImportStore {
   ): Promise<LookupOutcome<State>[]> {
     const lookups = await this.#node.getMany<State>(customerIds, options);
     return lookups.map((lookup, at) => {
-      const last = this.#planned.get(nameOf({ ...options, customerId: customerIds[at]! }))?.at(-1);
+      const last = this.#overlayOf({ ...options, customerId: customerIds[at]! })?.plannedEvents.at(-1);
       if (last === undefined || lookup.status === 'failed') return lookup;
       const { revision, recordedAt } = last;
       return { state: undefined as State, stateVersion: 0, ...lookup, status: 'found', revision, recordedAt };
@@ -126,7 +124,7 @@ export class DryRunStore implements ImportStore {
     return await foreseeRestore(this.#stored, histories);
   }
 
-  /** The node knows the times of repeats, and this store the planned events. An event must be new to both. */
+  /** The node decides which events a statement needs. Of these, this store drops the ones that it has planned already. */
   async report(report: ImportedProfileReport, options?: CallOptions): Promise<ReportResult> {
     const { metadata, isDryRun, tags } = report.import;
     const result = await this.#node.report(
@@ -136,7 +134,7 @@ export class DryRunStore implements ImportStore {
     if (result.events.length === 0) return result;
     const name = { customerId: report.customerId, aggregate: 'customer' };
     const stream = (await this.#stored.read([name])).get(name)!;
-    const known = [...stream.events, ...(this.#planned.get(nameOf(name)) ?? [])].map(storedEventOf);
+    const known = [...stream.events, ...(this.#overlayOf(name)?.plannedEvents ?? [])].map(storedEventOf);
     const { events: lacking, outdated } = decideFromEvents(known, statementIn(report));
     const events = result.events.flatMap((event) => {
       const same = lacking.find(
@@ -146,15 +144,17 @@ export class DryRunStore implements ImportStore {
       );
       return same === undefined ? [] : [newEventOf({ ...same, data: event.data, metadata })];
     });
-    const head = { isLive: stream.status === 'found', revision: stream.revision ?? -1n };
-    if (events.length > 0 && !isDryRun) this.#plan({ ...name, appendId: randomUUID(), events }, head);
+    if (events.length > 0 && !isDryRun) {
+      const [outcome] = await this.appendMany([{ ...name, appendId: randomUUID(), events }], options);
+      if (outcome?.ok === false) throw outcome.error;
+    }
     const lost = outdated.length === 0 ? [] : [{ code: 'outdated', message: outdated.join(', ') }];
     return { ...result, events, warnings: [...result.warnings, ...lost] };
   }
 
   async *#events(customerId: string, options: ReadOptions): AsyncGenerator<RecordedEvent> {
     const { fromRevision = 0, toRevision = Number.POSITIVE_INFINITY } = options;
-    const planned = [...(this.#planned.get(nameOf({ ...options, customerId })) ?? [])];
+    const planned = [...(this.#overlayOf({ ...options, customerId })?.plannedEvents ?? [])];
     const lastStored = planned[0] === undefined ? Number.POSITIVE_INFINITY : planned[0].revision - 1n;
     let left = options.limit ?? Number.POSITIVE_INFINITY;
     if (fromRevision <= lastStored) {
@@ -169,57 +169,83 @@ export class DryRunStore implements ImportStore {
       .slice(0, left);
   }
 
-  #plan(item: AppendItem, head: Head): AppendOutcome {
-    const stream = nameOf(item);
-    const planned = this.#planned.get(stream) ?? [];
-    const digest = createHash('sha256').update(JSON.stringify(item.events)).digest('base64');
-    const earlier = planned.filter(({ appendId }) => appendId === item.appendId);
-    if (earlier[0] !== undefined) {
-      if (earlier[0].digest === digest) return answer(earlier, true, false);
-      const details = { firstRevision: Number(earlier[0].revision) };
-      const message = 'this append id was used before for this customer with other events';
-      return { ok: false, error: new RingfoldError('APPEND_ID_REUSED', message, { details }) };
-    }
-    const last = planned.at(-1)?.revision ?? head.revision;
-    const isLive = head.isLive || planned.length > 0;
-    const { customerId, aggregate: aggregateType } = item;
-    const error = expectationFailure(expectedOf(item), isLive ? Number(last) : undefined, {
-      customerId,
-      aggregateType,
-    });
-    if (error !== undefined) return { ok: false, error };
-    if (planned.length === 0 && this.#begun.next(digestOf(stream)) > 1) this.hasForgotten = true;
-    const events = asRecorded(item, last + 1n).map((event) => Object.assign(event, { digest }));
-    this.#planned.add(stream, events);
-    return answer(events, false, !isLive);
+  #overlayOf(name: Pick<AppendItem, 'customerId' | 'aggregate'>): StreamOverlay | undefined {
+    return this.#planned.get(streamOf(name))?.overlay;
   }
 
-  /** @returns the last revisions of the removed streams; none for an account that may only append */
-  async #removedAmong(items: readonly AppendItem[], options?: CallOptions): Promise<Map<string, bigint>> {
-    const removed = new Map<string, bigint>();
-    for (const [aggregate, some] of groupBy(items, (item) => item.aggregate)) {
-      const ids = [...new Set(some.map(({ customerId }) => customerId))];
-      const lookups = await this.#node.getMany(ids, { ...options, aggregate }).catch((thrown) => {
-        if (RingfoldError.from(thrown).code === 'PERMISSION_DENIED') return [];
-        throw thrown;
-      });
-      for (const [at, lookup] of lookups.entries())
-        if (lookup.status === 'removed')
-          removed.set(nameOf({ aggregate, customerId: ids[at]! }), lookup.revision);
+  /** Also true if the stream's overlay was dropped from memory. */
+  #hasPlanned(item: AppendItem): boolean {
+    return this.#begun.countOf(digestOf(streamOf(item))) > 0;
+  }
+
+  /** Returns the check that the node would give if the planned appends were stored. */
+  #withPlanned(check: AppendCheck, item: AppendItem): AppendCheck {
+    const overlay = this.#overlayOf(item);
+    if (check.status !== 'new' || overlay === undefined) return check;
+    const earlier = overlay.plannedUnder(item.appendId);
+    if (earlier === undefined) return { ...check, head: overlay.head };
+    if (contentOf(earlier) === contentOf(asRecorded(item, 0n)))
+      return { status: 'stored', outcome: answer(earlier, true, false) };
+    const details = { firstRevision: Number(earlier[0]!.revision) };
+    const message = 'this append id was used before for this customer with other events';
+    return {
+      status: 'stored',
+      outcome: { ok: false, error: new RingfoldError('APPEND_ID_REUSED', message, { details }) },
+    };
+  }
+
+  /** Returns a rule's refusal only if the import would certainly get it too. */
+  #refusalBy(
+    rules: RuleCheck | undefined,
+    { customerId }: AppendItem,
+    hasDiverged: boolean,
+  ): RingfoldError | undefined {
+    if (rules === undefined || (rules.sawEarlierItems && !hasDiverged)) return rules?.error;
+    this.uncertain.count++;
+    if (rules.error !== undefined) {
+      this.uncertain.refusedCount++;
+      this.uncertain.firstRefusal ||= `customer ${customerId}: ${rules.error.message}`;
     }
-    return removed;
+    return undefined;
+  }
+
+  #plan(item: AppendItem, head: StreamHead): AppendOutcome {
+    const stream = streamOf(item);
+    const known = this.#planned.get(stream);
+    if (known === undefined && this.#begun.next(digestOf(stream)) > 1) this.hasForgotten = true;
+    const { overlay, sizeBytes } = known ?? { overlay: new StreamOverlay(head), sizeBytes: OVERHEAD_BYTES };
+    const events = overlay.plan(item);
+    this.#planned.set(stream, { overlay, sizeBytes: sizeBytes + memoryBytesOf(events) });
+    return answer(events, false, head.status !== 'found');
   }
 }
 
-function nameOf({
-  customerId,
-  aggregate = 'customer',
-}: Pick<AppendItem, 'customerId' | 'aggregate'>): string {
-  return streamOf({ customerId, aggregate });
+function hasRules(check: AppendCheck): boolean {
+  return check.status === 'new' && check.rules !== undefined;
 }
 
-function expectedOf({ expected = 'any' }: AppendItem): ExpectedRevision {
-  return typeof expected === 'string' ? { kind: expected } : { kind: 'exact', revision: Number(expected) };
+function conflictOf(
+  { customerId, aggregate, expected = 'any' }: AppendItem,
+  head: StreamHead,
+): RingfoldError | undefined {
+  return expectationFailure(
+    typeof expected === 'string' ? { kind: expected } : { kind: 'exact', revision: Number(expected) },
+    head.status === 'found' ? Number(head.revision) : undefined,
+    { customerId, aggregateType: aggregate },
+  );
+}
+
+/** Two appends with one id are a repeat if this text is equal. */
+function contentOf(events: readonly RecordedEvent[]): string {
+  return JSON.stringify(
+    events.map(({ type, version, data, metadata, isTimeGiven, occurredAt }) => [
+      type,
+      version,
+      data,
+      metadata,
+      isTimeGiven && occurredAt,
+    ]),
+  );
 }
 
 function answer(events: readonly RecordedEvent[], repeated: boolean, beganStream: boolean): AppendOutcome {

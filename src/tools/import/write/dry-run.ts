@@ -2,16 +2,21 @@ import type { AppendItem, CallOptions, Client } from '../../../client/types.js';
 import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
 import { customer } from '../../../core/shop/customer.js';
 import { decideFromEvents } from '../../../core/shop/profile/lists/statement-outcome.js';
+import { counted } from '../../../lib/printable.js';
 import { statementIn } from '../compare/lists/row-statement.js';
 import type { Connection, ImportStore } from '../import-store.js';
-import { DryRunStore } from './dry-run-store.js';
-
-const NO_SUCH_REVISION = new RingfoldError('REVISION_CONFLICT', 'the stream has no events');
+import { type CheckedStore, DryRunStore } from './dry-run-store.js';
 
 /** Stands in for the node when a dry run reaches none. It has the built-in model and no customers. */
-const EMPTY_STORE: ImportStore = {
-  appendMany: async (items) =>
-    items.map((item) => ({ ok: false, error: refusalOf(item) ?? NO_SUCH_REVISION })),
+const EMPTY_STORE: CheckedStore = {
+  checkAppends: async (items) =>
+    items
+      .map(refusalOf)
+      .map((error) =>
+        error
+          ? { status: 'refused', error }
+          : { status: 'new', head: { status: 'not_found', revision: undefined }, rules: undefined },
+      ),
   getMany: async (customerIds) => customerIds.map(() => ({ status: 'not_found', sessionToken: '' })),
   read: () => Object.assign(nothing(), { lastRevision: undefined }),
   find: () => Object.assign(nothing(), { toArray: async () => [], nextPageToken: undefined }),
@@ -22,7 +27,6 @@ const EMPTY_STORE: ImportStore = {
     events: decideFromEvents([], statementIn(report)).events,
     warnings: [],
   }),
-  restore: async () => [],
   person: async () => undefined,
   readableModel: async () => ({ account: '', aggregates: [] }),
 };
@@ -57,8 +61,8 @@ export class DryRun {
     }
   }
 
-  storeFor(client: Client | undefined, callOptions: CallOptions): ImportStore {
-    this.#store = new DryRunStore(client ?? EMPTY_STORE, callOptions);
+  storeFor(cluster: CheckedStore | undefined, callOptions: CallOptions): ImportStore {
+    this.#store = new DryRunStore(cluster ?? EMPTY_STORE, callOptions);
     return this.#store;
   }
 
@@ -70,9 +74,18 @@ export class DryRun {
         `The file was not compared with a store, because ${reason}. The result holds for an empty store with the built-in model.`,
       this.#store?.hasForgotten === true &&
         'The file is too large to compare all of its lines with each other. Lines that repeat much earlier ones were counted as new.',
+      this.#store !== undefined && this.#store.uncertain.count > 0 && uncertaintyText(this.#store.uncertain),
     ];
     return warnings.filter((warning) => warning !== false);
   }
+}
+
+function uncertaintyText({ count, refusedCount, firstRefusal }: DryRunStore['uncertain']): string {
+  const refusals = refusedCount === 0 ? '' : ` They refused ${refusedCount}, such as for ${firstRefusal}.`;
+  return (
+    `The model's rules have judged ${counted(count, 'append')} without some earlier lines of the same customer.${refusals} ` +
+    'The dry run counts all as imported, but the import may refuse some.'
+  );
 }
 
 /** @throws if no node is usable. An account without the right to read can still check appends. */

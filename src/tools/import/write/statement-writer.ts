@@ -20,7 +20,8 @@ import { storedEventOf } from '../compare/lists/list-events.js';
 import { listRemark } from '../compare/lists/list-remarks.js';
 import type { RowStatement } from '../compare/lists/row-statement.js';
 import { mayOverrideStatement } from '../compare/restated-contacts.js';
-import { asRecorded, type StoredStreams } from '../compare/stored-streams.js';
+import type { StoredStreams } from '../compare/stored-streams.js';
+import { StreamOverlay } from '../compare/stream-overlay.js';
 import type { Fates } from '../fate.js';
 import type { NumberedAppend } from '../imported-append.js';
 import type { Identities } from '../resolve/identities.js';
@@ -49,10 +50,10 @@ export class StatementWriter {
     const byCustomer = [...groupBy(statements, ({ append }) => append.customerId).values()];
     let hasFailed = false;
     await mapInBatches(byCustomer, CUSTOMERS_AT_ONCE_MAX, async (rows) => {
-      const { status, events } = streams.get(rows[0]!.append)!;
-      const stored = [...events];
+      const stream = streams.get(rows[0]!.append)!;
+      const overlay = new StreamOverlay(stream);
       for (const whole of rows) {
-        const row = usablePart(whole, fates, status === 'removed');
+        const row = usablePart(whole, fates, stream.status === 'removed');
         // The failure ends the import, and each further call would wait for its own deadline.
         if (row === undefined || hasFailed) continue;
         const answer = await this.#writes.report(row);
@@ -61,9 +62,9 @@ export class StatementWriter {
           hasFailed ||= answer.retryable;
           continue;
         }
-        const written = this.#account(row, answer, stored);
+        const written = this.#account(row, answer, overlay.events);
         if (written.events.length > 0) fates.set(written, 'written');
-        stored.push(...asRecorded(written, (stored.at(-1)?.revision ?? -1n) + 1n));
+        overlay.plan(written);
       }
     });
   }

@@ -40,8 +40,8 @@ export class WriteResult {
   filteredEvents = 0;
   identityEvents = 0;
 
-  /** @param filteredEvents how many of its events the model's filters dropped */
-  add(fate: Exclude<Fate, RingfoldError>, append: NumberedAppend, filteredEvents: number): void {
+  add(fate: Exclude<Fate, RingfoldError>, append: NumberedAppend): void {
+    const { filteredEvents = 0 } = append;
     const eventCount = append.events.length - filteredEvents;
     if (isReserved(append.aggregate)) {
       if (fate === 'written') this.identityEvents += eventCount;

@@ -6,16 +6,16 @@ import {
   replacedValues,
   withValue,
 } from '../../../../core/shop/profile/lists/redacted-values.js';
-import { batchesOf } from '../../../../lib/batches.js';
 import { groupBy } from '../../../../lib/group-by.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
-import { question } from '../impossible-revision.js';
+import { hasUsedId } from '../../imported-append.js';
 import { rowEventsOf } from './list-events.js';
 
-const QUESTIONS_AT_ONCE_MAX = 500;
-
-/** Finds the values of rows that would undo a redaction. The node takes a redacted event with any value for a repeat. */
+/**
+ * Finds the values of rows that would undo a redaction. If a stored event does not show whether it was redacted, its append
+ * is checked again with the row's value. The node takes that for a repeat only if the event may have had the value.
+ */
 export async function findRedacted(
   store: ImportStore,
   callOptions: CallOptions,
@@ -27,15 +27,13 @@ export async function findRedacted(
   );
   const redacted = replaced.filter(isRedacted);
   const doubtful = replaced.filter((one) => isRedacted(one) === undefined);
-  for (const some of batchesOf(doubtful, QUESTIONS_AT_ONCE_MAX)) {
-    const questions = some.map((one) =>
-      question({ ...one.append, events: storedAppendWith(one, one.history) }, one.stored.appendId),
-    );
-    for (const [at, outcome] of (await store.appendMany(questions, callOptions)).entries()) {
-      if (!outcome.ok && outcome.error.retryable) throw outcome.error;
-      if (outcome.ok && outcome.repeated) redacted.push(some[at]!);
-    }
-  }
+  const items = doubtful.map((one) => ({
+    ...one.append,
+    appendId: one.stored.appendId,
+    events: storedAppendWith(one, one.history),
+  }));
+  for (const [at, check] of (await store.checkAppends(items, callOptions)).entries())
+    if (hasUsedId(check) && check.outcome.ok) redacted.push(doubtful[at]!);
   return groupBy(redacted, ({ append }) => append);
 }
 

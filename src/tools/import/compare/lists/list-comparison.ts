@@ -1,4 +1,4 @@
-import type { CallOptions, RecordedEvent } from '../../../../client/types.js';
+import type { CallOptions } from '../../../../client/types.js';
 import { customerEvents } from '../../../../core/shop/customer-events.js';
 import {
   compareRow,
@@ -20,11 +20,12 @@ import { setsTraits } from '../../../../core/shop/profile/lists/trait-difference
 import { labelOf } from '../../../../sources/words.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
+import { hasUsedId } from '../../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../../occurrence-counter.js';
 import type { CompareResult } from '../compare-result.js';
 import type { Comparison, Decision, WritePolicy } from '../comparison.js';
-import { isKnownIn, question } from '../impossible-revision.js';
-import { asRecorded, type StoredStreams } from '../stored-streams.js';
+import type { StoredStreams } from '../stored-streams.js';
+import { StreamOverlay } from '../stream-overlay.js';
 import { findRedacted } from './find-redacted.js';
 import { rowEventsOf, storedEventOf } from './list-events.js';
 import { listRemark } from './list-remarks.js';
@@ -70,13 +71,14 @@ export class ListComparison implements Comparison {
     const redacted = await findRedacted(this.#store, this.#callOptions, histories, isDated);
     // For a dated row, the writer of statements does this.
     const erased = new Set(isDated ? [] : await this.#erasedBeforeReturn(histories));
-    // By customer: the stored events, and the events that earlier rows of this batch will add.
-    const foreseen = new Map<string, readonly RecordedEvent[]>();
+    const overlays = new Map<string, StreamOverlay>();
     for (const append of rows) {
       this.#statements.delete(append);
       if (decisions.has(append)) continue;
       const stream = stored?.get(append);
-      const events = foreseen.get(append.customerId) ?? stream?.events ?? [];
+      const overlay = overlays.get(append.customerId) ?? new StreamOverlay(stream);
+      overlays.set(append.customerId, overlay);
+      const { events } = overlay;
       const row = isDated ? datedRow(append.row!, this.#policy.asOfMs!) : append.row!;
       const history = new ListHistory(events.map(storedEventOf), row);
       const replaced = redacted.get(append) ?? [];
@@ -111,10 +113,7 @@ export class ListComparison implements Comparison {
         });
       this.#count(append, difference);
       decisions.set(append, sent);
-      const all = [...events];
-      for (const next of sent)
-        all.push(...asRecorded(next, (all.at(-1)?.revision ?? stream?.revision ?? -1n) + 1n));
-      foreseen.set(append.customerId, all);
+      for (const next of sent) overlay.plan(next);
     }
     return decisions;
   }
@@ -139,17 +138,14 @@ export class ListComparison implements Comparison {
       const places = new Set([0, Math.max(registrationAt, 0)]);
       return [...places].map((at) => ({
         append,
-        item: question({ ...append, events: events[at]! }, row!.appendIds[at]!),
+        item: { ...append, appendId: row!.appendIds[at]!, events: events[at]! },
       }));
     });
-    const outcomes =
-      asked.length === 0
-        ? []
-        : await this.#store.appendMany(
-            asked.map(({ item }) => item),
-            this.#callOptions,
-          );
-    for (const [at, { append }] of asked.entries()) if (isKnownIn(outcomes[at]!)) known.add(append);
+    const checks = await this.#store.checkAppends(
+      asked.map(({ item }) => item),
+      this.#callOptions,
+    );
+    for (const [at, { append }] of asked.entries()) if (hasUsedId(checks[at]!)) known.add(append);
     return [...known];
   }
 

@@ -2,13 +2,13 @@ import type { CallOptions } from '../../../../client/types.js';
 import type { RingfoldError } from '../../../../core/errors.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
-import { question } from '../impossible-revision.js';
 
 /** Whether the cluster can store an event, or what prevents it: the feature level or the model. */
 export type Support = 'yes' | 'level' | 'model';
 
 const amount = { amountMinor: 1, currency: 'EUR' };
 const items = [{ sku: 'a', name: 'a', quantity: 1, price: amount }];
+/** The events that not every cluster takes. `order-placed` stands for an order with items. */
 const SAMPLES = {
   'order-placed': { orderId: 'a', itemCount: 1, total: amount, items },
   'order-itemized': { orderId: 'a', items },
@@ -20,7 +20,7 @@ const SAMPLES = {
   'refund-corrected': { amount, reason: 'a' },
 } as const;
 
-/** Finds out which events the cluster accepts, using appends that write nothing. */
+/** Finds out which events the cluster accepts. A user's own model may have an event with other fields, so it checks samples. */
 export class ModelProbe {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
@@ -32,7 +32,7 @@ export class ModelProbe {
     this.#callOptions = callOptions;
   }
 
-  /** Asks once per import, with the customer and id of `append`. The sample of `order-placed` has items. */
+  /** Checks all samples, once per import. They borrow the customer and the append id of a real line. */
   async learn(append: NumberedAppend): Promise<void> {
     const samples = Object.entries(SAMPLES).map(([type, data]) => ({ type, data }));
     this.#asking ??= this.ask(samples.map((event) => ({ ...append, events: [event] })));
@@ -48,16 +48,13 @@ export class ModelProbe {
     return this.supportOf(type) === 'yes';
   }
 
-  /** @throws a retryable error, which says nothing about the events */
   async ask(appends: readonly NumberedAppend[]): Promise<Support[]> {
-    const questions = appends.map((append) => question(append, append.appendId));
-    const outcomes = await this.#store.appendMany(questions, this.#callOptions);
-    return outcomes.map((outcome) => (outcome.ok ? 'yes' : supportIn(outcome.error)));
+    const checks = await this.#store.checkAppends(appends, this.#callOptions);
+    return checks.map((check) => (check.status === 'refused' ? supportIn(check.error) : 'yes'));
   }
 }
 
 function supportIn(error: RingfoldError): Support {
-  if (error.retryable) throw error;
   if (error.details.neededFeatureLevel !== undefined) return 'level';
   return error.code === 'INVALID_EVENT' || error.code === 'UNKNOWN_EVENT' ? 'model' : 'yes';
 }

@@ -12,7 +12,8 @@ import { shortSha256 } from '../../../../lib/sha256.js';
 import { followingId } from '../../append-ids.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import type { Statement } from '../event-difference.js';
-import { asRecorded, type StoredStream } from '../stored-streams.js';
+import type { StoredStream } from '../stored-streams.js';
+import { StreamOverlay } from '../stream-overlay.js';
 
 /** A customer who was removed and imported again more often than this is compared by append ids alone. */
 const RESTORATIONS_MAX = 10;
@@ -24,20 +25,20 @@ export interface Versions {
   readonly events: readonly SaleEvent[];
 }
 
-/** A customer's stream as it will be after the appends of the current batch. */
+/** A customer's ledger as it will be after the appends of the current batch. It follows an overlay of the stream. */
 export class PlannedStream {
   readonly ledger = new Ledger(shortSha256);
   readonly #firstEvents = new Map<string, SaleEvent>();
-  /** By append id: the number of events that the batch adds. */
-  readonly #planned = new Map<string, number>();
   #stored: StoredStream;
-  #nextRevision: bigint;
+  #overlay: StreamOverlay;
+  /** The ids of the planned appends that `expecting` has seen. */
+  readonly #sentIds = new Set<string>();
   /** The last revision after the appends that `expecting` has seen. */
   #sentRevision: bigint | undefined;
 
   constructor(stored: StoredStream) {
     this.#stored = stored;
-    this.#nextRevision = (stored.revision ?? -1n) + 1n;
+    this.#overlay = new StreamOverlay(stored);
     for (const event of stored.events) this.#add(event);
   }
 
@@ -52,20 +53,22 @@ export class PlannedStream {
   }
 
   get nextRevision(): bigint {
-    return this.#nextRevision;
+    return this.#overlay.nextRevision;
   }
 
   /** Goes on with the next batch. Returns false unless exactly the planned events were stored. */
   continueWith(stored: StoredStream): boolean {
     const { events } = this.#stored;
     const wasPlanned = ({ appendId, metadata }: RecordedEvent) =>
-      this.#planned.has(appendId) && isSame(this.#firstEvents.get(appendId)!.metadata, metadata);
+      this.#overlay.plannedUnder(appendId) !== undefined &&
+      isSame(this.#firstEvents.get(appendId)!.metadata, metadata);
     const isAsPlanned =
-      stored.revision === this.#nextRevision - 1n &&
+      stored.revision === this.nextRevision - 1n &&
       stored.events[0]?.revision === events[0]?.revision &&
       stored.events.slice(events.length).every(wasPlanned);
     this.#stored = stored;
-    this.#planned.clear();
+    this.#overlay = new StreamOverlay(stored);
+    this.#sentIds.clear();
     this.#sentRevision = undefined;
     return isAsPlanned;
   }
@@ -85,9 +88,7 @@ export class PlannedStream {
   /** Later lines of the batch find the append as if it were stored. */
   plan(append: NumberedAppend): NumberedAppend {
     if (this.#storedId(append) !== undefined) return append;
-    this.#planned.set(append.appendId, append.events.length);
-    for (const event of asRecorded(append, this.#nextRevision)) this.#add(event);
-    this.#nextRevision += BigInt(append.events.length);
+    for (const event of this.#overlay.plan(append)) this.#add(event);
     return append;
   }
 
@@ -95,10 +96,10 @@ export class PlannedStream {
   expecting({ appendId }: NumberedAppend): Expected {
     const { status, revision = -1n } = this.#stored;
     const expected = this.#sentRevision ?? (status === 'found' ? revision : 'no_stream');
-    const count = this.#planned.get(appendId);
-    if (count) {
+    const count = this.#overlay.plannedUnder(appendId)?.length;
+    if (count && !this.#sentIds.has(appendId)) {
       this.#sentRevision = (this.#sentRevision ?? revision) + BigInt(count);
-      this.#planned.set(appendId, 0);
+      this.#sentIds.add(appendId);
     }
     return expected;
   }

@@ -2,7 +2,7 @@ import type { CallOptions } from '../../../../client/types.js';
 import type { OnRemoved } from '../../choices.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend, SourceRecord } from '../../imported-append.js';
-import { isKnownIn, question } from '../impossible-revision.js';
+import { hasUsedId } from '../../imported-append.js';
 import type { StoredStream } from '../stored-streams.js';
 
 /** Prevents a new payment or refund for a removed customer's order from bringing that customer back. */
@@ -27,10 +27,9 @@ export class RemovedOrders {
         sales.get(sale)!.status === 'removed' &&
         ['order-placed', 'payment-received'].includes(sale.events[0]!.type),
     );
-    const questions = orders.map((order) => question(order, order.appendId));
-    const outcomes = orders.length === 0 ? [] : await this.#store.appendMany(questions, this.#callOptions);
+    const checks = await this.#store.checkAppends(orders, this.#callOptions);
     for (const [at, { record }] of orders.entries())
-      if (record !== undefined && isKnownIn(outcomes[at]!)) this.#records.add(record);
+      if (record !== undefined && hasUsedId(checks[at]!)) this.#records.add(record);
     return [...sales.keys()].filter(({ record }) => record !== undefined && this.#records.has(record));
   }
 }

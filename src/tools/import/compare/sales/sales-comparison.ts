@@ -42,7 +42,6 @@ export class SalesComparison implements Comparison {
   readonly #holders: OtherHolders;
   readonly #removed: RemovedOrders;
   readonly #records = new WeakMap<object, SaleRecord>();
-  readonly #readRevisions = new WeakMap<NumberedAppend, bigint>();
   readonly #longStreams = new LRUCache<string, PlannedStream>({ maxSize: KEPT_EVENTS_MAX });
   #context: Promise<SalesContext> | undefined;
   #mayRead = true;
@@ -89,11 +88,6 @@ export class SalesComparison implements Comparison {
       if (decision !== undefined || line !== batch[at]) decisions.set(batch[at]!, decision ?? [line]);
     }
     return decisions;
-  }
-
-  /** Whether a revision was stored only after the decision for this append. */
-  isNewerThanDecision(append: NumberedAppend, revision: bigint): boolean {
-    return revision > (this.#readRevisions.get(append) ?? revision);
   }
 
   async #plan(
@@ -148,7 +142,7 @@ export class SalesComparison implements Comparison {
         if (append.expected !== undefined) continue;
         append.expected = expected;
         guarded.add(stream);
-        this.#readRevisions.set(append, stream.readRevision);
+        append.comparedAtRevision = stream.readRevision;
       }
     }
   }

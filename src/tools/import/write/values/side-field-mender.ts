@@ -5,19 +5,15 @@ import {
   withEmptyParts,
   withoutPartialAddress,
 } from '../../../../core/shop/profile/partial-address.js';
-import { batchesOf } from '../../../../lib/batches.js';
 import { counted } from '../../../../lib/printable.js';
 import type { Remark } from '../../../../sources/remark.js';
 import type { CompareResult } from '../../compare/compare-result.js';
 import { differenceOf } from '../../compare/event-difference.js';
-import { question } from '../../compare/impossible-revision.js';
 import { ModelProbe } from '../../compare/sales/model-probe.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { issuesOf } from './mend-values.js';
 import { usableData } from './usable-fields.js';
-
-const QUESTIONS_AT_ONCE_MAX = 500;
 
 const CONSENT_OF_BAD_ROW: Remark = {
   code: 'consent-of-bad-row',
@@ -62,23 +58,19 @@ export class SideFieldMender {
         .map((event) => ({ append, event })),
     );
     const probe = new ModelProbe(this.#store, this.#callOptions);
-    for (const some of batchesOf(partial, QUESTIONS_AT_ONCE_MAX)) {
-      const answers = await probe.ask(
-        some.map(({ append, event }) => ({ ...append, appendId: randomUUID(), events: [event] })),
+    const answers = await probe.ask(
+      partial.map(({ append, event }) => ({ ...append, appendId: randomUUID(), events: [event] })),
+    );
+    for (const [at, { append, event }] of partial.entries()) {
+      if (answers[at] === 'yes') continue;
+      this.#result.remarks.add(PARTIAL_ADDRESS, append);
+      const rest =
+        event.type === 'address-changed' ? undefined : { ...event, data: withoutPartialAddress(event.data) };
+      if (rest === undefined) this.#result.skippedEvents++;
+      replaceEvents(
+        append,
+        append.events.map((other) => (other === event ? rest : other)),
       );
-      for (const [at, { append, event }] of some.entries()) {
-        if (answers[at] === 'yes') continue;
-        this.#result.remarks.add(PARTIAL_ADDRESS, append);
-        const rest =
-          event.type === 'address-changed'
-            ? undefined
-            : { ...event, data: withoutPartialAddress(event.data) };
-        if (rest === undefined) this.#result.skippedEvents++;
-        replaceEvents(
-          append,
-          append.events.map((other) => (other === event ? rest : other)),
-        );
-      }
     }
   }
 
@@ -87,14 +79,12 @@ export class SideFieldMender {
       append.events
         // The comparison of a list decides which traits fit.
         .filter(({ type, data }) => type !== 'traits-changed' && issuesOf(type, data).length > 0)
-        .map((event) => ({ ...append, events: [event] })),
+        .map((event) => ({ ...append, appendId: randomUUID(), events: [event] })),
     );
     const refused = new Set<NewEvent>();
-    for (const some of batchesOf(doubtful, QUESTIONS_AT_ONCE_MAX)) {
-      const questions = some.map((append) => question(append, randomUUID()));
-      for (const [at, outcome] of (await this.#store.appendMany(questions, this.#callOptions)).entries())
-        if (!outcome.ok && outcome.error.code === 'INVALID_EVENT') refused.add(some[at]!.events[0]!);
-    }
+    for (const [at, check] of (await this.#store.checkAppends(doubtful, this.#callOptions)).entries())
+      if (check.status === 'refused' && check.error.code === 'INVALID_EVENT')
+        refused.add(doubtful[at]!.events[0]!);
     return refused;
   }
 

@@ -1,13 +1,12 @@
 import type { CallOptions, NewEvent } from '../../../../client/types.js';
 import { differenceOf } from '../../compare/event-difference.js';
-import { question } from '../../compare/impossible-revision.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { looksOdd, mendedData } from './mend-values.js';
 
 /**
  * Mends the values of built-in customer events, but only if the node refuses them: a user's own model may accept the
- * file's values as they are. The node is asked once per event type, with an append that writes nothing.
+ * file's values as they are. The node is asked once per event type.
  */
 export class ValueMender {
   readonly #client: ImportStore;
@@ -39,9 +38,8 @@ export class ValueMender {
   async #refuses(append: NumberedAppend, event: NewEvent): Promise<boolean> {
     let isRefused = this.#isRefused.get(event.type);
     if (isRefused === undefined) {
-      const item = { ...question(append, append.appendId), events: [event] };
-      const [outcome] = await this.#client.appendMany([item], this.#callOptions);
-      isRefused = outcome?.ok === false && outcome.error.code === 'INVALID_EVENT';
+      const [check] = await this.#client.checkAppends([{ ...append, events: [event] }], this.#callOptions);
+      isRefused = check?.status === 'refused' && check.error.code === 'INVALID_EVENT';
       this.#isRefused.set(event.type, isRefused);
     }
     return isRefused;

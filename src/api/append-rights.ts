@@ -1,0 +1,25 @@
+import type { AppendCheck, CheckAppendsRequest, CheckAppendsResult } from '../core/append-checks.js';
+import { RingfoldError } from '../core/errors.js';
+import type { Filter } from './call.js';
+
+/** Checks the right for each append by itself, as a batch does. No stage or rule sees an append that lacks it. */
+export const filterAppends: Filter<CheckAppendsRequest, Promise<CheckAppendsResult>> =
+  (check, access) => async (request, context) => {
+    const caller = access.callerOf(context.principal);
+    const refusals = request.appends.map(({ aggregateType, events }): AppendCheck | undefined => {
+      try {
+        caller?.needToAppend(aggregateType, events);
+        return undefined;
+      } catch (thrown) {
+        return { status: 'refused', error: RingfoldError.from(thrown) };
+      }
+    });
+    const appends = request.appends.filter((_, at) => refusals[at] === undefined);
+    // A caller who may append nothing here must not learn whether the stream exists.
+    const result =
+      appends.length === 0
+        ? { lastRevision: undefined, hasEvents: false, checks: [] }
+        : await check({ ...request, appends }, context);
+    let next = 0;
+    return { ...result, checks: refusals.map((refusal) => refusal ?? result.checks[next++]!) };
+  };

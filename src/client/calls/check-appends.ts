@@ -1,0 +1,69 @@
+import { batchOfEncoded } from '../../codec/wire/batch.js';
+import type * as domain from '../../core/append-checks.js';
+import { RingfoldError } from '../../core/errors.js';
+import { mapInBatches } from '../../lib/batches.js';
+import { asBuffer } from '../../lib/bytes.js';
+import { groupBy } from '../../lib/group-by.js';
+import { type BatchItem, batchesOf } from '../transport/batches.js';
+import type { CallBounds } from '../transport/call-bounds.js';
+import type { ClusterConnections } from '../transport/cluster-connections.js';
+import { callOwner } from '../transport/owner-calls.js';
+import type { AppendCheck, AppendItem, StreamHead } from '../types.js';
+import { encodedItems } from './append-many.js';
+import { appendResult } from './results.js';
+
+const STREAMS_AT_ONCE_MAX = 128;
+
+/** Sends one request for each stream, or several if its items do not fit into one. */
+export async function checkAppends(
+  nodes: ClusterConnections,
+  items: readonly AppendItem[],
+  bounds: CallBounds,
+): Promise<AppendCheck[]> {
+  const checks = new Array<AppendCheck>(items.length);
+  const refuse = (at: number, error: RingfoldError) => {
+    checks[at] = { status: 'refused', error };
+  };
+  const send = async (batch: readonly BatchItem[], isFirst: boolean) => {
+    const request = asBuffer(batchOfEncoded(batch.map(({ encoded }) => encoded)));
+    try {
+      await callOwner(nodes, batch[0]!.customerId, 'checkAppends', { request, bounds }, (result) => {
+        const head = headOf(result);
+        for (const [index, { at }] of batch.entries())
+          checks[at] = publicCheck(result.checks[index]!, items[at]!, head, isFirst);
+      });
+    } catch (thrown) {
+      for (const { at } of batch) refuse(at, RingfoldError.from(thrown));
+    }
+  };
+  const streams = groupBy([...encodedItems(items, [...items.keys()], refuse)], ({ at, customerId }) =>
+    JSON.stringify([customerId, items[at]!.aggregate || 'customer']),
+  );
+  await mapInBatches([...streams.values()], STREAMS_AT_ONCE_MAX, async (own) => {
+    for (const batch of batchesOf(own)) await send(batch, batch[0] === own[0]);
+  });
+  return checks;
+}
+
+function headOf({ lastRevision, hasEvents }: domain.CheckAppendsResult): StreamHead {
+  if (lastRevision === undefined) return { status: 'not_found', revision: undefined };
+  return { status: hasEvents ? 'found' : 'removed', revision: BigInt(lastRevision) };
+}
+
+function publicCheck(
+  check: domain.AppendCheck,
+  item: AppendItem,
+  head: StreamHead,
+  sawEarlierItems: boolean,
+): AppendCheck {
+  if (check.status === 'refused') return check;
+  if (check.status === 'new')
+    return {
+      status: 'new',
+      head,
+      rules: check.hasRules ? { error: check.ruleError, sawEarlierItems } : undefined,
+    };
+  const { status, answer } = check;
+  if (answer instanceof RingfoldError) return { status, outcome: { ok: false, error: answer } };
+  return { status, outcome: Object.assign(appendResult(answer, item.appendId), { ok: true } as const) };
+}

@@ -1,0 +1,30 @@
+/** What appends would do, asked without writing. See docs/internals/decisions/0065-the-import-asks-the-node.md. */
+import type { AppendRequest, AppendResult } from './customer-store.js';
+import type { RingfoldError } from './errors.js';
+
+export interface CheckAppendsRequest {
+  readonly customerId: string;
+  readonly aggregateType: string;
+  /** All go to that stream. Their expected revisions and guards are ignored. */
+  readonly appends: readonly AppendRequest[];
+}
+
+export interface CheckAppendsResult {
+  /** The stream's last revision, even if its events were removed. Undefined if it never had one. */
+  readonly lastRevision: number | undefined;
+  readonly hasEvents: boolean;
+  /** One for each append, in their order. */
+  readonly checks: readonly AppendCheck[];
+}
+
+export type AppendCheck =
+  /** A right, a schema, a stage, a limit or the feature level refuses the append, whatever the stream holds. */
+  | { readonly status: 'refused'; readonly error: RingfoldError }
+  /** The append is valid, and its id is unused. Its rules have seen the earlier appends that they allowed. */
+  | { readonly status: 'new'; readonly hasRules: boolean; readonly ruleError: RingfoldError | undefined }
+  /** The id is used. `removed`: a removal or retention has dropped its events since. */
+  | {
+      readonly status: 'stored' | 'removed';
+      /** What the append would get: the first answer again, or APPEND_ID_REUSED. */
+      readonly answer: AppendResult | RingfoldError;
+    };

@@ -1,0 +1,99 @@
+/**
+ * Answers `checkAppends`. Each append takes the steps of a real write in the same order, up to the point where its entry
+ * would be proposed. Nothing enters the log, and no write waits for a check.
+ */
+import type { AppendCheck, CheckAppendsRequest, CheckAppendsResult } from '../../core/append-checks.js';
+import type { AppendRequest, AppendResult, CallContext, WriteRequest } from '../../core/customer-store.js';
+import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import type { Model } from '../../core/model/model.js';
+import type { AppendEntry } from '../../core/stream/log-entry.js';
+import { mapInBatches } from '../../lib/batches.js';
+import type { CustomerWrites } from './customer-writes.js';
+import { IncomingWrite, meetsStages } from './incoming-write.js';
+
+/** Together they stay below the limit of events that may wait for stages. */
+const APPENDS_AT_ONCE_MAX = 8;
+
+/** The failures that concern one append. Any other failure ends the whole call. */
+const REFUSAL_CODES: readonly ErrorCode[] = [
+  'INVALID_ARGUMENT',
+  'INVALID_EVENT',
+  'UNKNOWN_EVENT',
+  'UNKNOWN_AGGREGATE',
+  'REQUEST_TOO_LARGE',
+  'MODEL_OUTDATED',
+  'STAGE_FAILED',
+];
+
+export interface CheckParts {
+  readonly model: Model;
+  readonly writes: CustomerWrites;
+  readonly hash: number;
+  readonly context: CallContext;
+  /** Undefined if the model has no stages. */
+  readonly stages:
+    | { preview(incoming: IncomingWrite, context: CallContext): Promise<WriteRequest> }
+    | undefined;
+}
+
+/** An append before its rules: the entry that it would become, the answer to its used id, or its refusal. */
+type Prepared = { entry: AppendEntry } | { answer: AppendResult | RingfoldError } | { error: RingfoldError };
+
+/** @throws NOT_OWNER unless this replica leads */
+export async function checkAppends(
+  parts: CheckParts,
+  { customerId, aggregateType, appends }: CheckAppendsRequest,
+): Promise<CheckAppendsResult> {
+  const { writes, hash, context } = parts;
+  await writes.catchUp(hash);
+  const prepared = await mapInBatches(appends, APPENDS_AT_ONCE_MAX, (append) =>
+    prepare(parts, append).catch(preparedFrom),
+  );
+  const entries = prepared.flatMap((one) => ('entry' in one ? one.entry : []));
+  const ruleErrors = await writes.rules?.preview(entries, hash, context);
+  const { firstRevision, lastRevision } = await writes.revisionsOf(customerId, aggregateType, hash);
+  const checks = prepared.map((one): AppendCheck => {
+    if ('error' in one) return { status: 'refused', error: one.error };
+    if ('answer' in one)
+      return { status: isRemoved(one.answer, firstRevision) ? 'removed' : 'stored', answer: one.answer };
+    return {
+      status: 'new',
+      hasRules: ruleErrors?.has(one.entry) ?? false,
+      ruleError: ruleErrors?.get(one.entry),
+    };
+  });
+  return { lastRevision, hasEvents: firstRevision !== undefined, checks };
+}
+
+async function prepare(
+  { model, writes, hash, context, stages }: CheckParts,
+  append: AppendRequest,
+): Promise<Prepared> {
+  const request = { customerId: append.customerId, appendId: append.appendId, streams: [append], values: [] };
+  // A real write is validated before its id is looked up, unless stages must see it first.
+  const unstaged = meetsStages(model, request) ? undefined : writes.checkedEntry(request, context);
+  const incoming = new IncomingWrite(model, request);
+  const first = await writes.recall(incoming, hash);
+  if (first !== undefined)
+    return { answer: { ...first.streams[0]!, sessionToken: first.sessionToken, repeated: true } };
+  return {
+    entry: unstaged ?? writes.stagedEntry(incoming, await stages!.preview(incoming, context), context),
+  };
+}
+
+function preparedFrom(thrown: unknown): Prepared {
+  const error = RingfoldError.from(thrown);
+  if (error.code === 'APPEND_ID_REUSED') return { answer: error };
+  if (REFUSAL_CODES.includes(error.code)) return { error };
+  throw thrown;
+}
+
+/** An append that has stored no events, because filters dropped them all, cannot have lost any. */
+function isRemoved(
+  answer: AppendResult | RingfoldError,
+  firstKeptRevision = Number.POSITIVE_INFINITY,
+): boolean {
+  const { firstRevision, lastRevision } = answer instanceof RingfoldError ? answer.details : answer;
+  const hadEvents = firstRevision !== undefined && Number(lastRevision) >= Number(firstRevision);
+  return hadEvents && Number(firstRevision) < firstKeptRevision;
+}
