@@ -25,7 +25,7 @@ export interface EventTypeActivity {
 
 /** Limits of the state. The events themselves are always stored in full. */
 export const ACTIVITY_STATE_LIMITS = {
-  /** The first types get an entry. Events of later types only count in the total. */
+  /** How many event types get an entry in `types`. Events of further types only count in the total. */
   typesMax: 32,
   /** The longest `lastData` that is kept, in characters of JSON. */
   lastDataLengthMax: 500,
@@ -42,9 +42,9 @@ const counts = defineBuiltIn({
 
 /** Tracked messages have traits in these events, and in their context. */
 const TRAIT_EVENTS = ['identify', 'group'];
-/** An order's properties have its buyer's addresses. In `customer` they are metadata, which is hidden. */
+/** A tracked order's extra properties may hold the buyer's addresses, so they are masked, as they are in `customer`. */
 const ORDER_PATHS = [[OTHER_PROPERTIES], ['products', OTHER_PRODUCT_FIELDS]];
-/** All other activity stays visible. */
+/** Hides traits, extra order properties and a message's context from masked accounts. All other activity stays visible. */
 const masks: Masks = {
   state: [
     ...TRAIT_EVENTS.map((type) => ['types', type, 'lastData']),

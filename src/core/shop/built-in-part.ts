@@ -4,8 +4,8 @@ import { isExtension } from '../model/built-in-versions.js';
 import { customer } from './customer.js';
 
 /**
- * Folds the built-in fields of an extended customer. An extension cannot change them, so indexes, consents and identities
- * need not depend on its folds. Never cache such a state: a lookup would take it for the whole.
+ * Folds only the built-in fields of an extended customer. An extension cannot change those, so indexes, consents and
+ * identities work even if its folds fail. Never cache the result, because a lookup would take it for the full state.
  */
 export const builtInPart: Aggregate = {
   ...customer,

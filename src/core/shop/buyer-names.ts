@@ -1,10 +1,10 @@
-/** What the email addresses in a record prove. Every entrance asks here: docs/reference/people.md has the rules. */
+/** Decides which email address of a record identifies its buyer. docs/reference/people.md has the rules. */
 import { isJunkEmail } from '../email-address.js';
 import { normalEmail } from '../model/normal-forms.js';
 
-/** An address is empty if the record has none. */
+/** How a record names its buyer. An email address that the record lacks is empty or undefined. */
 export interface WrittenNames {
-  /** The record has a caller's customer id, or a vendor's customer number. */
+  /** Whether the record has the application's customer id, or a vendor's customer number. */
   readonly hasAccount: boolean;
   /** The address that the record gives for the account or guest itself. */
   readonly ownAddress?: string | undefined;
@@ -12,11 +12,11 @@ export interface WrittenNames {
   readonly contact?: string | undefined;
 }
 
-/** At most one of the two is set. */
+/** The email address to use for a buyer. At most one of the two fields is not empty. */
 export interface BuyerNames {
-  /** It identifies the buyer, and belongs in the profile. */
+  /** An address that identifies the buyer, and belongs in the profile. */
   readonly address: string;
-  /** It stands in for the account's address, unless the store knows one. */
+  /** An address from the sale, which is used for the account only while the account has none of its own. */
   readonly contact: string;
 }
 
@@ -26,7 +26,7 @@ export function buyerNames({ hasAccount, ownAddress = '', contact = '' }: Writte
   return hasAccount ? { address: '', contact } : { address: contact, contact: '' };
 }
 
-/** Whether two sides are different people, given all own addresses that each has ever had. */
+/** Whether two buyers both have email addresses, and have never had one in common. They then count as different people. */
 export function haveDifferentAddresses(one: ReadonlySet<string>, other: ReadonlySet<string>): boolean {
   return one.size > 0 && other.size > 0 && ![...one].some((address) => other.has(address));
 }

@@ -43,7 +43,7 @@ export const addressParts = z.strictObject({
 });
 const address = addressParts.refine((parts) => Object.values(parts).some(Boolean), 'must not be empty');
 
-/** A sum of thousands of these still fits 2^53. */
+/** The largest amount. A sum of thousands of such amounts is still a safe integer. */
 const AMOUNT_MINOR_MAX = 1_000_000_000_000;
 const ITEM_COUNT_MAX = 1_000_000;
 // Checks the form only: currencies come and go, and old purchases were made in old ones.
@@ -117,9 +117,12 @@ export const customerEvents = {
   orderCancelled: z.strictObject({ ...order, reason }),
   /** Corrects the sums of an order by these differences, without counting another order. */
   orderCorrected: z.strictObject({ ...orderDifference, reason }),
-  /** Takes back an `order-placed` that was a copy, count included. It is no cancellation. */
+  /**
+   * Undoes an `order-placed` that was a duplicate or has moved. Unlike a cancellation, it lowers the count of placed
+   * orders.
+   */
   orderVoided: z.strictObject(order),
-  /** Keeps a report that changes no sum, in its metadata. It has items only while their order is unknown. */
+  /** Records in its metadata a report that changes no sum. It carries items only if they arrive before their order. */
   orderReported: z.strictObject({ orderId: id.optional(), items: items.optional() }),
   /** Like `orderCorrected`, for a cancellation. With `reopened`, one order fewer counts as cancelled. */
   cancellationCorrected: z.strictObject({ ...orderDifference, reopened: z.literal(true).optional() }),

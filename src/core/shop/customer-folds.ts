@@ -12,8 +12,8 @@ import {
 } from './customer-state.js';
 
 /**
- * The longer folds of the built-in customer. Events are facts, so no fold refuses one: the cancellation of an unknown
- * order counts, and so does an event after the closing.
+ * The longer folds of the built-in customer. No fold refuses an event: the cancellation of an unknown order counts, and
+ * so does an event for a closed customer.
  */
 
 interface Event<Name extends CustomerEventName> extends FoldedEvent {

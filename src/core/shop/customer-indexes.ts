@@ -76,7 +76,7 @@ const lastOrderIndex = defineBuiltInIndex({
   events: ['order-placed'],
 });
 
-/** A model's own index of this name replaces it, so the search compares with this object. */
+/** The built-in index `name`. It is exported so that the search can tell it from a custom index of the same name. */
 export const nameIndex: Index = {
   ...defineBuiltInIndex({
     name: 'name',
@@ -115,7 +115,7 @@ function selectPhones({ prefix, ...others }: KeySelection) {
   return selectKeys(mapTexts(others, normalPhone), mapTexts({ prefix }, digits));
 }
 
-/** Ends the case-folded tag in a key. The original spelling follows if it differs. Tags have no control characters. */
+/** In an index key, separates the case-folded tag from its original spelling. A tag cannot contain this character. */
 const SPELLING = '\0';
 /** The type byte, the escaped separator and the end byte of a stored key. */
 const TAG_KEY_OVERHEAD_BYTES = 4;

@@ -73,7 +73,7 @@ function profileAfter(
     const atMs = isNew ? event.occurredAtMs : knownAtMs;
     const isThere = value !== undefined && value !== null;
     if (isThere) profile[part] = value;
-    // Most parts never change after the registration, whose time the state has anyway.
+    // To keep the state small, omit a field's time if it equals the time of registration, as most do.
     if (atMs !== null && !(isThere && atMs === registeredAtMs)) times[part] = atMs;
   }
   if (known.traits !== undefined) profile.traits = known.traits;

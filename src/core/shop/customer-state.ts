@@ -16,7 +16,7 @@ export interface CustomerState {
   readonly spend: Readonly<Record<string, Spend>>;
   /** Loyalty points earned minus points spent. */
   readonly points: number;
-  /** Oldest first. */
+  /** The current tags, in the order in which they were set. */
   readonly tags: readonly string[];
   readonly notes: { readonly count: number; readonly last: Note | null };
   readonly mergedInto: { readonly customerId: string; readonly atMs: number } | null;
@@ -33,7 +33,7 @@ export interface Profile {
   readonly traits?: Traits;
 }
 
-/** When the facts without a time of their own occurred. Older facts that are imported later then change nothing. */
+/** When each profile field and tag last changed. The folds use this to ignore older events that are imported later. */
 export interface ChangeTimes {
   /** Absent if the field is unchanged since `registeredAtMs`. Also present for a field that was removed. */
   readonly name?: number;
@@ -48,7 +48,7 @@ export interface ChangeTimes {
   readonly untagged?: Readonly<Record<string, number>>;
 }
 
-/** In force while `withdrawnAtMs` is absent. */
+/** A consent to one purpose. It is in force while `withdrawnAtMs` is absent. */
 export interface Consent {
   /** Absent when only the withdrawal is known. */
   readonly givenAtMs?: number;

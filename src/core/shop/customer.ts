@@ -1,3 +1,13 @@
+/**
+ * The built-in model of a shop's customer. This folder has its events, state, folds and indexes. `sales/` and
+ * `profile/` decide which events to append when a source reports an order or a profile.
+ *
+ * Invariants:
+ * - The state does not grow with the history. It has sums and latest values, and no list of orders.
+ * - A fold never refuses an event, because the event is already stored.
+ * - History may be imported late, so an event with an older given time does not replace a newer value.
+ * - Money is summed in whole minor units for each currency, and is never converted.
+ */
 import { defineExtensible } from '../model/extend-aggregate.js';
 import { createModel } from '../model/model.js';
 import { customerEvents as data } from './customer-events.js';
@@ -14,7 +24,7 @@ export const customer = defineExtensible({
   type: 'customer',
   stateVersion: 2,
   initial: noCustomer as CustomerState,
-  // Personal details, and free text that may contain them.
+  // Masked accounts see neither personal details, nor free text that may contain them.
   mask: ['profile.*', 'changedAtMs.traits', 'notes.last.text', 'closed.reason'],
   events: {
     registered: { schema: data.registered, mask: ['name', 'email', 'phone', 'address'], fold: registered },

@@ -8,7 +8,9 @@ import { mentionsIn } from './sales/evidence.js';
 import { REPORTED_FIELD } from './sales/stored-report.js';
 import { hasUniqueNumbers, isProvider, sourceOf, vendorOf } from './vendors.js';
 
-/** The metadata field that marks a sale which is stored under its contact, although its account has another address. */
+/**
+ * The metadata field that marks a sale stored under the email address on its receipt, although its account has another.
+ */
 export const UNDER_CONTACT = 'underContact';
 
 /** The event types that `importedNumberOf` reads. */
@@ -25,7 +27,10 @@ export interface VendorNumber {
 }
 
 export interface ImportedNumber extends VendorNumber {
-  /** It came with the account's own address (`list`), with somebody else's (`contact`), or with either (`sale`). */
+  /**
+   * Whose email address the number was imported with: the account's own (`list`), another (`contact`), or either
+   * (`sale`).
+   */
   readonly origin: 'list' | 'sale' | 'contact';
 }
 
@@ -33,10 +38,13 @@ export function vendorNumber(vendor: string, shop: string, number: string): Vend
   return { vendor, shop: vendorOf(vendor).numbers === 'payer' ? '' : shop, number };
 }
 
-/** Leaves room for the vendor's name in a kind of 32 characters. */
+/** A shop's name that can be part of an identifier's kind as it is. With the vendor's name, it must fit 32 characters. */
 const PLAIN_SHOP = /^[a-z0-9_-]{1,20}$/;
 
-/** Returns the kind of identifier for a number. The number of a site has none, because only webhooks name the site. */
+/**
+ * Returns the identifier kind for a vendor's customer number, such as `shopify-myshop`. Returns undefined if the number
+ * is not unique, as with WooCommerce, whose files do not say which site they come from.
+ */
 export function numberKindOf(
   { vendor, shop, number }: VendorNumber,
   sha256: (bytes: Uint8Array) => Uint8Array,
@@ -65,8 +73,8 @@ export function importedNumberOf(event: Pick<FoldedEvent, 'type' | 'metadata'>):
 }
 
 /**
- * Whether a vendor's number is stored only by sales, under a customer who has other people's records too. The sales may be
- * there only because of a contact, so the number must not lead the account's own address there.
+ * Whether a customer has this vendor number only on sales, and has other people's records too. The sales may be here
+ * only because of a receipt's email address, so the number does not prove that the customer is its account.
  */
 export function isFiledWithOthers(
   { vendor, number }: Omit<VendorNumber, 'shop'>,
@@ -76,7 +84,7 @@ export function isFiledWithOthers(
   for (const event of events) {
     const isOfNumber = storedNumber(event.metadata) === number;
     if (event.type === 'registered' && isOfNumber) return false;
-    // A shop's buyer pays through a provider, but a provider's customer says nothing about the shop's buyers.
+    // For a shop's number, only that shop's records can show another person. For a provider's number, any source's can.
     const counts =
       NUMBERED_EVENTS.some((type) => type === event.type) &&
       (isProvider(vendor) || sourceOf(event) === vendor);

@@ -9,7 +9,7 @@ import { selectKeys } from '../model/ordered-key.js';
 
 /** @limit model Words of a name in the index `name`. A search cannot begin with a later word. */
 const WORDS_MAX = 16;
-/** With the separator and the bytes around a stored key, both parts fit `LIMITS.keyBytesMax`. */
+/** The sizes of a key's two parts. With the separator and the key's encoding, they fit `LIMITS.keyBytesMax`. */
 const WORDS_BYTES_MAX = 200;
 const WRITTEN_BYTES_MAX = 300;
 const WRITTEN = '\0';
@@ -21,7 +21,7 @@ const OPTIONAL_MARK =
 const PLAIN: Record<string, string> = { æ: 'ae', ð: 'd', đ: 'd', ħ: 'h', ł: 'l', ø: 'o', œ: 'oe', þ: 'th' };
 /** Persian and Arabic keyboards have different codes for two letters that look alike. */
 const ARABIC: Record<string, string> = { '\u06a9': '\u0643', '\u06cc': '\u064a' };
-/** Persian writes it between the parts of a name, where many people type a space. */
+/** The zero-width non-joiner. Persian has it between the parts of a name, where many people type a space. */
 const NON_JOINER = /\u200c/g;
 /** How German and Nordic names are written where these letters are missing. */
 const SPELT_OUT: Record<string, string> = { ä: 'ae', å: 'aa', ö: 'oe', ø: 'oe', ü: 'ue' };

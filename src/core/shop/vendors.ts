@@ -5,25 +5,25 @@
 
 export interface Vendor {
   /**
-   * What its records of sales are.
+   * What the vendor's sales records describe.
    * - `orders`: a shop's orders, each with the sums that are paid and refunded so far.
    * - `charges`: a provider's payments, each with an id of its own and the sum of its refunds.
-   * - `deals`: orders without any money.
+   * - `deals`: orders without payments.
    */
   readonly sales?: 'orders' | 'charges' | 'deals';
   /**
-   * What its number of a customer names. Without it, the number only finds the records of one import.
+   * What the vendor's customer numbers identify. If absent, a number only connects the records within one import.
    * - `account`: one person in one shop, on orders too.
    * - `payer`: a payer in every shop. One person often has several, because each checkout may create one.
    * - `site`: an account on one site. Each site counts from 1, and an order may be billed to somebody else.
    */
   readonly numbers?: 'account' | 'payer' | 'site';
-  /** The prefix of the numbers that are identifiers. Stripe groups its guests (`gcus_…`) by card. */
+  /** Only numbers with this prefix identify a person. Stripe's guest numbers (`gcus_…`) identify a card instead. */
   readonly numberPrefix?: string;
   /** Whether some of its APIs write a number as a URL, such as `gid://shopify/Customer/7`. */
   readonly hasGlobalIds?: boolean;
   /**
-   * What early releases have misread in its files. Imports mend or report that.
+   * What early releases have misread in its files. Imports repair or report that.
    * - `cents`: minor units were read as whole units.
    * - `balance`: an order's outstanding balance counted as paid.
    * - `guests`: the number 0 of all guests was a customer.
@@ -36,7 +36,7 @@ export interface VendorWebhooks {
   readonly signatureHeader: string;
   /** Whether the signature covers a time, and not only the body. */
   readonly signsTime: boolean;
-  /** Whether it tries a new URL with an unsigned form. */
+  /** Whether the vendor tests a new webhook URL by posting an unsigned form. */
   readonly pings: boolean;
   /** Whether it sends a webhook again after a failure. */
   readonly repeats: boolean;
@@ -44,7 +44,10 @@ export interface VendorWebhooks {
   readonly restoresOrders: boolean;
   /** The topics to subscribe to. */
   readonly topics: readonly string[];
-  /** The topics that take money, an order or a tag back. Earlier releases left them to a key's own mapping, which still gets them. */
+  /**
+   * The topics that undo a refund or an order, or change tags. A key's custom mapping receives them too, because
+   * earlier releases handled them only that way.
+   */
   readonly takingBack: readonly string[];
   /** All topics about money, consent or identity. One that Ringfold does not read causes a warning. */
   readonly relevant: RegExp;
@@ -148,24 +151,24 @@ export type VendorName = (typeof VENDOR_NAMES)[number];
 const BY_SOURCE: ReadonlyMap<string | undefined, Vendor> = new Map(Object.entries(VENDORS));
 const UNKNOWN: Vendor = {};
 
-/** Returns no properties for a source of the user's own. */
+/** Returns the properties of a source's vendor, or an empty object for an unknown source. */
 export function vendorOf(source: string | undefined): Vendor {
   return BY_SOURCE.get(source) ?? UNKNOWN;
 }
 
-/** Returns the vendor whose numbers a kind of identifier holds. The name of a shop may follow the vendor's. */
+/** Returns the vendor for an identifier kind such as `stripe` or `shopify-myshop`. */
 export function vendorOfKind(kind: string): Vendor {
   const [name] = kind.split('-');
   const vendor = vendorOf(name);
   return vendor.numbers === 'payer' && kind !== name ? UNKNOWN : vendor;
 }
 
-/** Whether its numbers are unique across shops. */
+/** Whether the vendor's customer numbers are unique across shops. */
 export function hasUniqueNumbers({ numbers }: Vendor): boolean {
   return numbers === 'account' || numbers === 'payer';
 }
 
-/** Returns an empty string for an event without a source. */
+/** Returns the `source` in an event's metadata, or an empty string if it has none. */
 export function sourceOf({
   metadata,
 }: {
@@ -182,7 +185,7 @@ export function isProvider(source: string | undefined): boolean {
   return vendorOf(source).sales === 'charges';
 }
 
-/** Ringfold knows what the exports of these sources mean, and how they change over time. */
+/** Whether the source is one of `VENDORS`, whose exports Ringfold knows how to interpret. */
 export function isKnownSource(source: string): boolean {
   return BY_SOURCE.has(source);
 }

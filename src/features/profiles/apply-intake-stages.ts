@@ -1,4 +1,4 @@
-/** What a model's stages mean for the values that Ringfold copies from one event into another. */
+/** Applies a model's intake stages to the values that Ringfold copies from one event into another. */
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { ProposedEvent } from '../../core/customer-store.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
@@ -10,7 +10,9 @@ import { isSameValue } from '../../core/shop/profile/facts.js';
 import { readTraits, type StatedProfile } from '../../core/shop/profile/fields.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
 
-/** What a stage keeps out of a message's event in `activity` must not be stored as a trait either. */
+/**
+ * Returns the profile with its traits as the stages of `activity` leave them. What they remove must not become a trait.
+ */
 export function withStagedTraits(
   { intake }: Model,
   customerId: string,
@@ -39,7 +41,10 @@ export function withStagedTraits(
   return { ...profile, traits: readTraits(Object.fromEntries(kept)).traits };
 }
 
-/** A stored value has passed the masks of `sanitize` once. Passing them again may change it, as a hash does. */
+/**
+ * Whether a stored value can be appended again unchanged. A `sanitize` stage would hash a hashed value again, for
+ * example.
+ */
 export function canRestate({ intake }: Model, customerId: string, fact: NewFact): boolean {
   const event = { ...eventsOf([fact])[0]!, customerId, metadata: {} };
   return isSameValue(withoutSecrets(stagesFor(intake, CUSTOMER, event.type), event).data, event.data);

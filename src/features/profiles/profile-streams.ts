@@ -34,12 +34,15 @@ import type { Snapshot, StreamChange, Updates, Wanted } from '../updates.js';
 import { canRestate } from './apply-intake-stages.js';
 import { statedTimes } from './stated-times.js';
 
-/** A model that cannot fold or take one customer's events must not block links, or the writes of other customers. */
+/**
+ * These errors skip one customer. A model that fails on that customer must not block links, or writes to other
+ * customers.
+ */
 const MODEL_FAILURES: readonly ErrorCode[] = ['FOLD_FAILED', 'INVALID_EVENT', 'UNKNOWN_EVENT'];
 
 export interface ReadProfile extends StoredProfile {
   readonly customerId: string;
-  /** As of the read, because an upgrade may come before the write. */
+  /** Whether `$profile` was in use at the time of the read. An upgrade before the write must not change the answer. */
   readonly keepsTimes: boolean;
 }
 
@@ -58,14 +61,14 @@ export class ProfileStreams {
     this.#parts = parts;
   }
 
-  /** The times refer to those in the state, which a model's own customer may lack. */
+  /** Whether `$profile` is in use. Its times refer to `changedAtMs` in the state, which a custom model may lack. */
   get keepsTimes(): boolean {
     const { model, catalog } = this.#parts;
     const customer = model.aggregates.find(({ type }) => type === CUSTOMER);
     return catalog.featureLevel >= FEATURE_LEVELS.profiles && 'changedAtMs' in Object(customer?.initial);
   }
 
-  /** A model's own customer may require every part of an address. */
+  /** Whether an address with empty parts can be stored. A custom model may require every part. */
   get keepsPartialAddresses(): boolean {
     const { model, catalog } = this.#parts;
     const customer = writingModel(model).aggregates.find(({ type }) => type === CUSTOMER);
@@ -74,7 +77,10 @@ export class ProfileStreams {
     );
   }
 
-  /** A statement can do without the newer events. If a model lacks one of the others, it refuses the write. */
+  /**
+   * Whether to write events of this type. Only the newer types in `EVENT_LEVELS` are optional. If a model lacks any
+   * other type, the write fails.
+   */
   canStore(eventType: string): boolean {
     const { model, catalog } = this.#parts;
     return (
@@ -88,12 +94,15 @@ export class ProfileStreams {
     return this.keepsTimes && TAG_EVENTS.every((type) => eventVersions.has(type));
   }
 
-  /** An import may send its rows to any node, so it must learn whether all of them know tags. */
+  /** Whether dated lists may state tags. This needs a feature level, because an import may send its rows to any node. */
   get takesListedTags(): boolean {
     return this.canStoreTags && this.#parts.catalog.featureLevel >= FEATURE_LEVELS.statedTags;
   }
 
-  /** Describes the read of a profile for an update. @param more reads what else the decision needs */
+  /**
+   * Tells `Updates` how to read a customer's profile.
+   * @param more reads whatever else the decision needs
+   */
   wanted<Inputs>(
     customerId: string,
     more: (profile: ReadProfile, reading: Reading) => Inputs | Promise<Inputs>,
@@ -111,7 +120,7 @@ export class ProfileStreams {
     };
   }
 
-  /** Leaves out the customers that the model cannot fold. */
+  /** Reads the profiles of several customers. It leaves out those that the model cannot fold. */
   async readAll(customerIds: readonly string[], context: CallContext): Promise<ReadProfile[]> {
     return (await this.#snapshotsOf(customerIds, context)).map(({ facts }) => facts);
   }
@@ -127,7 +136,7 @@ export class ProfileStreams {
     return snapshots.filter((snapshot) => snapshot !== undefined);
   }
 
-  /** Only the events show which source has set a value. */
+  /** Reads a customer's events of the given types. Unlike the state, they show which source has set a value. */
   async eventsOf(
     customerId: string,
     types: readonly string[],
@@ -202,12 +211,13 @@ export class ProfileStreams {
   }
 
   /**
-   * Appends what a person's state needs to show the latest facts. Call it after each statement and each link: of two
-   * concurrent ones, at least one then sees both.
+   * Appends values again where the combined state of linked customers would show an outdated one. Call it after each
+   * statement and each link. If two of those run concurrently, at least one call then sees both.
    */
   async restate(customerIds: readonly string[], context: CallContext, isImported?: boolean): Promise<void> {
     if (customerIds.length < 2 || !this.keepsTimes) return;
-    // A restated event can pass another one that was written meanwhile, so only a round without writes is the last.
+    // A value that is appended again may override one that another writer has just stored. So repeat until a round
+    // writes nothing.
     const written = new Set<string>();
     await untilDecided('the profile', context, async () => {
       const snapshots = await this.#snapshotsOf(customerIds, context);
@@ -241,7 +251,7 @@ export class ProfileStreams {
   }
 }
 
-/** Returns the ids of the customers that have one of the two streams. */
+/** Returns the ids of the customers that have a `customer` or a `$profile` stream. */
 export async function idsWithProfile(
   customers: readonly { readonly customerId: string }[],
   reading: Reading,

@@ -1,3 +1,14 @@
+/**
+ * Stores profile statements from reports, webhooks, `identify` messages and dated lists. The pure rules in
+ * `core/shop/profile` decide, and this folder reads and writes. A profile has two streams: `customer` has an event for
+ * each change, and `$profile` records when each field was last stated, even if its value did not change.
+ *
+ * Invariants:
+ * - Both streams are written atomically, at the revisions that were read.
+ * - `$profile` holds only hashes and times, so a redaction finds no value there.
+ * - Linked customers cannot be written atomically. So `restate` follows each statement and each link, and appends what
+ *   the person's combined state needs to show the latest values.
+ */
 import type { CallContext, StreamEvents, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Recipient } from '../../core/guarded-write.js';
@@ -26,7 +37,7 @@ import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-s
 
 export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImported'> {
   readonly statement: ProfileStatement;
-  /** An account is registered by its first statement, even if that has no `registeredAtMs`. */
+  /** Whether the customer is an account. Its first statement then registers it, even without `registeredAtMs`. */
   readonly isAccount: boolean;
   readonly metadata: object;
   /** A tracked message, which is stored in the same write. */
@@ -35,11 +46,11 @@ export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImporte
 }
 
 export interface ProfileOutcome extends ProfileDecision {
-  /** The message was stored before, and nothing was written. */
+  /** Whether the tracked message was stored before, so that nothing was written. */
   readonly isRepeat: boolean;
-  /** The write has begun a stream that had been removed. */
+  /** Whether the write has recreated a stream that had been removed. */
   readonly wasRemoved: boolean;
-  /** A stage has dropped events. */
+  /** Whether an intake stage of the model has dropped some of the events. */
   readonly isFiltered: boolean;
 }
 
@@ -56,15 +67,15 @@ const REPEATED: ProfileOutcome = {
 
 /** What the decision on a statement depends on. */
 interface DecisionInputs {
-  /** It has events only if the statement's version needs them. */
+  /** The customer's stored profile. It includes events only if they are needed to compare record versions. */
   readonly own: ReadProfile & TracedProfile;
   /** The person's other customers, if the statement needs them. */
   readonly linked: readonly ReadProfile[];
   /** The statement, as far as the model and the cluster can store it. */
   readonly statement: ProfileStatement;
-  /** The fields that were left out of it. */
+  /** The paths of the fields that the model or the cluster cannot store. */
   readonly unsupported: readonly string[];
-  /** The person's customers with their tags, the own one first. Undefined if no tags will be stored. */
+  /** The person's profiles with their tag events, this customer's first. Undefined if no tags will be stored. */
   readonly tagged: readonly TaggedProfile[] | undefined;
 }
 
@@ -77,15 +88,18 @@ export interface ProfiledPerson {
 
 export interface WriterParts extends ProfileParts {
   personOf(customerId: string, context: CallContext): Promise<ProfiledPerson>;
-  /** Stores the person's presumed links, which the counts and events of segments do not follow. */
+  /**
+   * Stores the links that are so far only inferred when the person is read. The counts and events of segments follow
+   * only stored links.
+   */
   settleLinks(customerId: string, context: CallContext): Promise<void>;
 }
 
-/** Stores the statements of all entrances of a node. */
+/** Stores profile statements. A node has one writer for all ways in which they arrive. */
 export class ProfileWriter {
   readonly streams: ProfileStreams;
   readonly #parts: WriterParts;
-  /** Statements about one customer would only make each other start over. */
+  /** Runs one write at a time for each customer, because concurrent ones would conflict and retry. */
   readonly #writes = new KeyedQueue();
 
   constructor(parts: WriterParts) {
@@ -97,7 +111,7 @@ export class ProfileWriter {
   async write(request: ProfileRequest, context: CallContext): Promise<ProfileOutcome> {
     const { customerId, isDryRun, isImported } = request;
     const outcome = await this.#writes.run(customerId, () => this.#store(request, context));
-    // Also after a repeat, because the first attempt may have failed here.
+    // Do this for a repeated statement too, because its first attempt may have failed at this point.
     if (!isDryRun) await this.restate(customerId, context, isImported);
     if (!isDryRun && request.statement.consents.some(({ isGiven }) => !isGiven))
       await this.#parts.settleLinks(customerId, context);
@@ -105,8 +119,8 @@ export class ProfileWriter {
   }
 
   /**
-   * Decides a statement without a version, tags or consents for a customer who has no `$profile`, and writes nothing. The
-   * caller's write must expect that, and `restate` must follow it.
+   * Returns the events for a statement, for the caller to write. The statement must have no version, tags or consents.
+   * The caller's write must expect that `$profile` does not exist, and `restate` must follow it.
    */
   async plan(
     request: ProfileRequest,
@@ -125,11 +139,14 @@ export class ProfileWriter {
   async restate(customerId: string, context: CallContext, isImported?: boolean): Promise<void> {
     if (!this.streams.keepsTimes) return;
     const { customerIds, profiledIds } = await this.#parts.personOf(customerId, context);
-    // Most persons are one customer and its devices, and a single profile has no rival.
+    // Most persons are one customer and its devices. With a single profile, there is no conflict to resolve.
     if (profiledIds.length > 1) await this.streams.restate(customerIds, context, isImported);
   }
 
-  /** Overridden contact data is restored first, and only once, because the model may refuse it. */
+  /**
+   * Stores a statement. If an older plain append has overridden stated contact data, that data is restored first. This
+   * is tried only once, because the model may refuse it.
+   */
   async #store(request: ProfileRequest, context: CallContext): Promise<ProfileOutcome> {
     try {
       const outcome = await this.#update(request, { awaitsRestore: !request.isDryRun }, context);
@@ -137,7 +154,7 @@ export class ProfileWriter {
       await this.streams.restore(request.customerId, context, request.isImported);
       return (await this.#update(request, { awaitsRestore: false }, context))!;
     } catch (thrown) {
-      // A retry is decided on another state, so it has other events.
+      // A retried message has the same append id but other events, because the first attempt has changed the state.
       if (RingfoldError.from(thrown).code !== 'APPEND_ID_REUSED') throw thrown;
       return REPEATED;
     }
@@ -172,14 +189,17 @@ export class ProfileWriter {
       decision.profile && {
         ...decision.profile,
         isRepeat: written?.repeated ?? false,
-        // Revisions go on after a removal.
+        // A removal does not reset revisions, so a stream that begins above 0 was removed before.
         wasRemoved: streams.some(({ beganStream, firstRevision }) => beganStream && firstRevision > 0),
         isFiltered: streams.some(({ filteredEvents }) => filteredEvents),
       }
     );
   }
 
-  /** The other customers are no part of the reading. The write cannot check their revisions, so `restate` follows it. */
+  /**
+   * Reads what the decision needs. Linked customers are read outside `reading`, because the write cannot check their
+   * revisions anyway. `restate` makes up for a concurrent change to them.
+   */
   async #readInputs(
     { customerId, statement, isAccount, isImported, message }: ProfileRequest,
     { own, isAlone }: { own: ReadProfile; isAlone: boolean },
@@ -214,7 +234,7 @@ export class ProfileWriter {
     const { tags } = statement;
     let tagged: TaggedProfile[] | undefined;
     if (tags !== undefined && own.keepsTimes && streams.canStoreTags) {
-      // Most customers of a list have no tags, and then need no event whatever the others have.
+      // Skip reading the linked customers if neither the statement nor this customer has tags, which is the usual case.
       const otherProfiles = tags.names.length > 0 || hasTagEvents(own) ? await readOthers() : [];
       tagged = [
         ...(await streams.withTagEvents([own], reading)),
@@ -253,8 +273,9 @@ export class ProfileWriter {
 }
 
 /**
- * A source that knows only a person's city or country must not erase the rest of the same address. An import has compared
- * its row with the customer's own address, but does not see those of linked customers.
+ * Drops a partial address, such as only a city, that would replace a fuller version of the same address. An import has
+ * already checked this for the customer itself, but not for linked customers. Also drops a partial address that the
+ * model or the cluster cannot store.
  */
 function withStorableAddress(
   profile: StatedProfile,

@@ -1,4 +1,7 @@
-/** An `identify` message is stored in `activity` and in `customer`. The redaction of a trait reaches both. */
+/**
+ * Extends the redaction of a profile value to the copies that Ringfold itself has made. An `identify` message is stored
+ * in both `activity` and `customer`, and a value may have been appended again after a link.
+ */
 import { CUSTOMER } from '../../core/access/caller.js';
 import { untilDecided } from '../../core/attempts.js';
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
@@ -26,7 +29,7 @@ interface RedactionParts {
   readonly updates: Updates;
   readonly profiles: ProfileStreams;
   readonly model: Model;
-  /** Redacts one event on this node, which owns the customer if that succeeds. */
+  /** Redacts one event on this node. It succeeds only if the node owns the customer. */
   redactOne(request: RedactRequest, context: CallContext): Promise<RedactResult>;
 }
 
@@ -41,7 +44,10 @@ interface ValueInEvent extends Field {
 const COPIES_MAX = 1000;
 const CONTACT_EVENTS = ['registered', ...CONTACT_FIELDS.map((field) => `${field}-changed`)];
 
-/** The named event comes last. Until then it has the value, by which a retry finds the remaining copies. */
+/**
+ * Redacts an event and its copies. The event itself comes last, so that a retry can still read the value and find the
+ * copies.
+ */
 export async function redactWithCopies(
   parts: RedactionParts,
   request: RedactRequest,
@@ -50,7 +56,7 @@ export async function redactWithCopies(
   const context = new InnerContext(caller);
   const erased = await erasedBy(parts, request, context);
   const copies = erased.length === 0 ? [] : await copiesOf(parts, request, erased, context);
-  // An event of `activity` from which no trait has come is redacted alone, like any other.
+  // If the redaction affects no profile value in `customer`, redact only the named event.
   if (erased.length === 0 || [request, ...copies].every(({ aggregateType }) => aggregateType !== CUSTOMER))
     return await parts.redactOne(request, caller);
   if (copies.length > COPIES_MAX) throw tooManyCopies(copies.length);
@@ -63,12 +69,15 @@ export async function redactWithCopies(
   for (const copy of copies) await parts.redactOne(copy, caller);
   const result = await parts.redactOne(request, caller);
   await redactLateCopies(parts, request, erased, copies, context);
-  // If the event has lost a field, another event decides that field now.
+  // If the redaction has removed a field, an earlier event supplies its value, and that one needs the later date too.
   await outdateStatements(parts, request.customerId, current, context);
   return result;
 }
 
-/** A link or a statement may have restated a value since the search. The fence fails the writes that are still on their way. */
+/**
+ * Redacts the copies that were made since the first search. An empty event in `$profile` acts as a fence: any write
+ * that has read the old value then fails its revision check.
+ */
 async function redactLateCopies(
   parts: RedactionParts,
   request: RedactRequest,
@@ -102,7 +111,10 @@ function tooManyCopies(count: number): RingfoldError {
   return new RingfoldError('REQUEST_TOO_LARGE', message);
 }
 
-/** Returns the values that the request replaces. A wrong request has none, and `redactOne` names its fault. */
+/**
+ * Returns the profile values that the request replaces. Returns none for an invalid request, which `redactOne` then
+ * refuses.
+ */
 async function erasedBy(
   parts: RedactionParts,
   request: RedactRequest,
@@ -169,7 +181,10 @@ function isCopy(event: RecordedEvent): boolean {
   return restated === true || source === TRACKING_SOURCE;
 }
 
-/** A caller who names `activity` may lack the right to put values of its own choice into `customer`. */
+/**
+ * Returns the path and the replacement for a copy. The caller's own replacement is used only if the request is for
+ * `customer`, because a caller who may redact `activity` need not have the right to write to `customer`.
+ */
 function replacementOf(
   copy: ValueInEvent,
   original: ValueInEvent,
@@ -190,14 +205,17 @@ function replacementOf(
   return { path: ['data', ...copy.path, ...within], replacement: utf8Bytes(json ?? '') };
 }
 
-/** For fields whose schema refuses the default replacement. RFC 2606 reserves the domain. */
+/** Replacements for the fields whose schemas refuse the default one. RFC 2606 reserves the domain. */
 const CONTACT_REPLACEMENTS: Record<string, string> = {
   email: '"redacted@example.invalid"',
   phone: 'null',
   address: 'null',
 };
 
-/** Dates the current values a moment later, so that a repeat of their statement does not bring them back. */
+/**
+ * Dates the redacted fields a millisecond later, so that a repeat of their statement is outdated and cannot restore
+ * them.
+ */
 async function outdateStatements(
   { profiles, updates }: RedactionParts,
   customerId: string,
@@ -228,7 +246,7 @@ function valuesIn({ aggregateType, type, data }: RecordedEvent): ValueInEvent[] 
   return CONTACT_EVENTS.includes(type) ? placed('contact', parsed()) : [];
 }
 
-/** @param revision if given, only that event */
+/** Yields a stream's events as they are stored, or only the event at `revision`. */
 async function* eventsOf(
   { streams }: RedactionParts,
   { customerId, aggregateType }: Pick<RedactRequest, 'customerId' | 'aggregateType'>,

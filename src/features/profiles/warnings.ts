@@ -14,20 +14,20 @@ const CAUSES = {
   outdated: 'These fields keep their values, because a later statement has set them',
 } as const;
 
-/** It names fields, and never their values. */
+/** A warning about profile fields. Its message names the fields, and never their values. */
 export interface FieldWarning {
   readonly code: keyof typeof CAUSES;
   readonly message: string;
 }
 
-/** Returns no warning if there are no paths. */
+/** Returns a list with one warning about these fields, or an empty list if there are none. */
 export function fieldWarning(code: FieldWarning['code'], paths: readonly string[]): FieldWarning[] {
   return paths.length === 0 ? [] : [{ code, message: sentenceOf(CAUSES[code], paths) }];
 }
 
 /**
- * Imports flatten an object, and statements do not. A statement that is sent again after an upgrade would set new
- * traits, and they could take the places of traits that fit today.
+ * Returns the warning about unusable fields, with advice for traits that are objects. Only imports flatten objects.
+ * Doing so here would add traits to statements that senders repeat, and those could crowd out existing traits.
  */
 export function leftOutWarning({ leftOut, objectTraits }: UnusableFields): FieldWarning[] {
   if (objectTraits.length === 0) return fieldWarning('left-out', leftOut);

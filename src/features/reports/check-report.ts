@@ -50,9 +50,12 @@ export type CheckedReport = ({ readonly sale: SaleReport } | CheckedProfile) & {
   readonly unusable: UnusableFields;
 };
 
-/** @throws INVALID_ARGUMENT that names the field (details: `path`) */
+/**
+ * Validates a report's JSON, and separates its customer from its sale or profile.
+ * @throws INVALID_ARGUMENT that names the field (details: `path`)
+ */
 export function checkReport(json: unknown, nowMs: number): CheckedReport {
-  // The schema would make an error object for each wrong item or consent.
+  // Check sizes first. On a huge list, the schema would allocate an error for each wrong item.
   if (Object(json).order?.items?.length > ORDER_ITEMS_MAX)
     throw invalid('order.items', `must have at most ${ORDER_ITEMS_MAX} items`);
   const { consents, traits } = Object(Object(json).profile);
@@ -188,7 +191,9 @@ function checkedTime(text: string, path: string, nowMs: number): number {
   );
 }
 
-/** An unknown field comes first, because it is often the missing one, misspelt. */
+/**
+ * Turns the schema's issues into one error. It prefers an unknown field, which is often a misspelling of a missing one.
+ */
 function schemaError(issues: readonly z.core.$ZodIssue[]): RingfoldError {
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0]!;
   const path = jsonPath(issue.path);

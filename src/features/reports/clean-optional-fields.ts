@@ -1,4 +1,7 @@
-/** A side field never costs a report: it is mended, or left out and named. Money, consent and ids are never touched. */
+/**
+ * An invalid optional field, such as a phone number or an item's name, does not reject a report. It is cleaned up, or
+ * left out with a warning. Sums, consents and ids are never changed.
+ */
 import { customerEvents, ITEM_NAME_LENGTH_MAX } from '../../core/shop/customer-events.js';
 import { readProfile, textOf, type UnusableFields } from '../../core/shop/profile/fields.js';
 import { shorten } from '../../lib/shorten.js';
@@ -8,7 +11,10 @@ type Fields = Record<string, unknown>;
 
 const itemSchema = customerEvents.orderItemized.shape.items.element;
 
-/** Whatever else is wrong stays, for the schema to refuse. */
+/**
+ * Returns the report with usable optional fields, and the paths of those left out. Other faults stay for the schema to
+ * refuse.
+ */
 export function withUsableSideFields(json: unknown): { report: unknown; unusable: UnusableFields } {
   const leftOut: string[] = [];
   if (!isFields(json)) return { report: json, unusable: { leftOut, objectTraits: [] } };

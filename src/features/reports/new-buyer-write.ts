@@ -1,4 +1,7 @@
-/** A new buyer's sale, address and profile share one entry: docs/internals/decisions/0064-one-guarded-write.md. */
+/**
+ * Stores a new buyer's sale, email address and profile in one write:
+ * docs/internals/decisions/0064-one-guarded-write.md.
+ */
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { AppendRequest, AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
@@ -11,7 +14,7 @@ import { unchanged } from '../own-streams.js';
 import type { CheckedProfile } from './check-report.js';
 import type { SalesParts } from './parts.js';
 
-/** These may be about the address or the profile, which must not fail a sale. */
+/** After these errors the sale is retried alone, because a bad address or profile must not fail it. */
 const REFUSALS: readonly ErrorCode[] = [
   'INVALID_ARGUMENT',
   'INVALID_EVENT',
@@ -23,15 +26,18 @@ const REFUSALS: readonly ErrorCode[] = [
 
 /** What a sale says of its buyer. */
 export interface BuyerDetails {
-  /** The address that has identified the buyer. */
+  /** The email address by which the buyer was identified. */
   readonly address: string | undefined;
-  /** As `ProfileWriter.plan` takes it. */
+  /** The buyer's profile. It has no version, tags or consents, which `ProfileWriter.plan` cannot handle. */
   readonly profile: Pick<CheckedProfile, 'source' | 'statement'> | undefined;
 }
 
-/** Adds the buyer's facts to a sale that begins a stream. It tries once; after that, each has a write of its own. */
+/**
+ * Adds the buyer's details to the write that begins their stream. It tries once. If that fails, they are written
+ * separately.
+ */
 export class NewBuyerWrite {
-  /** Set once the entry is stored. */
+  /** The details that were stored with the sale. Undefined until the write has succeeded. */
   stored: { readonly address: string | undefined; readonly profile: ProfileDecision | undefined } | undefined;
   readonly #parts: SalesParts;
   #details: BuyerDetails | undefined;
@@ -39,7 +45,8 @@ export class NewBuyerWrite {
   constructor(parts: SalesParts, details: BuyerDetails) {
     const { model } = parts;
     const aggregate = model.aggregate(CUSTOMER);
-    // Stages and rules judge each of the three separately, and the profile depends on what they leave of the address.
+    // A model with stages or rules needs separate writes. They may change or refuse the address, and the profile
+    // depends on it.
     const isJudged =
       aggregate.rules !== undefined || model.intake.some((stage) => stage.aggregateType === CUSTOMER);
     this.#parts = parts;
@@ -51,7 +58,10 @@ export class NewBuyerWrite {
     return this.#details !== undefined;
   }
 
-  /** As `append`. Returns undefined if the entry was refused, and the sale must be appended alone. */
+  /**
+   * Appends the sale with the buyer's details. Returns undefined if that was refused, and the sale must be appended
+   * alone.
+   */
   async append(sale: AppendRequest, context: CallContext): Promise<AppendResult | undefined> {
     const { calls, people } = this.#parts;
     const { customerId, appendId, notRemovedAfter } = sale;
@@ -89,7 +99,10 @@ function isOfCustomer({ aggregateType }: { readonly aggregateType: string }): bo
   return aggregateType === CUSTOMER;
 }
 
-/** A sale's own events leave the profile as it is. */
+/**
+ * Folds a new customer's state from these events. The sale's events can be left out, because they do not change the
+ * profile.
+ */
 function stateAfter(customerId: string, events: readonly ProposedEvent[]): CustomerState {
   return events.reduce<unknown>(
     (state, { type, data, occurredAtMs = 0 }, revision) =>

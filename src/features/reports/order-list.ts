@@ -1,4 +1,4 @@
-/** A person's orders in the order of their pages. */
+/** Sorts a person's orders, newest first, and divides them into pages. */
 import { z } from 'zod';
 import { RingfoldError } from '../../core/errors.js';
 import type { ListedOrder, OrdersPage, OrdersRequest } from '../../core/reports.js';
@@ -10,11 +10,14 @@ import { UNDATED_AT_MS } from '../../lib/undated.js';
 const COPIES_MAX = 5000;
 
 export interface OrderList extends Pick<OrdersPage, 'orders' | 'netSales' | 'copies'> {
-  /** The revisions that the person's streams had used. It grows with each event. */
+  /** How many events the person's streams have ever had. It tells which of two lists is newer. */
   readonly revisionCount: number;
 }
 
-/** A token names the next order, because a count would shift with every new one. `skip` counts equal orders before it. */
+/**
+ * A page token names the next order, because an offset would shift with every new order. `skip` counts the orders with
+ * the same time and id that were already returned.
+ */
 const TOKEN = z.object({
   placedAtMs: z.number().optional(),
   id: z.string(),
@@ -23,7 +26,7 @@ const TOKEN = z.object({
 });
 type Place = Pick<ListedOrder, 'placedAtMs' | 'id'>;
 
-/** Collects the views of a ledger. */
+/** Builds the list of orders from a ledger's sales, one sale at a time. */
 export class OrderListBuilder {
   readonly #orders: ListedOrder[] = [];
   readonly #netSales = new Map<string, number>();
@@ -54,7 +57,7 @@ export class OrderListBuilder {
   }
 }
 
-/** @throws INVALID_ARGUMENT for a token that no page has given */
+/** Returns one page of the list. @throws INVALID_ARGUMENT for a malformed page token */
 export function pageOf(
   { orders, netSales, copies, revisionCount }: OrderList,
   { limit, pageToken }: OrdersRequest,
@@ -96,7 +99,7 @@ function newestFirst(one: Place, other: Place): number {
   );
 }
 
-/** Returns the number of orders before a place. */
+/** Returns how many orders sort before the given time and id. */
 function countBefore(orders: readonly ListedOrder[], place: Place): number {
   let [low, high] = [0, orders.length];
   while (low < high) {
@@ -113,7 +116,10 @@ function tokenOf(orders: readonly ListedOrder[], at: number, revisionCount: numb
   return Buffer.from(JSON.stringify({ placedAtMs, id, skip, revisionCount })).toString('base64url');
 }
 
-/** Whether the list has all events that the list of the earlier page had. An older node's token does not say. */
+/**
+ * Whether the list is at least as new as the one that the token came from. False for an older node's token, which does
+ * not say.
+ */
 export function canContinue({ revisionCount }: OrderList, pageToken: string): boolean {
   return revisionCount >= (parsed(pageToken).revisionCount ?? Number.POSITIVE_INFINITY);
 }

@@ -7,7 +7,7 @@ import type { Reading } from '../reading/reading.js';
 import { canContinue, type OrderList, OrderListBuilder, pageOf } from './order-list.js';
 import type { SalesParts } from './parts.js';
 
-/** Roughly the memory of a listed order, and of a copy. */
+/** The approximate memory of one item in a list's `orders`, and of one in its `copies`. */
 const MEMORY_BYTES = { order: 400, copy: 80 };
 const NO_ORDERS: OrderList = { orders: [], netSales: [], copies: [], revisionCount: 0 };
 
@@ -48,7 +48,7 @@ async function listOf({ people }: SalesParts, person: PersonMembers, pageToken: 
       const isPartial = [...heads.values()].some(({ isTruncated }) => isTruncated);
       const revisionCount = [...heads.values()].reduce((sum, { lastRevision }) => sum + lastRevision + 1, 0);
       const list = { ...builder.list(revisionCount), isPartial, basis: person.basis };
-      // The calls that wait for their turn look for it next.
+      // Cache the list before the turn ends, so that the calls queued behind this one need not build it again.
       part.keep(how, list);
       return list;
     });

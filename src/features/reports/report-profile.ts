@@ -19,11 +19,14 @@ import { SALE_WARNINGS, type SaleWarning } from './warnings.js';
 
 interface Addressed extends Pick<CheckedProfile, 'source' | 'statement'> {
   readonly customer: IdentifyRequest;
-  /** The report itself has named this customer id. */
+  /** Whether the report itself gave this customer id. Only then may the write register an account. */
   readonly isNamed: boolean;
 }
 
-/** A rule that refuses another part of a report, or another customer, must not leave a consent standing. */
+/**
+ * Stores the report of a profile. Its consent withdrawals are stored even if a rule refuses the rest of the report, or
+ * refuses the write to another customer with the same address.
+ */
 export async function reportProfile(
   parts: SalesParts,
   checked: CheckedProfile & { readonly optOutPhone?: string | undefined },
@@ -52,7 +55,8 @@ export async function reportProfile(
       return undefined;
     });
   let result = (await tryWrite(whole)) ?? (await tryWrite(withdrawal));
-  // A person who has come back can withdraw a consent, even in a record whose registration precedes the removal.
+  // A record that was registered before a removal is suppressed. If the person has come back, its withdrawals still
+  // apply.
   if (result?.status === 'suppressed' && !customer.isPassive) {
     result = await tryWrite(withdrawal);
     if (result && result.status !== 'suppressed') result = withWarnings(result, ['before-removal']);
@@ -63,7 +67,7 @@ export async function reportProfile(
       atMs,
     }));
     await parts.people.keepWithdrawals(customer, withdrawals, context);
-    // The person may have come back before the withdrawals were kept.
+    // Try once more. If the person came back just before `keepWithdrawals`, nothing else would apply the withdrawals.
     result = await tryWrite(withdrawal);
   }
   const named = customer.customerId === undefined ? customer.identifiers[0] : undefined;
@@ -156,14 +160,17 @@ function withWarnings(result: NodeReportResult, codes: readonly SaleWarning[]): 
   };
 }
 
-/** Whether the statement needs nothing but one write, so that a sale with the same buyer can include it. */
+/**
+ * Whether a profile can be stored in one write, with no further lookups, and so can share the write of its buyer's
+ * sale.
+ */
 export function isPlainStatement(statement: ProfileStatement, customer: IdentifyRequest): boolean {
   const { consents, tags, version } = statement;
   const isPlain = consents.length === 0 && tags === undefined && version === undefined;
   return isPlain && customer.customerId === undefined && furtherIdentifiers(statement, customer).length === 0;
 }
 
-/** The profile's identifiers that did not name the customer, such as its new email address. */
+/** Returns the profile's identifiers that were not used to find the customer, such as a new email address. */
 function furtherIdentifiers(
   { profile: { email, phone } }: ProfileStatement,
   { identifiers }: IdentifyRequest,

@@ -1,4 +1,7 @@
-/** The JSON of a report, on every entrance. Null counts as absent, because shops write `"cancelled_at": null`. */
+/**
+ * The schema of a report's JSON. Null counts as absent unless a field says otherwise, because shops write
+ * `"cancelled_at": null`.
+ */
 import { z } from 'zod';
 import { addressParts, customerEvents } from '../../core/shop/customer-events.js';
 import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
@@ -13,7 +16,7 @@ const method = customerEvents.paymentReceived.shape.method.unwrap();
 const time = z.string().meta({ format: 'date-time' });
 const orderId = anyId.regex(/[^\s#]/, 'must have more than spaces and #');
 const providerId = anyId.regex(/^[^\s,+]+$/, 'must have no space, comma or plus sign');
-/** An order lists `append` and `file` for its sources that have no name. */
+/** Ringfold uses these names itself, in an order's `sources`, for tracked messages and for sources without a name. */
 const RESERVED_SOURCES = [TRACKING_SOURCE, 'append', 'file'];
 
 export const orderSchema = z.strictObject({

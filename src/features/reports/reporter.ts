@@ -1,3 +1,14 @@
+/**
+ * A report says what a source knows about one order, payment, refund or profile. This folder does the reading and
+ * writing for reports, and the pure rules in `core/shop` decide. A report is checked, its customer is identified, and
+ * then `SaleWriter` or `reportProfile` stores what is new in it. Webhooks and tracked orders use the same writers.
+ *
+ * Invariants:
+ * - An invalid report creates no customer, because its fields are checked first.
+ * - Every write expects the revision that it was decided on. A conflict leads to a new decision.
+ * - A report may need several writes. Each can be repeated, so the sender's retry finishes an interrupted report.
+ * - The sale of a removed person is not stored again.
+ */
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -25,14 +36,17 @@ import type { SaleOutcome, SaleWriter } from './sale-write.js';
 import { SALE_WARNINGS } from './warnings.js';
 
 export interface SaleOptions {
-  /** The address that has identified the buyer completes the profile. */
+  /** Whether the email address that has identified the buyer is also added to a profile that lacks one. */
   readonly keepsAddress: boolean;
-  /** The caller reports it for the same buyer next, unless the result says that it is stored. */
+  /**
+   * A profile of the same buyer, to store with the sale if possible. If the result lacks `ofProfile`, the caller must
+   * report it.
+   */
   readonly profile?: BuyerDetails['profile'];
 }
 
 export interface SaleResult extends NodeReportResult {
-  /** Set if the sale's entry has stored the profile too. */
+  /** The result for `SaleOptions.profile`, if the profile was stored together with the sale. */
   readonly ofProfile?: NodeReportResult;
 }
 
@@ -72,9 +86,10 @@ export class Reporter {
     checkEvents(report, writingModel(this.#parts.model).aggregate(CUSTOMER));
     const { people } = this.#parts;
     const isRemoved = () => people.isRecordRemoved(namesToCheck(report), context);
-    // A removed sale must not create its new buyer either.
+    // Check this before identifying, so that a removed person's sale does not create a customer under a new name.
     if (await isRemoved()) return SUPPRESSED;
-    // A payment for a removed order does not bring its payer back. Below feature level 9, any payment may be one.
+    // A payment for a removed order must not bring its payer back. Below feature level 9, removed orders are not
+    // recorded, so every payment is treated that way.
     const paysRemovedOrder =
       this.#parts.catalog.featureLevel < FEATURE_LEVELS.removedSales
         ? report.lines[0]!.type === STATING_EVENTS.payment
@@ -88,7 +103,8 @@ export class Reporter {
         address: buyerAddressOf(customer, identified),
         profile: isPlain ? profile : undefined,
       };
-      // Without a guard, only the sale's own stream could be taken back.
+      // `onStreamBegun` is set if the cluster cannot guard writes against removals, and must undo them instead. That
+      // would miss the profile's stream, so the sale is then written alone.
       const newBuyerWrite =
         completes && !recipient.onStreamBegun ? new NewBuyerWrite(this.#parts, details) : undefined;
       const outcome = await this.#writer.write({ ...recipient, report, isRemoved, newBuyerWrite }, context);
@@ -117,7 +133,10 @@ export class Reporter {
   }
 }
 
-/** The report's schema already covers the built-in events. @throws UNKNOWN_EVENT, INVALID_EVENT */
+/**
+ * Checks the lines against a custom model's schemas. The built-in events need no check beyond the report's schema.
+ * @throws UNKNOWN_EVENT, INVALID_EVENT
+ */
 function checkEvents({ lines }: Report, aggregate: Aggregate): void {
   if (hasBuiltInFields(aggregate)) return;
   for (const { type, data, role } of lines)
@@ -135,7 +154,7 @@ function resultOf(
 ): NodeReportResult {
   if (refusal !== undefined) throw refusalError(refusal);
   const codes = [...warnings];
-  // Revisions go on after a removal.
+  // A removal does not reset revisions, so a stream that begins above 0 was removed before.
   if (appended?.beganStream && appended.firstRevision > 0 && identified.removedAtMs === 0)
     codes.push('was-removed');
   if (identified.refusals.length > 0) codes.push('identifier-refused');

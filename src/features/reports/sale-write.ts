@@ -1,3 +1,7 @@
+/**
+ * The node's writer for sales. It reads the ledgers of all possible holders, and stores the steps that `planSale`
+ * gives.
+ */
 import { CUSTOMER } from '../../core/access/caller.js';
 import { unlessConflict, untilDecided } from '../../core/attempts.js';
 import type { AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
@@ -27,36 +31,41 @@ import type { SalesParts } from './parts.js';
 import { type StreamLedger, StreamLedgers } from './stream-ledgers.js';
 import type { SaleWarning } from './warnings.js';
 
-/** Its customer is the one that `identify` has named. */
+/** A report to store, with the customer that `identify` has found for it. */
 export interface SaleRequest extends Recipient {
   readonly report: Report;
-  /** Default: a new one. */
+  /** The id for the report's append. By default, a new one is generated. */
   readonly appendId?: Uint8Array | undefined;
   /** Called if the person lacks the order. Returns other customers, who get the report if they have the order. */
   readonly otherBuyers?: (() => Promise<readonly string[]>) | undefined;
-  /** Whether a removal has suppressed the sale. It is asked after the reads, because a removal suppresses first. */
+  /**
+   * Whether the sale was removed with a person. It is called after the streams are read: a removal records the sale
+   * before it deletes them, so one of the two checks sees the sale.
+   */
   readonly isRemoved?: (() => Promise<boolean>) | undefined;
-  /** Makes the write if the sale begins the stream of the request's customer. */
+  /** Used in place of a plain append if the sale is the customer's first event. */
   readonly newBuyerWrite?: NewBuyerWrite | undefined;
 }
 
 export interface SaleOutcome {
   /** The customer whose stream has the sale. */
   readonly customerId: string;
-  /** If it is set, nothing was stored. */
+  /** Why the report was refused. If this is set, nothing was stored. */
   readonly refusal: Refusal | undefined;
-  /** What this call has appended to that customer. */
+  /** The events that this call has appended to the sale's holder. */
   readonly events: readonly NewSaleEvent[];
   readonly warnings: readonly SaleWarning[];
-  /** The report's own append. Undefined if the stream lacked nothing. */
+  /** The result of the report's own append. Undefined if the report needed no events. */
   readonly appended: AppendResult | undefined;
-  /** The sale was removed with its holder, and nothing was stored. */
+  /** True if the sale belonged to a removed person, so nothing was stored. */
   readonly isRemoved?: boolean;
 }
 
 interface WriteParts extends SalesParts {
   readonly ledgers: StreamLedgers;
-  /** By customer. It only saves conflicts: the expected revision keeps the sums right. */
+  /**
+   * Runs one write at a time for each customer. This only avoids conflicts; the expected revision keeps the sums right.
+   */
   readonly writes: KeyedQueue;
 }
 
@@ -73,7 +82,10 @@ interface MovesResult {
 
 const NOTHING_STORED = { refusal: undefined, events: [], warnings: [], appended: undefined };
 
-/** Stores the reports of all entrances of a node. They share its cache of ledgers and its queue for each customer. */
+/**
+ * Stores the sales from a node's reports, webhooks and tracked messages. They share one cache of ledgers and one write
+ * queue.
+ */
 export class SaleWriter {
   readonly #shared: WriteParts;
 
@@ -96,7 +108,7 @@ export class SaleWriter {
   }
 }
 
-/** The way of one report into the store. Every step can be repeated, so a retry finishes what a failure has left. */
+/** Stores one report. Every step can be repeated, so a retry finishes what a failure has left. */
 class SaleWrite {
   readonly #parts: WriteParts;
   readonly #request: SaleRequest;
@@ -114,8 +126,8 @@ class SaleWrite {
   }
 
   /**
-   * Writers for different customers can miss each other. So a writer looks again after it has placed or moved a sale, and
-   * the last of them sees all copies.
+   * Two writers may store one sale for different customers at once. So each searches for holders again after it has
+   * stored or moved a sale. The last writer then sees all copies, and moves them to one customer.
    */
   async run(): Promise<SaleOutcome> {
     let search = await this.#search();
@@ -131,8 +143,8 @@ class SaleWrite {
   }
 
   /**
-   * Takes the order from its former buyers, because the buyer whom the report names was removed. They keep the report's
-   * date, so that earlier statements do not bring the order back.
+   * Takes the order from its former buyers, because the buyer whom the report names was removed. The report is stored
+   * with them first, so that its date keeps older statements from bringing the order back.
    */
   async takeFromFormerBuyers(): Promise<void> {
     const { report } = this.#request;
@@ -144,7 +156,10 @@ class SaleWrite {
     }
   }
 
-  /** Tracking must go on while a partition is down, and an index needs all of them. */
+  /**
+   * Searches the indexes for other holders. Tracked messages skip this, because a search fails while any partition is
+   * down.
+   */
   async #search(): Promise<HolderSearch> {
     return this.#isTracked
       ? NO_SEARCH
@@ -175,7 +190,10 @@ class SaleWrite {
     };
   }
 
-  /** The guards are for other customers than the request's. An attempt writes to one only if it still has the sale. */
+  /**
+   * Repeats an attempt until it returns a result. `guards` keep it from writing to another holder who was removed
+   * meanwhile. The request's own customer has its guard in the request.
+   */
   #untilStored<Result>(attempt: (guards: RemovalGuards) => Promise<Result | undefined>): Promise<Result> {
     const { catalog, writes } = this.#parts;
     return writeGuarded(hasGuards(catalog), this.#context, (guards) =>
@@ -226,7 +244,10 @@ class SaleWrite {
     return streams.filter((stream) => hasOrderOf(report, stream));
   }
 
-  /** Describes the unlinked holders of the report's sale and, if there are any, the report's customer. */
+  /**
+   * Reads the details that tell buyers apart, for the sale's unlinked holders and the report's customer. Empty without
+   * such holders.
+   */
   async #buyersAmong(unlinked: readonly StreamLedger[]): Promise<Map<string, Buyer>> {
     const { report, customerId } = this.#request;
     const { members, ownAddresses } = this.#parts.people.parts;
@@ -279,7 +300,7 @@ class SaleWrite {
       if (isOvertaken(step, stream.ledger)) return 'overtaken';
       return stream.revision === undefined ? 'blocked' : await this.#store(stream, report, guards);
     }).catch((thrown) => {
-      // The report itself is stored already.
+      // A rule that refuses a move must not fail the call, because the report itself is stored already.
       if (isRuleError(thrown) && thrown.code === 'RULE_REFUSED') return 'blocked';
       throw thrown;
     });
@@ -299,7 +320,7 @@ class SaleWrite {
     });
   }
 
-  /** Returns undefined if the stream has changed since it was read. */
+  /** Decides on a report and appends its events. Returns undefined if the caller must read the stream and try again. */
   async #store(
     stream: StreamLedger,
     report: Report,
@@ -368,7 +389,7 @@ class SaleWrite {
 }
 
 function joined(first: SaleOutcome, next: SaleOutcome): SaleOutcome {
-  // The report is stored, whatever has happened to the sale since.
+  // The first pass has stored the report, so a later removal or refusal does not change the answer.
   if (next.isRemoved || next.refusal !== undefined) return first;
   return {
     ...next,
@@ -382,7 +403,7 @@ function isWhole(stored: StepResult): boolean {
   return typeof stored !== 'string' && stored.refusal === undefined && !stored.warnings.includes('filtered');
 }
 
-/** Whether the report adds money with a provider's id, which no other source in the stream confirms. */
+/** Whether another customer may have the same payment: it has a provider's id, and matches nothing in this stream. */
 function mayBeElsewhere({ lines: [main] }: Report, { lines }: Decision): boolean {
   return (
     main!.metadata?.paymentReference !== undefined &&

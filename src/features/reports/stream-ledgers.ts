@@ -16,9 +16,9 @@ import type { SalesParts } from './parts.js';
 export interface StreamLedger {
   readonly customerId: string;
   readonly ledger: Ledger;
-  /** Undefined if the stream has no events. */
+  /** The last revision that the ledger includes. Undefined if the stream has no events. */
   readonly revision: number | undefined;
-  /** Retention has dropped its oldest events. */
+  /** Whether retention has dropped the stream's oldest events. */
   readonly isTruncated: boolean;
 }
 
@@ -46,8 +46,8 @@ export class StreamLedgers {
   }
 
   /**
-   * Returns the ledgers of a customer's person, with its own first, and then those of other customers. Finding the person
-   * shows which of its ledgers are empty.
+   * Returns the ledgers of a customer, of its linked customers, and of `otherIds`, in that order. A linked customer
+   * without events costs no further read.
    */
   async readPerson(
     customerId: string,
@@ -89,7 +89,8 @@ export class StreamLedgers {
         : this.#longRead.run(extend));
       return loaded;
     } finally {
-      // One reading brings all of a shorter stream. After a deadline, the caller's retry goes on from here.
+      // Cache only long streams, because a short one takes a single read. Cache after a timeout too, so that a retry
+      // resumes here.
       if ((loaded.revision ?? 0) - head.firstRevision >= LATEST_EVENTS_MAX) reading.keep(how, loaded);
     }
   }

@@ -74,7 +74,7 @@ describe('an identify message', () => {
     expect((await stateOf()).profile.traits).toEqual({ plan: 'pro' });
   });
 
-  it('deletes with null, mends a country, and registers at createdAt', async () => {
+  it('deletes with null, normalizes a country, and registers at createdAt', async () => {
     const address = { street: '1 Main St', city: 'Reno', country: 'USA' };
     await identify(1, { phone: '+1 202 555 0142', plan: 'pro', address, createdAt: '2019-03-01T00:00:00Z' });
     await identify(2, { phone: null, plan: null });

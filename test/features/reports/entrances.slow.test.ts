@@ -201,7 +201,7 @@ describe('a store in which an earlier release has counted a sale twice', () => {
     ['tracked and imported', [tracked, ...imported], { orders: 2, placed: 100 }],
     ['paid in two files', [charged, ...imported], { paid: 100 }],
   ] as const)('%s', ([, appends, wrongSums]) => {
-    it.for(Object.entries(writers))('is mended by %s, which says so once', async ([, write]) => {
+    it.for(Object.entries(writers))('is repaired by %s, which says so once', async ([, write]) => {
       for (const append of appends) await shop.client.appendMany([{ customerId, ...append }]);
       expect(await shop.sums(customerId)).toMatchObject(wrongSums);
 

@@ -315,7 +315,7 @@ it('does not take an imported customer with a new address for the buyer', async 
   expect((await reportOrder(1, 90, {}, { customerId: undefined, email: id })).customerId).not.toBe(id);
 });
 
-it("mends an undated copy that an import has stored without seeing another customer's report", async () => {
+it("repairs an undated copy that an import has stored without seeing another customer's report", async () => {
   await reportOrder(1, 90, { paidMinor: 9000 }, { customerId: 'account' });
   const { log } = (await run(['import', '-'], { stdin: exported() })).client;
   for (const { appendId, type, data, metadata, occurredAt } of log)

@@ -1,3 +1,4 @@
+/** Turns the changed fields of a profile into events, and into times for `$profile`. */
 import { groupBy } from '../../../lib/group-by.js';
 import { type Fact, type StatedTimes, type StoredFact, timeKeyOf } from './facts.js';
 
@@ -5,7 +6,7 @@ export interface ProfileEvent {
   readonly type: string;
   readonly data: object;
   readonly occurredAtMs: number;
-  /** It replaces the metadata of the write. */
+  /** If set, the event gets this metadata instead of the metadata that the write's other events share. */
   readonly metadata?: Readonly<Record<string, unknown>>;
 }
 
@@ -15,10 +16,10 @@ export interface ProfileChange {
   readonly times: StatedTimes;
 }
 
-/** The metadata of an event that repeats a fact for the sake of the person's state. */
+/** Marks an event that repeats a stored value, so that the value wins when the state is folded. */
 export const RESTATED = { restated: true } as const;
 
-/** A fact that needs an event. */
+/** A field's value that must be appended, with the time that its event gets. */
 export interface NewFact extends Fact {
   readonly eventAtMs: number;
 }
@@ -28,7 +29,7 @@ export function eventTypeOf({ kind, name, value }: Fact): string {
   return kind === 'traits' ? 'traits-changed' : `${name}-changed`;
 }
 
-/** Traits with the same time share an event. */
+/** Returns the events that store these values. Traits with the same time share an event. */
 export function eventsOf(facts: readonly NewFact[]): ProfileEvent[] {
   const eventOf = (fact: NewFact, data: object) => ({
     type: eventTypeOf(fact),

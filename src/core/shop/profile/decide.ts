@@ -1,4 +1,13 @@
-/** Decides what a customer's stream lacks of a statement. Reports, `identify` messages and dated lists all come here. */
+/**
+ * Decides which events a profile needs when a source describes a customer. Reports, `identify` messages and dated lists
+ * all come here. A *statement* is what one source says about one customer at one time. It is split into *facts*, one
+ * for each contact field, trait and consent, and each is compared with the stored fact for that field.
+ *
+ * Invariants (docs/reference/profiles.md lists the exceptions):
+ * - The latest fact wins, and ties are decided by value. So the order of arrival does not matter.
+ * - A repeated value adds no event to `customer`. Its time goes to `$profile`, so that an older statement still loses.
+ * - A winning value's event is never dated before the event that it replaces, or the fold would ignore it.
+ */
 import { UNDATED_AT_MS } from '../../../lib/undated.js';
 import {
   eventsOf,
@@ -32,7 +41,7 @@ import {
 import type { StatedTags } from './tags.js';
 import { DELETED_TRAITS_MAX, type TraitChanges, type TraitValue, withTraits } from './traits.js';
 
-/** Systems record one registration at slightly different times, and some only by its day. */
+/** Registrations this close count as the same one, because systems record slightly different times, or only the day. */
 const SAME_REGISTRATION_MS_MAX = 86_400_000;
 
 /** @limit write New traits in one report or message that are tried for a place in the profile. Further ones are left out, with the warning `too-many-traits`. */
@@ -47,16 +56,19 @@ export interface ProfileStatement {
   readonly isDated: boolean;
   /** Registers a customer who was never registered or closed, or corrects a later registration. */
   readonly registeredAtMs?: number | undefined;
-  /** Orders the contact data among the records of one account, if `asOfMs` cannot. */
+  /** Says which of an account's records is newer, for sources whose `asOfMs` cannot. It applies to contact data only. */
   readonly version?: RecordVersion | undefined;
-  /** `decideTags` judges them, because it needs the person's events. */
+  /**
+   * The stated tags. `decideProfile` ignores them, and `decideTags` handles them, because that needs the person's
+   * events.
+   */
   readonly tags?: StatedTags | undefined;
 }
 
 export interface StatedConsent {
   readonly purpose: string;
   readonly isGiven: boolean;
-  /** Takes precedence over `asOfMs`. */
+  /** When the customer gave or withdrew the consent. Default: the statement's `asOfMs`. */
   readonly atMs?: number | undefined;
   readonly evidence?: string | undefined;
 }
@@ -65,25 +77,33 @@ export interface ProfilePolicy {
   canStore(eventType: string): boolean;
   /** Whether a stored value can be appended again. */
   canRestate(fact: NewFact): boolean;
-  /** If false, the change's `times` are lost. An event then has its statement's time, and the later arrival wins a tie. */
+  /**
+   * Whether the cluster stores `$profile`. If not, each event gets its statement's time, and the later arrival wins a
+   * tie.
+   */
   readonly keepsTimes: boolean;
   /** The person's other customers, whose facts a statement without a date overrides too. */
   readonly linked: readonly StoredProfile[];
-  /** Whether outdated contact data becomes an event. Only a writer that recognises retries by their ids may ask for it. */
+  /**
+   * Whether outdated contact data is still appended, as history. Each retry would append it again, so only a writer
+   * with stable append ids may set this.
+   */
   readonly keepsHistory: boolean;
 }
 
-/** Its lists have the paths of fields. */
+/** What to write, and the paths of the fields that are not written, such as `traits.plan`. */
 export interface ProfileDecision extends ProfileChange {
-  /** A later statement has another value. */
+  /** Fields for which a later statement has set another value. */
   readonly outdated: readonly string[];
   /** Traits for which the profile has no room. */
   readonly surplus: readonly string[];
-  /** The model or the feature level lacks their event. */
+  /** Fields whose event type the model or the feature level lacks. */
   readonly unsupported: readonly string[];
 }
 
-/** Returns the part of a statement that counts even if the rest is refused. Undefined if it withdraws no consent. */
+/**
+ * Returns a statement's consent withdrawals alone, or undefined if it has none. They apply even if the rest is refused.
+ */
 export function withdrawalsOf(statement: ProfileStatement): ProfileStatement | undefined {
   const consents = statement.consents.filter(({ isGiven }) => !isGiven);
   return consents.length === 0
@@ -135,7 +155,10 @@ export function decideProfile(
   };
 }
 
-/** Leaves out the new traits that cannot matter. `skipped` has the paths of those with a value. */
+/**
+ * Limits how many new traits are compared, because a profile cannot hold them all. `skipped` has the paths of the
+ * dropped values.
+ */
 function comparedTraits(
   { state }: StoredProfile,
   given: TraitChanges,
@@ -159,7 +182,7 @@ interface Comparison {
   readonly fact: Fact;
   readonly known: StoredFact;
   readonly outcome: 'repeat' | 'change' | 'outdated';
-  /** The version of the record that the field is from afterwards, if that is a record of the statement's account. */
+  /** The record version to store for the field. Undefined if the winning value is not from the statement's account. */
   readonly versionMs?: number | undefined;
 }
 
@@ -186,7 +209,7 @@ function comparisonsOf(
     ...Object.entries(contact)
       .map(([name, value]) => compare({ kind: 'contact', name, value }))
       .map((one) => (version && keepsTimes ? withVersion(one, stored, version) : one))
-      // A field that a record merely leaves empty deletes only what its own account has stated.
+      // An empty field deletes a value only if the same account has set it, or if the record reports a change.
       .filter(
         ({ fact, versionMs }) =>
           fact.value !== null || !version || version.previous || versionMs !== undefined,
@@ -201,7 +224,7 @@ function comparisonsOf(
   ];
 }
 
-/** Among the records of one account, their versions decide instead of their dates. */
+/** Revises a comparison if both values come from one account. The record versions then decide, and not the dates. */
 function withVersion(comparison: Comparison, stored: TracedProfile, version: RecordVersion): Comparison {
   const { fact, known, outcome } = comparison;
   const knownMs = storedVersionMs(stored, known, version);
@@ -213,7 +236,8 @@ function withVersion(comparison: Comparison, stored: TracedProfile, version: Rec
   const versionMs = Math.max(knownMs, version.atMs);
   const order = outcome === 'repeat' ? 0 : compareVersions(version, known, knownMs);
   if (order === 0) return { ...comparison, versionMs };
-  // An earlier record still shows that the stored value is no older than its own.
+  // The record is older, so keep the stored value. Treat it as a repeat, because that value is at least as new as the
+  // record.
   if (order < 0) return { fact: { ...fact, value: known.value }, known, outcome: 'repeat', versionMs };
   const statedAtMs = Math.max(fact.statedAtMs, known.statedAtMs + 1);
   return { fact: { ...fact, statedAtMs }, known, outcome: 'change', versionMs };
@@ -235,7 +259,10 @@ function versionsOf(
   return Object.fromEntries(entries.filter(([key, entry]) => !isSameValue(stored.times[key] ?? null, entry)));
 }
 
-/** A second registration would reopen a closed customer, and set off the consumers that greet new ones. */
+/**
+ * Returns the time for a `registered` event, or undefined if none is due. A customer is registered only once, because a
+ * second event would reopen a closed customer and trigger welcome messages.
+ */
 function registrationTime(
   { state }: StoredProfile,
   { registeredAtMs, asOfMs }: ProfileStatement,
@@ -256,7 +283,10 @@ function registrationCorrection(
   return isEarlier ? [{ type: 'registration-corrected', data: {}, occurredAtMs: registeredAtMs }] : [];
 }
 
-/** Consumers expect contact data in the registration. No event precedes the stored one, or the fold would ignore it. */
+/**
+ * Chooses the time of a fact's event. Contact data joins a new registration if it can, because consumers expect it
+ * there. The time is never before that of the stored event, or the fold would ignore the new one.
+ */
 function asNewFact({ fact, known }: Comparison, registeredAtMs = fact.statedAtMs): NewFact {
   const knownAtMs = known.eventAtMs ?? Number.NEGATIVE_INFINITY;
   const fitsRegistration = fact.kind === 'contact' && fact.value !== null && knownAtMs <= registeredAtMs;

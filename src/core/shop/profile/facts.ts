@@ -13,6 +13,7 @@ export interface Field {
   readonly name: string;
 }
 
+/** The value of one profile field, with the time at which a source stated it. */
 export interface Fact extends Field {
   /** Null if the field has no value. For a consent: whether it is in force. */
   readonly value: unknown;
@@ -23,13 +24,18 @@ export interface Fact extends Field {
 }
 
 export interface StoredFact extends Fact {
-  /** The time of its event, which is all that folds know. Null if there is no event. */
+  /**
+   * The time of the event that set the value, or null if there is none. Folds see only this time, and not `statedAtMs`.
+   */
   readonly eventAtMs: number | null;
   /** Whether a statement has set or repeated it, and not only a plain append or an undated list. */
   readonly isStated: boolean;
 }
 
-/** By `timeKeyOf`. An entry counts only while the field's event has that time. `tags.ts` and `record-versions.ts` add entries of their own. */
+/**
+ * The state of `$profile`: when each field was last stated, keyed by `timeKeyOf`. A pair is valid only while the
+ * field's latest event has the time `eventAtMs`. Tags and record versions keep their own pairs here too.
+ */
 export type StatedTimes = Readonly<Record<string, readonly [eventAtMs: number | null, statedAtMs: number]>>;
 
 export interface StoredProfile {
@@ -46,7 +52,7 @@ export function timeKeyOf(field: Field): string {
   return hashedKey(pathOf(field));
 }
 
-/** The name of a trait or a tag can be personal data, and reserved streams cannot be redacted. */
+/** Hashes a key for `$profile`. The name of a trait or tag can be personal data, and that stream cannot be redacted. */
 export function hashedKey(name: string): string {
   return xxHash32(utf8Bytes(name)).toString(36);
 }

@@ -1,4 +1,7 @@
-/** Reads profile fields as sources write them. Each function returns the mended value, or undefined if it is unusable. */
+/**
+ * Reads profile fields as sources write them. Each function returns the normalized value, or undefined if it is
+ * unusable.
+ */
 import { countryCode } from '../../../lib/countries.js';
 import { compiledSchema } from '../../model/compiled-schema.js';
 import { trimmed } from '../../model/normal-forms.js';
@@ -12,7 +15,7 @@ export function readName(value: unknown): string | undefined {
   return shape.name.safeParse(textOf(value)).data;
 }
 
-/** An address decides identity, so only the space around it is mended. */
+/** Only trims the email address. It identifies the customer, so guessing at a typo could name someone else. */
 export function readEmail(value: unknown): string | undefined {
   return typeof value === 'string' ? shape.email.safeParse(trimmed(value)).data : undefined;
 }
@@ -22,7 +25,7 @@ export function readPhone(value: unknown): string | undefined {
     ?.normalize('NFKC')
     .replace(/\p{Cf}/gu, '')
     .replace(/\p{Pd}/gu, '-')
-    // A spreadsheet needs the apostrophe to keep the plus sign.
+    // Strip `tel:`, and the apostrophe that spreadsheets put before a plus sign.
     .replace(/^(?:'|tel:) */i, '');
   return shape.phone.safeParse(text).data;
 }
@@ -52,7 +55,7 @@ export function readTraits(given: object): { traits: TraitChanges; leftOut: stri
   return { traits, leftOut };
 }
 
-/** Objects are sorted out first, because the schema would make several errors for each. */
+/** Rejects objects before it runs the schema, which would allocate several errors for each. */
 function readTraitValue(value: unknown): TraitValue | null | undefined {
   if (value === null) return null;
   const isFlat = Array.isArray(value)
@@ -61,7 +64,7 @@ function readTraitValue(value: unknown): TraitValue | null | undefined {
   return isFlat ? (compiledSchema(traitValue) as typeof traitValue).safeParse(value).data : undefined;
 }
 
-/** Null deletes a value. */
+/** The fields that a source states. Null deletes a value, and an absent field stays as it is. */
 export interface StatedProfile {
   readonly name?: string;
   readonly email?: string;
@@ -73,9 +76,9 @@ export interface StatedProfile {
 const CONTACT_READERS = { name: readName, email: readEmail, phone: readPhone, address: readAddress };
 
 export interface UnusableFields {
-  /** The paths of the fields. */
+  /** The paths of the fields that were left out, such as `address.country`. */
   readonly leftOut: readonly string[];
-  /** The paths among them of traits whose value is an object. */
+  /** The paths in `leftOut` that are traits with an object as their value. */
   readonly objectTraits: readonly string[];
 }
 

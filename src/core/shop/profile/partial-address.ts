@@ -1,11 +1,11 @@
-/** An address keeps the parts that it has. docs/reference/profiles.md states the rules. */
+/** Handles postal addresses of which only some parts are known. docs/reference/profiles.md states the rules. */
 import type { Address } from '../customer-events.js';
 
 /** A stored address has a string in each of these, which is empty if the part is unknown. */
 const MAIN_PARTS = ['street', 'city', 'country'] as const;
 const PARTS = [...MAIN_PARTS, 'postalCode', 'region'] as const;
 
-/** An empty part states that there is none. A missing part states nothing. */
+/** An address as a source gives it. An empty string means "there is none", and a missing part means "unknown". */
 export type StatedAddress = { readonly [Part in keyof Address]?: string | undefined };
 
 export function hasEmptyPart(address: unknown): boolean {
@@ -34,7 +34,7 @@ export function isPartOf(partial: StatedAddress, stored: unknown): boolean {
     String(text ?? '')
       .replace(/[\s-]/g, '')
       .toLowerCase();
-  // Sources write a region as a code or as a name, and a city or postal code implies it.
+  // Ignore the region if there is a city or postal code. Those imply it, and sources spell regions differently.
   const compared = PARTS.filter((part) => part !== 'region' || !(partial.city || partial.postalCode));
   return (
     MAIN_PARTS.some((part) => !partial[part] && known[part]) &&

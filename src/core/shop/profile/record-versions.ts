@@ -1,6 +1,7 @@
 /**
- * Some sources date only the fields that have changed. Their other fields are too old to replace what another source has
- * stated, but each record still replaces the earlier records of its own account.
+ * Some sources send a whole customer record, but date only the fields that have changed. The other fields may be old,
+ * so they must not replace another source's newer values. They must still replace values from earlier records of the
+ * same account. So each contact field remembers the account and the version of the record that it came from.
  */
 import { utf8Bytes } from '../../../lib/bytes.js';
 import { xxHash32 } from '../../hash.js';
@@ -16,13 +17,13 @@ import {
 } from './facts.js';
 import type { StatedProfile } from './fields.js';
 
-/** The place of a record among those of one account. */
+/** Identifies one version of a source's customer record. A greater `atMs` is a newer version. */
 export interface RecordVersion {
   readonly source: string;
   /** The source's id of the customer. */
   readonly account: string;
   readonly atMs: number;
-  /** The values that this record has replaced. Without it, the record only repeats its fields. */
+  /** The values that this version has replaced. Undefined if the record reports no change, and only repeats its fields. */
   readonly previous?: StatedProfile | undefined;
 }
 
@@ -31,7 +32,10 @@ export interface TracedProfile extends StoredProfile {
   readonly events?: readonly Pick<FoldedEvent, 'data' | 'metadata' | 'occurredAtMs'>[];
 }
 
-/** Imports and earlier releases keep no versions, so only the event shows where their values came from. */
+/**
+ * Whether the statement changes a field without a stored version, as imports leave it. Only the events then show its
+ * source.
+ */
 export function needsEvents(stored: StoredProfile, profile: StatedProfile): boolean {
   const { traits: _, ...contact } = profile;
   return Object.entries(contact).some(([name, value]) => {
@@ -54,7 +58,8 @@ export function storedVersionMs(
     );
     return account === accountHashOf(version) ? atMs : undefined;
   }
-  // If the two times differ, any source may have repeated the value.
+  // Accept only an event at the time of the last statement. If the value was confirmed later, any source may have done
+  // that.
   const event = stored.events?.findLast(
     ({ data, metadata, occurredAtMs }) =>
       metadata.restated === undefined &&
@@ -69,13 +74,14 @@ export function storedVersionMs(
 /** Positive if the record follows the one that has stated `known`, and 0 if nothing orders the two. */
 export function compareVersions(version: RecordVersion, known: StoredFact, knownAtMs: number): number {
   if (version.atMs !== knownAtMs || version.previous === undefined) return version.atMs - knownAtMs;
-  // If a second has two changes, the later one names the value of the earlier one.
+  // Of two changes within one second, the later one has the earlier one's value in `previous`.
   return isSameValue(Object(version.previous)[known.name] ?? null, known.value) ? 1 : -1;
 }
 
 /**
- * Returns the entries that say which record a fact came from. They count only while the field has this `statedAtMs`.
- * @param from undefined if the fact has replaced another one in a tie, and is from no such record
+ * Returns the pairs for `$profile` that say which record a value came from. They are valid while the field has this
+ * `statedAtMs`.
+ * @param from undefined clears the version, for a value from elsewhere that has won a tie
  */
 export function versionTimes(
   { name, statedAtMs }: Pick<StoredFact, 'name' | 'statedAtMs'>,

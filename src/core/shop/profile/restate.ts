@@ -1,6 +1,7 @@
 /**
- * A person's state is a fold over its customers' events, which know nothing of repeats or ties. Where that fold would pick
- * the wrong fact, the right one is appended again to its own stream. So no reader needs a rule of its own.
+ * A person's state is folded from the events of all linked customers. The fold sees only event times, and not when a
+ * value was last confirmed, so it may pick an outdated value. The right value is then *restated*: appended again with a
+ * later time. Readers thus need no rule beyond the fold.
  */
 import type { FoldedEvent } from '../../model/aggregate.js';
 import { CONTACT_FIELDS } from '../customer-profile.js';
@@ -17,7 +18,7 @@ import {
   timeKeyOf,
 } from './facts.js';
 
-/** Returns a change for each profile of one person. Most have no events. */
+/** Returns, for each profile of one person, the values to append again. Usually there are none. */
 export function restatements<Profile extends StoredProfile>(
   profiles: readonly Profile[],
   canRestate: (profile: Profile, fact: NewFact) => boolean,
@@ -26,7 +27,8 @@ export function restatements<Profile extends StoredProfile>(
   const fields = new Map(profiles.flatMap(fieldsOf).map((field) => [pathOf(field), field]));
   for (const field of fields.values()) {
     const ranked = profiles.map((profile, at) => ({ ...storedFact(profile, field), at })).sort(compareFacts);
-    // Every fact must follow those that it overrides, so that the rest of the person stays right after an unlink.
+    // Put the events of all values in order, not only the winner's, so that the state stays right if the winner is
+    // unlinked.
     const overridden: StoredFact[] = [];
     for (const { at, ...fact } of ranked) {
       const eventAtMs = timeAfter(overridden, fact);
@@ -40,8 +42,8 @@ export function restatements<Profile extends StoredProfile>(
 }
 
 /**
- * A registration and a repeat are older as events than as statements, so the fold may prefer an imported order's name or
- * address that lies between the two times. Returns the times of the contact data that has been overridden in this way.
+ * Finds the contact fields that an older plain event has overridden, and returns the times of the lost values. For
+ * example, a name is set on Monday and confirmed on Friday. An imported name dated Wednesday then wins the fold.
  */
 export function overriddenTimes(
   stored: StoredProfile,
@@ -53,7 +55,7 @@ export function overriddenTimes(
   });
 }
 
-/** Returns the overridden contact data, at the times of its statements. */
+/** Returns the values that `overriddenTimes` finds, each dated at its last statement, ready to be appended again. */
 export function overriddenFacts(
   stored: StoredProfile,
   events: readonly Pick<FoldedEvent, 'data' | 'occurredAtMs'>[],
@@ -75,7 +77,9 @@ export function overriddenFacts(
   });
 }
 
-/** Returns the time for a new event, or undefined if the fact needs none. */
+/**
+ * Returns the time that a new event needs to beat the `overridden` values, or undefined if the fact needs no new event.
+ */
 function timeAfter(overridden: readonly StoredFact[], fact: StoredFact): number | undefined {
   if (!fact.isStated) return undefined;
   const rivalsMs = overridden.flatMap(({ value, eventAtMs }) => {

@@ -1,6 +1,6 @@
 /**
- * Decides on the tags of dated lists and of webhooks. Each list has its own latest word on a tag, and a customer has the tag
- * while a list or a program has set it. docs/reference/profiles.md states the rule.
+ * Decides on the tags from dated lists and webhooks. Each list's latest statement says whether that list sets a tag. A
+ * customer has the tag while any list or a program sets it. docs/reference/profiles.md states the rule.
  */
 import { groupBy } from '../../../lib/group-by.js';
 import { UNDATED_AT_MS } from '../../../lib/undated.js';
@@ -15,30 +15,35 @@ export const TAG_EVENTS = ['tagged', 'untagged'];
 /** @limit write Tags in one statement. A webhook's further tags are left out, and a list's row with more counts as undated for its tags. */
 export const STATED_TAGS_MAX = 250;
 
-/** The metadata field of a tag's event that a statement has caused. The times of such tags are in `$profile`. */
+/** The metadata field that marks a tag event as caused by a statement. `$profile` then has the tag's latest times. */
 const STATED_AT_FIELD = 'statedAtMs';
-/** Its entry shows that a customer's tags were ever stated. */
+/** `$profile` has this key if any statement has ever included the customer's tags. */
 const TAGS_KEY = hashedKey('tags');
 const NEVER = Number.NEGATIVE_INFINITY;
 
 type Metadata = Readonly<Record<string, unknown>>;
 
 export interface StatedTags {
-  /** `all`: the list has these tags and no others. `some`: it has at least these. The other two happened at the statement's time. */
+  /**
+   * How to read `names`.
+   * - `all`: the list has these tags and no others.
+   * - `some`: the list has at least these tags.
+   * - `added`, `removed`: these tags changed at the statement's time.
+   */
   readonly kind: 'all' | 'some' | 'added' | 'removed';
   readonly names: readonly string[];
   /** The metadata of the events. Its `list` and `customerNumber` say whose tags these are. */
   readonly metadata: Metadata;
-  /** The registration, which dates a tag that is only listed. */
+  /** When the customer registered. A listed tag gets this time, because a list does not say when the tag was set. */
   readonly sinceMs?: number | undefined;
 }
 
 export interface TaggedProfile extends StoredProfile {
-  /** It needs only the events about tags. */
+  /** The customer's events. Only `tagged` and `untagged` are needed. */
   readonly events: readonly Pick<FoldedEvent, 'type' | 'data' | 'metadata' | 'occurredAtMs'>[];
 }
 
-/** One customer of one list. Without a number, it is known only within the stream of one profile. */
+/** A customer as one list knows them. Without a customer number, the profile at index `profileAt` identifies them. */
 interface Listing {
   readonly list: string;
   readonly number: unknown;
@@ -51,7 +56,7 @@ interface TagEvent {
   readonly occurredAtMs: number;
   readonly metadata: Metadata;
   readonly profileAt: number;
-  /** Undefined if a program has appended the event. */
+  /** The list and customer that the event came from. Undefined if a program has appended it. */
   readonly listing: Listing | undefined;
 }
 
@@ -69,7 +74,10 @@ export function isStatedTag({ metadata }: { readonly metadata: Metadata }): bool
   return STATED_AT_FIELD in metadata;
 }
 
-/** For a reader without `$profile`: the event then counts as its list's word, as those of earlier releases do. */
+/**
+ * Removes the mark that refers a tag event to `$profile`. A reader without that stream then goes by the event's own
+ * time.
+ */
 export function asUnstated<Event extends { readonly metadata: Metadata }>(event: Event): Event {
   const { [STATED_AT_FIELD]: _, ...metadata } = event.metadata;
   return { ...event, metadata };
@@ -121,14 +129,14 @@ export function restatedTags(profiles: readonly TaggedProfile[]): ProfileChange[
   const history = new TagHistory(profiles);
   return profiles.map(({ times }, at) => {
     const events = history.tags.flatMap((tag) => history.repairsOf(tag, at));
-    // Rules let a restatement pass only if it writes to `$profile` too.
+    // Always write to `$profile` too. The model's rules exempt a restated event only if its write does.
     return { events, times: events.length === 0 ? {} : { [TAGS_KEY]: times[TAGS_KEY] ?? [null, 0] } };
   });
 }
 
 class TagHistory {
   readonly #profiles: readonly TaggedProfile[];
-  /** By profile and list. Some exports of a list have customer numbers and some do not. */
+  /** The customer number in each list, for each profile. It fills in for exports of that list that lack numbers. */
   readonly #numbers: Map<string | undefined, unknown>[];
   readonly #events: readonly TagEvent[];
   readonly #byTag: ReadonlyMap<string, TagEvent[]>;
@@ -172,7 +180,7 @@ class TagHistory {
     return this.#events.filter((event) => isSameListing(event.listing, listing)).map(({ tag }) => tag);
   }
 
-  /** Oldest first. */
+  /** Returns the events about a tag from all of the person's profiles, oldest first. */
   eventsOf(tag: string): readonly TagEvent[] {
     return this.#byTag.get(tag) ?? [];
   }
@@ -183,9 +191,12 @@ class TagHistory {
     return events.slice(events.findLastIndex(isRemovalByProgram) + 1).filter(({ isSet }) => isSet);
   }
 
-  /** Returns a list's latest word on a tag. In a tie, a removal wins over a mention, and a mention over an omission. */
+  /**
+   * Returns whether a list currently sets a tag. In a tie, a removal beats listing the tag, and listing it beats
+   * omitting it.
+   */
   statusIn(listing: Listing, tag: string): { isSet: boolean; atMs: number; wasNamed: boolean } {
-    // Undated lists and earlier releases leave only events.
+    // Undated lists and earlier releases write nothing to `$profile`, so take their times from their events.
     const isUnstated = (event: TagEvent) => isSameListing(event.listing, listing) && !isStatedTag(event);
     const events = this.eventsOf(tag).filter(isUnstated);
     const timesOf = (isSet: boolean) =>
@@ -204,7 +215,7 @@ class TagHistory {
     };
   }
 
-  /** Returns the event that one profile needs if the stored events and the claims disagree. */
+  /** Returns the event that a profile needs if its stored events disagree with what the lists last said about a tag. */
   repairsOf(
     tag: string,
     profileAt: number,
@@ -233,7 +244,10 @@ class TagHistory {
     return { type: isSet ? 'tagged' : 'untagged', data: { tag }, occurredAtMs, metadata };
   }
 
-  /** If no statement names a tag, it comes from a redaction or a stage, or its times are forgotten. Its last event then counts. */
+  /**
+   * Whether the source of a `tagged` event still sets the tag. If no statement names the tag, the list's last event
+   * decides. That happens after a redaction, a stage's change, or when `$profile` has dropped the times.
+   */
   #isInForce({ listing, tag }: TagEvent): boolean {
     if (listing === undefined) return true;
     const { isSet, wasNamed } = this.statusIn(listing, tag);

@@ -1,4 +1,4 @@
-/** Which traits fit a profile. The console uses this too, so it needs neither zod nor Node.js. */
+/** Decides which traits fit into a profile. The web console imports this file, so it must not use zod or Node.js. */
 
 /** @limit write Traits of a profile. Further ones are left out. Reports, tracking and imports count them. */
 export const TRAITS_MAX = 100;
@@ -27,7 +27,7 @@ export function withTraits<Value>(
     traits.set(name, value);
     sizeBytes = grownBytes;
   }
-  // Equal traits then have the same JSON, in whichever order they were set.
+  // Sort by name, so that equal traits have the same JSON in whichever order they were set.
   return new Map([...traits].sort(([one], [other]) => (one < other ? -1 : 1)));
 }
 

@@ -32,7 +32,7 @@ export type Traits = Readonly<Record<string, TraitValue>>;
 /** Null deletes a trait. */
 export type TraitChanges = Readonly<Record<string, TraitValue | null>>;
 
-/** The names are checked first, because a record drops `__proto__` in silence. */
+/** The schema of changed traits. It checks the names first, because `z.record` silently drops `__proto__`. */
 export const traitChanges = z
   .preprocess(
     (given: TraitChanges, context) => {

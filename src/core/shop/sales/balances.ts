@@ -1,4 +1,4 @@
-/** Compares what the claims of a sale are worth with what their events have counted. */
+/** Computes the amounts that a sale should count, from what all its sources have stated. */
 import { flatMap } from '../../../lib/flat-map.js';
 import { groupBy } from '../../../lib/group-by.js';
 import type { Money } from '../customer-events.js';
@@ -22,23 +22,23 @@ import { adHocSums, latestOfEach, mayIncludeFailed, providerSums } from './sourc
 import { areEqual, isSameMoney, minorIn, minus, NOTHING, plus, type Sums, sumsOf, total } from './sums.js';
 import type { WarningCode } from './warnings.js';
 
-/** One fact of an order, or all payments or all refunds of a sale. */
+/** The right sum for one order, for its cancellation, or for all payments or all refunds of a sale. */
 export interface Balance {
   readonly kind: EntryKind;
   readonly entries: readonly LedgerEntry[];
-  /** What the events of the claims should add up to. */
+  /** What the events of the entries should add up to. */
   readonly target: Sums;
-  /** For money, the sale's first order. */
+  /** The order that the balance is about. For payments and refunds, it is the sale's first order. */
   readonly value: OrderValue | undefined;
   readonly warnings: readonly WarningCode[];
 }
 
-/** The balances of the orders come first. Every order has one, even if nothing places it. */
+/** Returns a sale's balances: first each order and its cancellation, then the payments and the refunds. */
 export function balancesOf(sale: Sale): Balance[] {
   return balancesWith(sale, moneyBalanceOf);
 }
 
-/** The same balances for sums that count as they are stored. It does not weigh the sources of money against each other. */
+/** Like `balancesOf`, but each target is simply the sum of the stored events. Sources are not compared. */
 export function countedBalancesOf(sale: Sale): Balance[] {
   const balances = balancesWith(sale, (kind, entries) => ({
     kind,
@@ -85,7 +85,10 @@ export function ofKind(entries: readonly LedgerEntry[], kind: EntryKind): Ledger
   return entries.filter((entry) => entry.kind === kind);
 }
 
-/** The source that reports the most is right: it has the newer export, or knows of a second charge or a gift card. */
+/**
+ * Returns the balance of a sale's payments or refunds. If sources disagree, the highest sum counts, because that source
+ * has the newer export, or knows of a second charge or a gift card.
+ */
 export function moneyBalanceOf(
   kind: EntryKind,
   ofSale: readonly LedgerEntry[],
@@ -93,7 +96,7 @@ export function moneyBalanceOf(
 ): Balance {
   const entries = ofKind(ofSale, kind);
   const value = values.find(({ winner }) => winner !== undefined) ?? values[0];
-  // A program's correction belongs to its own payments, if it has any.
+  // If the sale has ad hoc payments or refunds, manual corrections are summed with them. Otherwise they apply last.
   const hasOwn = entries.some((entry) => isAdHoc(entry) && !isManual(entry)) || entries.every(isManual);
   const byHand = hasOwn ? [] : entries.filter(isManual);
   const stating = hasOwn ? entries : entries.filter((entry) => !isManual(entry));
@@ -107,7 +110,7 @@ export function moneyBalanceOf(
   const warnings: WarningCode[] = [];
   let target = sums[0] ?? NOTHING;
   if (sums.length > 1) {
-    // Undated files keep the currency that was counted first.
+    // If a source has no date, prefer the currency that the stored events already count.
     const isUndated = stating.some(({ asOfMs }) => asOfMs === undefined);
     const counted = isUndated ? countedBy(stating).amounts[0]?.currency : undefined;
     const currencies = sums.flatMap(({ amounts }) => amounts.map(({ currency }) => currency));
@@ -125,8 +128,8 @@ export function moneyBalanceOf(
 }
 
 /**
- * Returns the loose claims that no other source can have included: they are newer than every running sum, and have
- * another amount. If the order is too small for them, they are taken for repeats after all.
+ * Returns the ad hoc payments or refunds that count on top of the other sources' sums. Those sums cannot include them,
+ * because they are newer and have another amount. Returns none if the result would exceed the order's total.
  */
 function additionalMoney(entries: readonly LedgerEntry[], values: readonly OrderValue[]): LedgerEntry[] {
   const adHoc = entries.filter(isAdHoc);
@@ -154,7 +157,7 @@ function additionalMoney(entries: readonly LedgerEntry[], values: readonly Order
     : [];
 }
 
-/** Lines of a user's own files add up, even if a shop and its provider each have one for the same money. */
+/** Whether dated files of two custom sources list the same amount. Both count, although it may be the same money. */
 function hasEqualLines(entries: readonly LedgerEntry[]): boolean {
   const lines = entries.filter((entry) => isAdHoc(entry) && entry.asOfMs !== undefined);
   const first = lines[0];
@@ -191,7 +194,10 @@ function sumsOfSourceGroup(
   );
 }
 
-/** A message may list prices before a discount, or be sent under two ids. So tracked refunds never exceed their order. */
+/**
+ * Sums an order's tracked refunds, up to the order's total. The cap is needed because a message may list prices before
+ * a discount, or be sent under two ids.
+ */
 function trackedRefunds(entries: readonly LedgerEntry[], value: OrderValue): Sums {
   const { amounts } = total(entries.map((entry) => sumsOf(amountOf(entry, value))));
   const limitOf = (currency: string) =>
@@ -203,7 +209,10 @@ function trackedRefunds(entries: readonly LedgerEntry[], value: OrderValue): Sum
   );
 }
 
-/** Resolves a refund whose amount depends on its order. Returns undefined while the order or a price is unknown. */
+/**
+ * Returns the amount of a refund, which may be given as products or as "the whole order". While the order or a price is
+ * unknown, it returns the entry's own amount, which may be undefined.
+ */
 export function amountOf(
   { line: { open }, amount }: LedgerEntry,
   value: OrderValue | undefined,
@@ -213,7 +222,7 @@ export function amountOf(
   const { major, products = [] } = open;
   if (major === undefined && products.length === 0)
     return { amountMinor: minorIn(value.placed, currency), currency };
-  // An edit may have removed the refunded product, so earlier lists count too.
+  // An edit may have removed the refunded product, so search the order's earlier item lists too.
   const lists = products.length === 0 ? [] : ofKind(value.order.entries, 'order');
   const items = lists.flatMap(({ line, events }) => [...events, line].flatMap((one) => itemsIn(one) ?? []));
   // A tracked order pairs the ids of its products with their SKUs, because a refund may name either.
@@ -228,7 +237,7 @@ export function amountOf(
   return { amountMinor: Math.max(0, Math.round(amountMinor)) || 0, currency };
 }
 
-/** Two providers may each have taken a part of the total. Only the shop's own sum can show that. */
+/** Whether two providers may each have collected a part of the total, and no shop has stated the sum that would tell. */
 function mayBeParts(entries: readonly LedgerEntry[]): boolean {
   const charge = entries.find(isCharge);
   if (charge === undefined || entries.some(({ scope }) => scope === 'order')) return false;
@@ -238,7 +247,10 @@ function mayBeParts(entries: readonly LedgerEntry[]): boolean {
   return entries.some((one) => isOther(one) && !shares(one.references, references));
 }
 
-/** A correction by hand stays. It counts towards a difference in the same direction, which it may have anticipated. */
+/**
+ * Adds manual corrections to a target. If a source later makes the same correction, it must not apply twice. So a
+ * manual correction is offset against a difference in the same direction.
+ */
 function withCorrections(target: Sums, counted: Sums, byHand: Sums): Sums {
   const lacking = minus(target, counted).amounts.map(({ amountMinor, currency }) => {
     const sign = Math.sign(amountMinor);

@@ -1,4 +1,4 @@
-/** Turns what a balance lacks into events. */
+/** Creates the events that close the gap between a sale's stored sums and its right sums. */
 import { flatMap } from '../../../lib/flat-map.js';
 import { decimalsOf } from '../../../lib/money.js';
 import { sorted } from '../../../lib/sorted.js';
@@ -11,8 +11,8 @@ import { CORRECTING_EVENTS, isMoney, type NewSaleEvent, type SaleEvent, STATING_
 import { areEqual, effectOf, isNothing, minorIn, minus, type Sums } from './sums.js';
 
 /**
- * Returns events without metadata and times, which add `lacking` to the sums.
- * @param owner the claim that they are appended for
+ * Returns the events that add `lacking` to the sums. They have no metadata or times yet.
+ * @param owner the entry that the events are appended for
  */
 export function differenceEvents(balance: Balance, lacking: Sums, owner: LedgerEntry): NewSaleEvent[] {
   if (isNothing(lacking)) return [];
@@ -21,7 +21,7 @@ export function differenceEvents(balance: Balance, lacking: Sums, owner: LedgerE
     : orderEvents(balance, lacking, owner);
 }
 
-/** More money is a payment or refund like the owner's own. Zero or less is a correction. */
+/** Returns a payment or refund with the owner's data for a positive amount, and otherwise a correction. */
 export function moneyEvent(balance: Balance, amount: Money, owner: LedgerEntry): NewSaleEvent {
   const { kind, entries } = balance;
   if (amount.amountMinor > 0) {
@@ -42,7 +42,7 @@ export function moneyEvent(balance: Balance, amount: Money, owner: LedgerEntry):
   };
 }
 
-/** The id as the stored order spells it. */
+/** Returns the order id as the stored `order-placed` spells it, such as `#1001` or `1001`. */
 export function orderIdOf({ value }: Balance, owner: LedgerEntry): string | undefined {
   const placing = value?.order.placings.find(({ events }) =>
     events.some(({ type }) => type === 'order-placed'),
@@ -98,7 +98,7 @@ function orderEvents(balance: Balance, lacking: Sums, owner: LedgerEntry): NewSa
   return events;
 }
 
-/** The `order-placed` events of the claims that no later event has voided, in their order of arrival. */
+/** The `order-placed` events of the entries that no later event has voided, in their order of arrival. */
 export function placedEventsOf(entries: readonly LedgerEntry[]) {
   const events = sorted(
     flatMap(entries, (entry) => entry.events),
@@ -115,9 +115,10 @@ export function placedEventsOf(entries: readonly LedgerEntry[]) {
 }
 
 /**
- * Gives an order the items of its winner, or any items if it has none.
- * @param offered the items of the line that is being decided
- * @param wins whether that line is the winner's new statement
+ * Adds an order's items to its events. The source whose total counts may replace stored items. Any source may supply
+ * missing ones.
+ * @param submitted the items of the line that is being decided
+ * @param wins whether that line is new, and has the total that counts
  */
 export function withItems(
   events: readonly NewSaleEvent[],
@@ -146,7 +147,7 @@ export function withItems(
   return [...events, { type: 'order-itemized', data: { orderId: orderIdOf(balance, owner), items } }];
 }
 
-/** The prices of a message that names no currency are in the order's currency. */
+/** Restates item prices in the order's currency if a tracked message named no currency. Only the decimal point moves. */
 function inCurrency(items: readonly OrderItem[], { order, currency }: OrderValue): readonly OrderItem[] {
   if (currency === undefined || !order.entries.some(({ kind, line }) => kind === 'order' && line.open))
     return items;
@@ -166,7 +167,7 @@ function inCurrency(items: readonly OrderItem[], { order, currency }: OrderValue
  */
 export function areSameGoods(stored: unknown, now: unknown): boolean {
   if (!Array.isArray(stored) || !Array.isArray(now)) return false;
-  // An empty list shows that a stage removes the items.
+  // An empty stored list means that an intake stage removes the items, so there is nothing to compare.
   if (stored.length === 0) return true;
   const haveSkus = [...stored, ...now].every(
     (item) => ![undefined, REDACTED].includes(JSON.stringify(Object(item).sku)),

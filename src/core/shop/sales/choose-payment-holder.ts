@@ -1,4 +1,4 @@
-/** Chooses the customer for a provider's payment. */
+/** Chooses the customer for whom a payment provider's charge counts. */
 import { groupBy } from '../../../lib/group-by.js';
 import { isActive, isCharge, type LedgerEntry, referenceName } from './claim.js';
 import { isUnique, shares } from './evidence.js';
@@ -8,7 +8,7 @@ import { areCompatible } from './possible-duplicates.js';
 import { best } from './rank.js';
 import { areOtherShops, placesOrder, shareAmount } from './same-order.js';
 
-/** A customer's charges, each with its refunds. */
+/** Returns a customer's charges, each as a group of the payment and its refunds. */
 export function chargesIn({ entries }: Holding): LedgerEntry[][] {
   const all = entries.filter(isCharge);
   const payments = all.filter(({ kind }) => kind === 'payment');
@@ -23,7 +23,8 @@ export function chargesIn({ entries }: Holding): LedgerEntry[][] {
 
 export function isSameCharge(one: LedgerEntry, other: LedgerEntry): boolean {
   if (!isCharge(one) || one.source !== other.source) return false;
-  // Earlier releases stored charges without references. An id alone may be unique only within its customer.
+  // Earlier releases stored charges without references, so compare the entry ids too. Two customers may have the same
+  // id by chance, so the time or the order number must also match.
   const isSameLine =
     one.id === other.id &&
     one.atMs === other.atMs &&
@@ -34,8 +35,9 @@ export function isSameCharge(one: LedgerEntry, other: LedgerEntry): boolean {
 }
 
 /**
- * A charge belongs to the customer whose order it has paid, or else to the payer whom the provider has named last. An order
- * number alone proves nothing about a stranger, because one account with a provider may serve several shops.
+ * Returns the customer for whom a charge counts: the one whose order it pays, or else the payer whom the provider has
+ * named last. For an unlinked customer the order number is not enough, because one provider account may serve several
+ * shops.
  */
 export function buyerOf(
   given: readonly LedgerEntry[],
@@ -77,7 +79,7 @@ export function buyerOf(
   return best(holdings, rankOf)!;
 }
 
-/** Whether an import has taken the two for the same money. */
+/** Whether an import has recorded that the two entries are the same money. */
 function areMerged(one: LedgerEntry, other: LedgerEntry): boolean {
   return one.sameAs.includes(other.id) || other.sameAs.includes(one.id);
 }
@@ -88,7 +90,7 @@ function names(charge: LedgerEntry, ofOrder: LedgerEntry): boolean {
   );
 }
 
-/** Whether only a stranger has the order that a charge names. */
+/** Whether a charge names an order that its `buyer` lacks and another customer has. */
 export function isUnproven(
   charge: readonly LedgerEntry[],
   buyer: Holding,

@@ -1,3 +1,4 @@
+/** The ledger's unit of record, and the rules for when a source's new statement replaces its stored one. */
 import type { Money } from '../customer-events.js';
 import { isKnownSource, isProvider, isShop } from '../vendors.js';
 import { internalIdIn, mentionsIn, orderKey, referencesIn, textOf, timesOf } from './evidence.js';
@@ -15,25 +16,25 @@ import {
 } from './report.js';
 import { effectOf, isSameMoney, itemCountIn, moneyIn, NOTHING, plus, type Sums } from './sums.js';
 
-/** The metadata field with the ids of other sources' claims to the same money. */
+/** The metadata field that lists the ids of other sources' entries for the same money. */
 export const SAME_AS = 'sameAs';
-/** The metadata field with the ids of similar claims that the user has declared to be different money. */
+/** The metadata field with the ids of similar entries that the user has declared to be different money. */
 export const SEPARATE_FROM = 'separateFrom';
 
 /** When a statement was stored. */
 export type Arrival = Pick<SaleEvent, 'recordedAtMs' | 'revision'>;
 
-/** What one source says about one fact, in one stream, with the events that were appended for it. */
+/** What one source says about one order, cancellation, payment or refund, with the events that one stream has for it. */
 export interface LedgerEntry {
   readonly id: string;
   readonly customerId: string;
   readonly kind: EntryKind;
   readonly entrance: Entrance;
   readonly source: string;
-  /** Undefined if it has no name, or if an earlier release has stored the claim. */
+  /** The shop's name. Undefined if the source gave none, or if an earlier release has stored the entry. */
   readonly shop: string | undefined;
   readonly scope: Scope;
-  /** The statement that is in force. */
+  /** The source's current statement. A later one replaces it. */
   readonly line: Line;
   readonly amount: Money | undefined;
   readonly asOfMs: number | undefined;
@@ -41,20 +42,20 @@ export interface LedgerEntry {
   readonly amounts: readonly Money[];
   /** The time of the order or payment. Undefined unless the source gave it. */
   readonly atMs: number | undefined;
-  /** The same time, or else that of the arrival. */
+  /** `atMs`, or the time at which Ringfold received the entry if the source gave none. */
   readonly seenAtMs: number;
   readonly orderId: string | undefined;
-  /** The `orderKey` of its order id. */
+  /** The order id in the form that all sources share, without a leading `#`. */
   readonly key: string | undefined;
-  /** The `orderNumber` of its order id, and of the orders that it mentions. */
+  /** In lower case: the entry's own order number, then the numbers that a payment's description or reference mentions. */
   readonly numbers: readonly string[];
   readonly references: readonly string[];
   readonly sameAs: readonly string[];
   readonly separateFrom: readonly string[];
-  /** With `out`, another customer has it now, and it claims nothing here. */
+  /** `out` if the entry has moved to another customer and no longer counts here. `in` if it came from another customer. */
   readonly move: Report['move'];
   readonly first: Arrival;
-  /** The arrival of its latest amount or date. */
+  /** When the entry's amount or date last changed in the store. */
   readonly changed: Arrival;
   readonly events: SaleEvent[];
 }
@@ -112,7 +113,7 @@ export function defaultScope(
   return entrance === 'file' && isProvider(source) && kind === 'refund' ? 'payment' : 'single';
 }
 
-/** Among dated statements the latest wins, and in a tie the greater one. So their order of arrival does not matter. */
+/** Ranks statements by date, and in a tie by amount. The winner thus does not depend on the order of arrival. */
 export function rankByDate({ asOfMs, line, amount }: LedgerEntry): Rank {
   const amountRank = [amount?.amountMinor ?? 0, amount?.currency ?? ''];
   return [
@@ -130,12 +131,15 @@ export function rankByArrival({ recordedAtMs, revision }: Arrival): Rank {
 /** Whether a further statement of a source replaces its stored one. */
 export function replaces(fresh: LedgerEntry, stored: LedgerEntry): boolean {
   if (fresh.line.role === 'repeat' || fresh.move === 'out') return false;
-  // Several events may repeat a reversal, and the first has its time.
+  // A provider may send a reversal several times. The earliest statement has the true time, so that one wins.
   if (isReversal(fresh) && isReversal(stored)) return fresh.asOfMs! < stored.asOfMs!;
   return fresh.asOfMs === undefined || compareRanks(rankByDate(fresh), rankByDate(stored)) > 0;
 }
 
-/** Returns a claim after a further statement. Even an older statement adds what the claim lacks. */
+/**
+ * Merges a source's new statement into its stored entry. Even an outdated statement adds references and missing
+ * details.
+ */
 export function restated(stored: LedgerEntry, fresh: LedgerEntry): LedgerEntry {
   const isReplaced = replaces(fresh, stored);
   const [current, other] = isReplaced ? [fresh, stored] : [stored, fresh];
@@ -182,36 +186,47 @@ export function restated(stored: LedgerEntry, fresh: LedgerEntry): LedgerEntry {
   };
 }
 
-/** A program's append, or a line of a user's own file. Nothing says whether such claims are all that the source knows. */
+/**
+ * Whether the entry comes from a plain append or a file of no known vendor. Such a source may list only part of a sale.
+ */
 export function isAdHoc({ entrance, source }: LedgerEntry): boolean {
   return entrance === 'append' || (entrance === 'file' && !isKnownSource(source));
 }
 
-/** A correction that somebody has appended by hand. */
+/** Whether the entry is a correction that a user has appended, and not a source's statement. */
 export function isManual({ line }: LedgerEntry): boolean {
   return !isStating(line.type);
 }
 
-/** Whether it says that an order, cancellation, payment or refund exists. */
+/**
+ * Whether the entry says that its order, cancellation, payment or refund exists, and has not moved to another customer.
+ */
 export function isActive(entry: LedgerEntry): boolean {
   return entry.move !== 'out' && entry.line.role !== 'none' && !isManual(entry);
 }
 
-/** A refund that has failed, or a dispute that was won. `atMs` is its beginning, and `asOfMs` its end. */
+/**
+ * Whether the entry undoes a refund, because the refund failed or a dispute was won. `atMs` is then the time of the
+ * refund or dispute, and `asOfMs` the time at which it was undone.
+ */
 export function isReversal({ line, amount }: LedgerEntry): boolean {
   return line.role === 'none' && (amount?.amountMinor ?? 0) > 0;
 }
 
-/** Whether the stored amount is what an earlier release has read from the same record as this line. */
+/** Whether the stored amount is wrong only because an earlier release misread the record that this line comes from. */
 export function isMisreading(stored: LedgerEntry, line: Line, asOfMs: number | undefined): boolean {
   if (line.misreadMinor === undefined || line.misreadMinor !== stored.amount?.amountMinor) return false;
   if (line.role === 'repeat' || (asOfMs ?? 0) < (stored.asOfMs ?? 0)) return false;
-  // A later total may as well be an edit. Earlier releases did not store the shop's id of the order.
+  // A different total with a later date may be a real edit. So require the same date, or an entry without the shop's
+  // internal order id, which shows that an earlier release stored it.
   const isOfEarlierRelease = stored.kind !== 'payment' && internalIdIn(stored.line.metadata) === undefined;
   return isOfEarlierRelease || (asOfMs !== undefined && asOfMs === stored.asOfMs);
 }
 
-/** The time between two orders or payments, by the times of theirs that are closest. Infinite if one has none. */
+/**
+ * Returns the time between two orders or payments, or infinity if one has no time. A migrated order has two times, of
+ * which the closer one is used.
+ */
 export function timeApartMs(one: LedgerEntry, other: LedgerEntry): number {
   const others = timesOf(other.atMs, other.line.metadata);
   return Math.min(
@@ -219,26 +234,33 @@ export function timeApartMs(one: LedgerEntry, other: LedgerEntry): number {
   );
 }
 
-/** A provider's payment or refund, which has an id of its own. */
+/** Whether the entry is a payment provider's payment or refund, which has an id of its own. */
 export function isCharge(entry: LedgerEntry): boolean {
   return isMoney(entry.kind) && entry.scope !== 'order' && !isAdHoc(entry) && entry.entrance !== 'tracking';
 }
 
-/** Each shop may number its payments from one. Stripe's ids are the same everywhere. */
+/**
+ * Makes a payment reference unique by adding the shop, because two shops may use the same one. Stripe's ids are unique
+ * already.
+ */
 export function referenceName({ shop = '' }: LedgerEntry, reference: string): string {
   return /^(?:refund:)?(?:ch|pi|py|re|pyr|dp|du|pdp)_/.test(reference) ? reference : `${reference} ${shop}`;
 }
 
-/** The claims of one voice add up. Different voices describe the same money. */
+/**
+ * Returns the group within which this entry's amount is summed. Each source has one group for its totals per order, and
+ * one for its single payments. All ad hoc entries share a group. Different groups describe the same money.
+ */
 export function sourceGroupOf(entry: LedgerEntry): string {
   return isAdHoc(entry) ? '' : `${entry.scope === 'order' ? 'sum' : 'parts'} ${entry.source}`;
 }
 
+/** Returns what the entry would add to the sums if its source were the only one. */
 export function statedBy({ line, move }: LedgerEntry): Sums {
   return move === 'out' || line.role === 'none' ? NOTHING : effectOf(line);
 }
 
-/** What the claims' events have added to the state. */
+/** Returns what the entries' stored events have added to the customer's sums. */
 export function countedBy(entries: readonly LedgerEntry[]): Sums {
   let sums = NOTHING;
   for (const { events } of entries) for (const event of events) sums = plus(sums, effectOf(event));

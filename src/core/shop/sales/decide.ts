@@ -1,3 +1,4 @@
+/** Decides which events one stream needs so that its sums are right after a report. */
 import { amountOf, type Balance, balancesOf } from './balances.js';
 import { differenceEvents, withItems } from './balancing-events.js';
 import {
@@ -22,19 +23,19 @@ import { mayBeNewer } from './source-totals.js';
 import { repairMetadataOf } from './stored-report.js';
 import { areEqual, isSameMoney, minorIn, minus, moneyIn, NOTHING, type Sums, sumsOf, total } from './sums.js';
 
-/** The events that one balance lacks. */
+/** The events that bring the stored sums to one balance's target. */
 interface Settlement {
   readonly balance: Balance;
-  /** The line that they are appended for. Undefined if they mend another claim. */
+  /** The report's line for this balance. Undefined if it has none, and the events only repair a stored entry. */
   readonly drafted: DraftLine | undefined;
   readonly owner: LedgerEntry;
   events: readonly NewSaleEvent[];
 }
 
 /**
- * Returns what a stream lacks after a report. It changes nothing.
- * @param ledger of that stream alone
- * @param report with at most one line for each fact, and amounts that the model accepts
+ * Returns the events to append for a report. It changes nothing.
+ * @param ledger the ledger of the target stream alone
+ * @param report it has at most one line of each kind, and only amounts that the model accepts
  */
 export function decide(ledger: Ledger, report: Report, target: Target): Decision {
   const draft = new Draft(ledger, report, target);
@@ -58,7 +59,10 @@ export function decide(ledger: Ledger, report: Report, target: Target): Decision
   return { lines: draft.decisions, repairs };
 }
 
-/** Somebody may have taken the same money back by hand. A charge has no order id, so only the amount shows that. */
+/**
+ * Settles the balances without subtracting money that a user has already corrected by hand. Such a correction may lack
+ * an order id, so it is matched to a lowered charge by its amount.
+ */
 function settleWithCorrections(draft: Draft, { index }: Ledger, target: Target): Settlement[] {
   const settlements = settleSupported(draft, target);
   for (const { drafted, events, balance } of settlements) {
@@ -75,7 +79,10 @@ function settleWithCorrections(draft: Draft, { index }: Ledger, target: Target):
   return settlements;
 }
 
-/** Refuses the lines whose own change the cluster cannot store, and leaves out the other corrections that it lacks. */
+/**
+ * Settles the balances with the event types that the cluster has. If a line's own payment, refund or new total needs a
+ * missing correction event, the line is refused. Any other missing correction is skipped with a warning.
+ */
 function settleSupported(draft: Draft, target: Target): Settlement[] {
   const settlements = draft.sales
     .flatMap(balancesOf)
@@ -112,7 +119,7 @@ function settle(balance: Balance, draft: Draft, target: Target): Settlement | un
   return { balance, drafted, owner, events };
 }
 
-/** Limits a difference to what the line itself has changed. */
+/** Limits a difference to what the line itself changes. If some events are hidden, the rest may be counted already. */
 function limitedToLine(lacking: Sums, drafted: DraftLine | undefined): Sums {
   if (drafted === undefined) return NOTHING;
   const { entry, stored } = drafted;
@@ -140,7 +147,7 @@ function asRepair(event: NewSaleEvent, owner: LedgerEntry): NewSaleEvent {
   };
 }
 
-/** Records how a line relates to the other claims of its balance. */
+/** Adds to a line's decision the other sources' entries that it matches, and warnings where they disagree. */
 function recordMatches(drafted: DraftLine, { balance, events }: Settlement, draft: Draft): void {
   const { entry, stored, decision } = drafted;
   if (isMoney(entry.kind) && balance.entries.some((other) => staysAbove(other, entry)))
@@ -163,7 +170,10 @@ function recordMatches(drafted: DraftLine, { balance, events }: Settlement, draf
     decision.warnings.add('undated-replaced');
 }
 
-/** Whether the same source's undated file has a higher sum under another spelling of the order's id, and may be newer. */
+/**
+ * Whether an undated file keeps a dated statement from lowering a sum. The two have one source, but spell the order id
+ * differently (`#1001` and `1001`). The file's higher sum stays if it may be newer.
+ */
 function staysAbove(file: LedgerEntry, dated: LedgerEntry): boolean {
   const isSameSum =
     file.source === dated.source &&
@@ -189,7 +199,7 @@ function warn(draft: Draft, settlements: readonly Settlement[], { isPartial }: T
     if (kind === 'refund' && value?.winner !== undefined && entries.some(isUnpriced))
       warnings.add('price-unknown');
     if (events.every(({ type }) => type === 'order-itemized')) continue;
-    // New evidence can show that two stored claims are the same.
+    // Even if no amount changes, a new reference can show that two stored entries are the same money.
     const isByEvidence = drafted?.stored !== undefined && !draft.lines.some(hasOtherSums) && isMoney(kind);
     if (isByEvidence || wrong.some((one) => one.kind === kind)) warnings.add('mended');
   }

@@ -1,3 +1,4 @@
+/** The inputs and results of `decide`. */
 import { momentText } from '../../../lib/moment.js';
 import { moneyText } from '../../../lib/money.js';
 import type { LedgerEntry } from './claim.js';
@@ -10,20 +11,23 @@ import type { WarningCode } from './warnings.js';
  */
 export const ENTRIES_PER_SALE_MAX = 1000;
 
-/** The stream that a report is decided on, and what can be stored there. */
+/** The stream that gets a report's events, and what can be stored there. */
 export interface Target {
   readonly customerId: string;
   readonly nowMs: number;
-  /** Whether the model and the feature level allow an event type. It is asked about corrections and notes only. */
+  /** Whether the model and the feature level allow an event type. The four `STATING_EVENTS` are assumed to be allowed. */
   supports(type: string): boolean;
-  /** What to do with money that only looks like stored money. Default: `warn`, which counts both. */
+  /** What to do with a payment or refund that may duplicate a stored one. Default: `warn`, which counts both. */
   readonly onOverlap?: 'fail' | 'merge' | 'keep' | 'warn' | 'ignore';
-  /** Masks or retention hide some claims. Then only the report's own changes are appended, and nothing is mended. */
+  /**
+   * Whether masks or retention hide some entries. Then only the report's own changes are appended, and nothing is
+   * repaired.
+   */
   readonly isPartial?: boolean;
 }
 
 export type Refusal =
-  /** Only with `onOverlap: 'fail'`. */
+  /** The payment or refund may duplicate `other`. This is a refusal only with `onOverlap: 'fail'`. */
   | { readonly reason: 'overlap'; readonly entry: LedgerEntry; readonly other: LedgerEntry }
   | { readonly reason: 'unsupported'; readonly event: NewSaleEvent }
   /** A refund lists a product whose price its order lacks. */
@@ -31,23 +35,23 @@ export type Refusal =
   | { readonly reason: 'too-many' };
 
 export interface LineDecision {
-  /** Empty if the line is refused, or if the stream has what it says. */
+  /** The events to append. Empty if the line is refused, or if the stream already has what it says. */
   events: readonly NewSaleEvent[];
   refusal?: Refusal;
   readonly warnings: Set<WarningCode>;
-  /** Other sources' claims to the same order or money. */
+  /** Other sources' entries for the same order, payment or refund. */
   matches: readonly LedgerEntry[];
 }
 
-/** What a stream lacks. Append it at the revision that was read, and decide again after a conflict. */
+/** The events that a report needs. Append them at the revision that was read, and decide again after a conflict. */
 export interface Decision {
-  /** One for each line of the report. */
+  /** One decision for each line of the report, in the same order. */
   readonly lines: readonly LineDecision[];
-  /** Events for other claims, whose sums the report has changed or has shown to be wrong. */
+  /** Corrections of stored entries that are not in the report, but whose sums it changes or shows to be wrong. */
   readonly repairs: readonly NewSaleEvent[];
 }
 
-/** A decision for a writer that appends all of it or nothing. */
+/** Flattens a decision for a writer that appends all of its events or none. */
 export function asOneAppend({ lines, repairs }: Decision) {
   return {
     refusal: lines.find(({ refusal }) => refusal !== undefined)?.refusal,
@@ -56,7 +60,7 @@ export function asOneAppend({ lines, repairs }: Decision) {
   };
 }
 
-/** Says what was wrong, and what to do. */
+/** Returns the message for a refusal: what was wrong, and what to do. */
 export function refusalText(refusal: Refusal): string {
   if (refusal.reason === 'too-many')
     return `its order has more than ${ENTRIES_PER_SALE_MAX} payments, refunds and messages; give each order an id of its own`;

@@ -1,21 +1,26 @@
-/** Append ids that follow from a name. Stored events have them, so the formulas cannot change. */
+/** Derives append ids by hashing a name. Stored events have these ids, so the formulas must not change. */
 import { utf8Bytes } from '../../../lib/bytes.js';
 import { uuidText } from '../../../lib/uuid.js';
 
 /** Returns the first 16 bytes of a SHA-256. */
 export type Sha256 = (bytes: Uint8Array) => Uint8Array;
 
-/** @param key names an event of a customer, such as `order-1001` */
+/**
+ * Returns the name from which an imported event's append id is hashed.
+ * @param key identifies the event within its customer, such as `order-1001`
+ */
 export function keyName(shop: string, aggregate: string, key: string): string {
   return `ringfold key\0${shop}\0${aggregate}\0${key}`;
 }
 
-/** Names the nth append that follows from another one. */
+/** Returns the name for a follow-up to an append, such as its second correction. */
 export function followingName(appendId: string, purpose: string, number: number): string {
   return `ringfold ${purpose}\0${appendId}\0${number}`;
 }
 
-/** RFC 9562 version 8: the application defines all bits except the version and variant. */
+/**
+ * Hashes a name into a UUID of version 8 (RFC 9562), in which the application defines all bits but version and variant.
+ */
 export function derivedId(sha256: Sha256, name: string): string {
   const uuid = sha256(utf8Bytes(name));
   uuid[6] = (uuid[6]! & 0x0f) | 0x80;

@@ -1,4 +1,7 @@
-/** A report's lines among the stored claims, before anything is appended. */
+/**
+ * Applies a report's lines to the stored entries on trial, so that `decide` can see each sale as it would be
+ * afterwards.
+ */
 import { amountOf, ofKind } from './balances.js';
 import {
   entryOf,
@@ -22,19 +25,20 @@ import { placesOrder, SAME_ORDER_WITHIN_MS } from './same-order.js';
 import { mayBeNewer } from './source-totals.js';
 import { areEqual, isSameMoney } from './sums.js';
 
+/** One line of a report, with its entry before and after. */
 export interface DraftLine {
   readonly line: Line;
   /** The date of the line's report. */
   readonly asOfMs: number | undefined;
   readonly stored: LedgerEntry | undefined;
-  /** The claim as it will be after the line. */
+  /** The entry as it will be once the line is stored. */
   entry: LedgerEntry;
-  /** Whether the line's statement is in force for its source now. */
+  /** Whether the line becomes its source's current statement. False if the stored one takes precedence. */
   readonly isAccepted: boolean;
   readonly decision: LineDecision;
 }
 
-/** Returns the claims of a report that is not stored yet. */
+/** Returns the entries of a report that is not stored yet. */
 export function entriesOf(
   report: Report,
   { customerId, nowMs }: Pick<Target, 'customerId' | 'nowMs'>,
@@ -47,9 +51,9 @@ export function entriesOf(
 
 export class Draft {
   readonly decisions: readonly LineDecision[];
-  /** The lines that are neither refused nor mere repeats of other claims. */
+  /** The lines that are neither refused nor mere repeats of other entries. */
   lines: readonly DraftLine[];
-  /** The stored claims that the report touches. */
+  /** The stored entries that may belong to the report's sale. */
   stored: readonly LedgerEntry[] = [];
   sales: readonly Sale[] = [];
   readonly #ledger: Ledger;
@@ -87,7 +91,7 @@ export class Draft {
     this.sales = salesOf([...others, ...this.lines.map(({ entry }) => entry)]);
   }
 
-  /** Makes a stored claim a part of the line's sale, for good. */
+  /** Records that a line and a stored entry are the same money. The match is stored with the line, so it is permanent. */
   join(drafted: DraftLine, other: LedgerEntry): void {
     drafted.entry = { ...drafted.entry, sameAs: [...drafted.entry.sameAs, other.id] };
     this.#match();
@@ -100,7 +104,10 @@ export class Draft {
     this.#match();
   }
 
-  /** Tracking places, cancels and fully refunds an order once, whatever the ids of its messages. */
+  /**
+   * Drops a tracked message that places, cancels or fully refunds an order a second time, even under a new message id.
+   * Also refuses a refund whose amount cannot be computed.
+   */
   #checkMessage(drafted: DraftLine): void {
     const { entry, stored } = drafted;
     const order = this.saleOf(drafted).orders.find(({ entries }) => entries.includes(entry));
@@ -131,7 +138,7 @@ export class Draft {
     const isNew = stored === undefined || !isActive(stored);
     if (choice === 'warn' || (choice === 'fail' && !isNew)) decision.warnings.add('may-count-twice');
     else if (choice === 'fail') {
-      // A refund waits for the decision about its payment.
+      // Refuse the report's refund too, because it depends on what the user decides about the payment.
       const waiting = this.lines.filter((one) => one === drafted || one.entry.kind === 'refund');
       this.drop(waiting, { reason: 'overlap', entry, other });
     } else if (choice === 'merge') this.join(drafted, other);
@@ -150,7 +157,8 @@ function draftLineOf(given: LedgerEntry, stored: LedgerEntry | undefined): Draft
   const decision: LineDecision = { events: [], warnings: new Set(), matches: [] };
   const isMisread = stored !== undefined && isMisreading(stored, given.line, given.asOfMs);
   if (isMisread) decision.warnings.add('misread');
-  // In a tie the greater amount wins, so the same record must be dated later to mend its first reading.
+  // Of two statements with one date, the greater amount wins. Add a millisecond, so that the right amount replaces a
+  // misread higher one.
   const isRepeat = isMisread && given.asOfMs !== undefined && given.asOfMs === stored.asOfMs;
   const fresh = isRepeat ? { ...given, asOfMs: given.asOfMs + 1 } : given;
   const { line, asOfMs } = fresh;
@@ -163,12 +171,14 @@ function draftLineOf(given: LedgerEntry, stored: LedgerEntry | undefined): Draft
     isLower &&
     fresh.asOfMs !== undefined &&
     mayBeNewer(stored, fresh);
-  // A retried message has another time, and still says nothing new.
+  // A tracked message whose id is stored is a retry. It changes nothing, even if it has a later time.
   const isRetry = fresh.entrance === 'tracking';
   const isOlderMoveIn = fresh.move === 'in' && fresh.asOfMs === undefined && isLower;
-  // A deletion without a time happened before its arrival. An export from before that is older, but a webhook may be a restoration.
+  // Of an order's deletion, only the time of arrival is known. A file dated before then is taken to be older than the
+  // deletion. A webhook dated before then may be a restoration, so it is accepted.
   const mayPrecedeDeletion = fresh.move === undefined && asOfMs! < Number(stored.line.metadata?.deletedByMs);
-  // A charge's own record lacks the lost dispute that a file has added to its refunds.
+  // An import may have added a lost dispute to a charge's refunds. A report never includes disputes, so it must not
+  // undo that.
   const lacksDispute =
     fresh.entrance === 'report' &&
     stored.line.metadata?.sumWithoutDispute === fresh.amount?.amountMinor &&

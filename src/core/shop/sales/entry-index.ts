@@ -6,11 +6,11 @@ import { Timeline } from './timeline.js';
 /** @limit write Payments of a person with one reference. A reference that more share is a placeholder, and proves nothing. */
 export const ENTRIES_PER_REFERENCE_MAX = 200;
 
-/** Finds the claims that may be about the same sale, so that the work for one order does not grow with the history. */
+/** Finds the entries that may be about the same sale, so that the work for one order does not grow with the history. */
 export class EntryIndex {
   readonly all: LedgerEntry[] = [];
   readonly #byKey = new CompactMultimap<LedgerEntry>();
-  /** By voice. Amounts are indexed only once another voice asks for them. */
+  /** Payments and refunds by source group. They stay in `waiting` until another group first searches by amount. */
   readonly #money = new Map<
     string,
     { readonly waiting: LedgerEntry[]; readonly byAmount: Map<string, Timeline<LedgerEntry>> }
@@ -22,7 +22,7 @@ export class EntryIndex {
     return entry;
   }
 
-  /** Changes a claim in place. */
+  /** Overwrites an entry with `next`, so that references to it stay valid, and updates its keys. */
   replace(entry: LedgerEntry, next: LedgerEntry): LedgerEntry {
     const known = keysOf(entry);
     const all = keysOf(next);
@@ -37,19 +37,22 @@ export class EntryIndex {
     return this.#byKey.get(id).filter((entry) => entry.id === id);
   }
 
-  /** Returns the stored claims that ids, references and order numbers connect with these, or undefined if there are too many. */
+  /**
+   * Returns the stored entries that share an id, a reference or an order number with the given ones, directly or
+   * through other entries. Returns undefined if there are more than `countMax`.
+   */
   around(entries: readonly LedgerEntry[], countMax = Number.POSITIVE_INFINITY): LedgerEntry[] | undefined {
     return this.#connected(entries, new Set(), countMax);
   }
 
-  /** All claims, in groups that have nothing in common. */
+  /** Yields all entries, in groups. Entries of different groups cannot belong to the same sale. */
   *groups(): Generator<LedgerEntry[]> {
     const seen = new Set<LedgerEntry>();
     for (const entry of this.all)
       if (!seen.has(entry)) yield this.#connected([entry], seen, Number.POSITIVE_INFINITY)!;
   }
 
-  /** Other voices' payments or refunds that have had the claim's amount. */
+  /** Returns the payments or refunds of other source groups that have had this entry's amount, and are nearest in time. */
   withAmountOf(entry: LedgerEntry): LedgerEntry[] {
     const found: LedgerEntry[] = [];
     for (const [sourceGroup, { waiting, byAmount }] of this.#money) {
@@ -64,7 +67,7 @@ export class EntryIndex {
     return [...new Set(found)];
   }
 
-  /** Leaves out the claims in `seen`, and adds the others to it. */
+  /** Follows shared keys from the given entries. It skips the entries in `seen`, and adds those it finds to `seen`. */
   #connected(
     entries: readonly LedgerEntry[],
     seen: Set<LedgerEntry>,
@@ -105,7 +108,7 @@ function keysOf(entry: LedgerEntry): string[] {
   return keys;
 }
 
-/** A loose payment that names no order is recognised by its amount and its exact time. */
+/** Returns a key of amount and exact time, by which an ad hoc payment or refund without an order id is matched. */
 export function momentKey(entry: LedgerEntry): string | undefined {
   const isAnonymous = entry.key === undefined && entry.kind !== 'order' && isAdHoc(entry);
   return isAnonymous ? `${amountKey(entry)} ${entry.seenAtMs}` : undefined;

@@ -11,17 +11,17 @@ const DESCRIPTION_LENGTH_MAX = 1000;
 const REFERENCE_LENGTH_MIN = 10;
 export const STRIPE_ID = /^(?:ch|pi|py)_/;
 const INTERNAL_ID = 'id:';
-/** These two keep the keys of any event within the limits of an index. */
+/** This limit and the next keep the keys of any event within what an index accepts. */
 const IDS_MAX = 100;
 const KEY_LENGTH_MAX = 160;
 
-/** The form in which sources compare order ids: one writes `#1001`, another `1001`. */
+/** Normalizes an order id for comparisons, because one source writes `#1001` and another `1001`. */
 export function orderKey(orderId: string): string {
   const id = normalOrderId(orderId);
   return id.startsWith('#') ? id.slice(1) : id;
 }
 
-/** The form in which a payment names an order. People type descriptions, so the case does not count. */
+/** Like `orderKey`, but in lower case. Payments name their orders in descriptions that people type. */
 export function orderNumber(orderId: string): string {
   return orderKey(orderId).toLowerCase();
 }
@@ -35,7 +35,7 @@ export function referencesIn({ paymentReference }: Metadata): string[] {
   );
 }
 
-/** The numbers of the orders that a provider mentions. */
+/** Returns the order numbers in a payment's `orderReference` and description. */
 export function mentionsIn({ orderReference, description }: Metadata): string[] {
   const named = textOf(orderReference);
   const matches = textOf(description)?.slice(0, DESCRIPTION_LENGTH_MAX).matchAll(ORDER_IN_TEXT) ?? [];
@@ -44,12 +44,12 @@ export function mentionsIn({ orderReference, description }: Metadata): string[] 
   return numbers;
 }
 
-/** A shop's internal id of an order, as an `orderReference`. No order number has this form. */
+/** Formats a shop's internal order id as an `orderReference`. The prefix keeps it apart from order numbers. */
 export function internalIdReference(id: string): string {
   return `${INTERNAL_ID}${id}`;
 }
 
-/** Adds the internal id to the metadata of an order. The order's deletion names nothing else. */
+/** Adds the shop's internal id to an order's metadata. The webhook for a deleted order has only that id. */
 export function withInternalId(metadata: Metadata | undefined, id: string | undefined): Metadata | undefined {
   return id === undefined ? metadata : { ...metadata, orderReference: internalIdReference(id) };
 }
@@ -60,12 +60,15 @@ export function internalIdIn({ orderReference }: Metadata = {}): string | undefi
   return reference?.startsWith(INTERNAL_ID) ? reference : undefined;
 }
 
-/** A migrated order has two times, and a source or an earlier release may give either. The shop's `created_at` comes first. */
+/**
+ * Returns the times by which an order can be matched. An order that was migrated into a shop has two: when the shop
+ * created its record, and when it was placed. A source may give either.
+ */
 export function timesOf(atMs: number | undefined, { createdAtMs }: Metadata = {}): number[] {
   return [createdAtMs, atMs].filter((time): time is number => Number.isSafeInteger(time));
 }
 
-/** Whether a reference can prove a match between two customers. */
+/** Whether a reference is distinctive enough to prove that two customers have the same payment. */
 export function isUnique(reference: string): boolean {
   return reference.replace(/^refund:/, '').length >= REFERENCE_LENGTH_MIN || STRIPE_ID.test(reference);
 }
@@ -83,7 +86,7 @@ export const REFERENCING_EVENTS = [
 export function paymentKeysOf(event: NewSaleEvent): string[] {
   const { metadata = {} } = event;
   const references = referencesIn(metadata);
-  // Earlier releases stored Stripe's charges without their ids.
+  // Earlier releases stored Stripe's charges without their ids, so such a charge is indexed by its time.
   const isAnonymous = references.length === 0 && isProvider(sourceOf(event));
   return paymentKeys(references, mentionsIn(metadata), isAnonymous ? event.occurredAtMs : undefined);
 }

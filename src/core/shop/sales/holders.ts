@@ -1,3 +1,4 @@
+/** Decides who keeps an order that one source has reported for several customers. */
 import { haveDifferentAddresses } from '../buyer-names.js';
 import { isShop } from '../vendors.js';
 import { isActive, isAdHoc, isCharge, type LedgerEntry, timeApartMs } from './claim.js';
@@ -10,11 +11,11 @@ import { best } from './rank.js';
 import type { Report } from './report.js';
 import { placesOrder } from './same-order.js';
 
-/** What tells two persons apart. */
+/** The details that show whether two customers are different buyers. */
 export interface Buyer {
-  /** All own addresses that the person has had. */
+  /** Every email address that the person has had as their own, and not only on a receipt. */
   readonly addresses: ReadonlySet<string>;
-  /** Whether the person has an id that a caller has chosen. */
+  /** Whether one of the person's customer ids was chosen by the application, and not by Ringfold. */
   readonly hasCallerId: boolean;
 }
 
@@ -23,13 +24,13 @@ export interface Holder {
   readonly customerId: string;
   /** The ledger of this customer's stream alone. */
   readonly ledger: Ledger;
-  /** Whether it is the report's customer, or the same person. */
+  /** Whether this is the customer that the report names, or is linked to that customer. */
   readonly isLinked: boolean;
-  /** A sale moves to another buyer only if both holders have this description. */
+  /** Who the customer is. A report can give a sale to another buyer only if this is set for both customers. */
   readonly buyer?: Buyer | undefined;
 }
 
-/** The claims of one customer that the report touches. */
+/** A customer, with the stored entries that may belong to the report's sale. */
 export interface Holding extends Holder {
   readonly entries: readonly LedgerEntry[];
 }
@@ -53,7 +54,10 @@ export function hasSaleOf(report: Report, holder: Omit<Holder, 'isLinked'>): boo
   );
 }
 
-/** Whether the customer has the report's order from an earlier statement that named another buyer, or may have. */
+/**
+ * Whether the report takes its order from this customer: the stored copy is not newer, and no common customer number
+ * shows that the buyer is the same.
+ */
 export function isFormerBuyer(report: Report, holder: Omit<Holder, 'isLinked'>): boolean {
   return hasEntry(report, holder, (entry, main) => {
     const number = main.line.metadata?.customerNumber;
@@ -71,7 +75,10 @@ function hasEntry(
   return (ledger.index.around(fresh, ENTRIES_PER_SALE_MAX) ?? []).some((entry) => matches(entry, fresh[0]!));
 }
 
-/** If only undated files have the order, the import's own rules for customers apply. */
+/**
+ * Returns the customers who have an active copy of the order. Returns none if no statement has a date, because the
+ * import then chooses the customer by its own rules.
+ */
 export function holdersOfCopies(main: LedgerEntry, holdings: readonly Holding[]): Holding[] {
   const copies = holdings.flatMap(({ entries }) => entries.filter((entry) => isActiveCopy(entry, main)));
   const isDated = [main, ...copies].some(({ asOfMs }) => asOfMs !== undefined);
@@ -83,9 +90,11 @@ function dateOf({ asOfMs }: LedgerEntry): number {
 }
 
 /**
- * A source can give a sale to another buyer, as when it corrects a guest's address. Its latest statement decides.
- * @param holders the customers who have the sale, in a claim that `isOfSale`
- * @param head the statement that names `home`, if it can take the sale there
+ * Returns the customer whom the source has named last as the buyer. That changes when a shop corrects a guest's
+ * address, for example.
+ * @param own the customer that the report names
+ * @param holders the customers who have an entry for which `isOfSale` is true
+ * @param main the report's first entry, or undefined if the report cannot move the sale
  */
 export function latestHolderOf(
   own: Holding,
@@ -94,7 +103,7 @@ export function latestHolderOf(
   main: LedgerEntry | undefined,
 ): Holding {
   const dateAt = ({ entries }: Holding) => Math.max(...entries.filter(isOfSale).map(dateOf));
-  // Writers who mend a race must agree on the customer, or each could take the sale from the other.
+  // Break ties by customer id. Concurrent writers must choose the same customer, or each could undo the other's move.
   const latest = best(holders, (one) => [
     dateAt(one),
     -holders.filter(({ customerId }) => customerId < one.customerId).length,
@@ -111,7 +120,10 @@ export function latestHolderOf(
   return moves ? (holders.find(isOfPerson) ?? own) : latest;
 }
 
-/** A caller's id and a vendor's guest may be one buyer whom nothing has linked yet. */
+/**
+ * Whether the report's customer is a different buyer from the holder. If only one has an id from the application, they
+ * may be one buyer who is not linked yet, so their email addresses or customer numbers must differ.
+ */
 function namesOtherBuyer(
   main: LedgerEntry,
   { buyer: named }: Holding,
@@ -125,7 +137,7 @@ function namesOtherBuyer(
   return named.hasCallerId === holder.hasCallerId && !shares([...named.addresses], [...holder.addresses]);
 }
 
-/** If a shop has the order too, only the shop can give it to another buyer. */
+/** Whether a shop has stated the order and the report's source is no shop. Only a shop can then change the buyer. */
 function isOutranked(main: LedgerEntry, { entries }: Holding): boolean {
   const isOfShop = (entry: LedgerEntry) => placesOrder(entry) && isActive(entry) && isShop(entry.source);
   return (
@@ -135,7 +147,7 @@ function isOutranked(main: LedgerEntry, { entries }: Holding): boolean {
   );
 }
 
-/** Whether nobody has the order, because a later statement than this one has withdrawn it. */
+/** Whether a later statement has taken the order from all its holders, as happens when its new buyer was removed. */
 export function hasMovedToNobody(main: LedgerEntry, holdings: readonly Holding[]): boolean {
   const copies = holdings.flatMap(({ entries }) => entries.filter((entry) => isCopy(entry, main)));
   return copies.every(({ move }) => move === 'out') && copies.some((entry) => dateOf(entry) > dateOf(main));
@@ -146,8 +158,8 @@ export function isActiveCopy(stored: LedgerEntry, main: LedgerEntry): boolean {
 }
 
 /**
- * One source has reported one order for two customers. A source may number each customer's orders from one, so the time
- * must match too.
+ * Whether two entries are the same order from the same source, even under different customers. A source may number each
+ * customer's orders from one, so the time must match too.
  */
 function isCopy(stored: LedgerEntry, main: LedgerEntry): boolean {
   if (!placesOrder(stored) || !placesOrder(main) || isAdHoc(stored) || isAdHoc(main)) return false;

@@ -1,3 +1,30 @@
+/**
+ * The ledger makes an order or payment count once, however many sources report it and in whatever order. It reads a
+ * stream's events back as what each source has stated, matches those statements, and computes the sums that the stream
+ * should have. A writer appends the difference. docs/reference/sales.md states the rules for users.
+ *
+ * Terms:
+ * - A *report* is what one source says about one order or payment at one time. It has a *line* for each of the order,
+ *   its cancellation, its payment and its refund. It is *dated* if it says when the source knew this (`asOfMs`).
+ * - An *entry* is a source's current version of one line in one stream, with the events that were appended for it.
+ * - A *sale* is an order with its payments and refunds: all entries that match each other. Its *holder* is the customer
+ *   whose stream has them.
+ * - A *charge* is a payment or refund with an id of its own, such as Stripe's. An *ad hoc* entry comes from a plain
+ *   append or from a file of no known vendor.
+ * - A *balance* is the amount that a sale's entries of one kind should add up to.
+ *
+ * Example: a shop reports order 1001 of 50 as paid, so the stream gets `order-placed` and `payment-received`. Stripe
+ * then reports a charge of 50 for that order. The sale has two payment entries, but its balance stays 50. So the stream
+ * gets only a `payment-corrected` of 0, whose metadata records Stripe's line.
+ *
+ * Invariants:
+ * - The code is pure, so nodes, imports and SQL tables apply the same rules.
+ * - The events are the only state. Matches are computed anew, except those of undated files and the user's choices.
+ * - Every decision is a difference. A repeated report changes no sum, and the next report repairs a wrong one.
+ * - A decision is about one stream, and holds only at the revision that was read.
+ *
+ * Writers start at `planSale` and `decide`, and readers at `viewsOf`.
+ */
 import { entryOf, isCharge, type LedgerEntry, restated } from './claim.js';
 import { derivedId, followingName, type Sha256 } from './derived-ids.js';
 import { EntryIndex } from './entry-index.js';
@@ -13,15 +40,18 @@ export function ledgerOf(events: Iterable<SaleEvent>, sha256: Sha256): Ledger {
   return ledger;
 }
 
-/** Reads stored events as claims. It stores no matches: they follow from the set of claims, whatever their order. */
+/** Turns stored events into entries. It does not match the entries; `salesOf` does that on demand. */
 export class Ledger {
   readonly index = new EntryIndex();
-  /** Whether any claim has ever left for another customer. */
+  /** Whether any entry has ever moved to another customer. */
   hasMovesOut = false;
   readonly #sha256: Sha256;
-  /** By customer. */
+  /** The last event that was added for each customer, with its entry. */
   readonly #previous = new Map<string, { readonly event: SaleEvent; readonly entry: LedgerEntry }>();
-  /** An import's correction names its claim only by a derived append id. Most streams never need these digests. */
+  /**
+   * The entries that are not in `#byNextId` yet. An import's correction refers to its entry only by a hashed append id.
+   * Most streams have no such correction, so the hashes are computed on first use.
+   */
   readonly #unhashed: LedgerEntry[] = [];
   readonly #byNextId = new Map<string, LedgerEntry>();
   readonly #correctionCounts = new Map<LedgerEntry, number>();
@@ -37,7 +67,7 @@ export class Ledger {
     this.hasMovesOut ||= report.move === 'out';
     const line = report.lines[0]!;
     const known = this.#entryOfEvent(event, report);
-    // A new claim starts with its event, because `push` would reserve room for 16 more.
+    // Create a new entry's array with its event in it. Pushing to an empty array would reserve memory for 16 more.
     const entry =
       known !== undefined && report.isRepair ? known : this.#applyLine(event, report, line, known, [event]);
     known?.events.push(event);
@@ -47,7 +77,10 @@ export class Ledger {
     this.#previous.set(event.customerId, { event, entry });
   }
 
-  /** Returns the claim that a line restates. Earlier releases stored some lines of files without their source. */
+  /**
+   * Returns the stored entry that a line updates, if any. A file's line also matches an entry with another source,
+   * because earlier releases stored some lines without theirs.
+   */
   find(
     customerId: string,
     { source, entrance, shop }: Omit<Report, 'lines'>,
@@ -73,7 +106,10 @@ export class Ledger {
     return withId(entryId(this.#sha256, shop, kind, spelling)).find((one) => one.source === source);
   }
 
-  /** An unmarked event that names a vendor is an early import only if it has the id that an import gives it. */
+  /**
+   * Reads an event as a report. Early releases did not mark imported events, and a program may name a vendor as its
+   * source too. So an unmarked event counts as imported only if it has the append id that an import would give it.
+   */
   #reportOf(event: SaleEvent): StoredReport {
     const report = storedReportOf(event);
     if (report.entrance !== 'file' || event.isImported || report.isNamed || report.isQuoted) return report;
@@ -95,6 +131,7 @@ export class Ledger {
     return corrected ?? this.find(customerId, report, report.lines[0]!);
   }
 
+  /** Returns the entry that an imported correction belongs to, and from then on expects that entry's next correction. */
   #correctedBy({ customerId, appendId }: SaleEvent): LedgerEntry | undefined {
     for (const entry of this.#unhashed.splice(0)) {
       const number = (this.#correctionCounts.get(entry) ?? 0) + 1;
@@ -123,6 +160,7 @@ export class Ledger {
     return this.index.replace(known, restated(known, hasLeft ? { ...fresh, move: 'out' } : fresh));
   }
 
+  /** Adjusts a new entry by the event before it. Several events of one plain append each get an id of their own. */
   #inContext(entry: LedgerEntry, event: SaleEvent, { isNamed }: StoredReport): LedgerEntry {
     const previous = this.#previous.get(event.customerId);
     if (previous === undefined || isNamed) return entry;

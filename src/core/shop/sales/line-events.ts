@@ -1,4 +1,4 @@
-/** Gives the events of a line their metadata and times, so that the ledger reads the line's statement from them. */
+/** Adds metadata and times to a line's events, so that the ledger can later read the line back from them. */
 import { amountOf, type Balance } from './balances.js';
 import { moneyEvent, orderIdOf } from './balancing-events.js';
 import { isActive, type LedgerEntry, rankByDate, SAME_AS, SEPARATE_FROM, statedBy } from './claim.js';
@@ -11,18 +11,21 @@ import { isMoney, isStating, type Metadata, type NewSaleEvent, NOTE_EVENT } from
 import { evidenceIn, reportMetadataOf } from './stored-report.js';
 import { areEqual, effectOf, isNothing } from './sums.js';
 
-/** Tables round times to the minute. */
+/** Times this close count as equal, because CSV exports round times to the minute. */
 export const TIME_TOLERANCE_MS = 60_000;
-/** Bounds the metadata of an event. */
+/** The most matching entries whose ids one event stores in its metadata. */
 const MATCHES_MAX = 100;
 
-/** Whether the line changes what its source claims. */
+/** Whether the line states other sums than its source has stated before. */
 export function hasOtherSums({ entry, stored }: DraftLine): boolean {
   if (stored === undefined) return isActive(entry);
   return isActive(entry) !== isActive(stored) || !areEqual(statedBy(entry), statedBy(stored));
 }
 
-/** An undated file brings its evidence along each time, so that is stored only together with a change. */
+/**
+ * Whether the line has new details for matching, such as a reference, that are worth an event. Those of an undated file
+ * are not, because each import of the file supplies them again.
+ */
 function hasNewEvidence({ entry, stored }: DraftLine): boolean {
   if (stored === undefined) return false;
   if (entry.sameAs.length > stored.sameAs.length) return true;
@@ -37,7 +40,10 @@ function hasNewDate({ entry, stored }: DraftLine): boolean {
   return entry.asOfMs !== stored?.asOfMs || (entry.move === 'out') !== (stored?.move === 'out');
 }
 
-/** Whether the event of the report's first line can keep this line's date, so that the line needs no event. */
+/**
+ * Whether only the line's date is new, and can be recorded in the metadata of the first line's event. That saves an
+ * event.
+ */
 export function canBeEmbedded(drafted: DraftLine, main: DraftLine): boolean {
   const { asOfMs, amount, move, key, line } = drafted.entry;
   const fitsMain =
@@ -55,7 +61,11 @@ export function canBeEmbedded(drafted: DraftLine, main: DraftLine): boolean {
   );
 }
 
-/** @param differences what the line's balance lacks */
+/**
+ * Returns the events to append for one line.
+ * @param differences the events that make the sums right
+ * @param embedded other lines of the report, to record in the metadata of these events
+ */
 export function lineEvents(
   drafted: DraftLine,
   balance: Balance,
@@ -76,7 +86,7 @@ export function lineEvents(
   const isQuoted = !isFirst || !isAsStated;
   const metadata = { ...ownMetadata(drafted, isQuoted), ...reportMetadataOf(entry, isQuoted, embedded) };
   const { occurredAtMs } = drafted.line;
-  // If a source repeats the time of its first payment or refund, the time of the second one is unknown.
+  // Some sources date a growing sum by its first payment or refund. Do not give that time to the second one.
   const isTimeNew = entry.events.every(
     (event) => Math.abs(event.occurredAtMs - (occurredAtMs ?? 0)) > TIME_TOLERANCE_MS,
   );
@@ -92,15 +102,15 @@ export function lineEvents(
   }));
 }
 
-/** Returns the claim with the statement that its events should keep. */
+/** Returns the entry in the form in which the events' metadata should record it. */
 function entryToRecord(drafted: DraftLine, balance: Balance, [first]: readonly NewSaleEvent[]): LedgerEntry {
   const { entry, line, stored, isAccepted, asOfMs } = drafted;
-  // An order's earlier total is evidence for matches, so it is kept with its own date.
+  // An outdated total can still match another source's order, so record it with its own date.
   const isEarlierTotal =
     !isAccepted && entry.kind === 'order' && entry.amounts.length > stored!.amounts.length;
   if (isEarlierTotal && asOfMs !== undefined && line.role !== 'repeat') return { ...entry, line, asOfMs };
   if (entry.entrance !== 'tracking' || entry.kind === 'order') return entry;
-  // Nodes of earlier releases cannot resolve an amount that depends on the order.
+  // Record the computed amount, because nodes of earlier releases cannot derive it from the order.
   if (entry.kind === 'cancellation')
     return first?.type === line.type
       ? { ...entry, line: { ...line, data: first.data, open: undefined } }
@@ -111,7 +121,7 @@ function entryToRecord(drafted: DraftLine, balance: Balance, [first]: readonly N
     : { ...entry, amount, line: { ...entry.line, data: { ...Object(entry.line.data), amount } } };
 }
 
-/** Returns an event that changes no sum, or none if the cluster cannot store it. */
+/** Returns an event that records the line and changes no sum, or none if the cluster cannot store it. */
 function noteOf(drafted: DraftLine, entry: LedgerEntry, balance: Balance, target: Target): NewSaleEvent[] {
   const { kind, line, amount, entrance, asOfMs } = entry;
   const waits = entrance === 'tracking' && balance.value?.winner === undefined;
@@ -144,11 +154,12 @@ function noteOf(drafted: DraftLine, entry: LedgerEntry, balance: Balance, target
 function ownMetadata(drafted: DraftLine, isQuoted: boolean): Metadata {
   const { entry, stored, line, decision } = drafted;
   const isFirst = entry.events.length === 0;
-  // Of a repeated description only the order numbers are kept, because the rest may have been redacted.
+  // Later events copy only the order numbers from a description, because its text may have been redacted in the first.
   const mentions = isFirst
     ? []
     : mentionsIn({ description: line.metadata?.description }).filter((one) => !stored?.numbers.includes(one));
-  // The matches of an undated file are final. Those of a dated report may change with later reports.
+  // Store the matches of an undated file. Those of a dated report are not stored, because later reports may change
+  // them.
   const isFinal = isQuoted && entry.asOfMs === undefined && isMoney(entry.kind);
   const matches = isFinal ? decision.matches.slice(0, MATCHES_MAX).map(({ id }) => id) : [];
   const sameAs = [...new Set([...entry.sameAs, ...matches])].filter((id) => !stored?.sameAs.includes(id));

@@ -9,13 +9,16 @@ import { best, compareRanks } from './rank.js';
 import { isMoney } from './report.js';
 import { areOtherShops, type Order, Orders, placesOrder } from './same-order.js';
 
-/** Orders with their money. A sale has several orders if one charge paid them all, and none if a charge names none. */
+/**
+ * Orders with their payments and refunds. A sale has several orders if one charge paid them all, and none if a charge
+ * names none.
+ */
 export interface Sale {
   readonly orders: readonly Order[];
   readonly entries: readonly LedgerEntry[];
 }
 
-/** Groups claims. The result depends on the set of claims, and not on their order. */
+/** Groups entries into sales. The order of the entries does not affect the result. */
 export function salesOf(unsorted: readonly LedgerEntry[]): Sale[] {
   const entries = sorted(unsorted, compareByTime);
   const orders = new Orders(entries);
@@ -43,7 +46,7 @@ function compareByTime(one: LedgerEntry, other: LedgerEntry): number {
   return one.seenAtMs - other.seenAtMs || compareRanks(tie(one), tie(other));
 }
 
-/** Whether references and mentions decide where a claim belongs, instead of its order id. */
+/** Whether a payment or refund is matched by its references and description, and not simply by its order id. */
 function needsEvidence(entry: LedgerEntry): boolean {
   if (!isMoney(entry.kind)) return false;
   return entry.key === undefined || isCharge(entry) || (isAdHoc(entry) && entry.references.length > 0);
@@ -54,7 +57,8 @@ function joinCharges(charges: readonly LedgerEntry[], orders: Orders, sets: Disj
     isAdHoc(one) ? (momentKey(one) ?? one) : one.source + one.id,
   ).values())
     sets.join(same);
-  // Programs may give unrelated payments one reference, so it joins loose claims only if they have no order id.
+  // Programs may reuse a reference for unrelated payments. So it joins ad hoc entries only if they lack an order id, or
+  // if a provider's charge has it too.
   for (const [reference, same] of byReference(charges)) {
     const nameOf = (one: LedgerEntry) =>
       `${referenceName(one, reference)}\0${isUnique(reference) ? '' : one.source}`;
@@ -78,7 +82,7 @@ function joinCharges(charges: readonly LedgerEntry[], orders: Orders, sets: Disj
     const naming = charge
       .flatMap(({ references }) => references.flatMap((reference) => ofOrders.get(reference) ?? []))
       .filter((entry) => sourceGroupOf(entry) !== sourceGroupOf(payment) && mayPay(payment, entry));
-    // A charge pays the orders of one shop.
+    // A charge pays orders of only one shop. Take the shop whose order is nearest in time.
     const nearest = best(naming, ({ seenAtMs }) => [-Math.abs(seenAtMs - payment.seenAtMs)]);
     const proven = [...linked, ...naming.filter((entry) => !areOtherShops(entry, nearest!))];
     const numbers = new Set(charge.flatMap(({ numbers }) => numbers));
@@ -87,7 +91,10 @@ function joinCharges(charges: readonly LedgerEntry[], orders: Orders, sets: Disj
   }
 }
 
-/** A provider's file may have a `--source` that names no shop, but the shop of a report is binding. */
+/**
+ * Whether the shops allow a charge to pay an order. Only a report's shop must match, because the `--source` of a
+ * provider's file need not name a shop.
+ */
 export function mayPay(charge: LedgerEntry, ofOrder: LedgerEntry): boolean {
   return charge.entrance !== 'report' || !areOtherShops(charge, ofOrder);
 }

@@ -1,3 +1,4 @@
+/** Describes the move of an entry from one customer to another as two reports, one for each stream. */
 import { CORRECTED_TO_FIELD } from '../../names.js';
 import { isManual, type LedgerEntry, SAME_AS, SEPARATE_FROM } from './claim.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
@@ -10,26 +11,26 @@ import type { Line, Report } from './report.js';
 import type { Order } from './same-order.js';
 import { REPORTED_FIELD } from './stored-report.js';
 
-/** A report, and the customer on whose stream to decide it. */
+/** One write: a report, and the customer whose stream gets it. */
 export interface Step {
   readonly customerId: string;
   readonly report: Report;
 }
 
-/** Store the gift before the withdrawal, and neither if one of them is refused. */
+/** The two writes that move one entry: `moveIn` adds it to the new holder, and `moveOut` takes it from the old one. */
 export interface Move {
   readonly moveIn: Step;
   readonly moveOut: Step;
 }
 
-/** Returns the claims of one customer that move with the order. */
+/** Returns the entries of one customer that move with the order. */
 export function partsOfOrder(main: LedgerEntry, entries: readonly LedgerEntry[]): LedgerEntry[] {
   const copy = entries.find((entry) => isActiveCopy(entry, main));
   if (copy === undefined) return [];
   const order = orderOf(copy, entries)!;
   const itemsEvent = itemsEventOf(orderValueOf(order));
   const data = { ...Object(copy.line.data), ...(itemsEvent && { items: itemsIn(itemsEvent) }) };
-  // The twin leaves last, because it leads the next report to the rest.
+  // The order itself moves last. If the move is interrupted, the next report finds the remaining parts through it.
   const parts = order.entries.filter((entry) => entry !== copy && entry.move !== 'out' && !isManual(entry));
   return [...parts, { ...copy, line: { ...copy.line, data } }];
 }
@@ -47,7 +48,7 @@ export function stepsOutOf(report: Report, holder: Omit<Holder, 'isLinked'>): St
   return partsOfOrder(fresh[0]!, entries).map((entry) => moveOf(entry, holder).moveOut);
 }
 
-/** Whether another writer has restated the claim since its withdrawal was planned. The withdrawal must then not be stored. */
+/** Whether another writer has updated the entry since its move out was planned. The step must then not be stored. */
 export function isOvertaken({ customerId, report }: Step, ledger: Ledger): boolean {
   const stored = ledger.find(customerId, report, report.lines[0]!);
   return report.move === 'out' && stored !== undefined && stored.asOfMs !== report.asOfMs;
@@ -57,7 +58,7 @@ export function moveOf(entry: LedgerEntry, to: Pick<Holder, 'customerId'>): Move
   const { id, entrance, source, shop, asOfMs, scope, atMs } = entry;
   const metadata = { ...entry.line.metadata };
   for (const field of [CORRECTED_TO_FIELD, REPORTED_FIELD, SAME_AS, SEPARATE_FROM]) delete metadata[field];
-  // The claims that it was merged with may move too.
+  // Keep the recorded matches, because the matching entries may move to the same customer.
   if (entry.sameAs.length > 0) metadata[SAME_AS] = entry.sameAs;
   const line: Line = { ...entry.line, id, scope, metadata, occurredAtMs: atMs };
   const report = { entrance, source, shop, asOfMs };

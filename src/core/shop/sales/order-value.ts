@@ -1,4 +1,4 @@
-/** What an order and its cancellation are worth, given all claims about them. */
+/** What an order and its cancellation are worth, given all entries about them. */
 import { flatMap } from '../../../lib/flat-map.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { decimalsOf } from '../../../lib/money.js';
@@ -34,7 +34,7 @@ import {
 
 export interface OrderValue {
   readonly order: Order;
-  /** The claim whose total counts. Undefined if nothing places the order. */
+  /** The entry whose total counts. Undefined if nothing places the order. */
   readonly winner: LedgerEntry | undefined;
   readonly currency: string | undefined;
   readonly placed: Sums;
@@ -60,7 +60,7 @@ export function orderValueOf(order: Order): OrderValue {
     major === undefined || currency === undefined ? winner.amount : moneyOfMajor(major, currency);
   const itemCount = byDate.map(({ line }) => itemCountIn(line.data)).find((count) => count !== undefined);
   const stated = sumsOf(amount, 1, itemCount ?? (isAdHoc(winner) ? 0 : 1));
-  // A correction by hand holds until a source states another total, or a later date.
+  // A manual correction applies until a source states another total, or a later date.
   const isOnlyStatement = stating.length === 1 && winner.asOfMs === undefined;
   const holds = ({ customerId, first }: LedgerEntry) =>
     isOnlyStatement ||
@@ -72,8 +72,9 @@ export function orderValueOf(order: Order): OrderValue {
 }
 
 /**
- * The latest date wins. A tracked placement says nothing about later edits, so it does not outrank an undated claim.
- * Without dates, the stored total stays: the winner is the claim that changed it last.
+ * Returns the entry whose total counts, which is normally the one with the latest date. A tracked checkout knows
+ * nothing of later edits, so it does not beat an undated entry. If dates cannot decide, the entry that last changed the
+ * stored total wins.
  */
 function winnerOf(
   stating: readonly LedgerEntry[],
@@ -90,12 +91,14 @@ function winnerOf(
   });
 }
 
-/** A shop cancels an order as a whole, whatever its total has become. A loose claim may cancel a part. */
+/**
+ * Returns the cancelled amount. A shop's cancellation covers the order's current total. An ad hoc one may cover a part.
+ */
 function cancelledOf(order: Order, winner: LedgerEntry | undefined, placed: Sums): Sums {
   const { entries, placings } = order;
   const all = entries.filter(({ kind }) => kind === 'cancellation');
   if (all.length === 0) return NOTHING;
-  // A file of one's own may name a shop as its source, and still cancel a part.
+  // A custom file may name a shop as its source, and still cancel only a part of the order.
   const isPart = (entry: LedgerEntry) =>
     entry.asOfMs === undefined &&
     placings.some(({ source }) => source === entry.source) &&
@@ -123,7 +126,7 @@ function cancelledOf(order: Order, winner: LedgerEntry | undefined, placed: Sums
   return plus(placed, countedBy(all.filter(holds)));
 }
 
-/** Whether a cancellation has a source's total, or the total that its stream had at that moment. */
+/** Whether a cancellation is for the whole order: its amount is a source's total, or the total stored at that moment. */
 function cancelsTotal({ amount, customerId, first }: LedgerEntry, { placings, entries }: Order): boolean {
   if (placings.some((placing) => isSameMoney(placing.amount, amount))) return true;
   if (entries.length > ENTRIES_PER_SALE_MAX) return false;
@@ -134,7 +137,10 @@ function cancelsTotal({ amount, customerId, first }: LedgerEntry, { placings, en
   return isSameMoney(before.amounts[0], amount);
 }
 
-/** Moves the decimal point in the text, because 1.005 × 100 is below 100.5 in floating point. */
+/**
+ * Converts major units to minor ones. It shifts the decimal point as text, because 1.005 × 100 < 100.5 in floating
+ * point.
+ */
 export function moneyOfMajor(major: number, currency: string): Money {
   return {
     amountMinor: Math.round(Number(`${major.toFixed(8)}e${decimalsOf(currency) ?? 0}`)) || 0,
@@ -147,7 +153,7 @@ export function itemsIn({ data }: { readonly data: unknown }): readonly OrderIte
   return Array.isArray(items) ? items : undefined;
 }
 
-/** The stored event that has the order's current items. The winner's stream takes precedence over other holders. */
+/** Returns the stored event with the order's current items. Among holders, it prefers the one whose total counts. */
 export function itemsEventOf({ order, winner }: OrderValue): SaleEvent | undefined {
   const events = flatMap(order.entries, ({ kind, events }) =>
     kind === 'order' ? events.filter(itemsIn) : [],

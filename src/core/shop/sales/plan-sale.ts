@@ -159,7 +159,10 @@ function planCharges(
   return { moves, hasUnproven };
 }
 
-/** The customer's own stream if it has the order, else the one that a link or the report's own id proves. */
+/**
+ * Returns the customer who gets a report about an order. If an unlinked customer has a copy, the latest statement
+ * decides. Otherwise it is the linked customer who has the order already, or else the customer that the report names.
+ */
 function holderOfOrder(main: LedgerEntry, holdings: readonly Holding[]): Holding {
   const ownHolding = holdings[0]!;
   const copies = holdersOfCopies(main, holdings);

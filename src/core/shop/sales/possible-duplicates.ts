@@ -9,21 +9,24 @@ import { type Sale, salesOf } from './match-payments.js';
 import { SAME_PAYMENT_WITHIN_MS } from './same-order.js';
 import { isSameMoney } from './sums.js';
 
-/** A shop that calls a payment "manual" may have been paid through a provider's link just before. */
+/**
+ * Payments this close in time may be the same even if their methods differ. A shop may record a payment as "manual"
+ * right after the buyer has paid through a provider's link.
+ */
 const SIMULTANEOUS_WITHIN_MS = 10 * 60_000;
 const METHOD_WITHOUT_STRIPE =
   /cash|\bcod\b|bacs|bank|transfer|che(?:que|ck)\b|money.order|manual|paypal|ppcp|gift|vorkasse|berweisung|nachnahme/;
-/** The sale of a candidate is not examined if it has more claims. */
+/** If a possible duplicate is connected to more entries than this, it is judged alone, without its sale. */
 const EXAMINED_ENTRIES_MAX = 100;
 
-/** Other voices' claims to the same money as this one. */
+/** Returns the entries in which other source groups report the same sale's payments, or its refunds. */
 export function matchesOf(entry: LedgerEntry, { entries }: Sale): LedgerEntry[] {
   return ofKind(entries, entry.kind).filter(
     (other) => isActive(other) && sourceGroupOf(other) !== sourceGroupOf(entry),
   );
 }
 
-/** Returns the stored claims outside its sale that a claim may repeat, the likeliest first. */
+/** Returns the stored entries of other sales that this payment or refund may duplicate, the nearest in time first. */
 export function overlapsOf(entry: LedgerEntry, sale: Sale, { index }: Ledger): LedgerEntry[] {
   const similar = index.withAmountOf(entry).filter((other) => isActive(other) && areSimilar(entry, other));
   if (similar.length === 0 || matchesOf(entry, sale).length > 0) return [];
@@ -47,14 +50,17 @@ export function hasOrder({ orders }: Sale): boolean {
   return orders.some(({ placings }) => placings.some(isActive));
 }
 
-/** A source does not report one payment under two ids, and the sums of two orders are different money. */
+/**
+ * Whether two entries of different sales can be the same money. They cannot if they have one source, or if each is tied
+ * to its own order.
+ */
 function mayOverlap(one: LedgerEntry, other: LedgerEntry): boolean {
   const isOfOrder = (entry: LedgerEntry) => entry.scope === 'order' || entry.entrance === 'tracking';
   const isOwnAppend = one.source === other.source && (isAdHoc(one) || isAdHoc(other));
   return sourceGroupOf(one) !== sourceGroupOf(other) && !isOwnAppend && !(isOfOrder(one) && isOfOrder(other));
 }
 
-/** The claims have the same amount at about the same time, and nothing in them shows that they differ. */
+/** Whether the entries have the same amount at about the same time, and nothing shows that they differ. */
 function areSimilar(one: LedgerEntry, other: LedgerEntry): boolean {
   if (!isSameMoney(one.amount, other.amount) || !one.amount?.amountMinor || !mayOverlap(one, other))
     return false;
@@ -62,7 +68,7 @@ function areSimilar(one: LedgerEntry, other: LedgerEntry): boolean {
   return areCompatible(one, other);
 }
 
-/** Neither their times, nor their ids, nor their methods of payment tell the claims apart. */
+/** Whether the times, ids and payment methods of two entries all allow them to be the same payment. */
 export function areCompatible(one: LedgerEntry, other: LedgerEntry): boolean {
   if (apartMs(one, other) > SAME_PAYMENT_WITHIN_MS) return false;
   if (contradict(one.numbers, other.numbers, (number) => number.replace(/\d/g, '0'))) return false;
@@ -73,12 +79,15 @@ export function areCompatible(one: LedgerEntry, other: LedgerEntry): boolean {
   );
 }
 
-/** Zero if a time is not known. */
+/** Returns the time between two entries, or zero if either time is unknown. */
 function apartMs({ atMs: one }: LedgerEntry, { atMs: other }: LedgerEntry): number {
   return one === undefined || other === undefined ? 0 : Math.abs(one - other);
 }
 
-/** Both have an id of the same form, and no id in common. Ids of different forms may name the same thing. */
+/**
+ * Whether both lists have ids of one form, but none in common. Ids of different forms, such as `ch_…` and `pi_…`, may
+ * name the same payment.
+ */
 function contradict(
   one: readonly string[],
   other: readonly string[],

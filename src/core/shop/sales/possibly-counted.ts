@@ -4,14 +4,14 @@ import { entryKindOf, isMoney } from './report.js';
 import { quoteIn } from './stored-report.js';
 
 /**
- * Returns the latest events of a stream that may count as events of this type for a person. Besides those of the type, these
- * are the events that can cause such an adjustment. It needs no ledger, and may return too many.
+ * Filters new events down to those that may count as `type` for a person. Matching the sales of linked customers can
+ * turn one sale event into an adjustment of another type. This check needs no ledger, and may keep too many.
  */
 export function possiblyCountedAs(type: string, events: readonly RecordedEvent[]): RecordedEvent[] {
   const kind = entryKindOf(type);
   if (kind === undefined) return events.filter((event) => event.type === type);
   const sales = events.filter((event) => entryKindOf(event.type) !== undefined);
-  // Only a quote can turn a payment or refund into a claim about an order.
+  // A payment or refund event can affect an order only if its metadata holds a source's original statement.
   if (isMoney(kind) || sales.some((event) => quoteIn(metadataOf(event)) !== undefined)) return sales;
   return sales.filter((event) => !isMoney(entryKindOf(event.type)!));
 }

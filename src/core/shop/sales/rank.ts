@@ -1,4 +1,4 @@
-/** Criteria, the most important first. Greater is better, and true is greater than false. */
+/** Values to compare one after another, the most important first. Greater is better, and true is greater than false. */
 export type Rank = readonly (number | boolean | string)[];
 
 export function compareRanks(one: Rank, other: Rank): number {

@@ -3,7 +3,7 @@ import type { Money, OrderItem } from '../customer-events.js';
 
 export type EntryKind = 'order' | 'cancellation' | 'payment' | 'refund';
 
-/** The event that first states each fact. */
+/** The event type that first records each kind of entry. */
 export const STATING_EVENTS = {
   order: 'order-placed',
   cancellation: 'order-cancelled',
@@ -11,7 +11,7 @@ export const STATING_EVENTS = {
   refund: 'payment-refunded',
 } as const satisfies Record<EntryKind, string>;
 
-/** The event that changes the sums of each fact by a difference. */
+/** The event type that corrects the sums of each kind of entry by a difference. */
 export const CORRECTING_EVENTS = {
   order: 'order-corrected',
   cancellation: 'cancellation-corrected',
@@ -19,7 +19,7 @@ export const CORRECTING_EVENTS = {
   refund: 'refund-corrected',
 } as const satisfies Record<EntryKind, string>;
 
-/** The event that keeps a statement which changes no sum. */
+/** The event type that records a statement which changes no sum. */
 export const NOTE_EVENT = 'order-reported';
 
 const KINDS = new Map([
@@ -32,7 +32,7 @@ const KINDS = new Map([
 /** The event types that the ledger reads. */
 export const SALE_EVENTS: readonly string[] = [...KINDS.keys()];
 
-/** Returns undefined for an event type that the ledger ignores. */
+/** Returns the kind of entry that an event type belongs to, or undefined if the ledger ignores the type. */
 export function entryKindOf(type: string): EntryKind | undefined {
   return KINDS.get(type);
 }
@@ -70,58 +70,65 @@ export interface NewSaleEvent {
 export interface SaleEvent extends NewSaleEvent {
   readonly customerId: string;
   readonly revision: number;
-  /** As the text of a UUID. */
+  /** The append's UUID, as text. */
   readonly appendId: string;
   readonly metadata: Metadata;
   readonly occurredAtMs: number;
   readonly isTimeGiven?: boolean | undefined;
-  /** False for the imports of early releases. */
+  /** Whether an import has stored the event. Early releases did not set this. */
   readonly isImported?: boolean | undefined;
   readonly recordedAtMs: number;
 }
 
+/** The way in which a report reached Ringfold. Webhooks count as `report`. */
 export type Entrance = 'append' | 'file' | 'tracking' | 'report';
 
 /** What an amount covers: everything of one order so far, all refunds of one payment so far, or one payment or refund. */
 export type Scope = 'order' | 'payment' | 'single';
 
-/** An amount that depends on the order. Without any field, it is the order's whole total. */
+/** An amount that can be computed only once the order is known. If no field is set, it is the order's whole total. */
 export interface OpenAmount {
-  /** In the major unit of the order's currency. */
+  /** An amount in the major unit, such as euros, of whichever currency the order has. */
   readonly major?: number;
-  /** Products to add at the order's prices. Each has the ids by which the order may know it. */
+  /** Products whose value is added at the order's prices. Any of `skus` may identify the order's item. */
   readonly products?: readonly { readonly skus: readonly string[]; readonly quantity: number }[];
 }
 
-/** One statement, in the form of the event that an empty stream would get for it. */
+/** One statement of a report, such as "50 is paid". It has the form of the event that an empty stream would get for it. */
 export interface Line extends NewSaleEvent {
-  /** The same for every statement of one source about one fact. For a file or a message, it is the append id. */
+  /**
+   * The id of the line's entry, which all later versions of the line repeat. For a file or a message, it is the append
+   * id.
+   */
   readonly id: string;
-  /** Default: what the source's files state. */
+  /** What the amount covers. The default depends on the source: see `defaultScope`. */
   readonly scope?: Scope | undefined;
-  /** It replaces the amount in `data`, which applies only while the order cannot resolve it. */
+  /** An amount to compute from the order. The amount in `data` applies only until that is possible. */
   readonly open?: OpenAmount | undefined;
   /**
+   * Set if the line does something other than state its event.
    * - `update`: it changes an order, and never places one.
-   * - `none`: the order is not paid, not refunded or not cancelled. Only a dated report can say that. With an amount, it
-   *   is a reversal: this refund has failed, or this dispute was won.
-   * - `repeat`: the stored statement stays. The line can only add evidence and missing items.
+   * - `none`: the order is not paid, not refunded or not cancelled. Only a dated report can say that. With an amount,
+   *   it is a reversal: this refund has failed, or this dispute was won.
+   * - `repeat`: the stored statement stays. The line can only add references and missing items.
    */
   readonly role?: 'update' | 'none' | 'repeat' | undefined;
-  /** The amount that earlier releases read from the same record, if it differs. It is not stored. */
+  /**
+   * The wrong amount that earlier releases read from the same record, if they did. It is only compared, and not stored.
+   */
   readonly misreadMinor?: number | undefined;
 }
 
 /** What one source knows about one order, payment or refund at one moment. */
 export interface Report {
   readonly entrance: Entrance;
-  /** Empty if it has no name. */
+  /** The system that reports, such as `shopify`. Empty if it has no name. */
   readonly source: string;
   readonly shop?: string | undefined;
-  /** Undefined for an undated file. */
+  /** When the source knew this. Undefined for a plain append, and for a file that is imported without `--as-of`. */
   readonly asOfMs?: number | undefined;
-  /** An order comes before its money, and a payment before its refunds. */
+  /** The first line is the main one: an order comes before its payment, and a payment before its refund. */
   readonly lines: readonly Line[];
-  /** `placementOf` sets it: the report was sent for another customer, or leaves for another. */
+  /** Set by `planSale`: `in` if the lines come from another customer, and `out` if they leave this one. */
   readonly move?: 'in' | 'out' | undefined;
 }

@@ -1,4 +1,7 @@
-/** Finds the payments and refunds that a stream has stored twice. Unlike an order, money has no event that voids it. */
+/**
+ * Finds the payments and refunds that were stored twice and then corrected. No event marks them, as `order-voided` does
+ * for orders.
+ */
 import type { Balance } from './balances.js';
 import { isManual, type LedgerEntry, sourceGroupOf } from './claim.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
@@ -11,8 +14,9 @@ interface EntryEvent {
 }
 
 /**
- * Returns each copy that a correction has taken back in full, and that correction. Together they add nothing to the sums.
- * @param surplus the events that do not count anyway
+ * Returns each duplicate that a correction has reversed in full, and that correction. Together they add nothing to the
+ * sums.
+ * @param surplus events to ignore, because a person's state skips them anyway
  */
 export function correctedCopies({ kind, entries }: Balance, surplus: readonly SaleEvent[]): SaleEvent[] {
   if (!isMoney(kind) || entries.length > ENTRIES_PER_SALE_MAX) return [];
@@ -37,7 +41,10 @@ function takesBack(correction: SaleEvent, event: SaleEvent): boolean {
   );
 }
 
-/** Money that its only source has denied later was a mistake, and not a copy. */
+/**
+ * Whether another entry or customer still counts this money. If not, the correction undid a mistake and not a
+ * duplicate.
+ */
 function countsElsewhere({ entry, event }: EntryEvent, counting: readonly EntryEvent[]): boolean {
   const isSame = (other: EntryEvent) =>
     sourceGroupOf(other.entry) !== sourceGroupOf(entry) || areEqual(effectOf(other.event), effectOf(event));

@@ -1,4 +1,7 @@
-/** Names that find a sale under any buyer. Suppressions are stored under their digests, so the forms cannot change. */
+/**
+ * Names that identify a sale, whoever its buyer is. When a person is removed, the names of their sales are suppressed,
+ * so that later reports cannot bring the sales back. Hashes of the names are stored, so their forms must not change.
+ */
 import { isAdHoc, isCharge, type LedgerEntry, referenceName } from './claim.js';
 import { entriesOf } from './draft.js';
 import { internalIdIn, isUnique, timesOf } from './evidence.js';
@@ -6,16 +9,16 @@ import type { Report } from './report.js';
 import { placesOrder } from './same-order.js';
 import { type SearchKeys, spellingsOf } from './search-keys.js';
 
-/** Tables round times to the minute. */
+/** Names have times in whole minutes, because CSV exports round to the minute. */
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
 
-/** Returns the name of a source's order or of a provider's payment. Other claims have none. */
+/** Returns the name of a source's order or of a provider's payment. Other entries have none. */
 export function saleNameOf(entry: LedgerEntry): string | undefined {
   return (isCharge(entry) ? paymentNamesOf(entry) : orderNamesOf(entry))[0];
 }
 
-/** Names an order by the shop's internal id, which is all that its deletion says. */
+/** Names an order by the shop's internal id. The webhook for a deleted order has only that id. */
 export function internalIdNameOf(
   { source, shop = '' }: Pick<Report, 'source' | 'shop'>,
   reference: string,
@@ -28,13 +31,16 @@ export function reportedSaleOf(report: Report): string | undefined {
   return saleNameOf(mainEntryOf(report));
 }
 
-/** Returns the names to suppress when the claim's holder is removed. */
+/** Returns the names to suppress when the entry's holder is removed. */
 export function namesToSuppress(entry: LedgerEntry): string[] {
   const names = [...orderNamesOf(entry), ...paymentNamesOf(entry)];
   return placesOrder(entry) ? [...names, ...mentionNamesOf(entry, 0), ...numberNamesOf(entry)] : names;
 }
 
-/** Returns the names whose suppression keeps the report out. A charge also stays out with the order that it pays. */
+/**
+ * Returns the names to check before storing a report. If one is suppressed, the report is dropped. For a charge, they
+ * include the order that it pays.
+ */
 export function namesToCheck(report: Report): string[] {
   const main = mainEntryOf(report);
   if (isCharge(main))
@@ -44,8 +50,8 @@ export function namesToCheck(report: Report): string[] {
 }
 
 /**
- * Returns the names of the orders that a payment mentions. A number alone may be another shop's, so their suppression only
- * keeps a late payment from bringing its payer back.
+ * Returns names for the order numbers that a payment mentions. Another shop may use the same number, so a suppressed
+ * one does not drop the payment. It only keeps the payment from bringing a removed payer back.
  */
 export function namesOfPaidOrders(report: Report): string[] {
   const main = mainEntryOf(report);
@@ -60,7 +66,7 @@ export function searchKeysOfSale(name: string): SearchKeys {
     : { orders: [], payments: id.split(' ').slice(0, 1) };
 }
 
-/** Whether two names are of one order, even if a file had the shop's local time. */
+/** Whether two names may be of one order. Their times may differ by a day, because a file may use the shop's time zone. */
 export function mayBeSameOrder(one: string | undefined, other: string): boolean {
   const [parts, otherParts] = [one ?? '[]', other].map((name) => JSON.parse(name) as unknown[]) as [
     unknown[],
@@ -102,7 +108,7 @@ function numberNamesOf({ numbers }: LedgerEntry): string[] {
   return numbers.map((number) => JSON.stringify(['number', number]));
 }
 
-/** An order's number, amount and day are what a charge repeats of it. */
+/** Returns names made of order number, amount and day, which an order and its charge have in common. */
 function mentionNamesOf({ numbers, amount, atMs }: LedgerEntry, daysEarlier: number): string[] {
   if (amount === undefined || atMs === undefined) return [];
   const day = Math.floor(atMs / DAY_MS) - daysEarlier;

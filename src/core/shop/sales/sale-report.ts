@@ -1,4 +1,7 @@
-/** The request of the call `report`, and its lines. They have the ids that an import of the same source gives them. */
+/**
+ * Converts a request of the call `report` into the ledger's lines. The lines get the ids that an import of the same
+ * source would give them, so the two recognise each other's entries.
+ */
 
 import type { OrderItem } from '../customer-events.js';
 import { isProvider, isShop } from '../vendors.js';
@@ -17,7 +20,7 @@ export interface ReportedOrder {
   /** Default: the sum of the items' quantities. */
   readonly itemCount?: number | undefined;
   readonly items?: readonly OrderItem[] | undefined;
-  /** The sums so far. An absent sum says nothing. */
+  /** All payments so far, and below, all refunds. If a sum is absent, the stored one stays. */
   readonly paidMinor?: number | undefined;
   readonly refundedMinor?: number | undefined;
   /** Absent if the order is open. */
@@ -27,7 +30,7 @@ export interface ReportedOrder {
 }
 
 interface ReportedMoney {
-  /** Without spaces, commas and plus signs, which separate references. */
+  /** The provider's id. It has no spaces, commas or plus signs, because they separate stored references. */
   readonly id: string;
   readonly currency: string;
   readonly amountMinor: number;
@@ -47,7 +50,7 @@ export interface ReportedRefund extends ReportedMoney {
 }
 
 export type SaleReport = {
-  /** Not empty, and not `tracking`. */
+  /** The system that reports. It is neither empty nor `tracking`. */
   readonly source: string;
   readonly shop?: string | undefined;
   readonly asOfMs: number;
@@ -59,7 +62,7 @@ export type SaleReport = {
 
 type IdOf = (kind: EntryKind, id: string) => string;
 
-/** Returns the id of a source's claim about the order or charge with this id. */
+/** Returns the id of a source's entry about the order or charge with this id. */
 export function entryId(sha256: Sha256, shop: string | undefined, kind: EntryKind, id: string): string {
   return derivedId(sha256, keyName(shop ?? '', 'customer', `${kind}-${id}`));
 }
@@ -77,8 +80,9 @@ export function reportOf(given: SaleReport, sha256: Sha256): Report {
 }
 
 /**
- * A vendor's dated record also says what its sale lacks: an order's payment, refund or cancellation, or a charge's refund.
- * @param statedTypes the events that the record has, or says nothing about
+ * Returns the lines that say "not paid", "not refunded" or "not cancelled" for a vendor's dated record. Such a record
+ * is complete, so what it lacks does not exist.
+ * @param statedTypes the event types not to deny, because the record has them or cannot have them
  */
 export function denialsOf(
   { source, shop, asOfMs }: Omit<Report, 'lines'>,

@@ -7,14 +7,14 @@ import { itemsEventOf, itemsIn, orderValueOf } from './order-value.js';
 import { quoteIn } from './stored-report.js';
 import type { Sums } from './sums.js';
 
-/** What else a stream has of a stored claim's sale. */
+/** What an import needs to know about a stored entry's sale to judge a changed line. */
 export interface SaleSummary {
-  /** Only undated lines of one source make up the sale, and the claim was stored as it was given. */
+  /** Whether the sale consists of undated lines from one source, and the entry's event is the unaltered line. */
   readonly isSingleSource: boolean;
   /** The current items of its order. */
   readonly items: readonly OrderItem[] | undefined;
   readonly cancelled: Sums;
-  /** Its own source's claims to the order and to its payment. */
+  /** The order as the entry's own source has stated it. `payment` is from that source too. */
   readonly order: LedgerEntry | undefined;
   readonly payment: LedgerEntry | undefined;
 }

@@ -30,35 +30,44 @@ export interface OrderSums {
   /** The total, less the greater of cancelled and refunded. */
   readonly netSalesMinor: number;
   readonly itemCount: number;
-  /** The named sources, and `append` or `file` for the others. */
+  /** The sources that have reported the order. One without a name is listed as `append` or `file`. */
   readonly sources: readonly string[];
-  /** The customers who each have a copy of it. */
+  /** The customers whose streams each have a copy of the order. */
   readonly holderIds: readonly string[];
-  /** Its claims may belong to another order with the same number. */
+  /** Whether some of its entries may belong to another order with the same number. */
   readonly isDoubtful: boolean;
   /** Its `order-placed` event. */
   readonly placement: SaleEvent | undefined;
-  /** The event that has its current items. Only the first currency of an order has it. */
+  /**
+   * The event with the order's current items. If the order has a row for each of several currencies, only the first has
+   * it.
+   */
   readonly itemsEvent: SaleEvent | undefined;
 }
 
-/** The sales of claims that have an order number or a reference in common. */
+/** One sale as a reader sees it: its orders, and how to make its events count once for a person. */
 export interface SalesView {
   readonly orders: readonly OrderSums[];
-  /** Stored events that a person's fold must skip, because another customer has the same. */
+  /** Stored events to skip when folding a person's state, because a linked customer has the same order or payment. */
   readonly surplus: readonly SaleEvent[];
   /**
-   * Events that no stream has, and that a person's fold must add. Each has the customer, revision and times of the stored
-   * event that causes it.
+   * Corrections to add when folding a person's state. They are not stored. Each borrows its customer, revision and
+   * times from a stored event of the sale.
    */
   readonly adjustments: readonly SaleEvent[];
   /** The `order-placed` events that a later event of their stream, or an adjustment, has voided. */
   readonly voided: readonly SaleEvent[];
-  /** Returns the copies of payments and refunds that were taken back, with their corrections. A fold needs both. */
+  /**
+   * Returns the duplicate payments and refunds that were reversed, with their corrections. They cancel out, so a fold
+   * keeps both.
+   */
   correctedCopies(): SaleEvent[];
 }
 
-/** `exceptions` is for a reader that needs only surplus events, adjustments and voided orders. Other views are then empty. */
+/**
+ * With `exceptions`, sales that cannot have surplus events, adjustments or voided orders get an empty view, which is
+ * faster.
+ */
 export type WantedSales = 'all' | 'exceptions';
 
 const EMPTY_VIEW: SalesView = {
@@ -69,7 +78,10 @@ const EMPTY_VIEW: SalesView = {
   correctedCopies: () => [],
 };
 
-/** Yields small parts, so that a node can let other calls run in between. A single stream always counts as it is stored. */
+/**
+ * Yields one view for each sale, so that a node can run other calls in between. Sums are recomputed only where several
+ * customers share a sale. Otherwise the events count as they are stored.
+ */
 export function* viewsOf(ledger: Ledger, wanted: WantedSales = 'all'): Generator<SalesView> {
   for (const group of ledger.index.groups()) {
     const isShared = group.some(({ customerId }) => customerId !== group[0]!.customerId);
@@ -113,7 +125,7 @@ export function netSalesMinor(totalMinor: number, cancelledMinor: number, refund
   return totalMinor - Math.max(cancelledMinor, refundedMinor);
 }
 
-/** Most lists here repeat one value, and need no set. */
+/** Removes duplicates. Most lists here repeat a single value, so that case avoids building a set. */
 function distinct<Value>(values: readonly Value[]): Value[] {
   return values.every((value) => value === values[0]) ? values.slice(0, 1) : [...new Set(values)];
 }
@@ -122,7 +134,10 @@ function eventsOf(entries: readonly LedgerEntry[]): SaleEvent[] {
   return flatMap(entries, ({ events }) => events);
 }
 
-/** Chooses stored events that add up to the target where it can, because a user's own model may lack corrections. */
+/**
+ * Chooses which events count when several customers have one sale. It prefers stored events that add up to the target
+ * without adjustments, because a custom model may lack the correction events.
+ */
 function selectionOf(balance: Balance): Pick<SalesView, 'surplus' | 'adjustments'> {
   const { entries, target, value, kind } = balance;
   const all = eventsOf(entries);
@@ -185,7 +200,10 @@ function ordersOf(sale: Sale, balances: readonly Balance[]): OrderSums[] {
   return flatMap(values, (value, at) => rowsOf(value, paid[at]!, refunded[at]!, sources));
 }
 
-/** Divides the money of several orders: each gets what its own claims state, and the first gets the rest. */
+/**
+ * Splits a sale's payments or refunds among its orders. Each gets what its own entries state, and the first gets the
+ * rest.
+ */
 function sharesOf(kind: EntryKind, whole: Sums, values: readonly OrderValue[]): Sums[] {
   let rest = whole;
   const others = values.slice(1).map((value) => {

@@ -11,7 +11,8 @@ const DAY_MS = 24 * 60 * 60_000;
 const ZONE_DIFFERENCE_MS_MAX = 14 * 60 * 60_000;
 
 /**
- * The append id includes the shop's name. Without a name, the time distinguishes the orders of two shops.
+ * Whether a stored event is the same order as a file's line. Two unnamed shops can have the same append id for
+ * different orders, so the time and the total are compared too.
  * @param stored the event that has the line's append id
  */
 export function isSameLine(stored: SaleEvent, order: NewSaleEvent): boolean {
@@ -20,15 +21,15 @@ export function isSameLine(stored: SaleEvent, order: NewSaleEvent): boolean {
   const isSameTotal = totalText(stored) === totalText(order);
   if (order.occurredAtMs === undefined) return isSameTotal;
   const apartMs = linesApartMs(stored, order);
-  // A day without a time of day proves little.
+  // An equal time is proof, unless it is midnight, which usually means that the file has only dates.
   if (apartMs === 0 && stored.occurredAtMs % DAY_MS !== 0) return true;
   // The files may have been read in different time zones.
   return isSameTotal && apartMs <= ZONE_DIFFERENCE_MS_MAX && apartMs % QUARTER_HOUR_MS === 0;
 }
 
 /**
- * Whether `placementOf` chooses the stream of a stored line: it is dated, or has joined another source's order. Its
- * holder then need not be the customer that the file names.
+ * Whether `planSale` may have chosen the customer of a stored line, because the line is dated or matched another
+ * source's order. That customer need not be the one that the file names.
  */
 export function isPlacedByLedger(stored: SaleEvent, order: NewSaleEvent): boolean {
   if (linesApartMs(stored, order) !== 0) return false;
@@ -38,7 +39,7 @@ export function isPlacedByLedger(stored: SaleEvent, order: NewSaleEvent): boolea
   );
 }
 
-/** Whether the ledger takes the two for one order, whoever has them. */
+/** Whether the ledger takes a stored event and a file's line for one order, even under different customers. */
 export function isCopyOfLine(stored: SaleEvent, order: NewSaleEvent): boolean {
   return isKnownSource(sourceOf(stored)) && linesApartMs(stored, order) <= TIME_TOLERANCE_MS;
 }
@@ -47,7 +48,10 @@ function linesApartMs(stored: SaleEvent, { occurredAtMs, metadata }: NewSaleEven
   return Math.min(...timesOf(occurredAtMs, metadata).map((atMs) => Math.abs(atMs - stored.occurredAtMs)));
 }
 
-/** Two lines of one file with the same key are the same order. It is empty for an order without a time. */
+/**
+ * Returns a key that is equal for two lines of a file if they are the same order. It is empty for an order without a
+ * time.
+ */
 export function lineKey(appendId: string, order: NewSaleEvent): string {
   return order.occurredAtMs === undefined ? '' : `${appendId} ${order.occurredAtMs} ${totalText(order)}`;
 }

@@ -1,4 +1,4 @@
-/** Decides which claims are about the same order. */
+/** Decides which entries are about the same order. */
 import { groupBy } from '../../../lib/group-by.js';
 import { sorted } from '../../../lib/sorted.js';
 import { isShop } from '../vendors.js';
@@ -15,11 +15,11 @@ const SAME_CHECKOUT_WITHIN_MS = 5 * 60_000;
 export const SAME_PAYMENT_WITHIN_MS = 27 * DAY_MS;
 
 export interface Order {
-  /** The claims that place it. Empty while only its payments, refunds or changes are known. */
+  /** The entries that say the order was placed. Empty while only its payments, refunds or changes are known. */
   readonly placings: LedgerEntry[];
-  /** The heads, and all other claims that have its id. */
+  /** The placings, and the payments, refunds, cancellations and changes that have the order's id. */
   readonly entries: LedgerEntry[];
-  /** A claim may as well belong to another order with the same number. */
+  /** Whether one of the entries could equally belong to another order with the same number. */
   isDoubtful: boolean;
 }
 
@@ -27,17 +27,17 @@ export function placesOrder(entry: LedgerEntry): boolean {
   return entry.kind === 'order' && entry.line.role !== 'update' && !isManual(entry);
 }
 
-/** The orders of some claims, by their number. */
+/** Groups entries into orders, and finds an order by its number. */
 export class Orders {
   readonly all: Order[] = [];
   readonly #placed = new Map<string | undefined, Timeline<Order>>();
   readonly #unplaced = new Map<string | undefined, Order[]>();
 
-  /** @param claims in order of time. Only the heads among them are added. */
+  /** @param entries sorted by time. Only those that place an order are added; use `orderFor` for the others. */
   constructor(entries: readonly LedgerEntry[]) {
     const placings = entries.filter(placesOrder);
     const undone = placings.length > 1 ? copiesUndoneByHand(entries) : undefined;
-    // Claims that know their shop come first, so that the others can choose among all orders.
+    // Entries that name their shop go first, so that all their orders exist when the vaguer entries are matched.
     for (const placing of sorted(placings, (one, other) => matchingPassOf(one) - matchingPassOf(other))) {
       const candidates =
         placing.key === undefined || undone?.has(placing) ? [] : this.#near(placing.numbers[0], placing);
@@ -85,7 +85,7 @@ export class Orders {
   }
 }
 
-/** Chooses by the evidence. If that ties, the time decides, and the order is marked as doubtful. */
+/** Returns the order of the highest rank. In a tie, the time decides, and the order is marked as doubtful. */
 function choose(
   orders: readonly Order[],
   rankOf: (order: Order) => Rank,
@@ -123,12 +123,15 @@ function mayBeCopies(one: LedgerEntry, other: LedgerEntry): boolean {
   // A source that names one of its shops means another shop when it names none.
   const isOneSource = one.source === other.source && one.entrance !== 'append' && other.entrance !== 'append';
   if (isOneSource && one.shop !== other.shop) return false;
-  // An append stores what it is given, and a file's line is recognised by its append id.
+  // Two plain appends to one customer are always two orders. So are two imported lines with different ids.
   const isOneEntrance = one.customerId === other.customerId && one.entrance === other.entrance;
   return !(isOneEntrance && (one.entrance === 'append' || one.entrance === 'file'));
 }
 
-/** Within one stream the number is enough, unless the sources disagree on both the total and the time. */
+/**
+ * Whether two entries with one order number are one order. For one customer, they are unless both total and time
+ * differ.
+ */
 function isSameOrder(one: LedgerEntry, other: LedgerEntry): boolean {
   const lacksTime = ({ atMs, entrance }: LedgerEntry) => atMs === undefined || entrance === 'tracking';
   return (
@@ -180,10 +183,10 @@ function mayBelongTo(entry: LedgerEntry, { placings }: Order): boolean {
 
 function rankForPart(entry: LedgerEntry, { placings, entries }: Order): Rank {
   const ofSameWriter = placings.filter((placing) => haveSameWriter(placing, entry));
-  // A shop's file has one line for each fact of an order.
+  // A shop's file has one line of each kind per order, so prefer an order that lacks this kind.
   const isSameKindOfLine = (other: LedgerEntry) =>
     other.kind === entry.kind && other.entrance === entry.entrance && haveSameWriter(other, entry);
-  // A message that a link has brought here came from a customer who did not have the order yet.
+  // A redirected tracked message was sent for a linked customer, so it does not count as this customer's own.
   const wasRedirected = ({ entrance, move }: LedgerEntry) => entrance === 'tracking' && move === 'in';
   const isOfSender = (placing: LedgerEntry) =>
     (placing.customerId === entry.customerId && !wasRedirected(placing)) !== wasRedirected(entry);
@@ -202,7 +205,10 @@ function rankForPart(entry: LedgerEntry, { placings, entries }: Order): Rank {
   ];
 }
 
-/** Somebody who saw an order twice may have cancelled or corrected one copy. Voiding it would subtract it again. */
+/**
+ * Returns duplicate orders of which a user has already cancelled or corrected one. They stay separate orders, because
+ * voiding the duplicate would subtract it a second time.
+ */
 function copiesUndoneByHand(entries: readonly LedgerEntry[]): Set<LedgerEntry> {
   const undone = new Set<LedgerEntry>();
   for (const own of groupBy(entries, ({ customerId, key }) => `${key}\0${customerId}`).values()) {

@@ -1,4 +1,4 @@
-/** Adds up the claims of one voice. */
+/** Sums the amounts that one source has reported for a sale, without counting any of them twice. */
 import { groupBy } from '../../../lib/group-by.js';
 import {
   isActive,
@@ -17,7 +17,7 @@ import { Timeline } from './timeline.js';
 
 const STRIPE_DISPUTE = /^refund:(?:dp|du|pdp)_/;
 
-/** Keeps one of the claims that a source has made about the same thing, in several streams or through two entrances. */
+/** Keeps only the latest entry where a source has stated the same thing in several streams, or through two entrances. */
 export function latestOfEach(entries: readonly LedgerEntry[]): LedgerEntry[] {
   const present = entries.filter(({ move }) => move !== 'out');
   if (present.length < 2) return present;
@@ -38,21 +38,24 @@ export function latestOfEach(entries: readonly LedgerEntry[]): LedgerEntry[] {
     if (isAdHoc(entry) || (scope !== 'order' && own === undefined)) return source + id;
     return `${source} ${scope} ${scope === 'order' ? key : referenceName(entry, ownIds.get(scope + own) ?? own!)}`;
   };
-  // Lines of files in one stream are told apart by their ids alone.
+  // Imported lines of one customer that have different ids are different payments, even if they share a reference.
   const areLines = (same: readonly LedgerEntry[]) =>
     same.every(({ entrance, customerId }) => entrance === 'file' && customerId === same[0]!.customerId);
   const byId = Array.from(groupBy(present, ({ source, id }) => source + id).values(), latestOf);
   return [...groupBy(byId, nameOf).values()].flatMap((same) => (areLines(same) ? same : latestOf(same)));
 }
 
-/** An undated export has running sums, so the highest is the latest. */
+/**
+ * Returns the latest version of one entry. If an undated one may be newer, the highest wins, because exported sums
+ * grow.
+ */
 function latestOf(same: readonly LedgerEntry[]): LedgerEntry {
   const dated = best(same, rankByDate)!;
   const candidates = same.filter((entry) => entry === dated || mayBeNewer(entry, dated));
   return best(candidates, (entry) => rankByDate(entry).slice(1))!;
 }
 
-/** An undated statement is known to be older only if it was stored before the other's date. */
+/** Whether an undated entry may be newer than a dated one, because it was stored after that date. */
 export function mayBeNewer(
   undated: LedgerEntry,
   { asOfMs = Number.NEGATIVE_INFINITY }: LedgerEntry,
@@ -60,7 +63,10 @@ export function mayBeNewer(
   return undated.asOfMs === undefined && undated.changed.recordedAtMs > asOfMs;
 }
 
-/** A provider may state the sum of a payment's refunds, and each refund too. */
+/**
+ * Sums one source's entries. A provider may report both a payment's refund total and each refund, which must count
+ * once.
+ */
 export function providerSums(entries: readonly LedgerEntry[], payments: readonly LedgerEntry[]): Sums {
   const running = entries.filter(({ scope }) => scope === 'payment');
   if (running.length === 0) return sumOf(entries);
@@ -69,12 +75,16 @@ export function providerSums(entries: readonly LedgerEntry[], payments: readonly
     running.find(({ references }) => shares(references, single.references)),
   );
   const ofPayments = running.map((sum) => refundsOfPayment(sum, parts.get(sum) ?? [], payments));
-  // The first reference is the refund's own id. Without a second, it may be part of any of the sums.
+  // A refund's first reference is its own id, and the second its payment's. Without the second, any total may include
+  // it.
   const ofOthers = (parts.get(undefined) ?? []).filter(({ references }) => references.length > 1);
   return highest([plus(total(ofPayments), sumOf(ofOthers)), sumOf(singles)]);
 }
 
-/** Stripe's sum of refunds leaves out a lost dispute, unless an import has added it. A bank may dispute the refunded part too. */
+/**
+ * Returns the refunds of one payment, with its lost disputes. Stripe's total leaves those out, unless an import has
+ * added them. A dispute may cover money that was refunded too, so adding it is capped at the amount paid.
+ */
 function refundsOfPayment(
   sum: LedgerEntry,
   parts: readonly LedgerEntry[],
@@ -98,7 +108,10 @@ function refundsOfPayment(
   return highest([stated, exceedsPaid ? paid : both]);
 }
 
-/** Returns the part of a sum that a reversal takes back. Only a sum from before the reversal's end can include it. */
+/**
+ * Returns how much to subtract from a refund total for a failed refund or a won dispute. A total that is dated after
+ * the reversal already leaves it out.
+ */
 function reversedMinorOf(sum: LedgerEntry, reversal: LedgerEntry): number {
   const { atMs: beganAtMs = 0, asOfMs: endedAtMs = 0, amount } = reversal;
   const { asOfMs } = sum;
@@ -108,7 +121,8 @@ function reversedMinorOf(sum: LedgerEntry, reversal: LedgerEntry): number {
     const rest = Number.isSafeInteger(sumWithoutDispute) ? Number(sumWithoutDispute) : 0;
     return Math.min(amount!.amountMinor, sum.amount!.amountMinor - rest);
   }
-  // If a refund fails within its first second, the greater of that second's sums has it.
+  // Dates have whole seconds. If a refund is made and fails within one second, the total with that date still includes
+  // it.
   const isIncluded =
     asOfMs !== undefined && asOfMs >= beganAtMs && (asOfMs < endedAtMs || asOfMs === beganAtMs);
   return isIncluded ? amount!.amountMinor : 0;
@@ -133,8 +147,8 @@ function sumOf(entries: readonly LedgerEntry[]): Sums {
 }
 
 /**
- * Equal claims count as often as the customer with the most of them has them. Of the customers that each have their own
- * copy of the order, the one with the highest sum counts.
+ * Sums ad hoc entries. Linked customers may have copies of each other's events, so an amount counts only as often as
+ * any one customer has it. If several customers have the order, the highest of their sums counts.
  */
 export function adHocSums(all: readonly LedgerEntry[], placings: readonly LedgerEntry[]): Sums {
   if (all.length < 2) return total(all.map(statedBy));
@@ -163,7 +177,10 @@ function amountName({ line, amount }: LedgerEntry): string {
   return `${line.type} ${amount?.amountMinor} ${amount?.currency}`;
 }
 
-/** Drops the claims that repeat an equal one of their stream. Equal instalments stay, because their times differ. */
+/**
+ * Drops each entry that duplicates another of its stream, such as a payment that was both appended and imported. Equal
+ * instalments stay.
+ */
 function withoutDuplicates(entries: readonly LedgerEntry[]): LedgerEntry[] {
   const paired = new Set<LedgerEntry>();
   return [...groupBy(entries, (entry) => `${amountName(entry)} ${entry.customerId}`).values()].flatMap(

@@ -1,4 +1,7 @@
-/** How an event keeps the statement that it was appended for. docs/reference/sales.md describes the fields. */
+/**
+ * Writes a source's statement into an event's metadata, and reads it back. An event often holds only a difference, so
+ * its metadata *quotes* the original statement. docs/reference/sales.md describes the fields.
+ */
 import { z } from 'zod';
 import { CORRECTED_TO_FIELD } from '../../names.js';
 import { TRACKING_SOURCE } from '../../write-keys.js';
@@ -21,10 +24,10 @@ export const REPORTED_FIELD = 'reported';
 
 const scope = z.enum(['order', 'payment', 'single']);
 const product = z.object({ skus: z.array(z.string()), quantity: z.number() });
-/** Programs can write any metadata, so the field counts only in this form. */
+/** The schema of the metadata field `reported`. Programs can write any metadata, so other forms are ignored. */
 const REPORTED = z.object({
   id: z.string(),
-  /** With `ledger`, the event mends the sums of the claim with that id, and states nothing. */
+  /** The entrance, or `ledger` for an event that only repairs the sums of the entry `id`. */
   by: z.enum(['append', 'file', 'tracking', 'report', 'ledger']),
   shop: z.string().optional(),
   asOfMs: z.number().optional(),
@@ -32,7 +35,7 @@ const REPORTED = z.object({
   role: z.enum(['update', 'none']).optional(),
   move: z.enum(['in', 'out']).optional(),
   open: z.object({ major: z.number().optional(), products: z.array(product).optional() }).optional(),
-  /** The report's other statements that need no event of their own. Without an amount, the statement is `none`. */
+  /** The report's other lines that need no event of their own. One without `minor` means "not paid", for example. */
   also: z
     .array(
       z.object({
@@ -46,9 +49,9 @@ const REPORTED = z.object({
 });
 
 export interface StoredReport extends Report {
-  /** Whether the event names its claim. Otherwise the id of the first line is the append id. */
+  /** Whether the metadata has the entry's id. Otherwise the append id serves as that id. */
   readonly isNamed: boolean;
-  /** Whether the statement stands in the metadata, and may differ from the event. */
+  /** Whether the metadata holds the original statement, which may differ from the event's data. */
   readonly isQuoted: boolean;
   readonly isRepair: boolean;
 }
@@ -90,13 +93,16 @@ export function storedReportOf(event: SaleEvent): StoredReport {
   };
 }
 
-/** The statement in an event's metadata, if it has one. */
+/** Returns the source's original statement from an event's metadata, if it is there. */
 export function quoteIn(metadata: Metadata): Pick<Line, 'type' | 'data'> | undefined {
   const quotes = metadata[CORRECTED_TO_FIELD];
   return Array.isArray(quotes) && quotes.length === 1 && isStating(quotes[0]?.type) ? quotes[0] : undefined;
 }
 
-/** Returns a further statement about the order or payment of `head`. Without an amount, it says that there is none. */
+/**
+ * Returns a line for a payment, refund or cancellation that belongs to `main`. Without an amount, it says that there is
+ * none.
+ */
 export function relatedLineOf(main: Line, id: string, type: string, amountMinor?: number): Line {
   const { orderId, itemCount } = Object(main.data);
   const { source, paymentReference, deletedByMs } = main.metadata ?? {};
@@ -137,7 +143,7 @@ export function evidenceIn({
 }
 
 /**
- * Returns the metadata from which `storedReportOf` reads the claim's statement. It is empty if the event and its append
+ * Returns the metadata from which `storedReportOf` reads the entry's statement. It is empty if the event and its append
  * id say everything.
  */
 export function reportMetadataOf(
@@ -164,7 +170,7 @@ export function reportMetadataOf(
     open: line.open,
     also: also.length === 0 ? undefined : also,
   });
-  // Whoever moves a claim appends under another id than the claim's own.
+  // A move may be appended under an id other than the entry's, so the metadata must name the entry.
   const isNamed = Object.keys(details).length > 0 || move !== undefined;
   return {
     ...(isQuoted && { [CORRECTED_TO_FIELD]: [quoteOf(entry)] }),
@@ -172,16 +178,19 @@ export function reportMetadataOf(
   };
 }
 
-/** Returns the metadata of an event that mends a claim's sums. */
+/** Returns the metadata of an event that repairs an entry's sums. */
 export function repairMetadataOf({ id, source }: LedgerEntry): Metadata {
   return { ...(source !== '' && { source }), [REPORTED_FIELD]: { id, by: 'ledger' } };
 }
 
-/** The items have their own event. Earlier releases recognise a charge that has moved by its amount of zero. */
+/**
+ * Returns the statement to store in the metadata. Items are left out, because an event's data has them. Money that has
+ * moved out gets the amount zero, which is how earlier releases recognise a move.
+ */
 function quoteOf({ line, move, kind, amount, asOfMs, events }: LedgerEntry): Pick<Line, 'type' | 'data'> {
   const { items: _, ...all } = Object(line.data);
   const { orderId, itemCount, total, method } = all;
-  // A dated statement comes again and again, and must not bring redacted text back.
+  // When a dated statement is stored again, leave out its free text, which may have been redacted since.
   const isRestated = asOfMs !== undefined && events.length > 0;
   const data = isRestated ? withoutAbsent({ orderId, itemCount, total, amount: all.amount, method }) : all;
   if (move === 'out' && isMoney(kind)) data.amount = { ...amount, amountMinor: 0 };

@@ -1,9 +1,10 @@
+/** Arithmetic on counts and on amounts in several currencies. */
 import type { Money } from '../customer-events.js';
 import type { NewSaleEvent } from './report.js';
 
-/** What events add to one fact of a customer's state. */
+/** What events add to a customer's orders, cancellations, payments or refunds. */
 export interface Sums {
-  /** Orders or cancellations. The state does not count payments and refunds. */
+  /** The number of orders or cancellations. It is zero for payments and refunds, which the state does not count. */
   readonly count: number;
   readonly itemCount: number;
   /** One amount for each currency. None is zero. */
@@ -67,7 +68,7 @@ export function itemCountIn(data: unknown): number | undefined {
   return Number.isSafeInteger(itemCount) ? itemCount : undefined;
 }
 
-/** What the fold of the built-in customer adds for an event. */
+/** Returns what an event adds to the sums in the built-in customer's state. */
 export function effectOf({ type, data }: NewSaleEvent): Sums {
   if (type.startsWith('payment-') || type === 'refund-corrected') return sumsOf(moneyIn(data));
   if (type === 'order-itemized' || type === 'order-reported') return NOTHING;

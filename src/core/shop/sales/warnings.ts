@@ -1,4 +1,4 @@
-/** What a writer must pass on, because the sums may differ from what the sender expects. */
+/** The warnings that tell a sender why the sums may differ from what it expects. The codes are public. */
 export const WARNINGS = {
   older: 'This source has already reported a later state, which stays.',
   'total-stays':

@@ -9,7 +9,7 @@ import {
   type FilePart,
   type Input,
   LATER_ROUNDS,
-  MENDING_ROUND,
+  REPAIR_ROUND,
   ROUNDS,
   type Trial,
   type Webhook,
@@ -100,9 +100,9 @@ async function importFile(
     const named = file.filter(({ trial }) => trial.marks.some((mark) => line.includes(mark)));
     // A provider's refund may equal a tracked one before the shop has supplied the proof. The import then refuses to guess.
     const mayLackProof =
-      round < MENDING_ROUND && named.length > 0 && /its refund .* from tracking .*--on-overlap/.test(line);
+      round < REPAIR_ROUND && named.length > 0 && /its refund .* from tracking .*--on-overlap/.test(line);
     if (mayLackProof)
-      for (const { trial, part } of named) trial.deliveries.push({ round: MENDING_ROUND, input: part });
+      for (const { trial, part } of named) trial.deliveries.push({ round: REPAIR_ROUND, input: part });
     else (named[0] ?? file[0]!).trial.faults.push(`import failed: ${line}`);
   }
 }
@@ -112,7 +112,7 @@ async function call(shop: TrackedShop, trial: Trial, input: Exclude<Input, FileP
     trial.faults.push(`${input.kind} failed: ${error}`);
     return error;
   });
-  if (answer === TOO_EARLY) trial.deliveries.push({ round: MENDING_ROUND, input });
+  if (answer === TOO_EARLY) trial.deliveries.push({ round: REPAIR_ROUND, input });
   trial.log.push(`${JSON.stringify(input)} -> ${answer}`);
 }
 

@@ -4,9 +4,9 @@ import type { VendorName } from '../../../../src/core/shop/vendors.js';
 import type { Prng } from '../../../../src/lib/prng.js';
 import type { TrackedShop } from '../../../support/tracked-shop.js';
 
-/** How the inputs of each round arrive. The last round only mends races, and repeats refused overlaps. */
+/** How the inputs of each round arrive. The last round only repairs races, and repeats refused overlaps. */
 export const ROUNDS = ['in turn', 'at once', 'in turn', 'in turn'] as const;
-export const MENDING_ROUND = ROUNDS.length - 1;
+export const REPAIR_ROUND = ROUNDS.length - 1;
 
 /** The rounds that follow a law's `intervene`. Their numbers continue those of `ROUNDS`. */
 export const LATER_ROUNDS = ['in turn', 'at once'] as const;

@@ -1,4 +1,13 @@
-/** The precedence of lists without a date. docs/reference/import-customers.md states the rules. */
+/**
+ * Compares a row of an imported customer list with the customer's stored events. Without `--as-of`, nothing says
+ * whether the row is newer than the store. So it is compared with what the same list said at its last import, and only
+ * a difference from that counts as a change. The row of a dated list becomes a statement instead (`dated-row.ts`).
+ *
+ * Invariants for undated lists (docs/reference/import-customers.md has all rules):
+ * - An unchanged cell does not undo a change that another source has made to the profile.
+ * - A changed cell replaces a value from a program or a dated list only with `--on-change correct`.
+ * - A consent without a date never overrides a withdrawal.
+ */
 import { compareConsents, consentEvents } from './consent-difference.js';
 import { consentIn } from './dated-row.js';
 import {
@@ -25,7 +34,7 @@ export function compareRow(compared: ComparedRow): RowDifference {
   return difference;
 }
 
-/** A masked account sees only which keys are taken. */
+/** Compares by append ids alone, because a masked account cannot see the stored values. */
 function compareKeys({ events, history }: ComparedRow, difference: RowDifference): void {
   for (const event of events) {
     if (isAboutConsent(event)) continue;
@@ -36,7 +45,10 @@ function compareKeys({ events, history }: ComparedRow, difference: RowDifference
   difference.remarks.push('not-compared');
 }
 
-/** Whether an event of a removed row could bring erased data back. Traits, and the consents of dated lists, leave no key. */
+/**
+ * Whether an event in the row of a once removed customer could bring erased data back. Traits and the consents of dated
+ * lists have no append id by which the node could recognise them.
+ */
 export function mayBeErased(event: RowEvent, { events }: ListHistory): boolean {
   return (
     isAboutTraits(event) || (event.type === GIVEN && (event.occurredAtMs ?? 0) < events[0]!.recordedAtMs)
@@ -44,8 +56,8 @@ export function mayBeErased(event: RowEvent, { events }: ListHistory): boolean {
 }
 
 /**
- * Returns each answer with a date of its own that would end a withdrawal, or replace that of a dated list. Only a node
- * knows if the withdrawal was repeated later.
+ * Returns the row's dated consent events that would override a stored withdrawal. The node must decide on them, because
+ * only it knows whether the withdrawal was repeated later.
  */
 export function renewedConsents(
   { history }: ComparedRow,
@@ -63,7 +75,7 @@ export function renewedConsents(
   });
 }
 
-/** Leaves these dated consents to the node. */
+/** Moves these consent events into a statement, so that the node decides on them. */
 export function withConsentsStated(difference: RowDifference, consents: readonly RowEvent[]): RowDifference {
   return {
     ...difference,

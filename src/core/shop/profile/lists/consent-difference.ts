@@ -70,7 +70,10 @@ class StoredConsent {
     else added.push(event);
   }
 
-  /** Exports of the same list are ordered by their imports. Different lists have no order, so a refusal wins. */
+  /**
+   * Handles an undated yes for a purpose without consent events. It overrides an earlier no from the same list. A no
+   * from another list wins, because nothing says which is newer.
+   */
   #giveFirst(event: RowEvent): void {
     const { added, skipped, remarks } = this.#difference;
     const refusals = this.#history.events.filter(({ metadata }) =>
@@ -83,7 +86,8 @@ class StoredConsent {
   }
 
   /**
-   * The row says that the customer opted out. This is stored even without a consent, so it holds against other lists.
+   * Handles an explicit opt-out. It is stored even if there is no consent, so that another list's yes cannot override
+   * it.
    */
   withdraw(event: RowEvent): void {
     const { added, changes, repeated, remarks } = this.#difference;
@@ -101,15 +105,19 @@ class StoredConsent {
     if (isOlder ? isUndatedYes(last) : isNew) remarks.push('consent-withdrawn');
   }
 
-  /** The row does not say yes. This ends a consent, but the customer can give a new one later. */
+  /**
+   * Handles a no or an empty cell. It can end a consent, but not one that the customer gave after this list first said
+   * no.
+   */
   refuse(answer: 'no' | 'blank'): void {
     const last = this.#deciding;
     if (last?.type !== GIVEN) return;
     const lastOwn = this.#own.at(-1);
     if (lastOwn?.type !== GIVEN) {
       if (answer === 'blank') return;
-      // A dated yes leaves no event if it is a repeat, so the lack of one shows a no only in an undated list.
-      // Webhooks state a list's tags too, so a tag shows no earlier import.
+      // Find when this list first said no. An undated import that stored no consent must have said no. That does not
+      // hold for a dated one, whose repeated yes leaves no event. Tag events prove no import, because webhooks write
+      // them too.
       const firstImport = this.#history.own.find(({ type }) => !TAG_EVENTS.includes(type));
       const saidNo = lastOwn ?? (this.#history.latestDateMs === undefined ? firstImport : undefined);
       const isOldNo =
@@ -128,7 +136,7 @@ class StoredConsent {
   }
 }
 
-/** Older versions stored an undated consent with the time of the import. */
+/** Whether an event is an undated consent that an earlier release has imported, and dated at the time of the import. */
 function isUndatedYes(event: StoredEvent): boolean {
   return event.type === GIVEN && !event.isTimeGiven && isFromTable(event);
 }

@@ -1,4 +1,7 @@
-/** A row of a dated list is a statement, which `decideProfile` and `decideTags` judge. Only its registration and notes are compared here. */
+/**
+ * Turns a row of a list with `--as-of` into a statement, on which the node decides. Only its registration and notes are
+ * compared here.
+ */
 
 import { customerEvents } from '../../customer-events.js';
 import { CONTACT_FIELDS } from '../../customer-profile.js';
@@ -59,9 +62,9 @@ export function compareDatedRow(
   };
 }
 
-/** The contact data is as of the list's date. At the time of the registration, it could override a newer statement. */
+/** Removes the contact data from a registration. The statement carries that data instead, with the list's date. */
 function withoutContact(registration: RowEvent): RowEvent {
-  // An invalid address that identifies the customer makes the row bad, as in an undated list.
+  // Keep an invalid email address, so that the node refuses the row, as it does for an undated list.
   const email = fieldOf(registration, 'email');
   if (email !== undefined && readEmail(email) === undefined) return registration;
   const fields = Object.entries(Object(registration.data)).filter(
@@ -70,7 +73,10 @@ function withoutContact(registration: RowEvent): RowEvent {
   return { ...registration, data: Object.fromEntries(fields) };
 }
 
-/** Returns undefined if the row says nothing about tags, or if its tags have times of their own or are too many. */
+/**
+ * Returns the row's tags for its statement. Undefined if it says nothing about tags, or they are dated, invalid or too
+ * many.
+ */
 function statedTags(
   compared: ComparedRow,
   registration: RowEvent | undefined,
@@ -82,7 +88,7 @@ function statedTags(
     occurredAtMs === undefined && customerEvents.tagged.safeParse(data).success;
   const isSilent = listed.length === 0 && !row.hasAllTags;
   if (isSilent || listed.length > STATED_TAGS_MAX || !listed.every(fits)) return undefined;
-  // This comparison only counts. The node decides, because it knows when each tag was last stated.
+  // This comparison only predicts the changes. The node decides, because it knows when each tag was last stated.
   const found: RowDifference = { ...difference, added: [], changes: [] };
   compareTags(compared, found);
   const kept = difference.kept.map((event) => fieldOf(event, 'tag'));
@@ -109,7 +115,10 @@ function compareUnlessOlder(
     for (const event of [...found.added, ...found.changes]) difference.skipped.push(['older-export', event]);
 }
 
-/** An empty cell states nothing. A date in the future would outrank every answer until then, so the list's date replaces it. */
+/**
+ * Returns the consents that a row states, ignoring empty cells. A date in the future is dropped in favour of the
+ * list's, because it would override every answer until then.
+ */
 export function consentsOf(
   events: readonly RowEvent[],
   row: Pick<ListRow, 'refusals' | 'refusedAtMs'>,
@@ -129,7 +138,7 @@ export function consentsOf(
   return [...byPurpose.values()];
 }
 
-/** If a row says both yes and no, only two dates can show that the yes is later. */
+/** Chooses between two answers of one row. The later wins if both have dates, and otherwise the no. */
 function outranks(one: StatedConsent, other: StatedConsent): boolean {
   const areOrdered = one.atMs !== undefined && other.atMs !== undefined && one.atMs !== other.atMs;
   return areOrdered ? one.atMs! > other.atMs! : !one.isGiven;
@@ -144,7 +153,7 @@ export function consentIn(event: RowEvent): StatedConsent {
   };
 }
 
-/** Leaves out the fields and traits that have another stored value. */
+/** Applies `--on-change skip`: leaves out the fields and traits that have another stored value. */
 function withoutChanges(
   statement: ProfileStatement,
   state: CustomerState,

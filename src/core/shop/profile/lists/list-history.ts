@@ -64,12 +64,15 @@ export function isAboutConsent({ type }: { type: string }): boolean {
   return type === GIVEN || type === WITHDRAWN;
 }
 
-/** Whether a dated row states this kind of event. Notes have no statements, and tags are no part of the profile. */
+/** Whether an event is about contact data, traits or consents, which `decideProfile` handles. Notes and tags are not. */
 export function isStated(event: { type: string }): boolean {
   return isAboutProfile(event) || isAboutTraits(event) || isAboutConsent(event);
 }
 
-/** Folds the profile and the consents. A lookup would lack the events that are planned but not written. */
+/**
+ * Folds the profile and the consents from events. Unlike the node's state, this can include events that are only
+ * planned.
+ */
 export function profileStateOf(events: readonly StoredEvent[]): CustomerState {
   return events
     .filter(isStated)
@@ -91,7 +94,7 @@ export function fieldOf({ data }: { data: unknown }, field: string): unknown {
   return Object(data)[field];
 }
 
-/** Returns the event that decides a fact: the newest by time, as in the built-in folds. */
+/** Returns the event whose value the built-in folds would keep: the newest by time. */
 export function deciding(events: readonly StoredEvent[]): StoredEvent | undefined {
   let newest: StoredEvent | undefined;
   for (const event of events) if (!isOutdated(event, newest?.occurredAtMs)) newest = event;
@@ -104,7 +107,10 @@ function isOfList(event: StoredEvent, row: ListRow): boolean {
   return name === list.name && source === list.source && repeat === list.repeat && hasNumberOf(event, row);
 }
 
-/** Older versions did not name the list in the metadata. */
+/**
+ * Whether an early release may have imported the event from this list. Those releases stored the source, but no list
+ * name.
+ */
 function isFirstRelease(event: StoredEvent, row: ListRow): boolean {
   const { metadata } = event;
   return (
@@ -115,13 +121,18 @@ function isFirstRelease(event: StoredEvent, row: ListRow): boolean {
   );
 }
 
-/** Corrections by older versions lack the list's metadata, but record what they corrected. */
+/**
+ * Whether a correction by an earlier release is about a list's row. It names no list, so the corrected event type must
+ * tell.
+ */
 function isAboutRow({ metadata }: StoredEvent): boolean {
   const [corrected] = [metadata[CORRECTED_TO_FIELD]].flat();
   return ['registered', 'note-added'].includes(Object(corrected).type);
 }
 
-/** Some exports of a list have customer numbers and some do not. */
+/**
+ * Whether the event and the row have the same customer number. A missing one matches any, because some exports lack it.
+ */
 function hasNumberOf({ metadata }: StoredEvent, row: ListRow): boolean {
   const [stored, number] = [metadata, row.metadata].map(storedNumber);
   return stored === undefined || number === undefined || stored === number;

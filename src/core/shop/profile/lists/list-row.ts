@@ -15,7 +15,7 @@ export interface RowEvent {
   readonly data: unknown;
   readonly metadata?: Record<string, unknown>;
   readonly occurredAtMs?: number;
-  /** Derived from the event's key in the mapping, if it has one. */
+  /** The append id that is derived from the event's `key` in the mapping, if it has one. */
   readonly appendId?: string;
 }
 
@@ -26,7 +26,7 @@ export interface ListName {
   readonly source?: string;
   /** 2 or more if the customer occurred earlier in the file. Set when the row is compared. */
   repeat?: number;
-  /** The value of `--as-of`. It is no part of the name. */
+  /** The value of `--as-of`. Exports with different dates are still the same list. */
   readonly asOfMs?: number;
 }
 
@@ -43,7 +43,7 @@ export interface ListRow {
   readonly refusedAtMs: ReadonlyMap<string, number>;
   /** Parts of the profile whose columns exist but are empty. */
   readonly blanks: readonly ('phone' | 'address')[];
-  /** Parts of the profile with a cell beyond the end of the row. They change no stored value. */
+  /** The profile fields whose cells are missing because the row is too short. They change no stored value. */
   readonly truncated: readonly string[];
   /** Whether the file has a column for the street. Without one, it cannot say that the street is gone. */
   readonly hasStreetColumn: boolean;
@@ -51,6 +51,6 @@ export interface ListRow {
   readonly hasAllTags: boolean;
   /** By trait: the text of a cell that was read as a number or a date. */
   readonly traitTexts?: ReadonlyMap<string, string>;
-  /** Whether an event was stored under one of the mapping's keys. */
+  /** Whether a stored event has an append id that this mapping derives from its keys. */
   hasKeyOf(event: StoredEvent): boolean;
 }

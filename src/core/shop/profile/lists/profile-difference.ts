@@ -66,7 +66,8 @@ export function contactOf(
 }
 
 /**
- * Decides on a row's value for one field or trait. `stands` means that the stored value takes precedence.
+ * Compares a row's value for one field or trait with the store. `kept` means that `--on-change skip` leaves the change
+ * out, and `stands` that another source's value takes precedence.
  * @param events the stored events that have the field
  */
 export function compareValue(
@@ -79,17 +80,18 @@ export function compareValue(
   if (isSame(value, own === undefined ? null : valueIn(own))) return 'same';
   const stored = deciding(events);
   const isOthers = stored !== undefined && !history.isOwn(stored);
-  // A dated row that has lost or was a repeat leaves no event, so a difference from `own` then proves no change.
+  // Protect a value from a program or a dated list. Also protect it if this list was ever imported with a date: such a
+  // row may have left no event, so `own` need not be what the list said last.
   const isProtected =
     isOthers && (!isFromTable(stored) || (listDateOf(stored) ?? history.latestDateMs) !== undefined);
   if (isOthers && (value === null || (isProtected && isSame(value, valueIn(stored))))) return 'same';
   if (onChange === 'skip') return 'kept';
-  // Earlier releases left partial addresses out, so a list's first one proves no change either.
+  // Earlier releases did not import partial addresses, so the first one from a list may be old and not a change.
   const isFirstPart = own === undefined && isOthers && hasEmptyPart(value) && !isSame(value, valueIn(stored));
   return (isProtected || isFirstPart) && onChange !== 'correct' ? 'stands' : 'change';
 }
 
-/** A shop's customer list has the current email address, while its orders have the address used at the time. */
+/** Replaces an email address that came from the same shop's orders. The shop's customer list has the current one. */
 function emailChange(registration: RowEvent, { row, history }: ComparedRow): RowEvent[] {
   const email = fieldOf(registration, 'email');
   const stored = deciding(

@@ -1,4 +1,7 @@
-/** A redacted value differs from its cell, so the next import of the list would take the cell for a change. */
+/**
+ * Keeps an import from undoing a redaction. The file still has the original value, which would otherwise look like a
+ * change.
+ */
 import { isSame } from '../../../../lib/is-same.js';
 import { ownField } from '../../../model/by-label.js';
 import { REDACTED } from '../../../redaction.js';
@@ -9,7 +12,7 @@ import { traitsIn } from './trait-difference.js';
 
 /** A value of a row that no stored event has, and that would replace one from the same list. */
 export interface ReplacedValue {
-  /** The place of its event in the row. */
+  /** The index of the value's event among the row's events. */
   readonly at: number;
   readonly field: string;
   readonly value: unknown;
@@ -20,10 +23,13 @@ export interface ReplacedValue {
 
 type Content = Pick<RowEvent, 'type' | 'data'>;
 
-/** The schemas of these fields refuse the default replacement. */
+/** A redaction of these fields leaves no recognisable marker, because their schemas refuse the default replacement. */
 const UNMARKED_FIELDS = ['email', 'phone', 'address'];
 
-/** @param isDated if so, the node decides on contact data and traits */
+/**
+ * Returns the row's values that may have been redacted in the store.
+ * @param isDated if true, only tags and notes are checked, because the node decides on contact data and traits
+ */
 export function replacedValues(
   events: readonly RowEvent[],
   history: ListHistory,
@@ -33,7 +39,8 @@ export function replacedValues(
   return events.flatMap((event, at) => {
     if (!kinds.includes(event.type)) return [];
     const isAlike = (other: Content) => event.type === (isAboutProfile(other) ? 'registered' : other.type);
-    // A row has many tags, and only the key shows which is which. A stated tag has no key, so it may be any of them.
+    // The append id shows which stored tag belongs to which of the row's. A tag from a statement has no such id, so it
+    // may be any.
     const mayBeTag = (other: StoredEvent) =>
       other.appendId === event.appendId || (!isDated && isStatedTag(other));
     const own = history.own.filter((other) => isAlike(other) && (event.type !== 'tagged' || mayBeTag(other)));
@@ -53,18 +60,22 @@ export function replacedValues(
             stored,
             isSuperseded: stored !== earlier.at(-1) && !isStatedTag(stored),
           }))
-          // A trait may change with every export, which would take too many questions to the node.
+          // Skip a trait's older values unless they are visibly redacted. There may be one per export, and each costs a
+          // check at the node.
           .filter((one) => !one.isSuperseded || !isAboutTraits(event) || isRedacted(one))
       );
     });
   });
 }
 
-/** Undefined if only the node can tell, because a redaction may have any replacement. */
+/**
+ * Whether the stored value was redacted. Undefined if only the node can tell, because a redaction may use any
+ * replacement.
+ */
 export function isRedacted({ stored, field }: ReplacedValue): boolean | undefined {
   const isMarked = (value: unknown) => JSON.stringify(value).includes(REDACTED);
   if (isMarked(valueIn(stored, field))) return true;
-  // The node knows only that the event was redacted, which a mark in another field explains.
+  // If another field has the marker, assume that only it was redacted. The node could not say which field it was.
   return isMarked(stored.data) && !UNMARKED_FIELDS.includes(field) ? false : undefined;
 }
 

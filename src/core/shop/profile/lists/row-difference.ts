@@ -50,7 +50,10 @@ export interface RowDifference {
   /** Events that are not written, each with the reason. */
   readonly skipped: [RowRemark, RowEvent][];
   readonly remarks: RowRemark[];
-  /** What only a node can decide, because it knows when each value was last stated. */
+  /**
+   * The part of the row that is sent to the node to decide, because only the node knows when each value was last
+   * stated.
+   */
   readonly statement?: ProfileStatement;
   /** The events that the statement's tags need, unless the node knows of a later statement. */
   readonly tagChanges?: readonly RowEvent[];

@@ -1,3 +1,4 @@
+/** Works out what a dated row has changed, or would change, for an import's summary and its dry run. */
 import { ownField } from '../../../model/by-label.js';
 import { eventTypeOf } from '../change.js';
 import { decideProfile, type ProfileDecision, type ProfileStatement } from '../decide.js';
@@ -8,12 +9,15 @@ import { fieldOf, profileStateOf } from './list-history.js';
 import type { RowEvent, StoredEvent } from './list-row.js';
 import { traitsIn } from './trait-difference.js';
 
-/** What became of one fact of a dated row. `takenBack` is a withdrawal or a deletion that ended something. */
+/** What became of one field of a dated row. `takenBack` means that it withdrew a consent or deleted a value. */
 export interface FactOutcome extends Fact {
   readonly fate: 'written' | 'takenBack' | 'givenAgain' | 'repeated' | 'outdated' | 'surplus';
 }
 
-/** Decides without the times of repeats, which only a node knows. So it may find more events than a node does. */
+/**
+ * Predicts the node's decision from the events alone. It lacks the times in `$profile`, so it may predict too many
+ * events.
+ */
 export function decideFromEvents(
   stored: readonly StoredEvent[],
   statement: ProfileStatement,

@@ -24,7 +24,7 @@ export function setsTraits(event: { data: unknown }): boolean {
   return Object.values(traitsIn(event)).some((value) => value !== null);
 }
 
-/** Compares each trait as a phone number is compared, and leaves out those for which the profile has no room. */
+/** Compares each trait by the rules for contact fields, and leaves out those for which the profile has no room. */
 export function compareTraits(compared: ComparedRow, difference: RowDifference): void {
   const stated = compared.events.find(isAboutTraits);
   if (stated === undefined) return;
@@ -57,8 +57,8 @@ export function compareTraits(compared: ComparedRow, difference: RowDifference):
 }
 
 /**
- * Replaces each trait that this list has stored as the text of its cell, because an earlier release could not read it, or
- * lacked an option. The new event has the time of the old one. A statement of that time would lose the tie to the text.
+ * Returns events for the traits that this list once stored as text, and that this import reads as numbers or dates.
+ * Each has the time of the old event. A statement with that time would not work, because text wins a tie.
  */
 export function rereadTraits({ events, row, history }: ComparedRow): RowEvent[] {
   const traits = traitsIn(events.find(isAboutTraits));
@@ -74,7 +74,7 @@ export function rereadTraits({ events, row, history }: ComparedRow): RowEvent[] 
   );
 }
 
-/** A list can gain a column, so any import may be the first of a trait. */
+/** Like `compareValue`, but returns `first` for a trait that this list adds, as when its export has gained a column. */
 function compareTrait([name, value]: Trait, events: readonly StoredEvent[], compared: ComparedRow) {
   const outcome = compareValue(value, events, (event) => traitsIn(event)[name], compared);
   if (value === null || events.some((event) => compared.history.isOwn(event))) return outcome;

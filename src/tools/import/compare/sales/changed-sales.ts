@@ -26,23 +26,27 @@ import {
 } from './sales-remarks.js';
 
 /**
- * - `accept`: the ledger takes the line's statement.
- * - `repeat`: the stored statement stays, and the ledger checks the sums.
- * - `defer`: the node refuses the line as changed, and it is corrected like any other event, at the end of the file.
+ * What to do with a line that its source has stated before. A `Fate` ends the line without a write.
+ * - `accept`: the line replaces the stored statement.
+ * - `repeat`: the stored statement stays, and the ledger only checks the sums.
+ * - `defer`: send the line as it is. The node refuses it as changed, and `--on-change` applies at the end of the file.
  */
 export type LineAction = 'accept' | 'repeat' | 'defer' | Fate;
 
-/** Applies `--on-change` to the lines about sales (docs/reference/import-orders.md). It matches nothing. */
+/** Applies `--on-change` to lines that the ledger has matched with a stored entry (docs/reference/import-orders.md). */
 export class ChangedSales {
   readonly #onChange: OnChange;
-  /** The lines that the file has changed. Its last version wins, so a later line may withdraw a change. */
+  /** The entries that this file changes. The file's last version of a line wins, so a later line may undo a change. */
   readonly #deferred = new Set<string>();
 
   constructor(onChange: OnChange) {
     this.#onChange = onChange;
   }
 
-  /** @param canRecount whether the cluster can correct an item count */
+  /**
+   * Decides what to do with a line that is stored already.
+   * @param canRecount whether the cluster can correct an item count
+   */
   actionFor(known: KnownLine, canRecount: () => boolean): LineAction {
     const { entry, record, line, append } = known;
     if (!isActive(entry) && entry.asOfMs === undefined) return 'accept';
@@ -65,20 +69,26 @@ export class ChangedSales {
     if (entry.kind === 'order') return this.#ofOrder(known, canRecount);
     if (!isKnownSource(source))
       return isSame(entry.line.data, line.data) ? this.#unchanged(known) : this.#changed(known);
-    // A cancellation follows its order, and an edit is reported when the order is compared.
+    // Never report a cancellation as changed. Its amount comes from the order, whose own line reports the edit.
     if (entry.kind === 'cancellation')
       return known.versions === undefined && !isActive(entry) ? 'accept' : 'repeat';
     return this.#ofMoney(known);
   }
 
-  /** A file may lack a refund only because it lacks the column. So it takes a stored one back only on request. */
+  /**
+   * Whether a record without a payment, refund or cancellation may undo the stored one. That needs `--on-change
+   * correct`, because the export may merely lack the column.
+   */
   allowsDenial(stored: LedgerEntry | undefined, record: SaleRecord, append: NumberedAppend): boolean {
     if (this.#onChange === 'correct' || stored === undefined || !isActive(stored)) return true;
     if (record.report.asOfMs! > (stored.asOfMs ?? 0)) record.remark(DENIAL_IGNORED, append, [stored.line]);
     return false;
   }
 
-  /** The dates decide which statement is in force. An edit of what a file has stated still needs the user's consent. */
+  /**
+   * Handles a line with `--as-of`. The later date wins, but changing an imported order still needs `--on-change
+   * correct`.
+   */
   #ofDated(known: KnownLine, asOfMs: number): LineAction {
     const { entry, line, record, summary } = known;
     const isOlder = entry.asOfMs !== undefined && asOfMs < entry.asOfMs;
@@ -107,7 +117,8 @@ export class ChangedSales {
       return 'repeat';
     }
     if (isKnown) reportMissing(known);
-    // Another source's items are no change of this file.
+    // Compare only with the items that this source has stored. Another source's items do not show that the file has
+    // changed.
     const items = summary.isSingleSource
       ? summary.items
       : entry.events.map(dataOf).findLast((one) => one.items)?.items;
@@ -141,7 +152,7 @@ export class ChangedSales {
     const { entry, line, summary, record, append } = known;
     const amount = moneyIn(line.data);
     if (isSame(entry.amount, amount)) return this.#unchanged(known);
-    // The payment of an edited order waits for the same decision as the order.
+    // If the file changes an order, `--on-change` must treat the order's payment in the same way.
     const isEdited =
       entry.kind === 'payment' && summary.order !== undefined && this.#deferred.has(nameOf(summary.order));
     if (amount === undefined || entry.amount === undefined) return this.#changed(known);
@@ -172,11 +183,15 @@ export class ChangedSales {
       : 'repeat';
   }
 
-  /** Only the ledger can compute the difference for a sale that has several sources. */
+  /**
+   * Handles a changed line. It is deferred only if its sale has one source. Otherwise the ledger must compute the
+   * difference.
+   */
   #changed(known: KnownLine): LineAction {
     this.#deferred.add(nameOf(known.entry));
     if (known.summary.isSingleSource) return 'defer';
-    // Redactions and stages change stored text. Here only the node could tell that from an edit, and no sum depends on it.
+    // If only text differs, treat the line as a repeat. A redaction or a stage may have changed the text, and no sum
+    // depends on it.
     const [last, now] = [dataOf(known.entry.line), dataOf(known.line)];
     const hasSameGoods = now.items === undefined || areSameGoods(known.summary.items, now.items);
     if (

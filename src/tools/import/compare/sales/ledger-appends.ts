@@ -1,4 +1,4 @@
-/** Gives the ledger's events the append ids by which later imports, also of earlier releases, recognise their line. */
+/** Wraps the ledger's events in appends. Their ids derive from the file's line, so that later imports recognise them. */
 import type { NewSaleEvent } from '../../../../core/shop/sales/report.js';
 import { quoteIn } from '../../../../core/shop/sales/stored-report.js';
 import { moneyIn } from '../../../../core/shop/sales/sums.js';
@@ -7,7 +7,7 @@ import type { OnChange } from '../../choices.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { newEventOf, type Versions } from './planned-stream.js';
 
-/** Returns the line's first append, or its next correction. */
+/** Returns the append for a line's events. It has the line's own id, or the next correction id if the line is stored. */
 export function appendFor(
   line: NumberedAppend,
   customerId: string,
@@ -30,7 +30,7 @@ export function appendFor(
   return events.some(corrects) ? { ...append, writtenAs: 'corrected' } : append;
 }
 
-/** If the ledger takes a line as it is, the line's own event is sent, so that the node recognises a repeat of it. */
+/** Sends the file's original event if the ledger has not altered it, so that the node recognises a later repeat. */
 export function asGiven(append: NumberedAppend, { events: [given] }: NumberedAppend): NumberedAppend {
   const { type, metadata, data } = append.events[0]!;
   const isAsStated =
@@ -40,7 +40,7 @@ export function asGiven(append: NumberedAppend, { events: [given] }: NumberedApp
   return isAsStated ? { ...append, events: [{ ...given!, ...(metadata && { metadata }) }] } : append;
 }
 
-/** Returns an append for events that a line causes, but that belong to other claims. */
+/** Returns an append for events that a line causes, but that belong to other entries. */
 export function extraAppend(
   line: NumberedAppend,
   customerId: string,

@@ -21,12 +21,12 @@ import { BUYER_ERASED, cannotCompareDates, ORDER_CANCELLED, ORDER_STAYS } from '
 
 const BATCH_ORDERS_MAX = 500;
 
-/** A file may have the shop's local time. Another shop's order with the same number is further away. */
+/** Orders with one number are the same if their times differ by at most this, which allows for any time zone. */
 const SAME_TIME_WITHIN_MS = 14 * 60 * 60_000;
 
 export interface LeftOutParts {
   readonly store: ImportStore;
-  /** Undefined in a dry run. */
+  /** The client that sends the cancellations. Undefined in a dry run. */
   readonly reports: Pick<Client, 'report'> | undefined;
   readonly callOptions: CallOptions;
   readonly streams: StoredStreams;
@@ -35,8 +35,8 @@ export interface LeftOutParts {
 }
 
 /**
- * Finds stored orders that the file lists as failed, deleted, lost or anonymised. A shop's dated file cancels the first two
- * with `--on-change correct`. The others are only reported.
+ * Finds stored orders that the file lists as failed, deleted, lost or anonymised. With `--as-of` and `--on-change
+ * correct`, a shop's failed and deleted orders are cancelled. In all other cases the import only warns.
  */
 export class LeftOutOrders {
   readonly #parts: LeftOutParts;

@@ -31,9 +31,9 @@ export interface Candidate {
   readonly buyer?: Buyer | undefined;
 }
 
-/** The buyers are described only if the file may give a sale to another one. */
+/** The customers who may hold a record's sale. The `buyer` fields are set only if the import may change a sale's buyer. */
 export interface Holders {
-  /** The customer that the record names. */
+  /** Describes the customer that the record names. */
   readonly buyer: Buyer | undefined;
   readonly candidates: readonly Candidate[];
 }
@@ -66,7 +66,8 @@ export class OtherHolders {
   async of(wanted: readonly Wanted[], mayMove: boolean): Promise<Holders[]> {
     if (this.#orders.isEmpty && this.#payments.isEmpty)
       return wanted.map(() => ({ buyer: undefined, candidates: [] }));
-    // An undated file of one's own may have millions of lines. Without tracking it is spared the search.
+    // Skip the search for an undated custom file, which may have millions of lines, unless tracking may have stored its
+    // orders.
     const isSearched = ({ report }: Wanted) => report.asOfMs !== undefined || isKnownSource(report.source);
     if (!wanted.every(isSearched)) this.#hasTracking ??= this.#findWriteKeys();
     const hasTracking = await this.#hasTracking;
@@ -109,7 +110,7 @@ export class OtherHolders {
     return await this.#allPayments;
   }
 
-  /** A cluster that is not upgraded lacks the index, and so may a user's own model. */
+  /** Builds the index `payment` in memory from all stored payments, for a cluster or a custom model that lacks it. */
   async #readAllPayments(): Promise<Map<string, readonly string[]>> {
     const customerIds = new Map<string, readonly string[]>();
     const types = REFERENCING_EVENTS.filter((type) => type.startsWith('payment-'));
@@ -130,7 +131,8 @@ export class OtherHolders {
     const [lookup] = await this.#store
       .getMany([customerId], { ...this.#callOptions, aggregate })
       .catch((thrown) => [{ status: 'failed', error: RingfoldError.from(thrown) }] as const);
-    // An account may lack the right to know. An older node lacks the aggregate.
+    // If the account may not read the write keys, assume that there are some. An older node without that aggregate has
+    // none.
     return lookup?.status === 'failed'
       ? lookup.error.code !== 'UNKNOWN_AGGREGATE'
       : lookup?.status === 'found';
@@ -143,7 +145,10 @@ export class OtherHolders {
   }
 }
 
-/** @param named what the record says about a customer who may not be stored yet */
+/**
+ * Collects the details that tell a buyer from others.
+ * @param named what the record says about the customer, who may not be stored yet
+ */
 function buyerOf(customerId: string, stored: Person | undefined, named?: NumberedAppend['person']): Buyer {
   const { customers = [], state } = stored ?? {};
   const claimed = customers.flatMap(({ identifiers }) => identifiers.filter(({ kind }) => kind === 'email'));
@@ -162,7 +167,7 @@ function buyerOf(customerId: string, stored: Person | undefined, named?: Numbere
   };
 }
 
-/** A node of an older release lacks the call. */
+/** Ignores the error of an older node that lacks the call, and throws any other. */
 export function unlessOlderNode(thrown: unknown): undefined {
   if (RingfoldError.from(thrown).code !== 'INVALID_CONFIGURATION') throw thrown;
 }

@@ -22,18 +22,21 @@ import type { WritePolicy } from '../comparison.js';
 import { itemsOf } from './order-items.js';
 import type { Versions } from './planned-stream.js';
 
-/** A line of the file whose source has stated the same fact before. */
+/** A line of the file, with the entry that its source has stored for it before. */
 export interface KnownLine {
   readonly append: NumberedAppend;
   readonly record: SaleRecord;
   readonly line: Line;
   readonly entry: LedgerEntry;
   readonly summary: SaleSummary;
-  /** Undefined if no file has stored the claim under the line's append id. */
+  /** The line's earlier imports. Undefined if nothing is stored under its append id, as when a webhook made the entry. */
   readonly versions: Versions | undefined;
 }
 
-/** Export lines, and appends with several events or an expected revision, are taken as they are. */
+/**
+ * Whether an append goes through the ledger. Lines of Ringfold's own exports and appends with several events do not.
+ * Nor do appends with an expected revision, except for orders with items.
+ */
 export function isSale(append: NumberedAppend): boolean {
   const { aggregate, events, exportedRevision, expected, row } = append;
   if (aggregate !== 'customer' || events.length !== 1 || exportedRevision !== undefined || row !== undefined)
@@ -41,7 +44,7 @@ export function isSale(append: NumberedAppend): boolean {
   return itemsOf(append) !== undefined || (expected === undefined && isStating(events[0]!.type));
 }
 
-/** Whether a line has the form of the built-in model, so that the ledger can append something else for it. */
+/** Whether a line's amount has the built-in model's form. Only then can the ledger compute differences for it. */
 export function isReadable({ type, data }: Line): boolean {
   const money = moneyIn(data);
   return (
@@ -63,15 +66,17 @@ export function lineOf({ appendId, events, formerData, internalId }: NumberedApp
   };
 }
 
-/** The lines of one order or charge. They may come in two batches, and some come again after a conflict. */
+/**
+ * Collects the lines of one order or charge. They may be split over two batches, or be compared again after a conflict.
+ */
 export class SaleRecord {
-  /** Lines that needed no append, because the event of the first line keeps their date. */
+  /** The lines that needed no append of their own, because the first line's event records their date. */
   embedded: readonly Line[] = [];
-  /** The fate of all further money of the record, because its order or payment waits for the user's decision. */
+  /** Set once the record's order or payment is refused. Its remaining payments and refunds then get the same result. */
   blockedBy: Fate | undefined;
-  /** An earlier release has misread the order's total, and so its payment too. */
+  /** Whether an earlier release has misread the order's total, and so its payment too. */
   isMisread = false;
-  /** Its total may include items that were removed. */
+  /** Whether the record's total may still include items that were removed from the order. */
   readonly hidesEdits: boolean;
   readonly report: Report;
   readonly #lines: Line[] = [];
@@ -84,7 +89,7 @@ export class SaleRecord {
     remarks: Remarks,
   ) {
     const source = sourceOf(first.events[0]!);
-    // For a file of events, `--source` only keeps equal lines apart.
+    // In an undated file of events, `--source` names no shop. It only gives equal lines of two files different ids.
     const isOfShop = shop !== '' && (first.recordTypes !== undefined || asOfMs !== undefined);
     this.report = {
       entrance: 'file',
@@ -98,14 +103,17 @@ export class SaleRecord {
     this.#remarks = remarks;
   }
 
-  /** Only a ready mapping promises that a record is one sale. Any other line is a report of its own. */
+  /**
+   * Returns the key that groups lines into sales. Only a vendor's built-in mapping guarantees that a record is one
+   * sale, so any other line stands alone.
+   */
   static keyOf(append: NumberedAppend): object {
     return append.person?.vendor !== undefined && isKnownSource(sourceOf(append.events[0]!))
       ? append.record
       : append;
   }
 
-  /** Returns the undated report of a ready mapping's record. */
+  /** Returns the lines of one vendor's record as a report without a date. */
   static reportOf(sales: readonly NumberedAppend[], shop: string): Report {
     return {
       entrance: 'file',

@@ -1,3 +1,7 @@
+/**
+ * The import's writer for sales. It follows `planSale` as a node does, but plans a whole batch before anything is sent.
+ * Each append is added to its planned stream at once, so later lines are decided as if it were stored.
+ */
 import { RingfoldError } from '../../../../core/errors.js';
 import { decide } from '../../../../core/shop/sales/decide.js';
 import {
@@ -44,24 +48,27 @@ import {
   WARNING_REMARKS,
 } from './sales-remarks.js';
 
-/** What the plans of one import share. */
+/** The settings and state that all batches of one import share. */
 export interface SalesContext {
   readonly policy: WritePolicy;
   readonly changes: ChangedSales;
   readonly probe: ModelProbe;
-  /** By claim and payer: the buyer who gets it. Batches run side by side, and two buyers may name one charge. */
+  /**
+   * The new holder of each moved entry, by entry id and old holder. Batches run concurrently, and must not move one
+   * charge to two customers.
+   */
   readonly buyers: Map<string, string>;
   readonly isMasked: boolean;
   readonly hasRetention: boolean;
 }
 
-/** The lines that a batch has of one record. */
+/** The lines of one record that are in the current batch. */
 export interface RecordPart extends Holders {
   readonly record: SaleRecord;
   readonly appends: readonly NumberedAppend[];
 }
 
-/** A line that goes to the ledger. */
+/** A line of the file that is passed to the ledger for a decision. */
 interface Submission {
   readonly append: NumberedAppend;
   readonly line: Line;
@@ -71,15 +78,18 @@ interface Submission {
 /** Asks the ledger about the records of one batch, and turns its decisions into appends. */
 export class SalesPlan {
   readonly decisions = new Map<NumberedAppend, Decision>();
-  /** The sales that go to another customer than their records name. */
+  /** The sales that are stored for someone else, each with the customer whom its record names. */
   readonly namedSales: { readonly customerId: string; readonly sale: string }[] = [];
   readonly #context: SalesContext;
   readonly #streams: ReadonlyMap<string, PlannedStream>;
   readonly #nowMs = Date.now();
-  /** Guesses wait for the end of the batch, so that none takes the partner of a proven match. */
+  /**
+   * Possible duplicates are decided at the end of the batch, so that none takes a payment that a later line provably
+   * matches.
+   */
   readonly #postponed: (() => void)[] = [];
 
-  /** @param streams by customer */
+  /** @param streams the planned stream of each customer that the batch may write to, by customer id */
   constructor(context: SalesContext, streams: ReadonlyMap<string, PlannedStream>) {
     this.#context = context;
     this.#streams = streams;
@@ -126,7 +136,7 @@ export class SalesPlan {
         record.remark(PAID_BY_OTHER_ID, { ...append, customerId: plan.customerId }, append.events);
   }
 
-  /** Decides on the lines whose money only looks like stored money. */
+  /** Ends the batch by deciding on the postponed lines, which may duplicate a stored payment or refund. */
   end(): void {
     for (const submit of this.#postponed) submit();
   }
@@ -154,7 +164,8 @@ export class SalesPlan {
       { customerId, report },
       main.append.isNamed ? (onOverlap ?? 'fail') : 'ignore',
     );
-    // After a removal, an import recognises its records only by their append ids. So even a mere repeat stores its id.
+    // Store the line's append id even if the line changes nothing. If the customer is removed, only that id lets a
+    // later import recognise the record and keep it out.
     const repeated =
       main.versions === undefined &&
       lines[0]!.events.length === 0 &&
@@ -185,7 +196,10 @@ export class SalesPlan {
     if (cause !== undefined) this.#addExtra(cause, customerId, rest.events);
   }
 
-  /** Returns undefined if the line's decision does not need the ledger. */
+  /**
+   * Prepares a line for the ledger. If the line can be decided without it, this records the decision and returns
+   * undefined.
+   */
   #submissionOf(record: SaleRecord, append: NumberedAppend, customerId: string): Submission | undefined {
     const stream = this.#streamOf(customerId);
     const settle = (decision: Decision) => void this.decisions.set(append, decision);
@@ -237,7 +251,8 @@ export class SalesPlan {
     const { events, refusal } = decision;
     const stream = this.#streamOf(customerId);
     const { source, asOfMs } = record.report;
-    // A user's own lines add up, so any number of them can be stored as they are.
+    // Undated lines of a custom file simply add up, so they can be stored as they are when a sale is too large to
+    // match.
     if (refusal?.reason === 'too-many' && !isKnownSource(source) && asOfMs === undefined) {
       this.#add(append, versions === undefined ? [stream.plan({ ...append, customerId })] : []);
       return;
@@ -334,7 +349,9 @@ function isHeld(stream: PlannedStream, append: NumberedAppend): boolean {
   return stream.ledger.index.withId(append.appendId).some(({ move }) => move !== 'out');
 }
 
-/** The node refuses the line as changed, and `--on-change` applies. */
+/**
+ * Gives an append the id of its stored version. If its content differs, the node refuses it, and `--on-change` applies.
+ */
 function underStoredId(append: NumberedAppend, { appendId }: Versions): NumberedAppend {
   return appendId === append.contentAppendId ? append : { ...append, appendId };
 }

@@ -1,3 +1,4 @@
+/** The notes about orders and payments in an import's summary. */
 import { RingfoldError } from '../../../../core/errors.js';
 import { ORDER_ITEMS_MAX } from '../../../../core/shop/customer-events.js';
 import type { LineDecision } from '../../../../core/shop/sales/decision.js';
@@ -225,7 +226,8 @@ export function remarksOn(
   const { type } = append.events[0]!;
   const isSharedMoney = type.startsWith('payment-') && matches.length > 0;
   const isTracked = matches.some(({ entrance }) => entrance === 'tracking');
-  // A line may also mend another fact of its order.
+  // The warning `mended` may be about another part of the order. Only a negative amount shows that money was counted
+  // twice.
   const takesMoneyBack = events.some(({ data }) => Object(data).amount?.amountMinor < 0);
   const wasCountedTwice = isSharedMoney && takesMoneyBack && warnings.has('mended');
   const remarks = Array.from(warnings, (code): [Remark, MoneyEvent[]?] => {

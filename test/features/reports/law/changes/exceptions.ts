@@ -114,7 +114,7 @@ export function lacksProof(sale: Sale): boolean {
   );
 }
 
-/** An import does not look again after its writes, so it may miss a writer for another buyer. The sale's next statement mends that. */
+/** An import does not look again after its writes, so it may miss a writer for another buyer. The sale's next statement repairs that. */
 export function mayMissEachOther({ changes }: Sale, racing: readonly { input: Input }[]): boolean {
   const hasImport = racing.length > 1 && racing.some(({ input }) => input.kind === 'file');
   return hasImport && (changes.includes('another buyer') || changes.includes('another payer'));

@@ -4,7 +4,7 @@
  */
 import type { Prng } from '../../../../../src/lib/prng.js';
 import { seededPrng } from '../../../../support/seeds.js';
-import { type Delivery, type Law, MENDING_ROUND, pickRounds, ROUNDS, roundsOf } from '../trial.js';
+import { type Delivery, type Law, pickRounds, REPAIR_ROUND, ROUNDS, roundsOf } from '../trial.js';
 import { type ChangesTrial, type Copy, check, FAULT_KINDS } from './check.js';
 import {
   csvHidesItems,
@@ -26,7 +26,7 @@ const COPIES = [
   { name: 'final state', ofOrder: finalOrder, ofCharge: finalCharge },
 ] as const;
 /** The round that an undated deletion ends. */
-const DELETION_ROUND = MENDING_ROUND - 1;
+const DELETION_ROUND = REPAIR_ROUND - 1;
 
 function trialOf(index: number): ChangesTrial {
   const random = seededPrng(4, index);
@@ -67,7 +67,7 @@ function plan(sale: Sale, all: Statement[], ofProvider: Statement[], random: Prn
   const roundsFor = (statement: Statement) => {
     if (statement === deletion) return roundsOf([DELETION_ROUND], random);
     const comesLast = isAfterDeletion(statement) || isOnlyExported(sale, statement, ofShop);
-    return roundsOf(comesLast ? [MENDING_ROUND] : rounds, random);
+    return roundsOf(comesLast ? [REPAIR_ROUND] : rounds, random);
   };
   const planned = [
     ...ofShop.flatMap((statement) => roundsFor(statement).map((round) => ({ ...statement, round }))),
@@ -83,7 +83,7 @@ function plan(sale: Sale, all: Statement[], ofProvider: Statement[], random: Prn
       (one) => namesBuyer(one) && !isAfterDeletion(one),
     );
     const latest = latestOf(naming);
-    if (latest) planned.push({ ...latest, round: deletion ? DELETION_ROUND : MENDING_ROUND });
+    if (latest) planned.push({ ...latest, round: deletion ? DELETION_ROUND : REPAIR_ROUND });
   }
   return planned.map(({ round, input }) => ({ round, input }));
 }

@@ -17,7 +17,7 @@ export async function defineSegments({ client }: TrackedShop): Promise<void> {
 
 /** Returns one sight for each trial. */
 export async function observe(shop: TrackedShop, trials: readonly Trial[]): Promise<Sight[]> {
-  // The list goes first, so that it cannot profit from anything that `person` mends.
+  // The list goes first, so that it cannot profit from anything that `person` repairs.
   const listed = (await membersOf(shop, MAILING_LIST)).flatMap(({ email }) => email?.toLowerCase() ?? []);
   const review = await collect(shop.client.identifiers.review());
   const exported = await exportedEvents(shop);

@@ -1,6 +1,6 @@
 /** Chooses the entrance and the rounds of each statement. */
 import type { Prng } from '../../../../../src/lib/prng.js';
-import { type Delivery, LATER_ROUNDS, MENDING_ROUND, pickRounds, ROUNDS, roundsOf } from '../trial.js';
+import { type Delivery, LATER_ROUNDS, pickRounds, REPAIR_ROUND, ROUNDS, roundsOf } from '../trial.js';
 import { CHANGED_MS, DAY_MS, type Statement } from './population.js';
 import { renderFile, renderLive } from './render.js';
 import type { Story } from './stories.js';
@@ -40,14 +40,14 @@ export class Plan {
       });
     for (const { statement, round } of planned)
       this.firstRounds.set(statement, Math.min(round, this.firstRounds.get(statement) ?? round));
-    // Writers who race for unlinked customers may miss each other. The next statements about the sale mend that.
+    // Writers who race for unlinked customers may miss each other. The next statements about the sale repair that.
     const racing = planned.filter(({ round }) => ROUNDS[round] === 'at once').map((one) => one.statement);
     const raced = [...new Set(racing)].filter(
       (one) => racing.filter((other) => isSameSale(one, other)).length > 1,
     );
     const deliveries = [
       ...planned.map(({ statement, round }) => this.#delivery(statement, round)),
-      ...raced.map((statement) => ({ round: MENDING_ROUND, input: renderLive(statement) })),
+      ...raced.map((statement) => ({ round: REPAIR_ROUND, input: renderLive(statement) })),
     ];
     return isInOrder ? deliveries : random.shuffled(deliveries);
   }

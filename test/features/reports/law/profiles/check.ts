@@ -43,7 +43,7 @@ export async function defineSegments({ client }: TrackedShop): Promise<void> {
 }
 
 export async function check(shop: TrackedShop, trials: readonly ProfileTrial[]): Promise<void> {
-  // These readers go first, so that they cannot profit from anything that `person` mends.
+  // These readers go first, so that they cannot profit from anything that `person` repairs.
   const [mailingList, pros] = await Promise.all([membersOf(shop, 'mailing-list'), membersOf(shop, 'pro')]);
   const rows = await customerRows(shop);
   for (const trial of trials) {

@@ -64,7 +64,7 @@ function winnersOf(stated: readonly StatedValue[]): Record<string, unknown> {
   );
 }
 
-/** The later claim wins. In a tie, a withdrawal or deletion does, and then the greater value. */
+/** The later statement wins. In a tie, a withdrawal or deletion does, and then the greater value. */
 function beats(one: StatedValue, other: StatedValue): boolean {
   if (one.atMs !== other.atMs) return one.atMs > other.atMs;
   if (one.value === null || other.value === null) return other.value !== null;

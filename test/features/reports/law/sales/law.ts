@@ -1,5 +1,5 @@
 import { seededPrng } from '../../../../support/seeds.js';
-import { type Law, MENDING_ROUND, pickRounds, ROUNDS, roundsOf } from '../trial.js';
+import { type Law, pickRounds, REPAIR_ROUND, ROUNDS, roundsOf } from '../trial.js';
 import { check, defineSegments, personsOf, type SalesTrial } from './check.js';
 import { generateHistory } from './generate-history.js';
 import { END_MS, type History, isPaidByStranger } from './history.js';
@@ -22,14 +22,14 @@ function trialOf(index: number): SalesTrial {
   const planned = statements.flatMap((statement) =>
     roundsOf(rounds, random).map((round) => ({ round, statement })),
   );
-  // Writers who race for unlinked customers may miss each other. The next report of the order mends that.
+  // Writers who race for unlinked customers may miss each other. The next report of the order repairs that.
   for (const order of history.orders.filter(isPaidByStranger)) {
     const own = planned.filter(({ statement }) => statement.order === order);
     const racing = own.filter(({ round }) => ROUNDS[round] === 'at once').map(({ round }) => round);
     const last =
       own.find(({ statement }) => statement.asOfMs === END_MS && !('charge' in statement)) ??
       own.findLast(({ statement }) => statement.kind === 'shop-webhook');
-    if (last && new Set(racing).size < racing.length) planned.push({ ...last, round: MENDING_ROUND });
+    if (last && new Set(racing).size < racing.length) planned.push({ ...last, round: REPAIR_ROUND });
   }
   const importOptions = canIdentify(history) && random.chance(0.5) ? ['--identify'] : [];
   const deliveries = random.shuffled([
