@@ -83,6 +83,7 @@ class CallGraph {
     const visit = (node: ast.Node, start: ast.Node): void => {
       if (ast.isTypeNode(node) || ast.isImportDeclaration(node) || ast.isInterfaceDeclaration(node)) return;
       if (node !== start && !ast.isSourceFile(start) && this.#methods.has(node)) return;
+      if (isKindOfOwnerCall(node)) calls.add(node.text);
       for (const { name, declarations } of this.#symbolsUsedBy(node))
         for (const declaration of declarations) {
           if (isRowOfTable(name, declaration)) calls.add(name);
@@ -182,6 +183,13 @@ function isIn(file: string, paths: readonly string[]): boolean {
 /** The types of the dispatcher's calls and of the gRPC services are mapped from the rows, and keep their declarations. */
 function isRowOfTable(name: string, { kind, path }: NodeHandle): name is CallName {
   return Object.hasOwn(CALLS, name) && kind === ast.SyntaxKind.PropertyAssignment && isIn(path, ['src/api/']);
+}
+
+/** `callOwner` takes the name of a row as a text. */
+function isKindOfOwnerCall(node: ast.Node): node is ast.StringLiteral & { text: CallName } {
+  if (!ast.isStringLiteral(node) || !ast.isCallExpression(node.parent)) return false;
+  const callee = node.parent.expression;
+  return isName(callee) && callee.text === 'callOwner' && Object.hasOwn(CALLS, node.text);
 }
 
 function declarationsIn(statement: ast.Node): readonly ast.Node[] {

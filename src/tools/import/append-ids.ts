@@ -47,7 +47,10 @@ export class AppendIds {
   }
 }
 
-/** The id of the nth append that follows from another one: a correction, a repeat after a removal, a change in a list, or a mend. */
+/**
+ * Returns the id of the nth append that follows from a line: its correction, its restoration after a removal, a change in
+ * its list, or an adjustment of other sales (`mend`). The purpose is part of the id, so its spelling must not change.
+ */
 export function followingId(
   appendId: string,
   purpose: 'correction' | 'restored' | 'list' | 'mend',

@@ -1,3 +1,15 @@
+/**
+ * An import streams a file through five stages, each in its own directory: `read` turns lines into appends, `resolve` chooses
+ * their customers, `compare` finds what the store lacks, `write` sends that, and `report` sums up. It runs in the command and
+ * uses only the public client. A dry run is the same code on a store that writes nothing.
+ *
+ * Invariants:
+ * - Importing a file again changes nothing, because each append id is derived from its line (append-ids.ts). These ids are a
+ *   stored format.
+ * - A customer's appends are written in the order of the file.
+ * - A removed person stays removed, unless the user asks for `--on-removed restore` or the record is new.
+ * - A stage changes only its own result. Any stage can refuse a line, through `BadLines`.
+ */
 import { resolve } from 'node:path';
 import type { Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';

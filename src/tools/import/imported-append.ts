@@ -34,7 +34,7 @@ export interface ImportedAppend extends Pick<AppendItem, 'customerId' | 'expecte
   formerData?: () => unknown;
   /** The shop's internal id of the order. */
   internalId?: string;
-  /** The record's own date, if it is an entry of a log. */
+  /** When the record was written, if the file is a log, such as one of a vendor's webhook events. */
   statedAtMs?: number;
   /** The types of all events that its record produced. */
   recordTypes?: readonly string[];

@@ -10,7 +10,7 @@ import { moneyOf } from '../../../src/sources/minor-units.js';
 import type { DecimalSign } from '../../../src/sources/notation.js';
 import type { NumberedAppend } from '../../../src/tools/import/imported-append.js';
 import { explained } from '../../../src/tools/import/write/values/explain-refusal.js';
-import { looksOdd, mendedData } from '../../../src/tools/import/write/values/mend-values.js';
+import { looksOdd, repairedData } from '../../../src/tools/import/write/values/mend-values.js';
 
 const minorOf = (text: string, currency: string, sign?: DecimalSign) =>
   moneyOf(new Big(parseDecimal(text, decimalsOf(currency)!, sign)), currency).amountMinor;
@@ -167,8 +167,8 @@ describe('values of events', () => {
       { orderId: 88, itemCount: '2', total: { amountMinor: ' 990', currency: 'chf' } },
       { orderId: '88', itemCount: 2, total: { amountMinor: 990, currency: 'CHF' } },
     ],
-  ])('of %s are put into the form of the model', (type, data, mended) => {
-    expect(mendedData(type, data)).toEqual(mended);
+  ])('of %s are put into the form of the model', (type, data, repaired) => {
+    expect(repairedData(type, data)).toEqual(repaired);
   });
 
   it.each([
@@ -180,7 +180,7 @@ describe('values of events', () => {
     ['registered', { nickname: 'Ida' }],
     ['visited', { page: '' }],
   ])('of %s stay as they are: %j', (type, data) => {
-    expect(mendedData(type, data)).toBeUndefined();
+    expect(repairedData(type, data)).toBeUndefined();
   });
 
   it('know countries by code and by name', () => {
@@ -223,7 +223,7 @@ describe('values of events', () => {
     [{ items: [{ quantity: '2' }] }, true],
     [{ total: { amountMinor: '5' } }, true],
     [{ total: { amountMinor: 5, currency: 'EUR' }, notes: ['gift'] }, false],
-  ])('in %j may need mending: %s', (data, isOdd) => {
+  ])('in %j may need a repair: %s', (data, isOdd) => {
     expect(looksOdd(data)).toBe(isOdd);
   });
 });

@@ -27,8 +27,8 @@ const MISREAD_STAYS: Remark = {
 };
 
 /**
- * Compares named lines with the events recorded under their names. Corrections wait for the end of the file, because
- * the last version of an event in the file wins.
+ * Applies `--on-change` to lines whose key was imported before with other content. Corrections wait for the end of the file,
+ * because the last version of an event in the file wins.
  */
 export class ChangedLines {
   readonly #recorded: RecordedStatements;
@@ -69,12 +69,12 @@ export class ChangedLines {
       }
     }
     const recorded = await mapInBatches(toCompare, AT_ONCE_MAX, async ([append, firstRevision]) => {
-      const { statements } = await this.#recorded.read(append, firstRevision);
-      return { append, firstRevision, statements };
+      const { contents } = await this.#recorded.read(append, firstRevision);
+      return { append, firstRevision, contents };
     });
     // Keep the order of the file, because the last version wins.
-    for (const { append, firstRevision, statements } of recorded.sort(byLine)) {
-      fates.set(append, this.#judge(append, firstRevision, statements));
+    for (const { append, firstRevision, contents } of recorded.sort(byLine)) {
+      fates.set(append, this.#judge(append, firstRevision, contents));
     }
     if (this.#waiting.size > WAITING_MAX) {
       for (const [append, fate] of await this.correctAll()) fates.set(append, fate);
@@ -91,16 +91,16 @@ export class ChangedLines {
     return fates;
   }
 
-  #judge(append: NumberedAppend, firstRevision: bigint, statements: readonly Statement[]): Fate {
-    const difference = changeOf(statements, append.events);
+  #judge(append: NumberedAppend, firstRevision: bigint, contents: readonly Statement[]): Fate {
+    const difference = changeOf(contents, append.events);
     if (difference === undefined) {
       this.#waiting.delete(nameOf(append));
       return 'repeated';
     }
     if (this.#onChange === 'skip') return 'changed';
     if (this.#onChange === 'fail') {
-      if (!wasMisread(statements, append)) return changedError(difference);
-      if (correctionsOf(statements, append) === undefined) {
+      if (!wasMisread(contents, append)) return changedError(difference);
+      if (correctionsOf(contents, append) === undefined) {
         this.#remarks.add(MISREAD_STAYS, append);
         return 'changed';
       }
@@ -112,9 +112,9 @@ export class ChangedLines {
   async #correct(append: NumberedAppend, firstRevision: bigint): Promise<Fate> {
     try {
       const recorded = await this.#recorded.read(append, firstRevision);
-      const difference = changeOf(recorded.statements, append.events);
+      const difference = changeOf(recorded.contents, append.events);
       if (difference === undefined) return 'repeated';
-      const events = correctionsOf(recorded.statements, append);
+      const events = correctionsOf(recorded.contents, append);
       if (events === undefined) {
         const advice = 'append what is right yourself, or keep what was recorded with --on-change skip';
         const message = `it has changed, and no event corrects that: ${difference}; ${advice}`;

@@ -8,7 +8,7 @@ export class CompareResult {
   readonly remarks = new Remarks();
   /** The events of list rows that need no append. */
   readonly unsent = new FateCounts();
-  /** Not written, for a reason that one of the remarks gives. */
+  /** Counts the events that were left out on purpose. A remark gives the reason for each. */
   skippedEvents = 0;
 
   skip(remark: Remark, append: NumberedAppend): void {

@@ -1,3 +1,12 @@
+/**
+ * Append ids only show whether a line was imported before. A row of a list or an order may also repeat or contradict what a
+ * webhook, a program or another file has stored. So a comparison reads the streams of a batch, and replaces each such line by
+ * the appends that the store lacks.
+ *
+ * A comparison writes no events. It plans them on a `StreamOverlay`, so that each line sees the lines before it. An append that
+ * depends on what was read expects that revision. If another writer was faster, the line is compared again, so a comparison
+ * must not count a line twice.
+ */
 import type { OnChange, OnOverlap, OnRemoved } from '../choices.js';
 import type { Fate } from '../fate.js';
 import type { NumberedAppend } from '../imported-append.js';

@@ -8,10 +8,10 @@ import { firstRevisionOf } from '../imported-append.js';
 import type { GuardedWrites } from '../write/guarded-writes.js';
 import { type Statement, withoutItems } from './event-difference.js';
 
-/** The stored version of a named append. */
+/** The latest stored version of a line that has a key. */
 export interface Recorded {
   /** The content of its events, including corrections. */
-  readonly statements: readonly Statement[];
+  readonly contents: readonly Statement[];
   readonly corrections: number;
 }
 
@@ -21,7 +21,7 @@ export interface Recorded {
  */
 const CORRECTIONS_MAX = 1000;
 
-/** Reads and corrects the events that earlier imports wrote under the names that a file uses again. */
+/** Reads and corrects the events that earlier imports wrote under the keys that a file uses again. */
 export class RecordedStatements {
   readonly #writes: GuardedWrites;
   readonly #client: ImportStore;
@@ -45,10 +45,10 @@ export class RecordedStatements {
     }
     const events = await this.#eventsFrom(append, last ?? firstRevision);
     const corrected = last === undefined ? undefined : events[0]?.metadata[CORRECTED_TO_FIELD];
-    return { statements: (corrected as Statement[] | undefined) ?? events, corrections };
+    return { contents: (corrected as Statement[] | undefined) ?? events, corrections };
   }
 
-  /** Returns the appends that were corrected after their first version, which matches the file, was stored. */
+  /** Returns the appends that have a stored correction. Such a line may equal its first version and still be a change. */
   async correctedAmong<Append extends ImportedAppend>(appends: readonly Append[]): Promise<Set<Append>> {
     const revisions = await this.#findCorrections(appends, 1);
     return new Set(appends.filter((_, at) => revisions[at] !== undefined));

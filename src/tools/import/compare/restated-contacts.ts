@@ -30,7 +30,7 @@ export function mayOverrideStatement(
   if (person?.vendor === undefined || row !== undefined || !CONTACT_TYPES.includes(event?.type ?? ''))
     return false;
   const [field, value] = Object.entries(Object(event!.data))[0] ?? [''];
-  // An import derives its append ids, and a statement has none of that form.
+  // Events of statements are recognised by their append ids, which are not derived like those of an import.
   return (
     isLinked ||
     stored.some(

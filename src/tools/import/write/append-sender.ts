@@ -42,7 +42,7 @@ export class AppendSender implements ImportTarget {
 
   /** Ignores appends after a line that stops the import. */
   add(append: NumberedAppend): Promise<void> | undefined {
-    // A removed customer has a hash but may have no id.
+    // An export names a removed customer by its hash, and may lack its id.
     const hash = append.stored?.customerHash ?? customerHash('', append.customerId);
     return this.#lanes[hash % LANE_COUNT]!.add(append);
   }
@@ -63,7 +63,7 @@ export class AppendSender implements ImportTarget {
   }
 
   async #send(batch: readonly NumberedAppend[]): Promise<void> {
-    // A restated contact goes last, because its first statement may be in this batch.
+    // A repeated name or email address is compared last, because its first occurrence may be in this batch.
     this.#count(await this.#writer.write(batch.filter((append) => !isRestatedContact(append))));
     const restated = batch.filter(isRestatedContact);
     const unchanged = await storedUnchanged(restated, this.#writer.streams);

@@ -1,3 +1,15 @@
+/**
+ * The write stage. `AppendSender` divides a file's appends among lanes, and hands this class one batch of a lane at a time.
+ * A batch takes these steps:
+ *
+ * 1. Lines of an export are restored unchanged.
+ * 2. Values that the model refuses are repaired or left out (values/).
+ * 3. The lines are compared with the store, and the resulting appends are sent. After a conflict, this step repeats.
+ * 4. The node decides on the dated statements of list rows.
+ *
+ * Each write goes through `GuardedWrites`, so a person who is removed during the import does not come back. All appends of a
+ * customer share a lane, which keeps their order.
+ */
 import type { CallOptions } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { groupBy } from '../../../lib/group-by.js';
@@ -17,20 +29,19 @@ import { GuardedWrites, type PeopleChecks } from './guarded-writes.js';
 import { RefusedOrders, withdrawalsLeftBy } from './rule-refusals.js';
 import { StatementWriter } from './statement-writer.js';
 import { StoredAppends } from './stored-appends.js';
-import { SideFieldMender } from './values/side-field-mender.js';
-import { ValueMender } from './values/value-mender.js';
+import { SideFieldRepairer } from './values/side-field-mender.js';
+import { ValueRepairer } from './values/value-mender.js';
 
-/** Rounds in a row that may finish no append, because other writers keep changing the streams. */
+/** After this many rounds in a row without progress, the appends that still conflict become bad lines. */
 const COMPARISONS_MAX = 20;
-/** Enough for the lines of one order. */
+/** A retry sends at least this many appends of a stream, so that the lines of one order stay together. */
 const RETRIED_APPENDS_MIN = 4;
 
-/** Writes appends, and decides what to do with the ones that the store already knows. */
 export class AppendWriter {
   readonly streams: StoredStreams;
   readonly #people: PeopleChecks | undefined;
-  readonly #mender: ValueMender;
-  readonly #sideFields: SideFieldMender;
+  readonly #repairer: ValueRepairer;
+  readonly #sideFields: SideFieldRepairer;
   readonly #writer: DeduplicatingWriter;
   readonly #changedLines: ChangedLines;
   readonly #storedAppends: StoredAppends;
@@ -54,8 +65,8 @@ export class AppendWriter {
     this.#people = people;
     this.#changedLines = changedLines;
     this.#storedAppends = new StoredAppends(writes);
-    this.#mender = new ValueMender(store, callOptions);
-    this.#sideFields = new SideFieldMender(store, callOptions, compared);
+    this.#repairer = new ValueRepairer(store, callOptions);
+    this.#sideFields = new SideFieldRepairer(store, callOptions, compared);
     this.#writer = new DeduplicatingWriter({ store, callOptions, policy, writes, streams, changedLines });
     this.#lists = new ListComparison(store, callOptions, policy, compared);
     this.#statements = new StatementWriter(writes, streams, compared);
@@ -68,8 +79,8 @@ export class AppendWriter {
     const others = batch.filter((append) => !fates.has(append) && hasContent(append));
     const removed = [...fates].filter(([, fate]) => fate === 'removed').map(([append]) => append);
     await this.#writer.applyOnRemoved(removed, fates);
-    await this.#mender.mend(others);
-    await this.#sideFields.mend(others);
+    await this.#repairer.repair(others);
+    await this.#sideFields.repair(others);
     let left: readonly NumberedAppend[] = others.filter(hasContent);
     const written = new Set<NumberedAppend>();
     let perStreamMax = left.length;
@@ -126,7 +137,7 @@ export class AppendWriter {
       const fate = outcomes.get(append)!;
       const original = originals.get(append);
       const code = fate instanceof RingfoldError ? fate.code : undefined;
-      // Another list may have taken a key that was free.
+      // A concurrent import of another list may have used this append id since the comparison.
       const isIdTaken = code === 'APPEND_ID_REUSED' && original?.row !== undefined;
       const isRepeatable = mayRepeat && original !== undefined && original.expected === undefined;
       if (isRepeatable && (code === 'REVISION_CONFLICT' || isIdTaken)) {

@@ -31,7 +31,7 @@ export class GuardedWrites {
   readonly #people: PeopleChecks | undefined;
   #hasGuards: Promise<boolean> | undefined;
 
-  /** @param people undefined: nothing is guarded */
+  /** @param people if undefined, the writes have no guards */
   constructor(store: ImportStore, callOptions: CallOptions, people: PeopleChecks | undefined) {
     this.#store = store;
     this.#callOptions = callOptions;
@@ -48,7 +48,7 @@ export class GuardedWrites {
     );
   }
 
-  /** @param lines of an export */
+  /** Restores the lines of an export. */
   restore(lines: readonly NumberedAppend[]): Promise<RestoreOutcome[]> {
     const guarded = ({ at, notRemovedAfter }: Attempt) => {
       const history = lines[at]!.stored!;
@@ -70,7 +70,10 @@ export class GuardedWrites {
     return outcome!;
   }
 
-  /** The stages have checked the records for the first attempt. @param failureIn default: the outcome is the failure */
+  /**
+   * The first attempt needs no check for removed persons, because the resolve stage has made it.
+   * @param failureIn returns the error in an outcome; by default the outcome itself is the error
+   */
   async #send<Outcome>(
     appends: readonly NumberedAppend[],
     send: (attempts: readonly Attempt[]) => Promise<Outcome[]>,

@@ -7,8 +7,8 @@ import type { Fates } from '../fate.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
 
 /**
- * Keeps out the payments, refunds and cancellations of a record whose order a rule has refused. They expect the order's
- * revision, so they fail with it, and only must not be sent again.
+ * Keeps out the payments, refunds and cancellations of a record whose order a rule has refused. They expect the revision
+ * that the order would have had, so their first attempt fails too. This class keeps them from being retried.
  */
 export class RefusedOrders {
   readonly #records = new WeakSet<SourceRecord>();
@@ -18,7 +18,7 @@ export class RefusedOrders {
       if (isRuleError(fate) && fate.details.eventType === 'order-placed') this.#records.add(record);
   }
 
-  /** The refusal has made the whole record a bad line already. */
+  /** An excluded append needs no fate, because its record is already a bad line. */
   excludes(append: NumberedAppend): boolean {
     return this.#records.has(append.record) && isSale(append);
   }

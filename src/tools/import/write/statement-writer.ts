@@ -43,7 +43,7 @@ export class StatementWriter {
     this.#result = result;
   }
 
-  /** @param fates has those of the rows' appends, and gets those of the statements' events */
+  /** @param fates holds the fates of the rows' appends; the fates of the statements are added to it */
   async write(statements: readonly RowStatement[], fates: Fates): Promise<void> {
     if (statements.length === 0) return;
     const streams = await this.#streams.read(statements.map(({ append }) => append));
@@ -69,7 +69,10 @@ export class StatementWriter {
     });
   }
 
-  /** Sends an empty statement after orders whose contact data may be outdated. The node then restores the later values. */
+  /**
+   * An old order may have overwritten a newer name or email address. This sends an empty statement for such a customer,
+   * which makes the node store the newer value again.
+   */
   async restoreAfter(fates: Fates, identities: Identities | undefined): Promise<void> {
     const doubtful = [...fates].flatMap(([append, fate]) =>
       fate === 'written' &&
@@ -149,7 +152,7 @@ export class StatementWriter {
   }
 }
 
-/** A row that is bad, or was erased before its customer returned, states only its withdrawals. */
+/** Returns what to send for a row. If the row is bad, or its registration was removed, only its withdrawals are sent. */
 function usablePart(row: RowStatement, fates: Fates, isRemoved: boolean): RowStatement | undefined {
   const errors = row.sent.map((append) => fates.get(append)).filter((fate) => fate instanceof RingfoldError);
   const registration = row.sent.find(isRegistration);

@@ -23,10 +23,11 @@ export class StoredAppends {
     const outcomes = this.#isUnderstood ? await this.#writes.restore(stored) : [];
     for (const [at, append] of stored.entries()) {
       const outcome = outcomes[at];
-      // There is no fallback to an append for a value, or for an event whose predecessors survive only as a state.
+      // A plain append cannot replace the restore of a value, or of the first event of a truncated stream.
       const { values, events } = append.stored!;
-      const isLone = values !== undefined || events.some(({ stateBefore }) => stateBefore !== undefined);
-      if (outcome === undefined || (isTooNew(outcome) && !isLone)) this.#isUnderstood = false;
+      const needsRestore =
+        values !== undefined || events.some(({ stateBefore }) => stateBefore !== undefined);
+      if (outcome === undefined || (isTooNew(outcome) && !needsRestore)) this.#isUnderstood = false;
       else fates.set(append, fateOf(outcome));
     }
     return fates;

@@ -1,3 +1,10 @@
+/**
+ * A row of a customer list describes a state, and the store holds events. This directory turns the row into the events that
+ * make up the difference. The rules are pure, and live in core/shop/profile/lists; the code here fetches what they need.
+ *
+ * An undated row is compared here with the customer's events. A dated row (`--as-of`) becomes a statement, which the node
+ * weighs against the times that it has stored. Either way, an old list must not undo a withdrawal or a removal.
+ */
 import type { CallOptions } from '../../../../client/types.js';
 import { customerEvents } from '../../../../core/shop/customer-events.js';
 import {
@@ -69,7 +76,7 @@ export class ListComparison implements Comparison {
       if (events.length > 0) histories.set(append, new ListHistory(events.map(storedEventOf), append.row!));
     }
     const redacted = await findRedacted(this.#store, this.#callOptions, histories, isDated);
-    // For a dated row, the writer of statements does this.
+    // For dated rows, `StatementWriter` leaves out what a removal has erased.
     const erased = new Set(isDated ? [] : await this.#erasedBeforeReturn(histories));
     const overlays = new Map<string, StreamOverlay>();
     for (const append of rows) {
@@ -82,8 +89,8 @@ export class ListComparison implements Comparison {
       const row = isDated ? datedRow(append.row!, this.#policy.asOfMs!) : append.row!;
       const history = new ListHistory(events.map(storedEventOf), row);
       const replaced = redacted.get(append) ?? [];
-      const standing = replaced.filter(({ isSuperseded }) => !isSuperseded);
-      const stated = withStoredValues(rowEventsOf(append), standing).map((event) =>
+      const stillRedacted = replaced.filter(({ isSuperseded }) => !isSuperseded);
+      const stated = withStoredValues(rowEventsOf(append), stillRedacted).map((event) =>
         withoutKnownAddress(event, row, history),
       );
       const withheld = erased.has(append) ? stated.filter((event) => mayBeErased(event, history)) : [];
@@ -97,8 +104,8 @@ export class ListComparison implements Comparison {
         ? compareDatedRow(compared, this.#policy.asOfMs!, Date.now(), statesTags)
         : await this.#compareUndated(append, compared);
       for (const event of withheld) difference.skipped.push(['erased-row', event]);
-      if (standing.length > 0) difference.remarks.push('redaction-stands');
-      if (replaced.length > standing.length && difference.changes.length > 0)
+      if (stillRedacted.length > 0) difference.remarks.push('redaction-stands');
+      if (replaced.length > stillRedacted.length && difference.changes.length > 0)
         difference.remarks.push('may-undo-redaction');
       if (stream === undefined) difference.remarks.push('not-compared');
       const sent = rowAppends(append, compared, difference, events);
@@ -192,17 +199,17 @@ export class ListComparison implements Comparison {
   }
 }
 
-/** A refusal has no event, so its purpose was not mended like that of a yes. */
+/** Adds the date. It also normalises the purposes of refusals, which have no event whose values could be repaired. */
 function datedRow(row: ListRow, asOfMs: number): ListRow {
   const { purpose: label } = customerEvents.consentWithdrawn.shape;
-  const mended = <Value>(byPurpose: ReadonlyMap<string, Value>) =>
+  const repaired = <Value>(byPurpose: ReadonlyMap<string, Value>) =>
     new Map(
       [...byPurpose].map(([purpose, value]) => [label.safeParse(purpose).data ?? labelOf(purpose), value]),
     );
   return {
     ...row,
     list: { ...row.list, asOfMs },
-    refusals: mended(row.refusals),
-    refusedAtMs: mended(row.refusedAtMs),
+    refusals: repaired(row.refusals),
+    refusedAtMs: repaired(row.refusedAtMs),
   };
 }

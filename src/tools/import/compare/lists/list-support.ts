@@ -7,7 +7,7 @@ import type { NumberedAppend } from '../../imported-append.js';
 import { ModelProbe } from '../sales/model-probe.js';
 import { reportOf } from './row-statement.js';
 
-/** The id of a row's customer may be invalid, and the answers are about the cluster. */
+/** The checks use this made-up customer, because a row's own customer id may be invalid. */
 const ANY_CUSTOMER = 'dry-run';
 
 /** Asks once what the cluster can store of a list, with calls that write nothing. */
@@ -40,7 +40,7 @@ export class ListSupport {
     return this.#hasStatements;
   }
 
-  /** Whether the node decides on the tags of a dated list. Ask only if it has statements. */
+  /** Whether the node decides on the tags of a dated list. Call it only if `hasStatements` is true. */
   takesTags(): Promise<boolean> {
     this.#takesTags ??= this.#askForTags();
     return this.#takesTags;
@@ -57,7 +57,7 @@ export class ListSupport {
       );
       return true;
     } catch (thrown) {
-      // An earlier release does not know the field, and an account may have the right for only one of the two events.
+      // An earlier release does not know the field, and an account may have the right for only one of `tagged` and `untagged`.
       if (['INVALID_ARGUMENT', 'PERMISSION_DENIED'].includes(RingfoldError.from(thrown).code)) return false;
       throw thrown;
     }

@@ -14,7 +14,7 @@ export interface RowStatement {
   readonly sent: readonly NumberedAppend[];
 }
 
-/** The mapping's own `source`, which is in the metadata, takes precedence. */
+/** The default source of a statement. A `source` that the mapping puts into the metadata takes precedence. */
 const SOURCE = 'import';
 
 export function reportOf(

@@ -30,7 +30,7 @@ export async function unstorableItems(
   await probe.learn(orders[0]!);
   const support = probe.supportOf('order-placed');
   if (support === 'yes') return unstorable;
-  // Items in another form are mistakes, or are meant for a user's own model. The node decides.
+  // Items that do not fit the built-in schema are sent as they are: they may suit a user's own model.
   const valid = orders.filter((order) => !unstorable.has(order) && areBuiltInItems(itemsOf(order)));
   // A model that refuses the sample may still accept these items.
   const answers = support === 'level' ? valid.map(() => support) : await probe.ask(valid);

@@ -56,7 +56,7 @@ export class PlannedStream {
     return this.#overlay.nextRevision;
   }
 
-  /** Goes on with the next batch. Returns false unless exactly the planned events were stored. */
+  /** Reuses the ledger for the next batch. Returns false, and is then unusable, unless exactly the planned events were stored. */
   continueWith(stored: StoredStream): boolean {
     const { events } = this.#stored;
     const wasPlanned = ({ appendId, metadata }: RecordedEvent) =>

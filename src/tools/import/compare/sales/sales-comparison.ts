@@ -1,3 +1,11 @@
+/**
+ * A shop's export, a payment provider's export and a webhook may all report the same money, and it must count once. The
+ * ledger in core/shop/sales decides that, for nodes and imports alike. This file reads the streams of a batch's buyers and of
+ * other customers who hold their orders. `SalesPlan` then asks the ledgers, and turns their answers into appends.
+ *
+ * Each append expects the revision that it was decided on, so two imports at once cannot both count a payment. An event keeps
+ * the append id of its line, so that later imports recognise the line even after a removal.
+ */
 import { LRUCache } from 'lru-cache';
 import type { CallOptions } from '../../../../client/types.js';
 import { NOTE_EVENT } from '../../../../core/shop/sales/report.js';
@@ -131,7 +139,7 @@ export class SalesComparison implements Comparison {
       const decision = decisions.get(line);
       if (decision === undefined) {
         const expected = streamOf(line)?.expecting(line);
-        // Otherwise the line would overtake a sale that has to be sent again.
+        // A line behind a sale expects a revision too, so that it cannot overtake a sale that has to be sent again.
         const follows =
           guarded.has(streamOf(line)) && line.expected === undefined && line.exportedRevision === undefined;
         if (follows) decisions.set(line, [{ ...line, expected }]);
@@ -147,7 +155,7 @@ export class SalesComparison implements Comparison {
     }
   }
 
-  /** Returns the parts by their first lines. */
+  /** Groups a batch's sales by record, and finds each record's other holders. The key is the group's first line. */
   async #partsOf(
     sales: readonly NumberedAppend[],
     { policy }: SalesContext,

@@ -11,27 +11,27 @@ const SCHEMAS: ReadonlyMap<string, z.ZodType> = new Map(
 );
 const LABELS: ReadonlySet<string> = new Set(['method', 'purpose', 'channel']);
 const COUNTS: ReadonlySet<string> = new Set(['amountMinor', 'itemCount', 'points', 'quantity']);
-/** Each round mends all reported problems, but dropping a field can cause a new one in the next round. */
+/** Each round repairs all reported problems, but dropping a field can cause a new one in the next round. */
 const ROUNDS_MAX = 5;
 
 /**
  * Converts the data of a built-in customer event to the form that the model needs: `usd` becomes `USD`, `"2"` becomes
  * 2, and an empty field is dropped.
- * @returns undefined if there is nothing to mend, or the meaning is unclear
+ * @returns undefined if there is nothing to repair, or the meaning is unclear
  */
-export function mendedData(type: string, data: unknown): unknown {
+export function repairedData(type: string, data: unknown): unknown {
   const schema = SCHEMAS.get(type);
   if (schema === undefined || !isObject(data)) return undefined;
-  let mended: unknown = data;
+  let repaired: unknown = data;
   for (let round = 0; round < ROUNDS_MAX; round++) {
-    const result = schema.safeParse(mended);
-    if (result.success) return mended === data ? undefined : mended;
+    const result = schema.safeParse(repaired);
+    if (result.success) return repaired === data ? undefined : repaired;
     for (const { path, code } of result.error.issues) {
       if (path.length === 0 || code === 'unrecognized_keys') return undefined;
-      const value = valueAt(mended, path);
-      const better = mendedValue(String(path.at(-1)), value);
+      const value = valueAt(repaired, path);
+      const better = repairedValue(String(path.at(-1)), value);
       if (better === value) return undefined;
-      mended = replaced(mended, path, better);
+      repaired = replaced(repaired, path, better);
     }
   }
   return undefined;
@@ -42,7 +42,7 @@ export function issuesOf(type: string, data: unknown): readonly z.core.$ZodIssue
   return SCHEMAS.get(type)?.safeParse(data).error?.issues ?? [];
 }
 
-/** Whether an event's data may need mending. This is far quicker than validating it against the model. */
+/** Whether an event's data may need a repair. This is far quicker than validating it against the model. */
 export function looksOdd(data: unknown): boolean {
   if (Array.isArray(data)) return data.some(looksOdd);
   if (!isObject(data)) return false;
@@ -63,8 +63,8 @@ function isOdd(name: string, value: unknown): boolean {
   return LABELS.has(name) && !/^[a-z0-9][a-z0-9._:-]*$/.test(value);
 }
 
-/** Returns undefined to drop the field, or the same value if it cannot be mended. */
-function mendedValue(name: string, value: unknown): unknown {
+/** Returns undefined to drop the field, or the same value if it cannot be repaired. */
+function repairedValue(name: string, value: unknown): unknown {
   if (value === null || value === '') return undefined;
   if (COUNTS.has(name))
     return typeof value === 'string' && /^\s*\d{1,15}\s*$/.test(value) ? Number(value) : value;

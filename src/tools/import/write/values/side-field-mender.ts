@@ -28,10 +28,10 @@ const PARTIAL_ADDRESS: Remark = {
 };
 
 /**
- * Mends or leaves out the unusable side fields of mapped records. The node is asked about each such event, because a
+ * Repairs or leaves out the unusable optional fields of mapped records. The node is asked about each such event, because a
  * user's own model may accept what the built-in one refuses.
  */
-export class SideFieldMender {
+export class SideFieldRepairer {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
   readonly #result: CompareResult;
@@ -43,11 +43,11 @@ export class SideFieldMender {
   }
 
   /** Replaces the events of appends that need it. An append may have no event afterwards. */
-  async mend(batch: readonly NumberedAppend[]): Promise<void> {
+  async repair(batch: readonly NumberedAppend[]): Promise<void> {
     const mapped = batch.filter(({ person, aggregate }) => person !== undefined && aggregate === 'customer');
     const refused = await this.#refusedEvents(mapped);
     for (const append of mapped)
-      if (append.events.some((event) => refused.has(event))) this.#mend(append, refused);
+      if (append.events.some((event) => refused.has(event))) this.#repair(append, refused);
     await this.#dropUnstorableAddresses(mapped);
   }
 
@@ -88,9 +88,9 @@ export class SideFieldMender {
     return refused;
   }
 
-  #mend(append: NumberedAppend, refused: ReadonlySet<NewEvent>): void {
+  #repair(append: NumberedAppend, refused: ReadonlySet<NewEvent>): void {
     const events = append.events.map((event) => (refused.has(event) ? this.#usable(event, append) : event));
-    // The events of a row are stored one by one. Of a bad row, an opt-out may remain, but no consent.
+    // The events of a row are stored one by one. If one is invalid, the row's opt-outs still count, but not its consents.
     const isBad = events.some((event) => event !== undefined && refused.has(event));
     for (const [at, event] of events.entries()) {
       if (!isBad || event?.type !== 'consent-given' || refused.has(event)) continue;
@@ -100,14 +100,14 @@ export class SideFieldMender {
     replaceEvents(append, events);
   }
 
-  /** Returns the same event if it cannot be mended, and undefined if nothing remains of it. */
+  /** Returns the same event if it cannot be repaired, and undefined if nothing remains of it. */
   #usable(event: NewEvent, append: NumberedAppend): NewEvent | undefined {
     const usable = usableData(event.type, event.data, append.customerId);
     if (usable === undefined) return event;
-    const mended = { ...event, data: usable.data };
+    const repaired = { ...event, data: usable.data };
     for (const remark of usable.remarks) this.#result.remarks.add(remark, append);
-    if (usable.remarks.length === 0) append.mending ??= differenceOf([withWholeAddress(event)], [mended]);
-    if (usable.data !== undefined) return mended;
+    if (usable.remarks.length === 0) append.mending ??= differenceOf([withWholeAddress(event)], [repaired]);
+    if (usable.data !== undefined) return repaired;
     this.#result.skippedEvents++;
     return undefined;
   }
@@ -122,7 +122,7 @@ function replaceEvents(append: NumberedAppend, events: readonly (NewEvent | unde
   };
 }
 
-/** The empty parts of an address are no conversion that the user needs to hear of. */
+/** Adds the missing parts of an address as empty texts, so that they are not reported as a repair. */
 function withWholeAddress(event: NewEvent): NewEvent {
   const data = Object(event.data);
   return data.address instanceof Object

@@ -4,7 +4,7 @@ import { withEmptyParts } from '../../../../core/shop/profile/partial-address.js
 import { shorten } from '../../../../lib/shorten.js';
 import type { Remark } from '../../../../sources/remark.js';
 import { fieldLeftOut, SIDE_FIELDS } from '../../../../sources/side-fields.js';
-import { issuesOf, mendedData, valueAt } from './mend-values.js';
+import { issuesOf, repairedData, valueAt } from './mend-values.js';
 
 const SHOWN_MAX = 60;
 const ITEM = customerEvents.orderItemized.shape.items.element;
@@ -17,7 +17,7 @@ export interface UsableData {
 }
 
 /**
- * Mends or leaves out the side fields that the built-in model refuses.
+ * Repairs or leaves out the side fields that the built-in model refuses.
  * @param customerId an email address that is this id decides identity, and is no side field
  * @returns undefined if the event needs no change, or would be refused anyway
  */
@@ -39,9 +39,9 @@ export function usableData(type: string, given: unknown, customerId: string): Us
     data[field] = usableValue(field, data[field], remarks);
     if (data[field] === undefined) delete data[field];
   }
-  const mended = mendedData(type, data) ?? data;
-  const left = issuesOf(type, mended);
-  if (left.length === 0) return { data: mended, remarks };
+  const repaired = repairedData(type, data) ?? data;
+  const left = issuesOf(type, repaired);
+  if (left.length === 0) return { data: repaired, remarks };
   const removed = fields.filter((field) => !(field in data));
   const lacksField = left.every(({ path }) => path.length === 1 && removed.includes(String(path[0])));
   return lacksField ? { data: undefined, remarks } : undefined;
@@ -62,7 +62,7 @@ function usableValue(field: string, value: unknown, remarks: Remark[]): unknown 
       return profile.address ? withEmptyParts(profile.address) : (profile[field] ?? undefined);
     }
     case 'channel':
-      return valueAt(mendedData('registered', { channel: value }), [field]) ?? leaveOut(field, value);
+      return valueAt(repairedData('registered', { channel: value }), [field]) ?? leaveOut(field, value);
     case 'items': {
       const items = [value].flat().flatMap((item) => usableItem(item) ?? leaveOut(field, item) ?? []);
       return items.length === 0 ? undefined : items;
@@ -75,6 +75,6 @@ function usableValue(field: string, value: unknown, remarks: Remark[]): unknown 
 function usableItem(given: unknown): object | undefined {
   const item = { ...Object(given) };
   if (typeof item.name === 'string') item.name = shorten(item.name, ITEM_NAME_LENGTH_MAX);
-  const mended = mendedData('order-itemized', { orderId: '0', items: [item] });
-  return ITEM.safeParse(valueAt(mended, ['items', 0]) ?? item).data;
+  const repaired = repairedData('order-itemized', { orderId: '0', items: [item] });
+  return ITEM.safeParse(valueAt(repaired, ['items', 0]) ?? item).data;
 }

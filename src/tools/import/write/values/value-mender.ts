@@ -1,14 +1,16 @@
+/**
+ * Files write values in many ways, such as `usd` for `USD`. This directory repairs a value if its meaning is certain, and
+ * leaves out an unusable optional field of a mapped record. It changes only what the node refuses, because a user's own model
+ * may accept the value as it is. Append ids are derived before that, so a repair does not change them.
+ */
 import type { CallOptions, NewEvent } from '../../../../client/types.js';
 import { differenceOf } from '../../compare/event-difference.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
-import { looksOdd, mendedData } from './mend-values.js';
+import { looksOdd, repairedData } from './mend-values.js';
 
-/**
- * Mends the values of built-in customer events, but only if the node refuses them: a user's own model may accept the
- * file's values as they are. The node is asked once per event type.
- */
-export class ValueMender {
+/** Repairs the values of built-in customer events. It asks the node once for each event type. */
+export class ValueRepairer {
   readonly #client: ImportStore;
   readonly #callOptions: CallOptions;
   /** By event type: whether the node refuses the unmended data. */
@@ -20,15 +22,15 @@ export class ValueMender {
   }
 
   /** Replaces the events of appends that need it. */
-  async mend(batch: readonly NumberedAppend[]): Promise<void> {
+  async repair(batch: readonly NumberedAppend[]): Promise<void> {
     for (const append of batch) {
       if (append.aggregate !== 'customer' || append.exportedRevision !== undefined) continue;
       if (!append.events.some(({ data }) => looksOdd(data))) continue;
       const events: NewEvent[] = [];
       for (const event of append.events) {
-        const data = mendedData(event.type, event.data);
-        const isMended = data !== undefined && (await this.#refuses(append, event));
-        events.push(isMended ? { ...event, data } : event);
+        const data = repairedData(event.type, event.data);
+        const isRepaired = data !== undefined && (await this.#refuses(append, event));
+        events.push(isRepaired ? { ...event, data } : event);
       }
       append.mending = differenceOf(append.events, events);
       append.events = events;
