@@ -1,7 +1,6 @@
 import type { Client } from '../../client/types.js';
 import { BadLines } from '../import/bad-lines.js';
-import { BATCH_DEADLINE_MS } from '../import/batch-deadline.js';
-import { type Connection, importStoreOf } from '../import/import-store.js';
+import { BATCH_DEADLINE_MS, type Connection, importStoreOf } from '../import/import-store.js';
 import type { NumberedAppend } from '../import/imported-append.js';
 import { emptyResults, type ImportTotals, totalsOf } from '../import/report/import-totals.js';
 import { AppendSender } from '../import/write/append-sender.js';

@@ -4,6 +4,9 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Session } from '../terminal/session.js';
 import { probeAppends } from './probe-appends.js';
 
+/** The client retries until the deadline, so this is long enough for a node to restart. */
+export const BATCH_DEADLINE_MS = 120_000;
+
 /** The calls that an import makes. A dry run answers them without writing. */
 export type ImportStore = Pick<
   Client,

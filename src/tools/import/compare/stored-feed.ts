@@ -1,7 +1,7 @@
 import type { CallOptions, RecordedEvent } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { BATCH_DEADLINE_MS } from '../batch-deadline.js';
 import type { ImportStore } from '../import-store.js';
+import { BATCH_DEADLINE_MS } from '../import-store.js';
 
 /**
  * Reads all customers' stored events of these types, for facts that no index has.
