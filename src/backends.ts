@@ -59,7 +59,7 @@ export function raftBackend(options: BackendOptions, opened: OpenDataDirectory):
           listen: addresses.gossip,
           advertise: config.advertise || undefined,
           keys: security.keys,
-          // The node announces the rest before it starts.
+          // The node announces its cluster id and peer address before gossip starts.
           profile: { nodeId, clusterId: '', peerAddress: '', zone, state: 'joining' },
         }),
       advertised: (bound) => advertisedAddress(config, bound),

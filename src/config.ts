@@ -32,7 +32,7 @@ export interface ConfigSources {
 
 export interface ConfigFile {
   readonly path: string;
-  /** What its JSON says. */
+  /** The file's parsed JSON. */
   readonly content: unknown;
 }
 

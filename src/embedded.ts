@@ -43,7 +43,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
   return await runNode(config, model, logger);
 }
 
-/** The name `aggregates` does not suggest indexes and projections, so programs try `indexes` or `model`. */
+/** Refuses definitions in another option than `aggregates`. Programs often try `indexes` or `model` first. */
 function refuseMisplacedDefinitions(flags: object): void {
   const [option] = Object.entries(flags).find(([, value]) => [value].flat().some(isDefinition)) ?? [];
   if (option === undefined) return;

@@ -19,7 +19,7 @@ const PORTS = {
   data: { option: 'httpListen', flag: '--http-listen', offset: 5, hostOf: 'listen' },
   control: { option: 'controlHttpListen', flag: '--control-http-listen', offset: 6, hostOf: 'controlListen' },
 } as const;
-/** A running member answers at once. */
+/** This deadline is short, because a running member answers at once. */
 const MEMBER_DEADLINE_MS = 2000;
 
 export type HttpServices = Pick<
@@ -51,7 +51,10 @@ export function requiredHttpAddresses({ httpListen, controlHttpListen, trackingL
   );
 }
 
-/** The ports of the members on a node's host. Nodes of the first release needed only five, and may lie that close. */
+/**
+ * Returns the ports of all members on this node's host. Nodes of the first release used only five ports, so a neighbour
+ * may occupy this node's default HTTP ports.
+ */
 export function portsOfNeighbours(members: readonly Member[], nodeId: string): number[] {
   const addressesOf = ({ addresses }: Member) =>
     Object.values(addresses).flatMap((address) => parseHostPort(address) ?? []);

@@ -95,7 +95,7 @@ async function openAndServe(known: ServeOptions, openMemory: typeof openMemorySt
   }
 }
 
-/** What is known before the store is opened. */
+/** The settings that are resolved before the store is opened. */
 interface ServeOptions extends BackendOptions {
   readonly addresses: ListenAddresses;
   readonly model: Model;

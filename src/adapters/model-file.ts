@@ -164,7 +164,7 @@ async function evaluated(jiti: Jiti, path: string): Promise<unknown> {
   }
 }
 
-/** What went wrong, and in which line of the file as far as that is known. */
+/** Describes why a model file failed to load, with the line number if the stack trace has one. */
 function reasonOf(thrown: unknown, path: string): string {
   if (!(thrown instanceof Error)) return String(thrown);
   const message = thrown.message.replace(/\s*\n\s*/g, ' ').trim();

@@ -97,7 +97,7 @@ export class MetricFamily {
 
 type LabelMap = Readonly<Record<string, string>>;
 
-/** One number: a counter's or a gauge's. */
+/** The series of a counter or a gauge, which is a single number. */
 class NumberSeries implements Counter, Gauge {
   private readonly labels: LabelMap;
   private value = 0;

@@ -51,7 +51,7 @@ export class ReadLogFile implements ReadLog {
     this.writeSoon();
   }
 
-  /** Writes what waits, if it can. */
+  /** Tries to write the buffered lines once more. */
   async close(): Promise<void> {
     this.isClosed = true;
     this.cancel?.();

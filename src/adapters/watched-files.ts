@@ -58,7 +58,7 @@ export class WatchedFiles {
     }
   }
 
-  /** Whether the last load has passed this JavaScript file by. Node.js itself imports a module only once. */
+  /** Whether the last load may have used an old version of this JavaScript file. Node.js imports a module only once. */
   mayBeStale(path: string): boolean {
     const isImported = /\.m?js$/.test(path) && (this.#stamps.get(path) ?? ABSENT) !== ABSENT;
     return isImported && !(path in moduleCache) && !(realPathOf(path) in moduleCache);

@@ -35,7 +35,7 @@ export function parseIdentifiers(words: readonly string[]): Identifiers {
   return Object.fromEntries(identifiers);
 }
 
-/** As `personNamed`, and says so if there is nobody. */
+/** Like `personNamed`, but prints a note if there is no such person, unless the output is JSON. */
 export async function findPerson(
   session: Session,
   client: Client,

@@ -81,7 +81,7 @@ export function setAction<Options, Words extends unknown[] = []>(
   });
 }
 
-/** A remark may say how to continue after the error, so it must not be lost. */
+/** Adds the held notes to an error's details, because one of them may say how to continue. */
 function withNotes(thrown: unknown, notes: string | undefined): unknown {
   if (notes === undefined) return thrown;
   const { code, message, details, cause } = RingfoldError.from(thrown);

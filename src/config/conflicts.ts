@@ -43,7 +43,9 @@ function rollout({ model, previousModel }: Config): Conflict[] {
   return [{ option: 'previousModel', message }];
 }
 
-/** Options of the embedded engine that somebody who sets them relies on. The others are ignored. */
+/**
+ * Refuses the embedded engine's options that would mislead the user together with `--postgres`. Its others are ignored.
+ */
 function engine({ postgres, ephemeral, join, gossipKey }: Config): Conflict[] {
   if (postgres === '') return [];
   const refused = (option: OptionName, why: string) => ({

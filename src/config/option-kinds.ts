@@ -5,7 +5,7 @@ import { parseSizeBytes } from '../lib/size.js';
 
 /** How an option is parsed and described. */
 export interface OptionKind<Schema extends ZodType = ZodType> {
-  /** Takes what a flag or the environment (text) or a file (JSON) says. */
+  /** Parses the value, which is text from a flag or the environment, or JSON from a file. */
   readonly schema: Schema;
   /** `list`: the flag may be given several times; `switch`: it takes no value. */
   readonly kind: 'value' | 'list' | 'switch';
@@ -13,7 +13,7 @@ export interface OptionKind<Schema extends ZodType = ZodType> {
   readonly placeholder: string;
   /** What may be given, completing the words "must be". */
   readonly range: string;
-  /** As it would be written; empty for none. */
+  /** The default as a user would type it. Empty if there is none. */
   readonly default: string;
   /** The default, if it depends on the machine. */
   readonly memoryShare?: MemoryShare;

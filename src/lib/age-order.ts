@@ -6,7 +6,7 @@ export class AgeOrder<Item extends { readonly isOver: boolean }> {
   private overCount = 0;
 
   add(item: Item): void {
-    // Compacting only when half has ended moves each item a few times on average.
+    // Compact only when half of the items have ended, so that each item is moved only a few times on average.
     if (this.overCount * 2 > this.items.size) {
       this.items.replace(this.items.slice().filter(({ isOver }) => !isOver));
       this.overCount = 0;

@@ -14,7 +14,7 @@ export interface Field {
   readonly parent?: unknown;
 }
 
-/** Only own members: a customer's data may have any names. */
+/** Returns the value at a path. It ignores inherited properties, because a customer's data may have any field names. */
 export function valueAt(value: unknown, ...path: readonly string[]): unknown {
   return path.reduce<unknown>(
     (outer, name) => (isObject(outer) && Object.hasOwn(outer, name) ? outer[name] : undefined),

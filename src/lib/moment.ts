@@ -5,7 +5,7 @@ const DAY_MS = 24 * 60 * 60_000;
 
 const MOMENT_FORMAT = 'a time like 2026-01-31, 2026-01-31T10:15:00Z or 2026-01-31T10:15:00+02:00';
 
-/** Its message follows a subject: `must be a time like …; there is no 2026-02-31`. */
+/** An invalid time. The caller puts a subject before the message: `must be a time like …; there is no 2026-02-31`. */
 export class MomentError extends Error {
   override readonly name = 'MomentError';
 

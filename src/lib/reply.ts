@@ -51,7 +51,7 @@ export class ReturnedReply<Result> implements Reply<Result> {
   }
 }
 
-/** Goes on with a value that may have to be waited for. Without a wait, the result is synchronous too. */
+/** Calls `next` with the value, after awaiting it if it is a promise. Otherwise the result is synchronous too. */
 export function andThen<Value, Result>(
   value: Value | Promise<Value>,
   next: (value: Value) => Result | Promise<Result>,

@@ -29,7 +29,7 @@ export function sizeText(sizeBytes: number): string {
   let size = sizeBytes;
   let unit = 'B';
   for (const larger of SHOWN_UNITS) {
-    // Rounded, it would have four digits.
+    // From 999.5 on, rounding would give four digits.
     if (size < 999.5) break;
     size /= 1024;
     unit = larger;

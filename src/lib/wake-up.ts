@@ -1,4 +1,4 @@
-/** A bell: `ring` lets whoever waits in `rung` go on; a ring before the waiting counts. */
+/** Wakes a waiting loop: `ring` resolves `rung`. A ring is remembered until `reset`, so an early one is not lost. */
 export class WakeUp {
   private hasRung = false;
   private wake: (() => void) | undefined;

@@ -12,7 +12,7 @@ import type { Job } from './jobs.js';
 import { Partition, type PartitionEnvironment } from './partition.js';
 import type { PartitionSplits } from './split/splitting.js';
 
-/** The share of a partition's environment that comes from the node, not from the engine. */
+/** The part of a partition's environment that comes from the node, not from the engine. */
 export type NodeEnvironment = Omit<
   PartitionEnvironment,
   | 'storage'
@@ -106,7 +106,7 @@ export class LocalPartitions {
   ): Partition {
     const { storage, writes, catalog } = this.engine;
     const foundedRange = this.map.foundedRange(number);
-    // Its rows may hold another range. A copy without rows is still to receive them.
+    // This is only the initial range: a stored range replaces it, and an empty copy gets one with its rows.
     const range = foundedRange ?? this.map.ranges[number] ?? { start: 0, end: 0 };
     const partition: Partition = new Partition(number, { range, foundedRange }, slot, {
       ...this.environment,

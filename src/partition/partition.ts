@@ -88,7 +88,7 @@ export class Partition {
   readonly erasure: ErasureJob;
   readonly splitCopy: SplitCopyJob;
 
-  /** About what its rows took on disk when they were last measured. */
+  /** The approximate size of its rows on disk, as last measured. */
   sizeBytes = 0;
   private readonly environment: PartitionEnvironment;
   private readonly backupRestore: PartitionRestore;
@@ -206,7 +206,7 @@ export class Partition {
     this.interests.close();
   }
 
-  /** The leader's share of a step of the restore of a whole backup. */
+  /** Runs one step of a backup's restore on this partition's leader. */
   restoreBackup(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {
     return this.backupRestore.take(step, context);
   }

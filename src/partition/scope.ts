@@ -34,7 +34,7 @@ import type { Outcome } from './write/outcome.js';
 
 export type { ByteRange, Row, RowBatch, RowScan, ScanOptions } from '../ports/storage.js';
 
-/** What a scope does for its user. `read` is synchronous, and all others are awaited. */
+/** The kinds of operations of a scope. `read` is synchronous, and all others are awaited. */
 export type ScopeOperation = 'read' | 'scan' | 'write' | 'propose' | 'compact' | 'wait' | 'sleep';
 
 /** The run of a job that a scope belongs to. */
@@ -288,7 +288,7 @@ export class PartitionScope implements RowReader {
     return stop;
   }
 
-  // ---- writing this copy's own rows, past the log
+  // ---- writing this copy's own rows, bypassing the log
 
   /**
    * Calls `fill` when the next batch is made, unless the scope has ended by then, and writes all of its rows or none.

@@ -107,7 +107,7 @@ export interface Ownership {
 /** The other nodes of the cluster, and calls to and from them. Each method name has one handler on a node. */
 export interface Peers {
   otherNodeIds(): string[];
-  /** The verdict of a failure detector. It may be wrong. */
+  /** The opinion of a failure detector. It may be wrong. */
   seemsFailed(nodeId: string): boolean;
   /** When a message last came from the node, on the monotonic clock. The failure detector's probes do not count. */
   lastHeardMs(nodeId: string): number | undefined;

@@ -75,11 +75,11 @@ export interface LogErasure {
 export interface StateMachine<Entry, Outcome> {
   /** Why nothing can be applied any more: a row that decisions rest on is damaged. */
   readonly stoppedBy: RingfoldError | undefined;
-  /** No append id of version 7 among the rows put so far is of a later time; undefined when that is not known. */
+  /** An upper bound for the times in all version 7 append ids that were put so far. Undefined if it is unknown. */
   readonly appendIdsUntilMs?: number | undefined;
   /**
-   * Decides an entry from replicated rows only, those of earlier entries that are not written yet among them, and puts
-   * the rows it becomes into `rows`. Every replica decides alike. Must not throw for anything an entry may contain.
+   * Decides an entry, and puts the resulting rows into `rows`. It reads only replicated rows, including the unwritten
+   * rows of earlier entries, so every replica decides alike. No content of an entry may make it throw.
    * @throws RowNotLoaded before it has put or changed anything
    */
   apply(entry: Entry, index: number, rows: RowBatch): Outcome;
@@ -93,6 +93,6 @@ export interface StateMachine<Entry, Outcome> {
   seal(): void;
   /** The sealed rows are durable: show them to readers. */
   publish(): void;
-  /** Nothing that was not published may have happened: forget what was prepared. */
+  /** Forgets all unpublished rows, because they may not have been stored. */
   discard(): void;
 }

@@ -22,7 +22,7 @@ export interface PartitionStorage {
   scan(range: ByteRange, options?: ScanOptions): RowScan;
   /** The number of scans begun since the store was opened. */
   readonly scansBegun: number;
-  /** The first scans, up to this number, have all ended. `compact` keeps the rows that an open scan can see. */
+  /** The number of scans before the oldest open one. `compact` keeps the rows that an open scan can see. */
   readonly scansEnded: number;
   /**
    * Gets the range's overwritten and deleted rows off the disk, and all of them out of the write-ahead log.

@@ -6,7 +6,7 @@ export class OpenScans {
   private readonly open = new Set<number>();
   begun = 0;
 
-  /** All before this number have ended. */
+  /** The number of the oldest open scan, or else of the next one. All earlier scans have ended. */
   get ended(): number {
     for (const oldest of this.open) return oldest;
     return this.begun;

@@ -11,7 +11,7 @@ export interface FoundSequence {
 }
 
 const ROWS_PER_PAGE = 10_000;
-/** Every key of Ringfold begins with its format version, which is far below. */
+/** This range covers all keys, because each begins with its format version, which is far below 0xff. */
 const ALL_KEYS: ByteRange = { start: new Uint8Array(0), end: Uint8Array.of(0xff) };
 
 /** Reads all rows of the batch sequence. The store must be open. Fails only when the store cannot be read. */

@@ -13,7 +13,7 @@ export const SEQUENCE_RANGE: ByteRange = {
   end: Uint8Array.of(FORMAT_VERSION, SEQUENCE_KIND + 1),
 };
 
-/** What a batch's row says, as of that batch. */
+/** The row that numbers a batch. Its fields describe the store just after that batch. */
 export interface SequenceRow {
   sequence: number;
   /** The size of the keys and values of all batches, including this one. */

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { systemFailureOf } from '../../lib/system-failure.js';
 
-/** What is wrong with the path itself. */
+/** Explanations for the system errors that an unusable path causes. */
 const PATH_PROBLEMS: Readonly<Record<string, string>> = {
   ENOTDIR: 'a part of the path is a file',
   EEXIST: 'there is a file of that name',

@@ -38,7 +38,7 @@ const ROOM_RESERVE_BYTES = 4 * 1024 * 1024;
 
 const SEGMENT_NAMES = [segmentFileName(0), segmentFileName(1)];
 
-/** Whether a node has been there before. */
+/** Whether a node has already initialised this directory. */
 export function isDataDirectory(root: string): boolean {
   return existsSync(layoutOf(root).identityFile);
 }

@@ -10,7 +10,7 @@ export class LinkSlot {
   readonly target: LinkTarget;
   private readonly environment: LinkEnvironment;
   private link: OutgoingLink | undefined;
-  /** Still has calls under way that began before this node belonged to its cluster. */
+  /** The link from before this node joined its cluster. It stays open until its calls have ended. */
   private retired: OutgoingLink | undefined;
   private failures = 0;
   private mayConnectAtMs = 0;

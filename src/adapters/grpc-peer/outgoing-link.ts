@@ -96,7 +96,7 @@ export class OutgoingLink {
       traffic.framesSent++;
       traffic.sentBytes += frame.length;
     });
-    // A frame already holds all that a turn had for this node.
+    // Send at once: the frame already batches this turn's messages for the peer.
     this.writer.flush();
     return isQueued;
   }
@@ -186,7 +186,7 @@ export class OutgoingLink {
     this.calls.failAll(error);
   }
 
-  /** Links by node id and by address alone fail together. */
+  /** Groups warnings by address, because all links to one address fail together. */
   private get topic(): string {
     return `to ${this.target.address}`;
   }

@@ -1,17 +1,17 @@
 /** The bounds of links between nodes, with their defaults. */
 export interface PeerBounds {
-  /** A frame, a request, an answer, an item of a stream. */
+  /** The maximum size of a frame, request, answer or stream item. */
   messageBytesMax: number;
-  /** Frames waiting for one node; at least one of the largest. */
+  /** The maximum size of the frames queued for one node. The largest frame must fit. */
   queueBytesMax: number;
   queueFramesMax: number;
-  /** Calls under way on one link, at its either end. */
+  /** The maximum number of calls in progress on one link. Both ends enforce it. */
   callsMax: number;
-  /** Requests that wait to be sent on one link, and answers likewise; beyond it calls are refused. */
+  /** The maximum size of the unsent requests on one link, and of its unsent answers. Further calls are refused. */
   callBytesMax: number;
-  /** Items of one stream between its two ends; the last one may go beyond. */
+  /** The flow-control window of a stream. The last item sent may exceed it. */
   streamBytesMax: number;
-  /** From connecting until both know each other. */
+  /** The time limit for connecting and completing the handshake. */
   handshakeMs: number;
   /** Incoming connections that have not authenticated yet. */
   strangersMax: number;
@@ -21,7 +21,7 @@ export interface PeerBounds {
   addressLinksMax: number;
   /** After this long without a call, a link that carries no frames ends. */
   linkIdleMs: number;
-  /** Between a break and the next attempt. */
+  /** The bounds of the delay before a broken link is reopened. */
   reconnectMsMin: number;
   reconnectMsMax: number;
 }
@@ -51,7 +51,7 @@ export const PEER_BOUNDS: PeerBounds = {
 export const PACKET_BODY_BYTES_MAX = 64 * 1024;
 /** What a part adds to its body at most: keys, lengths, kind, id and amount. */
 export const PART_OVERHEAD_BYTES = 40;
-/** More parts than a packet can have: each counts its overhead. */
+/** The largest message on the wire. The body's limit includes the overhead of its parts, so a small margin is enough. */
 export const WIRE_MESSAGE_BYTES_MAX = PACKET_BODY_BYTES_MAX + 4 * 1024;
 /** An item counts this much more than its bytes, so that empty ones are bounded too. */
 export const ITEM_OVERHEAD_BYTES = 256;

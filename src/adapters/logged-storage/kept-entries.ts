@@ -19,7 +19,7 @@ export class KeptEntries {
     return this.#slots.get(slot)?.entries.slice() ?? [];
   }
 
-  /** Follows a change that has become durable. */
+  /** Applies a change that has become durable. */
   apply(change: EntryChange): void {
     this.replay(change);
     if (change.kind === 'release') this.#dropReleased(change.slot);

@@ -37,7 +37,7 @@ export interface RecordHeader {
 export interface LogRecord extends RecordHeader {
   readonly sizeBytes: number;
   readonly rows: Buffer;
-  /** For `readChanges`. */
+  /** The encoded appends and releases of entries. `readChanges` decodes them. */
   readonly changes: Buffer;
 }
 

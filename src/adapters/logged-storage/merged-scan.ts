@@ -2,7 +2,7 @@ import { compareBytes } from '../../lib/bytes.js';
 import type { Row, RowScan, ScanOptions } from '../../ports/storage.js';
 import { NO_ROW, type RowCursor } from './row-table.js';
 
-/** As the store bounds its own pages. */
+/** The size limit of a page. It equals that of the underlying store. */
 const PAGE_SIZE_BYTES_MAX = 256 * 1024;
 /** The most stored rows that are read at once to get past deleted ones. */
 const HIDDEN_ROWS_MAX = 1024;

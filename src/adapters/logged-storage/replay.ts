@@ -79,9 +79,9 @@ function replay(segments: Segments, { logId, generation: flushed }: FlushMark): 
 }
 
 /**
- * Whether a record began a generation in vain: a crash tore it, and the older generation went on with its sequence
- * number. It can be intact all the same, because the next attempt writes the same entries to the same place. If a crash
- * tears that attempt too, its sectors may complete the first one. So may zeroing.
+ * Whether a record is the abandoned start of a generation: a crash tore it, and the older generation went on with its
+ * sequence number. It can be intact all the same, because the next attempt writes the same entries to the same place.
+ * If a crash tears that attempt too, its sectors may complete the first one. So may zeroing.
  */
 export function isAbandoned(record: LogRecord, older: LogRecord): boolean {
   return record.generation > older.generation && record.sequence <= older.sequence;

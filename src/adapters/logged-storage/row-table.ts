@@ -2,7 +2,7 @@ import { DELETED, keySizeAt, ROW_HEADER_BYTES, valueSizeAt } from '../../lib/pac
 import type { ByteRange } from '../../ports/storage.js';
 import { comparePrefixes, PREFIX_WORDS, ROW_WORDS, sortByPrefix, sortTies } from './sort-by-prefix.js';
 
-/** The word of a row that names the row which has replaced it, or is 0. */
+/** The position, among a row's words, of the number of the row that has replaced it. The word is 0 until then. */
 const SUCCESSOR = PREFIX_WORDS;
 const CACHE_LINE_BYTES = 64;
 const PREFETCHED_BYTES = 3 * CACHE_LINE_BYTES;
@@ -32,14 +32,14 @@ export class RowTable {
   /** What the last prefetch has read. Storing it keeps the compiler from dropping those reads. */
   prefetched = 0;
   #bytes: Buffer;
-  /** The memory of `#bytes`. Asking a view for it is a call into the engine. */
+  /** The buffer behind `#bytes`. It is cached, because reading a view's `buffer` is a slow call into V8. */
   #memory: ArrayBufferLike;
   #offsets: Uint32Array;
   /** What sorting needs of a row lies together, because each further place would be a miss in the cache. */
   #words: Uint32Array;
   /** Pairs of a key's hash and its latest row plus one. Open addressing; at most half full. */
   #buckets: Int32Array;
-  /** Each is less than half as long as the one before it. */
+  /** Sorted runs of row numbers. Each is less than half as long as the one before it. */
   readonly #runs: Uint32Array[] = [];
   #sortedCount = 0;
   /** A scan may still read the rows. */
@@ -171,7 +171,7 @@ export class RowTable {
     words[row * ROW_WORDS + SUCCESSOR] = hashOf(bytes, keyStart, keyEnd);
   }
 
-  /** As in `RowKeys`. */
+  /** Copies `PREFIX_WORDS` words of a key, starting at `fromByte`. Returns false if the key ends before that byte. */
   #copyWords(row: number, fromByte: number, target: Uint32Array, at: number): boolean {
     const offset = this.#offsets[row]!;
     const start = offset + ROW_HEADER_BYTES + fromByte;
@@ -186,7 +186,7 @@ export class RowTable {
     const words = this.#words;
     const buckets = this.#buckets;
     const mask = buckets.length - 2;
-    // As in `prefetch`.
+    // Touch all buckets first, so that their cache misses overlap (see `prefetch`).
     let read = 0;
     for (let row = firstRow; row < this.rowCount; row++)
       read |= buckets[words[row * ROW_WORDS + SUCCESSOR]! & mask]!;
@@ -315,7 +315,7 @@ export class RowTable {
   }
 }
 
-/** What a cursor has still to read of a run. */
+/** The part of a run that a cursor has not read yet. */
 interface RunPart {
   readonly run: Uint32Array;
   at: number;

@@ -21,7 +21,8 @@ export async function salvageLog(segments: Segments, store: Storage): Promise<Sa
   );
   if (typeof found !== 'string') return { damage: undefined, lostBatchCount: 0, entries };
   const numbered = records.length === 0 ? 0 : records.at(-1)!.sequence - records[0]!.sequence + 1;
-  // Without the mark, the log itself may be whole. With it, a record before the first intact one may be the damaged one.
+  // If the mark is missing, the log itself may be intact. Otherwise at least one record is damaged, perhaps before the
+  // first intact one.
   const lostBatchCount = Math.max(numbered - records.length, mark === undefined ? 0 : 1);
   return { damage: found, lostBatchCount, entries };
 }

@@ -76,7 +76,7 @@ export class PrimaryConnector {
         this.#primary = at;
         return session;
       } catch (thrown) {
-        // That one of several servers is a standby explains nothing.
+        // Prefer any other failure to "read-only", because standbys are expected among several servers.
         if (failure === undefined || failure.failure.sqlState === READ_ONLY)
           failure = databaseError(thrown, this.location, false);
       }

@@ -48,7 +48,7 @@ export class ServerConnector {
       const refusesTls = isNotAdmitted(refusal) || /does not support SSL/.test(String(refusal));
       if (!refusesTls || !allowsPlainText) throw refusal;
       return await this.#logIn(this.#newClient(false), true).catch((thrown: unknown) => {
-        // If the server admits neither, its objection to the encrypted connection is the one to mend.
+        // If the server refuses both attempts, report why it refused the encrypted one.
         throw isNotAdmitted(thrown) && isNotAdmitted(refusal) ? refusal : thrown;
       });
     }

@@ -20,7 +20,7 @@ const WAITS: Readonly<Record<string, string>> = {
   Lock: 'statements wait for a lock. Find its holder with pg_blocking_pids()',
 };
 
-/** One suspicion of a session. */
+/** A session that has not answered, and since when it is watched. */
 interface Watch {
   readonly session: Session;
   readonly sinceMs: number;
@@ -98,7 +98,7 @@ export class SessionWatchdog {
     if (silent.length === 0) return;
     this.#onSilent();
     for (const { session } of silent) session.disconnect(new Error('a connection has gone silent'));
-    // A statement may have reached the server at the last moment.
+    // Inspect again, because a statement may have reached the server just before the disconnect.
     await this.#findQuiet(inspector);
   }
 

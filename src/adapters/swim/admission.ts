@@ -13,7 +13,7 @@ export interface AdmissionOptions {
   clusterId: () => string;
   known: (host: string) => HostState | undefined;
   knownCount: () => number;
-  /** A host that was known turns out to belong to another cluster. */
+  /** Called when a known host turns out to belong to another cluster. */
   onLost: (host: string) => void;
 }
 

@@ -1,4 +1,4 @@
-/** What gossip may cost, at most. */
+/** Limits on the memory and traffic of gossip. */
 export const GOSSIP_BOUNDS = {
   /** A datagram on the wire, seal included: fits into one Ethernet frame with room for tunnels. */
   datagramBytesMax: 1400,
@@ -15,9 +15,9 @@ export const GOSSIP_BOUNDS = {
   hostsMax: 1000,
   /** Failed and left nodes that are remembered; the oldest are forgotten first. */
   goneMax: 256,
-  /** Addresses to seek; the oldest are forgotten first. */
+  /** Addresses that the reconnector keeps trying. The oldest are forgotten first. */
   seedsMax: 256,
-  /** Contacted in one round of seeking, besides one node that is well. */
+  /** Missing nodes that the reconnector contacts in one round, besides one healthy node. */
   seekTargetsMax: 8,
   /** Requests per second that cost more than their own size: full syncs and relayed probes. */
   costlyRequestsPerSecondMax: 200,

@@ -74,7 +74,7 @@ export class RunningGossip {
     this.round();
   }
 
-  /** Messages that are sealed and shaped well. */
+  /** Handles messages that the socket has authenticated and validated. */
   receive(messages: readonly GossipMessage[], fromHost: string): void {
     if (this.isStopped) return;
     const before = this.swim.incarnation;
@@ -98,7 +98,7 @@ export class RunningGossip {
   }
 
   seek(addresses: readonly string[]): void {
-    // Addresses that are already sought must cause no work.
+    // Addresses that the reconnector already has must cause no work.
     if (!this.seeker.add(addresses)) return;
     this.cancelRound();
     this.round();

@@ -44,7 +44,7 @@ export class Seeker {
     for (const address of addresses) {
       const seed = parseSeed(address);
       const host = isIP(seed.host) === 0 ? this.hostOfSeed.get(address) : formatHostPort(seed);
-      // The one named last is the one to be forgotten last.
+      // Move the seed to the end of the map, because the oldest seeds are evicted first.
       this.hostOfSeed.delete(address);
       this.hostOfSeed.set(address, host);
     }

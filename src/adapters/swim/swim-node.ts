@@ -24,7 +24,7 @@ export interface SwimNodeOptions {
   /** What the seal adds to a datagram. */
   overheadBytes: number;
   send: (message: Buffer, toHost: string) => void;
-  /** Something new about another host. */
+  /** Called when swim learns of a change of another host. */
   onUpdate: (state: HostState) => void;
 }
 
@@ -49,7 +49,7 @@ export class SwimNode {
   }
 
   start(): void {
-    // Without hosts it calls back at once; joining is the seeker's business.
+    // With no hosts, `bootstrap` only starts swim. The reconnector contacts the other nodes.
     this.swim.bootstrap([], () => {});
   }
 
@@ -111,7 +111,7 @@ function makeSwim({ host, meta, incarnation, options, overheadBytes }: SwimNodeO
 function useOwnCodec(swim: Swim<GossipMeta>): void {
   swim.codec = {
     encode: (message) => encodeMessage(message as object),
-    // What comes in is decoded and checked before swim sees it.
+    // Incoming messages are decoded and validated before swim sees them.
     decode: () => {
       throw new Error('swim decodes nothing by itself');
     },

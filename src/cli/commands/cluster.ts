@@ -25,7 +25,7 @@ interface ClusterOptions {
 }
 
 const POLL_INTERVAL_MS = 1_000;
-/** Per node. A running node answers at once. */
+/** The deadline for each node. It is short, because a running node answers at once. */
 const DEADLINE_MS = 1_500;
 /** This file marks a data directory that a node has used before. */
 const STORE_MARK = 'ringfold.json';

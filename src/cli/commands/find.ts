@@ -106,7 +106,7 @@ async function print(
       try {
         for await (const found of pages) await list.add(rowOf(found, heads.length > 1));
       } catch (thrown) {
-        // A later attempt reads the arguments as numbers, which an index of times refuses.
+        // Later attempts guess that the arguments are numbers. An index of times refuses those, which is not an error.
         const isWrongGuess =
           attempt !== attempts[0] && RingfoldError.from(thrown).code === 'INVALID_ARGUMENT';
         if (!isWrongGuess) throw thrown;

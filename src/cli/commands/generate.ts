@@ -85,5 +85,5 @@ async function sendShop(session: Session, plan: ShopPlan): Promise<ExitCode> {
   return EXIT.ok;
 }
 
-/** Stands in messages where an import would name its file. */
+/** The name that messages show in place of an import's file name. */
 const SHOP_NAME = 'generated shop';

@@ -18,7 +18,7 @@ import { askClusterStatus, type ClusterStatus } from '../status/cluster-status.j
 import { findMember } from '../status/find-member.js';
 import { shortIds } from '../status/short-ids.js';
 
-/** Per node. */
+/** The deadline for each node. */
 const DEADLINE_MS_DEFAULT = 2_000;
 /** The load is measured by reading the nodes' request counters twice, this far apart. */
 const LOAD_INTERVAL_MS = 1_000;

@@ -20,7 +20,7 @@ interface StatusOptions extends ControlOptions {
   interval: number;
 }
 
-/** Per node. A running node answers at once. */
+/** The deadline for each node. It is short, because a running node answers at once. */
 const DEADLINE_MS_DEFAULT = 2_000;
 /** For a node that the others report as failed. */
 const MISSED_DEADLINE_MS_DEFAULT = 1_000;

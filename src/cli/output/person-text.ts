@@ -47,7 +47,7 @@ function groundsOf({ by, evidence, actor }: PersonLink): string {
   return actor === undefined ? grounds : `${grounds} (${actor})`;
 }
 
-/** As it is typed. A masked account gets no values. */
+/** Formats an identifier as `KIND=VALUE`. The value is hidden from a masked account. */
 export function identifierText({ kind, value }: { kind: string; value: string }): string {
   return `${kind}=${value === '' ? '(hidden)' : value}`;
 }

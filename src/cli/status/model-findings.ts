@@ -11,7 +11,7 @@ type Members = readonly MemberStatusView[];
 /** For example, `nodes 1a2b, 3c4d`. */
 type NameNodes = (members: Members) => string;
 
-/** All that a rollout in two steps can cause is a warning, because scripts wait for the problems to end. */
+/** Checks the nodes' models. A two-step rollout causes only warnings, because scripts wait until no problem is left. */
 export function modelFindings({ members }: ClusterStatus, idOf: (nodeId: string) => string): Finding[] {
   const name: NameNodes = (some) =>
     `${some.length === 1 ? 'node' : 'nodes'} ${some.map(({ member }) => idOf(member.nodeId)).join(', ')}`;

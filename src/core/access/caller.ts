@@ -73,7 +73,7 @@ export class Caller {
     if (!this.seesSourcesOf(kind, name, model)) this.need(kind, name);
   }
 
-  /** For a request that is not read yet, so the names in it are unknown. */
+  /** Requires the right for at least one name. It is used before a request is parsed, while its names are unknown. */
   needAny(right: ListedRight): void {
     if (this.rights[right].length === 0) throw this.lacks(`--${RIGHT_FLAGS[right]}`);
   }

@@ -21,7 +21,7 @@ export interface SearchContext extends CallContext {
   readonly isSearch: true;
 }
 
-/** The facts that can exempt a request from access control. */
+/** The circumstances that can exempt a request from access control. */
 export interface GateState {
   /** The node belongs to no cluster yet, so it knows no accounts. */
   readonly isJoining: boolean;

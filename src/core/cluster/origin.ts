@@ -39,7 +39,7 @@ export const ORIGINS_MAX = 8;
  * checkpoint can get `INVALID_CHECKPOINT`.
  */
 const ORIGIN_MARKS_MAX = 4096;
-/** However many partitions there are. */
+/** Each partition keeps at least this many marks, however many partitions there are. */
 const PART_MARKS_MIN = 4;
 
 /**

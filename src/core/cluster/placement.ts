@@ -12,7 +12,7 @@ export type PartitionPlacement = readonly string[];
 /** By partition number. */
 export type Placement = readonly PartitionPlacement[];
 
-/** What a group's configuration should come to. */
+/** The target configuration of a group. */
 export interface WantedReplicas {
   /** An odd number of nodes. The first should lead. */
   readonly voters: readonly string[];

@@ -29,7 +29,7 @@ interface Derived {
   readonly version: number;
   /** The aggregate whose events it is derived from. */
   readonly aggregateType: string;
-  /** It was defined on an extension, so the built-in aggregate alone does not have what it reads. */
+  /** True if it was defined on an extension, and so cannot run on the plain built-in aggregate. */
   readonly needsExtension?: boolean;
   /** The only event types that affect it. Empty means all. */
   readonly eventTypes: ReadonlySet<string>;

@@ -12,7 +12,7 @@ export interface Folding {
 /** Words that describe the guarded value in messages. */
 interface MessageWords {
   readonly name: string;
-  /** What may share parts of the value. */
+  /** Names the other values that may share objects with this one. */
   readonly sharedBy: string;
   /** The other frozen objects that a fold can reach. */
   readonly others: string;

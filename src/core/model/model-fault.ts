@@ -1,4 +1,4 @@
-/** Tells a slip in a model's code from a refusal that its author has meant. */
+/** Distinguishes a bug in a model's code from a refusal that its author intended. */
 import { RingfoldError } from '../errors.js';
 
 /** The functions whose failure makes an event invalid. Such an `INVALID_EVENT` names one in its detail `failedIn`. */

@@ -41,7 +41,7 @@ export function withoutRuleReason(error: RingfoldError): RingfoldError {
   return new RingfoldError(error.code, message, { details });
 }
 
-/** For a call of several writes, of which the rule has stopped only some. */
+/** Replaces the message's statement that nothing was stored, for a call of which a rule has refused only some writes. */
 export function withOutcome({ code, message, details }: RingfoldError, outcome: string): RingfoldError {
   return new RingfoldError(code, message.replace(NOTHING_STORED, outcome), { details });
 }

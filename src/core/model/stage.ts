@@ -22,7 +22,7 @@ export type Stage = FilterStage | SanitizeStage | EnrichStage;
 export interface StageBase {
   readonly name: string;
   readonly aggregateType: string;
-  /** It was defined on an extension, so the built-in aggregate alone does not have what it reads. */
+  /** True if the stage was defined on an extension, and so cannot run on the plain built-in aggregate. */
   readonly needsExtension?: boolean;
   /** Empty means all events. */
   readonly eventTypes: ReadonlySet<string>;

@@ -26,7 +26,7 @@ export interface DerivedRowsChunk {
   readonly customers: readonly CustomerKeys[];
   /** A consumer's rows are totals by customer. */
   readonly totals: readonly KeyedTotal[];
-  /** In a restore of totals that are not by customer: how many earlier steps have brought to the partition. */
+  /** In a restore of shared totals: the number of totals that earlier steps have sent to the partition. */
   readonly totalsBefore?: number;
   /** In a restore of rows from an earlier backup of the chain: its moment, as an origin index. */
   readonly asOfIndex?: number;

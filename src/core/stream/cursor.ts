@@ -17,7 +17,7 @@ export interface Cursor {
   mark?: number;
   /** The partition's range. Absent if it is still the range at the cluster's founding. */
   range?: KeyRange;
-  /** What was passed before a restore. It counts until `fromIndex` has reached the index of the restored rows. */
+  /** The reader's positions from before a restore. They apply until `fromIndex` reaches the index of the restored rows. */
   inherited?: readonly InheritedCursor[];
 }
 

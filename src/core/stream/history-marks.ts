@@ -27,7 +27,7 @@ export const HISTORY_MARKS_MAX = 1000;
 /** Replaces marks that were dropped. No position under it is valid. */
 export const FORGOTTEN_MARK = 2 ** 48 - 1;
 
-/** In a cursor from a short checkpoint, which has room for the marks of a few partitions only. */
+/** Stands for a mark that a short checkpoint has left out. It has room for the marks of only a few partitions. */
 export const OMITTED_MARK = 2 ** 48;
 
 /**

@@ -14,7 +14,7 @@ export const PASSED_ALL = Number.MAX_SAFE_INTEGER;
  * position per partition.
  */
 const INHERITED_CURSORS_MAX = 32_768;
-/** Each restore adds one layer over the hashes. */
+/** How many times inherited cursors may cover the hash space. Each restore adds one layer. */
 const LAYERS_MAX = 64;
 
 /** A position in one partition of the cluster that was backed up. */

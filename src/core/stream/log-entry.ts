@@ -49,7 +49,7 @@ export interface AppendEntry extends EntryBase, RemovalGuarded {
   isStamped: boolean;
   /** Only for a stamped append to one stream without values, from feature level 7 on. */
   isImported?: boolean;
-  /** Likewise, and not for an imported one. */
+  /** Conditions on the customer's other streams. Allowed in the same entries as `isImported`, but not together with it. */
   guards?: readonly StreamGuard[];
   /** The version that its values had in the source, and keep. From feature level 7 on. */
   restoredVersion?: number;

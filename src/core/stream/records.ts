@@ -70,10 +70,13 @@ export interface RemovedStream {
   lastRecordedAtMs: number;
   /** The index of the removal in the partition's log. */
   index: number;
-  /** As a commit's. Absent also for a removal that a restore took from the ledger. */
+  /** For a restored removal, its index in the history that was backed up. Absent if it came from the removal log. */
   originIndex?: number;
   audit?: RemovalAudit;
-  /** The identity of a customer that had nothing else. Only guarded writes treat that as the customer's removal. */
+  /**
+   * Set if only the identity of an otherwise empty customer was removed. Only guarded writes treat that as the
+   * customer's removal.
+   */
   isTakenBack?: boolean;
 }
 
@@ -119,7 +122,7 @@ export function goneOf(tombstone: Tombstone | undefined, aggregateType: string):
 export interface AppendRecord {
   firstRevision: number;
   lastRevision: number;
-  /** 0: the events were removed where the row was restored from. */
+  /** The log index of the append. 0 for a restored id whose events had been removed in the source. */
   index: number;
   /** Empty if the original request is no longer known. */
   requestDigest: Uint8Array;
@@ -136,7 +139,10 @@ export function valueVersionOf({ valueVersion, index }: AppendRecord): number {
   return valueVersion ?? index;
 }
 
-/** Returns undefined for a row that knows no more than its commit. */
+/**
+ * Returns an append id in its exported form. Undefined if the row has no request digest, and so adds nothing to its
+ * commit.
+ */
 export function knownAppend(appendId: Uint8Array, record: AppendRecord): KnownAppend | undefined {
   const { requestDigest, hasNoEvents = false } = record;
   if (requestDigest.length === 0) return undefined;
@@ -150,6 +156,6 @@ export interface FoldedState {
   recordedAtMs: number;
   /** JSON in UTF-8. */
   state: Uint8Array;
-  /** As the function of this name returns it. Lookups set it, and it is not stored. */
+  /** The index of the stream's last redaction. Lookups set it, and it is not stored. */
   redactedAtIndex?: number;
 }

@@ -26,7 +26,7 @@ interface BackgroundWrite {
   readonly fill: (batch: RowBatch) => void;
   readonly resolve: () => void;
   readonly reject: (error: RingfoldError) => void;
-  /** The partitions that it has put rows into. */
+  /** The partitions to which the write has added rows. */
   readonly tenures: Set<Tenure>;
 }
 

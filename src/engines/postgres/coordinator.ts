@@ -66,7 +66,7 @@ export class Coordinator {
   private renewedAt: { monotonicMs: number; wallMs: number } | undefined;
   private running: Promise<void> | undefined;
   private next: Promise<void> | undefined;
-  /** Until then, `start` reports what fails. */
+  /** While this is false, `start` reports the failures of polls. */
   private hasStarted = false;
   private isStopped = false;
 
@@ -125,7 +125,7 @@ export class Coordinator {
     const { ownership, database, clock } = this.options;
     this.log.write('warn', { partition: tenure.number }, `partition dropped with its cache: ${reason}`);
     ownership.publish();
-    // If partitions are lost as fast as they are taken, the regular polls set the pace.
+    // Reconnect at most once per poll interval, in case partitions are lost as fast as they are taken.
     if (clock.monotonicMs() - this.reconnectedAtMs < POLL_INTERVAL_MS) return;
     this.reconnectedAtMs = clock.monotonicMs();
     database.reconnect();

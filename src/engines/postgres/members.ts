@@ -133,7 +133,10 @@ export class Members extends PeerCalls implements Peers {
     else if (nowMs - known.sinceMs > DEPARTED_MS) this.watched.delete(nodeId);
   }
 
-  /** Shows what was observed. @param isLeaving whether this node is, which its own row says a moment later */
+  /**
+   * Rebuilds the list of members from the observed rows.
+   * @param isLeaving whether this node is leaving. Its own row shows that only a moment later.
+   */
   publish(isLeaving: boolean): void {
     const all = [...this.watched.values()]
       .map(({ row, health }): Member => {

@@ -98,7 +98,7 @@ export class OwnedPartitions {
   private async open(owned: OwnedPartition): Promise<void> {
     const { tenure } = owned;
     const { partitions } = this.options;
-    // After a failure, adding the keys again would not fetch them again.
+    // Release the rows first. Otherwise a retry after a failed load would not fetch them again.
     tenure.resident.release();
     for (const key of residentKeys(tenure.keys)) tenure.resident.add(key);
     await Promise.all([tenure.resident.loaded(), this.readMarks(tenure)]);

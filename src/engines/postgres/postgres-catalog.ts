@@ -14,11 +14,11 @@ export interface PostgresCatalogOptions {
   random: Random;
   /** Resolves when this node has read the database after the call. */
   refresh(): Promise<void>;
-  /** Has the other nodes read it too. */
+  /** Asks the other nodes to read the database too. */
   nudge(): Promise<void>;
 }
 
-/** Each attempt that fails has lost to a change that succeeded. */
+/** The retry limit for conflicting updates of the record. */
 const ATTEMPTS_MAX = 100;
 
 /** The cluster's record: its row in the database, with the nodes that have leases as its members. */

@@ -307,7 +307,7 @@ export class PostgresEngine implements Engine<LocalPartitions> {
 
 /** The database replicates the data, so each partition has one copy. */
 function newRecord(random: Random, { partitions: partitionCount }: PostgresSettings): ClusterRecord {
-  // The command needs a member, which is not stored.
+  // The command `found` requires a member. This placeholder is never stored.
   const addresses = { client: 'none:1', control: 'none:1', peer: 'none:1' };
   const member: MemberProfile = { nodeId: 'founder', addresses, zone: '', featureLevelMax: FEATURE_LEVEL };
   const founding = { clusterId: uuidText(random.uuid()), partitionCount, replicationFactor: 1, member };
@@ -320,7 +320,10 @@ function newRecord(random: Random, { partitions: partitionCount }: PostgresSetti
   return { ...record!, members: [] };
 }
 
-/** A node that runs waits for any failure to pass. One that starts names a wrong setting as such. */
+/**
+ * Reports a wrong database setting as INVALID_CONFIGURATION. Only a starting node does so: a running one keeps
+ * retrying.
+ */
 function errorAtStart(thrown: unknown): unknown {
   if (!(thrown instanceof DatabaseError) || !thrown.failure.isMisconfigured) return thrown;
   return new RingfoldError('INVALID_CONFIGURATION', thrown.message, { details: { option: 'postgres' } });

@@ -80,7 +80,10 @@ export interface RangeRead {
   readonly isReverse: boolean;
   /** Leaves out rows whose `log_index` is not above it. */
   readonly afterIndex: number | undefined;
-  /** Few rows follow `afterIndex`. They are found by it and then sorted, where others are filtered in key order. */
+  /**
+   * Set if few rows follow `afterIndex`. The query then selects by log index and sorts, instead of scanning in key
+   * order.
+   */
   readonly isByIndex: boolean;
 }
 

@@ -14,7 +14,7 @@ const QUERIES_OF_A_SORT_MAX = READ_CONNECTIONS / 2;
 export interface KeyRequest {
   readonly tenure: Tenure;
   readonly keyText: string;
-  /** No batch that the database has is unpublished at this moment. */
+  /** Receives the row, once every batch that the query has seen is published. */
   onLoaded(value: Uint8Array | undefined): void;
   onFailed(error: RingfoldError): void;
 }

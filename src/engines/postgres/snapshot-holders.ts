@@ -6,7 +6,7 @@ const NAMED_HOLDERS_MAX = 3;
 
 /** Finds what keeps PostgreSQL from removing old versions of rows, of which each batch and each renewal leaves some. */
 export class SnapshotHolders {
-  /** They do not mention the age, so that all nodes report the same text. */
+  /** The warnings omit the age, so that all nodes report the same text. */
   warnings: readonly string[] = [];
   #seen = new Set<string>();
 

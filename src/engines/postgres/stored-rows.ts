@@ -71,7 +71,9 @@ export function commitColumns(value: Uint8Array): { recordedAtMs: number; layout
   return { recordedAtMs, layout };
 }
 
-/** For the view alone. PostgreSQL's `text` cannot hold U+0000. */
+/**
+ * Returns the columns that only the SQL view `events` reads. PostgreSQL's `text` cannot hold U+0000, so it is replaced.
+ */
 export function customerColumns(keyText: string, value: Uint8Array): { customerId: string; streams: string } {
   const { customerId } = parseCustomerKey(Buffer.from(keyText, 'latin1'))!;
   const streams = decodeCustomerRecord(value).streams.map(

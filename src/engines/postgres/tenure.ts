@@ -25,7 +25,7 @@ export interface TenureHost {
   awaitLease(): Promise<void> | undefined;
   /** The tenure has entries to decide. */
   wake(tenure: Tenure): void;
-  /** The database has another history of the partition than this tenure, or may have. The host must stop the tenure. */
+  /** Called when the database's history of the partition may differ from this tenure's. The host must stop the tenure. */
   onLost(tenure: Tenure, reason: string): void;
 }
 
@@ -137,7 +137,7 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
       };
       this.waiting.push(run);
       this.waitingCount += end;
-      // The rows arrive while the batch before is written.
+      // Prefetch the rows, so that they arrive while the previous batch is written.
       for (let at = 0; at < end; at++) this.machine!.expectRows?.(entries[at]!, hold);
       this.awaitRows(run);
     });
@@ -217,7 +217,7 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
       const refusal = whyNotToExecute(run.options[at]!, nowMs);
       const result = refusal ?? this.apply(run, run.entries[at]!);
       if (result === undefined) continue;
-      // Damage has stopped the tenure, and the run has its answer.
+      // If applying found damage, the tenure has stopped and has already answered the run.
       if (this.stopped !== undefined) return;
       run.results[at] = result;
       if (refusal === undefined) this.next.decided.push({ run, at });
@@ -272,7 +272,7 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
     return sealed;
   }
 
-  /** The database has the index in the partition's row. Backups read it from the row that a local store has. */
+  /** Also caches an `applied` row, which backups read. The database itself keeps the index in the table `partitions`. */
   private publishIndex(index: number): void {
     this.host.rows.writeThrough(latin1Text(this.keys.applied()), encodeApplied({ index, term: this.term }));
     this.applied.advance(index);

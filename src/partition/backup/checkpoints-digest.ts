@@ -33,7 +33,8 @@ export function differingCheckpoints(backedUp: CheckpointsDigest, restored: Chec
   return [...backedUp].flatMap(([id, expected]) => {
     if (!restored.has(id)) return id;
     const found = restored.get(id);
-    // If the last truncated stream was removed, only the source remembers that it had one.
+    // Compare only views that have rows on both sides. The source may keep them for a truncated stream that was since
+    // removed.
     if (expected === undefined || found === undefined) return [];
     return found.rows === expected.rows && found.checksum === expected.checksum ? [] : id;
   });

@@ -139,7 +139,7 @@ function portable(
   const isUpToDate = own.fromIndex >= restoredAtIndex && isQuietAfter?.(own.fromIndex) === true;
   const lastIndex = isUpToDate ? own.fromIndex : undefined;
   const inherited = inheritCursor([{ cursor: own, range, restoredAtIndex, indexBase, lastIndex }], range);
-  // A scan that waits for a process may still name a customer who was removed long ago.
+  // A consumer without a running process may have paused its scan at a customer who was removed long ago.
   const gone = customersNamedBy(inherited).filter((customerId) => {
     const row = storage.getSync(customerKey(keys, customerId));
     return row === undefined || decodeCustomerRecord(row).streams.length === 0;
@@ -149,7 +149,10 @@ function portable(
   return { id, aggregateType, isByCustomer, fingerprint, cursor };
 }
 
-/** Restored events are read with a cursor at index 0. So 1 says that some may be older than the consumer, and 0 that none is. */
+/**
+ * Returns a consumer's settings for another cluster. Restored events are read at index 0, so `beganAtIndex` becomes 1
+ * if some unread events may predate the consumer, and otherwise 0.
+ */
 function portableSettings(record: CheckpointRecord, { fromIndex }: { fromIndex: number }): string {
   const settings = settingsOf(record);
   const { recordedFromMs, beganAtIndex } = settings;

@@ -51,7 +51,7 @@ export class CheckpointsPlan {
     const listed = parts.flatMap(({ keepers }) => keepers.filter(isView));
     this.options = options;
     this.targetViews = new Map(views.map((view) => [view.id, view]));
-    // A view that the model lacks altogether stays, as it does when a node starts without its model file.
+    // Keep a view that the target's model has in no version, as a node does that starts without its model file.
     const names = new Set(views.map(withoutVersion));
     this.views = [...groupBy(listed, ({ id }) => id)].flatMap(
       ([id, [own]]) => this.targetViews.get(id) ?? (names.has(withoutVersion(own!)) ? [] : own!),
@@ -66,7 +66,7 @@ export class CheckpointsPlan {
     return [...this.consumerParts.keys()].sort();
   }
 
-  /** They were being started or forgotten while the backup was taken. */
+  /** The consumers that only some parts have, because they were being started or forgotten during the backup. */
   get partialConsumers(): string[] {
     return this.consumers.filter((name) => this.consumerParts.get(name)!.length < this.options.parts.length);
   }
@@ -128,7 +128,8 @@ export class CheckpointsPlan {
       const checkpoint = part.keepers.find((one) => fits(one, view));
       if (checkpoint === undefined) continue;
       hasRows = true;
-      // So `ringfold status` reports a changed definition, as it does after a restart.
+      // Keep the backup's fingerprint, so that `ringfold status` reports a changed definition, as it does after a
+      // restart.
       if (checkpoint.fingerprint !== view.fingerprint) ({ fingerprint } = checkpoint);
       for (const one of checkpoint.cursor.inherited ?? [])
         inherited.push(isEarlier ? { ...one, fromIndex: Math.min(one.fromIndex, part.originIndex) } : one);
@@ -146,7 +147,8 @@ export class CheckpointsPlan {
     const inherited = sources.flatMap((part): readonly InheritedCursor[] => {
       const [record] = consumersIn(part).get(name) ?? [];
       if (record !== undefined) return record.cursor.inherited ?? [];
-      // It was forgotten there. Its next process would begin `now` again, and get none of the part's events.
+      // This partition had already forgotten the consumer. Its next process would start from `now`, so skip the part's
+      // events.
       if (beganNow && recordedFromMs < part.takenAtMs - STARTING_MS_MAX)
         return [{ range: { start: part.start, end: part.end }, fromIndex: PASSED_ALL, sentEvents: 0 }];
       hasPastAhead = true;

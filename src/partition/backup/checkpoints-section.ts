@@ -63,7 +63,8 @@ class RemovalFilter {
   async list({ keepers }: CheckpointList): Promise<CheckpointList> {
     const left: BackedUpCheckpoint[] = [];
     for (const checkpoint of keepers) {
-      // The records of a consumer have one cursor, which is needed while one of their aggregates is left.
+      // All checkpoints of a consumer share one cursor. It may name a customer while any of their aggregates has
+      // events.
       const consumer = consumerOf(checkpoint);
       const related =
         consumer === undefined ? [checkpoint] : keepers.filter((one) => consumerOf(one) === consumer);

@@ -24,7 +24,7 @@ export class PartRows {
   private readonly sinceIndex: number;
   private firstHash: number;
   private hash: number;
-  /** Rows of this hash that are sent only with another one. */
+  /** The tombstones, customer rows and truncations of the current hash. They are held until another row needs them. */
   private heads: BackupRow[] = [];
   private sendsHeads = false;
   private chunk = emptyChunk();
@@ -113,7 +113,10 @@ function emptyChunk() {
   return { rows: [] as BackupRow[], sizeBytes: 0, rowsRead: 0, events: 0, values: 0, removals: 0 };
 }
 
-/** A customer that merely has nothing left leaves a tombstone without an index, which always counts as new. */
+/**
+ * Whether a tombstone has changed since the index. That of a merely empty customer has no index, and always counts as
+ * new.
+ */
 export function isNewSince(
   { streams, cuts = [], redactions = [], customerRemovedIndex = 0 }: Tombstone,
   sinceIndex: number,

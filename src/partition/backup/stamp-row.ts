@@ -15,14 +15,15 @@ import type { BackupRow, BackupRowKind } from './backup-rows.js';
 type Stamp = (value: Uint8Array, index: number, sourceIndexBase: number) => Uint8Array;
 
 const STAMPS: Record<BackupRowKind, Stamp> = {
-  // Index 0 marks a removal from the ledger. It gets no origin index, so that every subscriber receives it.
+  // Index 0 marks a removal from the removal log. It gets no origin index, so that every subscriber receives it.
   tombstone: (value, index, sourceIndexBase) =>
     stampTombstone(
       value,
       index,
       (stream) => stream.originIndex ?? (stream.index > 0 ? stream.index + sourceIndexBase : undefined),
     ),
-  // It has no index. Releases differ in the defaults that they write out, and digests must not.
+  // A customer row has no index. It is encoded again, because releases write defaults differently and digests must
+  // agree.
   customer: (value) => encodeCustomerRecord(decodeCustomerRecord(value)),
   cut: (value) => value,
   value: (value, index) => encodeStoredValue({ ...decodeStoredValue(value), index }),

@@ -112,7 +112,7 @@ export class ConsumedStreams {
       const { value, revision, onWritten, customerId, aggregateType, rows } = change;
       const isWritten = value === undefined || this.rowOf(change)?.equals(value) === true;
       const isDecided = isWritten || isGone(this.scope, change, revision);
-      // Only now: if a read above fails, `close` must still find the change and answer its waiters.
+      // Delete it only after the reads above. If one fails, `close` must still find the change and answer its waiters.
       this.underWay.delete(id);
       if (isDecided) {
         for (const notify of onWritten) notify(isWritten ? 'written' : 'removed');

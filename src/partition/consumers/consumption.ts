@@ -32,7 +32,7 @@ const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
  */
 export class Consumption {
   readonly failures: FailedEvents;
-  /** Until then, `failures` may lack events that earlier runs have left. */
+  /** Whether the stored rows of earlier runs are loaded. Until then, `failures` may be incomplete. */
   isResumed = false;
   private readonly context: ConsumerContext;
   private readonly saved: SavedPosition;
@@ -99,7 +99,7 @@ export class Consumption {
   get appendsBehind(): number {
     const { fromIndex, scan } = this.position;
     const { tail, appliedIndex } = this.context.scope;
-    // Before the tail, entries stand in for appends.
+    // If the position is older than the tail, estimate the appends by the number of log entries.
     const known = scan === undefined ? tail.countAfter(fromIndex) : undefined;
     return known ?? Math.max(0, appliedIndex - fromIndex);
   }

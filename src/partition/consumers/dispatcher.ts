@@ -201,7 +201,7 @@ export class Dispatcher {
     if (found.length === 0) this.afterDue(name);
   }
 
-  /** A stream that was due has left the queue of times, and may have more to wait for. */
+  /** Schedules a stream again after its due work, because it may have further timers or retries. */
   private afterDue(name: StreamName): void {
     const { ledger } = this.parts;
     ledger.tracked.update(name, ledger.get(name));

@@ -105,7 +105,7 @@ export class DueWork {
 /** The timer that must come before the item, because it was due when the item's event was recorded. */
 export function timerBefore(item: WorkItem, stream: ConsumedStream, nowMs: number): WorkItem | undefined {
   if (stream.timers.length === 0 || item.kind === 'timer') return undefined;
-  // A parked event is out of its turn, and may be older than any timer.
+  // A retried parked event comes out of order and may be older than any timer, so no timer goes before it.
   if (stream.parked.some(({ isDue }) => isDue)) return undefined;
   const { recordedAtMs, aggregateType } = item.event;
   // After a clock was ahead, timers that set each other could keep the event waiting until its time.

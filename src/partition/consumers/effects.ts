@@ -67,7 +67,7 @@ export function effectsOf(
     })),
     timers: [...new Map(later.map((timer) => [timer.name, timer])).values()].map(
       ({ name, afterMs, data }) => ({
-        // A timer may ask for the next one, for ever.
+        // The chain does not grow here, because a timer may set the next one for ever.
         name,
         data,
         dueAtMs: nowMs + afterMs,

@@ -23,9 +23,9 @@ export class EventReader {
   private demand = NO_DEMAND;
   /** Reading anew from before this index would repeat an event. */
   private deliveredIndex: number;
-  /** How far it had read when a process last ran. */
+  /** The index that the reader had reached when a process last ran. */
   private attendedIndex: number;
-  /** Reading anew from before the restored rows would repeat events without them. */
+  /** The positions from before a restore. Without them, rewinding to the restored rows would repeat events. */
   private readonly inherited: Cursor['inherited'];
 
   constructor(context: ConsumerContext, filter: ConsumerFilter, cursor: Cursor) {
@@ -55,7 +55,8 @@ export class EventReader {
     const filter = filterFor(demand, before);
     if (areAlike(filter, before)) return;
     this.filter = filter;
-    // An added type counts from the start of the process that asks for it, or from the stop of the last one before.
+    // A newly wanted type is read from the start of the process that wants it, or from when the previous process
+    // stopped, if earlier.
     const beginnings = demand.filters
       .filter((one) => !covers(before, one))
       .map(({ beganAtMs }) =>

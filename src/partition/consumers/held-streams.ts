@@ -24,7 +24,7 @@ export class HeldStreams {
     this.saved = saved;
   }
 
-  /** The checkpoints whose rows can be read. A newer one has no rows but those that are being written. */
+  /** The checkpoints whose rows can be read. A newer checkpoint has no stored rows yet. */
   get records(): readonly CheckpointRecord[] {
     return this.scope.remote === undefined ? this.saved.records : this.loadedRecords;
   }

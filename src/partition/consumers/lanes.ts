@@ -6,7 +6,7 @@ import type { WorkItem } from './stream-progress.js';
 /** @limit consumer Due timers and retries held in memory, per partition. The rest wait in the store. */
 const DUE_ITEMS_MAX = 1000;
 
-/** Stands for the timers or retries of a stream that are due. */
+/** A placeholder for a stream's due timers and retries. */
 export interface DueStream {
   readonly kind: 'due';
   readonly aggregateType: string;
@@ -22,14 +22,17 @@ export interface Lane {
   held?: Map<string, HeldStream>;
 }
 
-/** What decides which processes may get an item. A timer has no event type. */
+/** The properties of a work item that a process's filter checks. A timer has no event type. */
 export interface WorkItemKind {
   readonly aggregateType: string;
   readonly type?: string;
   readonly isImported?: boolean;
 }
 
-/** One more lost process makes the delivery fail. A process gets one such delivery at a time, so that the right one fails. */
+/**
+ * Whether one more lost process makes the delivery fail. A process gets one such delivery at a time, so that a crash is
+ * blamed on the right one.
+ */
 export function isSuspect(losses: number): boolean {
   return losses === LIMITS.consumerLossesMax - 1;
 }

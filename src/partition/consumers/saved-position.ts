@@ -174,7 +174,7 @@ export class SavedPosition {
     const beganAtIndex = fromIndex ?? appliedIndex;
     this.beginning = { recordedFromMs, beganAtIndex };
     if (fromIndex !== undefined) return { fromIndex, sentEvents: 0 };
-    // The past gets a scan of its own, so that an event's cursor shows whether it was there before the consumer.
+    // Scan the past separately, so that an event's cursor shows whether it predates the consumer.
     return { fromIndex: 0, sentEvents: 0, scan: { toIndex: beganAtIndex } };
   }
 

@@ -91,7 +91,7 @@ export function isSettled(
   return revision < nextRevision;
 }
 
-/** The stream once the event is finished. */
+/** Returns the stream's progress after the event is finished. */
 function passed(before: ConsumedStream, item: WorkItem): ConsumedStream {
   if (item.kind === 'timer') return before;
   const { revision } = item.event;
@@ -101,7 +101,10 @@ function passed(before: ConsumedStream, item: WorkItem): ConsumedStream {
   return { ...before, nextRevision: revision + 1, waiting: NEXT_FROM_STREAM };
 }
 
-/** The stream once an attempt has succeeded. @throws REQUEST_TOO_LARGE when it would keep too much */
+/**
+ * Returns the stream's progress after a successful attempt.
+ * @throws REQUEST_TOO_LARGE when it would keep too much
+ */
 export function succeeded(
   before: ConsumedStream,
   item: WorkItem,
@@ -128,7 +131,7 @@ export function succeeded(
   return after;
 }
 
-/** With writes, the call has succeeded, and only these are parked. */
+/** Whether a timer's handler has failed. If the item has writes, the handler succeeded and only they were refused. */
 function isFailedTimer({ timer, writes }: ParkedEvent): boolean {
   return timer !== undefined && writes.length === 0;
 }
@@ -153,7 +156,9 @@ export function withoutFirstWrite(before: ConsumedStream): ConsumedStream {
   return { ...before, writes, writesOf: writes.length === 0 ? undefined : before.writesOf };
 }
 
-/** The first write is parked, with the other refused ones of its event. Undefined: there is no room. */
+/**
+ * Parks the first pending write, together with its event's other refused writes. Returns undefined if there is no room.
+ */
 export function withParkedWrite(before: ConsumedStream, message: string): ConsumedStream | undefined {
   const origin = originOfWrites(before);
   const known = before.parked.find(
@@ -169,7 +174,7 @@ export function withParkedWrite(before: ConsumedStream, message: string): Consum
     : undefined;
 }
 
-/** The stream once an operator has asked to retry all its failures now. */
+/** Returns the stream's progress after an operator has asked to retry all its failures. */
 export function retried(before: ConsumedStream, nowMs: number): ConsumedStream {
   const { waiting, timers, parked } = before;
   const parkedTimers = parked.filter(isFailedTimer).map(({ timer }) => ({ ...timer!, dueAtMs: nowMs }));
@@ -196,7 +201,10 @@ export function skipped(before: ConsumedStream): ConsumedStream {
   };
 }
 
-/** The stream once no process asks for the event any more. If it has failed before, it is parked and stays in sight. */
+/**
+ * Returns the stream's progress when no process wants the event any more. A failed event is parked, so that operators
+ * still see it.
+ */
 export function dropped(
   before: ConsumedStream,
   item: Extract<WorkItem, { kind: 'again' }>,
@@ -208,7 +216,7 @@ export function dropped(
   return failed(before, { ...item, attempts: item.attempts - 1 }, outcome, nowMs);
 }
 
-/** The stream once an attempt has failed. */
+/** Returns the stream's progress after a failed attempt. */
 export function failed(
   before: ConsumedStream,
   item: WorkItem,

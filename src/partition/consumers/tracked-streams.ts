@@ -49,7 +49,7 @@ export class TrackedStreams {
     let dueAtMs = parked.some(({ isDue }) => isDue) ? 0 : (waiting?.retryAtMs ?? Number.POSITIVE_INFINITY);
     let waitingCount = waiting !== undefined && waiting.attempts > 0 ? 1 : 0;
     for (const timer of timers) {
-      // Timers wait behind a waiting event; an earlier one was handed out before it.
+      // No timer is due while an event waits for its retry. Earlier timers were delivered before that event.
       if (waiting === undefined) dueAtMs = Math.min(dueAtMs, timer.dueAtMs);
       if (timer.attempts > 0) waitingCount++;
     }

@@ -87,7 +87,7 @@ export function applyRemove(
   if (!isThere) return { outcome, removed };
   for (const { aggregateType } of lone) batch.delete(keys.cut(address, aggregateType));
   const erased = [...streams, ...(values.length > 0 ? [ERASED_VALUES] : [])];
-  // The tombstone's earlier version has the replacements.
+  // The overwritten tombstone holds the replacement values of redactions, so it must be erased too.
   if (tombstone?.redactions?.some(isConcerned)) erased.push(ERASED_BY_REDACTION);
   for (const { aggregateType, lastRevision } of erased) {
     const key = keys.erasure(address.hash, digest, aggregateType);

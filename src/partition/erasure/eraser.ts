@@ -31,7 +31,7 @@ interface Erasure extends Row {
   customerDigest: Buffer;
   aggregateType: string;
   lastRevision: number;
-  /** It stands for the deleted and expired values of all customers. */
+  /** Set if the erasure covers the deleted and expired values of the whole partition. */
   isOfPartition?: boolean;
 }
 
@@ -74,7 +74,7 @@ export class Eraser {
   async clear(scope: PartitionScope): Promise<number> {
     if (this.deleted === undefined) {
       const erasures = await this.dueErasures(scope);
-      // The log goes before the files are compacted: what is deleted after that stays in them.
+      // Drop the log before compacting, because entries that are deleted later would stay in the files.
       if (erasures.length === 0 || !(await scope.dropLog())) return 0;
       for (const erasure of erasures) await this.deleteRows(scope, erasure);
       this.deleted = { erasures, files: new FileClearing(this.rangesOf(scope, erasures)) };
@@ -98,7 +98,7 @@ export class Eraser {
   private async dueErasures(scope: PartitionScope): Promise<Erasure[]> {
     if (!this.hasErasures) return [];
     const { keys, clock } = scope;
-    // A removal that comes during the reads sets it again.
+    // Clear the flag before reading, so that a concurrent removal can set it again.
     this.hasErasures = false;
     let isAnyLeft = true;
     try {
@@ -136,7 +136,8 @@ export class Eraser {
     if (!erasure.customerDigest.equals(digest)) return false;
     if (kind === 'commit') return key.firstRevision <= erasure.lastRevision;
     const { revision } = decodeFoldedState(row.value);
-    // A truncation keeps the state after the last event that goes. A removal has later events, so that state goes too.
+    // A truncation's own state has exactly the last erased revision, and must stay. A removal reaches further, and
+    // deletes it.
     return kind === 'cut' ? revision < erasure.lastRevision : revision <= erasure.lastRevision;
   }
 

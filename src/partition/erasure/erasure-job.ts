@@ -32,7 +32,7 @@ export class ErasureRounds extends Semaphore {
   nextAtMs(afterMs = this.clock.monotonicMs()): number {
     const { startedAtMs, intervalMs } = this;
     const atMs = startedAtMs + (Math.floor((afterMs - startedAtMs) / intervalMs) + 1) * intervalMs;
-    // Rounding may give the time of a round as the one after it.
+    // Rounding errors may return `afterMs` itself.
     return atMs > afterMs ? atMs : atMs + intervalMs;
   }
 }

@@ -7,7 +7,7 @@ import { FileClearing } from './file-clearing.js';
 
 /** Clears what is left of customers that a split has moved to another partition, from the log and the files too. */
 export class Leftovers {
-  /** The clearing that is wanted or under way. Anything new replaces it, since what it has done no longer counts. */
+  /** The pending clearing. A new request replaces it, because the work must then start over. */
   private pending: { files?: FileClearing } | undefined;
   private hasForgotten = false;
 

@@ -90,7 +90,7 @@ export class FeedStep {
     return hasAggregate(this.filter, aggregateType) && (eventTypes.size === 0 || eventTypes.has(eventType));
   }
 
-  /** Adds one event of a commit, if the filter wants it. `cursor` is what it leads to. */
+  /** Adds one event of a commit, if the filter wants it. `cursor` is the position after the event. */
   add(placed: FedCommit, at: number, cursor: Cursor): void {
     if (!this.wants(placed.aggregateType, placed.commit.events[at]!.type)) return;
     const stored = recordedEvent(placed, at);

@@ -41,7 +41,7 @@ export type FeedScope = Pick<
   | 'customerIdOf'
 >;
 
-/** Makes the bytes that a subscriber gets of a cursor. */
+/** Encodes a cursor for a subscriber. */
 export type EncodeCursor = (cursor: Cursor) => Uint8Array;
 
 /** Commits taken from the tail, or rows from the store, in one step. */
@@ -74,7 +74,7 @@ export class Feed {
   private readonly model: Model;
   private readonly source: FeedStepSource;
   private readonly filter: FeedFilter;
-  /** Without the inherited cursors. */
+  /** The feed's cursor, without its inherited cursors. */
   private position: Cursor;
   private readonly passedBefore: PassedBeforeRestore | undefined;
   private readonly startIndex: number;
@@ -130,8 +130,8 @@ export class Feed {
   }
 
   /**
-   * For a subscriber, who can decode it. It names no customer of a removed stream or of an aggregate outside the filter,
-   * which is all that an account may read. A resumed scan passes those rows again.
+   * The cursor for a subscriber. A subscriber can decode it, so it names no customer of a removed stream or of an
+   * aggregate outside the filter. A resumed scan passes those rows again.
    */
   get encodedCursor(): Uint8Array {
     const { position, lastShown } = this;
@@ -202,7 +202,7 @@ export class Feed {
       }
       if (!isWhole || step.isFull) return step;
     }
-    // Indexes of which nothing is left are passed too.
+    // Also advance past the entries that have left nothing in the tail.
     if (reachesEnd) this.passUpTo(this.scope.appliedIndex);
     return step;
   }
@@ -245,7 +245,7 @@ export class Feed {
     return fromIndex > 0 && fromIndex >= this.scope.restoredAtIndex ? fromIndex : undefined;
   }
 
-  /** False when it has to wait for the next step. */
+  /** Returns false if the removal must wait for the next step, because removals precede a step's events. */
   private passRemoval({ index, removals }: TailRemoval, step: FeedStep): boolean {
     if (this.filter.removals && step.events.length > 0) return false;
     this.position = after(index);
@@ -333,7 +333,7 @@ export class Feed {
     return mayName(key, this.wantedAggregates) && mayName(value, this.wantedNames);
   }
 
-  /** False when the step was full before the last one's end. */
+  /** Adds the rows' events to the step. Returns false if the step filled up first. */
   private passRows(rows: readonly Row[], toIndex: number, step: FeedStep): boolean {
     const { fromIndex, sentEvents, scan } = this.position;
     let skippedFrom = 0;
@@ -510,7 +510,7 @@ function after(index: number): Cursor {
   return { fromIndex: index, sentEvents: 0 };
 }
 
-/** Between the removals of one entry: what is left of them is found by a scan for that entry alone. */
+/** Returns a cursor between two removals of one entry. It resumes with a scan of that entry alone. */
 function amidRemovals(index: number, lastRemoval: Uint8Array): Cursor {
   return { fromIndex: index - 1, sentEvents: 0, scan: { toIndex: index, lastRemoval } };
 }

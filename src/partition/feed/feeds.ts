@@ -25,7 +25,10 @@ export class Feeds {
     return new Feed(scope, this.model, filter, cursor, (after) => this.encodeCursor(after, scope.range));
   }
 
-  /** Adds what a cursor is checked by when it returns: its history mark, and its range unless that is the founded one. */
+  /**
+   * Encodes a cursor with the fields that validate it later: its history mark, and its range if a split has changed
+   * that.
+   */
   encodeCursor(cursor: Cursor, range = this.copy.keys.range): Uint8Array {
     const { fromIndex, sentEvents, scan, appliedIndexMin, inherited } = cursor;
     const mark = this.copy.log.marks.at(reachedIndex(cursor));

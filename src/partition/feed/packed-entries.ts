@@ -52,7 +52,7 @@ export class PackedEntries {
   private end = 0;
   /** The size of the commits that are still in the queue. */
   private liveBytes = 0;
-  /** An offset until its commit is overwritten. */
+  /** The last dropped commit: its offset in the buffer, or a copy once that place is reused. */
   private dropped: number | TailCommit | undefined;
 
   get size(): number {

@@ -57,7 +57,7 @@ export class PassedBeforeRestore {
     );
   }
 
-  /** A removal that the restore has added from the ledger has no origin index: nobody has passed it. */
+  /** Whether the reader had passed a removal. One that the restore took from the removal log is new to every reader. */
   hasRemoval({ removal, originIndex, key }: ScannedRemoval): boolean {
     if (originIndex === undefined) return false;
     return this.cursorsAt(removal.customerHash).some(({ fromIndex, scan }) => {

@@ -12,7 +12,7 @@ import type { ByteRange, Row } from '../scope.js';
 const CUSTOMER_BYTES = 20;
 /** No aggregate type has this byte, and it comes after all of them. */
 const AFTER_ALL_TYPES = Uint8Array.of(0xff);
-/** It is too short for a key, and means that all removals were passed. */
+/** Marks a scan that has passed all removals. It is too short to be a real key. */
 export const PAST_ALL_REMOVALS = Uint8Array.of(0);
 
 export function hasPassedAll({ lastRemoval }: ScanCursor): boolean {

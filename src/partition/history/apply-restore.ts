@@ -22,7 +22,7 @@ import {
 } from '../write/apply-append.js';
 import type { RestoredAs } from '../write/outcome.js';
 
-/** After this time the earlier commit that was refused has been sent again. */
+/** The retry delay for a commit that has overtaken an earlier one. By then, the earlier one has been sent again. */
 const RETRY_TOO_EARLY_MS = 20;
 
 /** What a restored commit became, before its row is written. */
@@ -106,7 +106,7 @@ function completedRecord(
   };
   if (stored === undefined)
     return hasNoEvents ? { firstRevision: 0, lastRevision: 0, index, ...known } : undefined;
-  // It came with a removal, which has the digest alone.
+  // Index 0 marks a row that came with a removal. It has the request's digest, but no value version yet.
   if (stored.index === 0)
     return stored.valueVersion === undefined && Buffer.compare(stored.requestDigest, requestDigest) === 0
       ? { ...stored, ...known }
@@ -130,8 +130,8 @@ function tooEarly(): RingfoldError {
 }
 
 /**
- * A removal without a customer id may have been applied while its customer existed here. Then it has removed only what
- * came before that customer's first event.
+ * Limits the removals to revisions before the customer's existing events. A removal without a customer id may have been
+ * imported while that customer existed here.
  */
 function withoutLiving(
   tombstone: Tombstone | undefined,

@@ -53,7 +53,7 @@ export interface ExportOptions {
   lastIndex: number;
   /** Undefined: all. */
   customerId: string | undefined;
-  /** Where an earlier export has come to. */
+  /** The position at which an earlier export stopped. */
   start: ExportCursor | undefined;
   hasKnownAppends: boolean;
   /** The model's stages. */
@@ -300,7 +300,7 @@ function isOf({ customerDigest: digest }: CustomerHistory, customerId: string, d
   return Buffer.compare(digest, customerDigest(digestOf, '', customerId)) === 0;
 }
 
-/** Puts together what goes into one message: the events of a customer in one history. */
+/** Builds one message of an export, with each customer's events in one history. */
 export class ChunkBuilder {
   private readonly digest: Digest;
   private readonly sizeBytesMax: number;

@@ -36,7 +36,7 @@ interface HistoriesEnvironment {
   featureLevel: () => number;
 }
 
-/** Takes out and puts in what is stored of a partition's customers, as it is. */
+/** Exports and restores the stored data of a partition's customers, unchanged. */
 export class Histories {
   private readonly copy: PartitionCopy;
   private readonly positions: Positions;
@@ -149,7 +149,8 @@ function checkPlaces(
 ): void {
   const { start, end } = range;
   const isFrom = (place: Uint8Array) => place.length === 0 || (hashAfterSlot(place) ?? -1) >= start;
-  // Removals and values may be done further than events, and the partition have been split in between.
+  // Only the commits' position must be within the range. The others can be ahead of it, and so past the end after a
+  // split.
   if ([commit, tombstone, value, appendId].every(isFrom) && (hashAfterSlot(commit) ?? 0) < end) return;
   const message = `\`after\` is no cursor of partition ${partition} of this cluster; begin the export anew without it`;
   throw new RingfoldError('INVALID_ARGUMENT', message);

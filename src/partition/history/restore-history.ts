@@ -77,7 +77,8 @@ export async function restoreHistory(
     const appends = removedAppends.slice(at, at + REMOVED_APPENDS_PER_ENTRY);
     const streams = at === 0 ? lastOfEach(removals) : [];
     const entry = { ...entryOf(), removals: streams, removedAppends: appends };
-    // Without a removal, only the newer entry makes the ids of a customer who has nothing left count.
+    // `knownAppends` makes the ids count even for a customer with no other rows. A removal would do that by its
+    // tombstone.
     entries.push(
       options.featureLevel >= FEATURE_LEVELS.keptVersions && removals.length === 0
         ? { ...entry, knownAppends: [] }

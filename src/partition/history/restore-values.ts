@@ -8,9 +8,8 @@ import { withRows } from '../rows/with-rows.js';
 import type { RestoredCounts, RestoreOptions } from './restore-history.js';
 
 /**
- * Puts values back that were exported, where there are none of their names. What was removed or deleted since the copy was
- * made does not come back, unless `revivesValues` is set.
- *
+ * Restores exported values. It skips a name that the customer already has. Unless `revivesValues` is set, it also skips
+ * values that were removed or deleted since the export.
  * @throws what proposing fails with
  */
 export async function restoreValues(
@@ -89,7 +88,7 @@ function entryOf(
     actor: principal,
     isStamped: true,
     streams: [],
-    // What the caller had sent is not known.
+    // The original request is unknown, so it has no digest.
     appendId,
     requestDigest: NO_BYTES,
     values: [{ name, value, expectedVersion: 0, expiresAtMs }],

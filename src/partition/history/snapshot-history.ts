@@ -58,8 +58,8 @@ const HIDDEN_ID_BYTES = Buffer.from(HIDDEN_ID_PREFIX);
 const SNAPSHOT_PAUSE_MS_MAX = 60_000;
 
 /**
- * All that is stored of a range's customers, as of one moment. With `since` it has what completes the earlier snapshot:
- * the events and removals since then, and every value. Unchanged values come without their bytes.
+ * Yields the stored data of the partition's customers as of one moment. With `since`, it yields only the later events
+ * and removals, and every value. Unchanged values come without their bytes.
  */
 export async function* snapshotHistories(
   scope: PartitionScope,
@@ -287,7 +287,7 @@ function placedRecord({ rows }: HistorySource, { key, value }: Row): PlacedRecor
 interface RemovedCustomer {
   row: Row;
   history: CustomerHistory;
-  /** It was not removed altogether, or has come back. */
+  /** Set if the customer was removed only in part, or has come back. */
   alive: { address: CustomerAddress; streams: CustomerRecord['streams'] } | undefined;
 }
 

@@ -39,7 +39,7 @@ import { readStream } from './stream-reader.js';
 export type PlacedRead<Request> = Request & {
   /** What must be applied here first, with consistency `session`. */
   session?: MarkedPosition;
-  /** Where the state of `notModifiedSince` was answered; undefined when that is not known. */
+  /** The position at which the caller got the state in `notModifiedSince`. Undefined if it is unknown. */
   held?: MarkedPosition;
   /** A state that was recorded later counts as modified: before a restore, its revision may have been another state. */
   comparableUntilMs?: number;

@@ -65,7 +65,8 @@ async function readCommits(scope: PartitionScope, customers: readonly CustomerCo
       let isAnyWanted = false;
       for (const { key, value } of rows) {
         const { hash, customerId, aggregateType, firstRevision } = parseStreamKey(key)!;
-        // Only a first customer with many streams stays incomplete.
+        // End the page before this customer. The first customer stays even if it is incomplete, so that the scan
+        // advances.
         if (sizeBytes > PAGE_BYTES_MAX) return Math.max(hash, customers[0]!.hash + 1);
         sizeBytes += value.length;
         if (byId.get(customerId)?.add(aggregateType, firstRevision, value)) isAnyWanted = true;

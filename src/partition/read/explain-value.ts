@@ -21,7 +21,7 @@ import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { messageSizeBytes } from './message-size.js';
 
-/** What a value is explained from. */
+/** The reads that an explanation needs. */
 export interface ExplainedStore {
   get(request: GetRequest, hash: number): GetResult | Promise<GetResult>;
   read(request: ReadRequest, hash: number): AsyncIterable<ReadBatch>;

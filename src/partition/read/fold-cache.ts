@@ -14,7 +14,7 @@ export class CachedState implements FoldedState {
   readonly redactedAtIndex: number;
   /** No event came after it. An outdated state is still useful as the start of a fold. */
   current: boolean;
-  /** Whose state it is. The cache sets these two, because its keys do not say. */
+  /** This field and the next identify the state, because cache keys can collide. The cache sets them. */
   slot = 0;
   aggregateType = '';
 
@@ -121,7 +121,7 @@ export class SlotFoldCache {
 
 export type FoldStarts = Pick<SlotFoldCache, 'peek' | 'set'>;
 
-/** No aggregate type begins like this. */
+/** Marks the states of a previous model. No aggregate type begins with this character. */
 const PREVIOUS = '<';
 
 /**

@@ -120,7 +120,7 @@ export class Lookups {
     return hasAuthorCode(aggregate) ? parseJsonBytes((folded ?? fold.result()).state) : fold.value();
   }
 
-  /** The answer before the stream's first stored event, in its stored version, and the events that are left to fold. */
+  /** Returns the state before the stream's first stored event, in its stored version, and the range of events to fold. */
   storedStart(
     address: CustomerAddress,
     type: string,

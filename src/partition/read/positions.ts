@@ -59,7 +59,7 @@ export class Positions {
 
   private async await(position: MarkedPosition): Promise<void> {
     const log = this.copy.log;
-    // Only a leader knows that there is no such index, and that none is on its way.
+    // Only a leader can be sure that the index does not exist. A follower may just lag.
     const isLeading = await this.catchUpIfLeading();
     if (isLeading && position.index > log.appliedIndex) throw ofAnotherHistory();
     await log.whenApplied(position.index);

@@ -15,7 +15,7 @@ export interface FoldTarget {
   recordedAtMsMax: number;
 }
 
-/** What a fold begins with: nothing yet (the aggregate's initial state), or a state from before. */
+/** The start of a fold: an earlier state, or the aggregate's initial state if `from` is undefined. */
 export interface FoldStart {
   nextRevision: number;
   from: FoldedState | undefined;
@@ -107,7 +107,7 @@ export class StreamFold {
     return true;
   }
 
-  /** There was nothing to begin with, and no event. */
+  /** Whether the fold had no earlier state, and has folded no event. */
   get isEmpty(): boolean {
     return this.from === undefined && this.foldedEvents === 0;
   }
@@ -161,7 +161,7 @@ export function encodeState(state: unknown, aggregateType: string, customerId: s
   try {
     text = JSON.stringify(state);
   } catch (thrown) {
-    // Each part of it is JSON: only nesting or length can be too much for the engine.
+    // The state is known to be valid JSON, so only its depth or length can make encoding fail.
     throw tooLarge(aggregateType, customerId, `is too large (${(thrown as Error).message})`, thrown);
   }
   // The state gets its own buffer. It may be cached for long, and a slice of Node's buffer pool would keep the whole pool.

@@ -77,7 +77,7 @@ function firstRevision({ direction, fromRevision }: ReadRequest, head: StreamHea
   return Math.max(fromRevision ?? head.firstRevision, head.firstRevision);
 }
 
-/** How many events there are from one revision to the last one that was asked for. */
+/** Returns the number of revisions from `first` to the request's `toRevision`, inclusive. */
 function countUpTo({ direction, toRevision }: ReadRequest, first: number): number {
   if (toRevision === undefined) return Number.POSITIVE_INFINITY;
   return direction === 'backwards' ? first - toRevision + 1 : toRevision - first + 1;
@@ -130,7 +130,10 @@ async function rangeFrom(
   return { start, end: keys.commit(address, head.aggregateType, head.lastRevision + 1) };
 }
 
-/** The last key of a range: with a range that ends after revision r, the commit that holds r. */
+/**
+ * Returns the last key of a range. If the range ends just after a revision, that is the key of the commit that holds
+ * it.
+ */
 export async function lastRowKey(
   source: Pick<RowReader, 'scan'>,
   range: ByteRange,
@@ -176,7 +179,7 @@ function eventsOf(rows: readonly Row[], next: number, reverse: boolean): Recorde
   return events.filter(({ revision }) => (reverse ? revision <= next : revision >= next));
 }
 
-/** As many events as a message should have, at least one. */
+/** Returns the first events that fill a message, and at least one. */
 function firstOf(events: readonly RecordedEvent[]): readonly RecordedEvent[] {
   let sizeBytes = 0;
   const end = events.findIndex((event) => {

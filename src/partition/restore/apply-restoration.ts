@@ -75,8 +75,8 @@ export function applyRestoration(
 }
 
 /**
- * A removal from the ledger, or from a scrub, is newer than the backup and its versions. Later versions must be above it,
- * or the customer's next removal would pass for one that is known.
+ * Returns the highest value version that these tombstones have removed. A removal from the removal log or a scrub can
+ * exceed the backup's versions. New versions must be higher, or the customer's next removal would seem known.
  */
 function highestRemovedVersion(rows: readonly RestoredRow[]): number {
   let highest = 0;

@@ -11,7 +11,7 @@ import { notBegun, otherRestore } from './apply-restoration.js';
 import { RestoredCheckpoints } from './restored-checkpoints.js';
 import { restoredRows } from './restored-rows.js';
 
-/** The share of a partition's owner in the restore of a whole backup. */
+/** Carries out the steps of a backup's restore on one partition's owner. */
 export class PartitionRestore {
   private readonly copy: PartitionCopy;
   private readonly model: Model;

@@ -182,8 +182,8 @@ function isSame(one: Omit<CheckpointRecord, 'number' | 'counter'>, other: Checkp
 }
 
 /**
- * `--until` can end a stream before events that the consumer has seen. New events get their revisions, and must not pass
- * for handled. The state, the timers and the writes may rest on the lost events, so they are left out.
+ * `--until` can end a stream before events that the consumer has handled. New events will reuse those revisions, so
+ * this moves the consumer's position back. It drops the state, timers and writes, which may depend on the lost events.
  */
 function withinStream(row: KeyedTotal, { lastRevision }: StreamHead): KeyedTotal {
   const stream = decodeConsumedStream(row.value);

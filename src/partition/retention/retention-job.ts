@@ -270,7 +270,7 @@ export class RetentionJob implements Job {
     });
   }
 
-  /** The first append that stays; the newest one always does. Undefined: the stream has changed meanwhile. */
+  /** Returns the oldest commit to keep. The newest one is always kept. Undefined if the stream has changed meanwhile. */
   private async firstToStay(
     scope: PartitionScope,
     address: CustomerAddress,
@@ -336,7 +336,7 @@ export class RetentionJob implements Job {
       nowMs - recordedAtMs > ABANDONED_AFTER_MS &&
       behind.every((checkpoint) => !known.has(checkpoint.id) && consumerOf(checkpoint) === undefined);
     if (!isAbandoned) return false;
-    // If the model gets them back, they begin anew with what is left.
+    // Drop the abandoned views. If a later model has them again, they are rebuilt from the remaining events.
     await propose(scope, {
       kind: 'set',
       space: '',

@@ -9,7 +9,8 @@ const NO_VALUES: CustomerRecord['values'] = [];
 
 /**
  * A customer's row in the cache. Most customers have one stream and nothing else, and its head is kept in plain fields.
- * An append then changes this one object. A record is five, which would all grow old and miss the processor's caches.
+ * An append then changes this one object. A full record is five objects, which would burden the garbage collector and
+ * the processor's caches.
  */
 export class CachedCustomer {
   /** Slots are never reused, so what a late reader of a replaced copy caches is never read. */

@@ -11,7 +11,7 @@ class StagedRows {
   checkpoints: Checkpoints | undefined;
 
   clear(): void {
-    // As for staged customers, a cleared map would carry its values into the old generation.
+    // Use a new map: a cleared one keeps its old values alive until a full garbage collection (see `ChurningMap`).
     if (this.rows.size > 0) this.rows = new Map();
     this.checkpoints = undefined;
   }

@@ -83,9 +83,9 @@ class StagedRows {
   clear(): void {
     if (this.appends.length > 0) this.appends = [];
     if (this.restored.length > 0) this.restored = [];
-    // A cleared map would carry every staged customer into the old generation (lib/churning-map.ts says how).
+    // Use a new map: a cleared one keeps its old values alive until a full garbage collection (see `ChurningMap`).
     if (this.customers.size > 0) this.customers = new Map();
-    // Clearing a map makes a new table, even if it is empty.
+    // Skip empty maps, because `clear` always allocates a new table.
     for (const rows of [this.tombstones, this.indexedAppends, this.indexedRestored])
       if (rows.size > 0) rows.clear();
   }
@@ -166,7 +166,7 @@ export class CustomerRows {
 
   /** Whether an applied entry has changed the tombstone, and reads do not show that yet. */
   hasUnpublishedTombstone(address: CustomerAddress): boolean {
-    // A digest costs more than most reads do.
+    // Return early if possible, because computing the digest costs more than most reads.
     if (this.staged.tombstones.size + this.sealed.tombstones.size === 0) return false;
     const key = this.digestTextOf(address);
     return this.staged.tombstones.has(key) || this.sealed.tombstones.has(key);
@@ -197,7 +197,7 @@ export class CustomerRows {
       hold.add(this.appendKey(address, appendId));
   }
 
-  /** For a row that no staged decision has changed. */
+  /** Reads a row that no staged entry has changed, apart from a restore. */
   private latestRow(key: Buffer): Uint8Array | undefined {
     return this.staged.restoredRow(key) ?? this.sealed.restoredRow(key) ?? this.storage.getSync(key);
   }

@@ -12,7 +12,7 @@ export interface CopySlots {
   allocate(): Promise<number>;
   /** Keeps the slot's rows from this batch on. */
   switchOn(batch: RowBatch, slot: number): void;
-  /** Nothing more is written to the slot, unless it was switched on. */
+  /** Gives the slot up, unless it was switched on. The job writes nothing more to it. */
   abandon(slot: number): void;
 }
 
@@ -36,7 +36,7 @@ const ROWS_PER_BATCH = 500;
 export class SplitCopyJob implements Job {
   readonly name = 'splitCopy';
   readonly on = 'replica';
-  /** The next request sets the pace. */
+  /** No pause is needed after a failure, because the job waits for the engine's next request. */
   readonly retryMs = 0;
   private readonly splitting: Splitting;
   private readonly machine: { readonly lastIndex: number };

@@ -18,7 +18,7 @@ import type { Outcome } from '../write/outcome.js';
 import { movedOn } from './moved-on.js';
 import { SplitCopy } from './split-copy.js';
 
-/** The engine's share of a split. */
+/** The steps of a split that the engine carries out. */
 export interface PartitionSplits {
   /** How the new partition's log begins. Undefined unless all voters of `partition` have a copy of the part. */
   splitOffAt(partition: number, entry: SplitEntry, rangeEnd: number): SplitOff | undefined;
@@ -38,7 +38,7 @@ export interface PartitionSplits {
 export class Splitting {
   /** The part that is about to be split off. */
   copy: SplitCopy | undefined;
-  /** A copy that was made in vain, and is to be cleared. */
+  /** A copy that the split did not use. It waits to be cleared. */
   unused: SplitCopy | undefined;
   /** Resolves when the customers that have left can be found in their new partition. */
   opened: Promise<void> = Promise.resolve();
@@ -74,7 +74,7 @@ export class Splitting {
     else this.unused = known;
   }
 
-  /** Whether there are rows that no erasure reaches yet: in a copy that was made in vain, or in a child that is not open. */
+  /** Whether there are rows that no erasure reaches yet: in an unused copy, or in a child that is not open. */
   get hasStrayRows(): boolean {
     return this.unused !== undefined || this.isOpeningChild;
   }

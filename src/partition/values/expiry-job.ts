@@ -46,7 +46,7 @@ export class ExpiryJob implements Job {
 
   private async nextDeletions(scope: PartitionScope, nowMs: number): Promise<AppendEntry[]> {
     const rows = scope.rows(scope.keys.expiriesFrom(this.nextAtMs));
-    // A value that is put while the rows are read lowers it again.
+    // Reset the time before reading, so that a value that is written meanwhile can lower it again.
     this.nextAtMs = Number.POSITIVE_INFINITY;
     const deletions: AppendEntry[] = [];
     for await (const { key } of rows) {

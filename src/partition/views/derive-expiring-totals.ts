@@ -22,7 +22,7 @@ interface Counted {
   readonly keepsRuns: boolean;
 }
 
-/** The totals of a projection with `expiresAfterMs` while some events are counted. */
+/** Collects one step's changes to the totals of a projection with `expiresAfterMs`. */
 export class ExpiringTotals {
   private readonly definition: Projection;
   private readonly expiresAfterMs: number;

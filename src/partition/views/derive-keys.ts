@@ -11,7 +11,7 @@ const STREAK_MIN = 8;
 /** One in this many is compared all the same, to notice the end of the streak. */
 const STREAK_SAMPLE = 32;
 
-/** The customers whose keys change in an index of states, while some events are counted. */
+/** Collects one step's changes to an index whose keys come from states. */
 export class StateKeys {
   readonly definition: Index;
   readonly changes: CustomerKeysChange[] = [];
@@ -70,7 +70,7 @@ export class StateKeys {
   }
 }
 
-/** The keys that some events add to their customers. */
+/** Collects one step's changes to an index whose keys come from events. */
 export class EventKeys {
   private readonly definition: Index;
   private readonly added = new Map<string, Uint8Array[]>();

@@ -29,7 +29,7 @@ import { Totals } from './derive-totals.js';
 import type { SharedTimeSlice } from './shared-time-slice.js';
 import type { ViewProblems } from './view-problems.js';
 
-/** A view. */
+/** A view: an index or a projection. */
 export type Derived = Index | Projection;
 
 /** What the views of all partitions on a node share. */
@@ -256,7 +256,7 @@ export class DeriveStep {
     });
   }
 
-  /** The state just after an event, in the same forms. */
+  /** Returns the state just after an event, perhaps as a promise. Undefined if the stream was removed. */
   private stateAt({ customerId, revision }: RecordedEvent, aggregate: Aggregate): unknown {
     const { scope } = this.context;
     const lookups = this.context.lookupsOf(aggregate);
@@ -282,7 +282,7 @@ export class DeriveStep {
       });
     let projected = project(() => this.lateState ?? this.stateAt(event, aggregate));
     let at = 0;
-    // A counter changes nothing before it has its total and its state, so counting goes on with the one that waited.
+    // A counter that has to wait has changed nothing yet, so the loop resumes with that same counter.
     const countRest = (): Promise<void> | undefined => {
       for (; at < counters.length; at++) {
         const late = this.countOne(counters[at]!, projected);

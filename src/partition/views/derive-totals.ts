@@ -14,7 +14,7 @@ interface Counted {
 /** The estimated size of a row without its key and without a text or object. */
 const TOTAL_BYTES = 24;
 
-/** The totals of a projection without `expiresAfterMs` while some events are counted. */
+/** Collects one step's changes to the totals of a projection without `expiresAfterMs`. */
 export class Totals {
   private readonly definition: Projection;
   private readonly totalRowOf: (key: Uint8Array) => Uint8Array | undefined;

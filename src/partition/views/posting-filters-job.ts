@@ -5,7 +5,7 @@ import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { PartitionScope, Row } from '../scope.js';
 import { KeyFilter } from './key-filter.js';
 
-/** One search without a result pays for one page of the scan that fills a filter. */
+/** The scan that fills a filter reads this many rows for each search that found nothing. */
 const PAGE_ROWS = 256;
 
 /**

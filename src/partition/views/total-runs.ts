@@ -14,7 +14,7 @@ export interface Run {
   readonly total: unknown;
 }
 
-/** The runs of a key that no long pause divides, in the order of their beginnings. */
+/** Runs of one key with no gap long enough for the key to expire, sorted by their start. */
 export interface Chain {
   readonly firstMs: number;
   readonly lastMs: number;
@@ -103,7 +103,10 @@ export function lifetimeOf(runs: readonly Run[], expiresAfterMs: number, knownUn
   return { firstMs, lastMs };
 }
 
-/** A partition's runs without the expired ones, and with one for all that count together. @throws FOLD_FAILED */
+/**
+ * Drops a partition's expired runs, and merges the runs within the key's lifetime into one.
+ * @throws FOLD_FAILED
+ */
 export function compactRuns(runs: readonly Run[], { firstMs, lastMs }: Lifetime, merge: Merge): Run[] {
   const left = runs.filter((run) => run.lastMs >= firstMs);
   const counting = left.filter((run) => run.firstMs <= lastMs);

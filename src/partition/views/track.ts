@@ -258,7 +258,10 @@ function commitsOfStreams(events: readonly FedEvent[]): PlacedCommit[][] {
   });
 }
 
-/** A scan of a single entry is amid a write to several streams. A longer scan is not visible to readers until it ends. */
+/**
+ * Whether the cursor is inside an append. A scan of a single entry means a write to several streams. Longer scans do
+ * not count, because readers see nothing of them until they end.
+ */
 function isAmidAppend({ fromIndex, sentEvents, scan }: Cursor): boolean {
   return scan === undefined ? sentEvents > 0 : scan.toIndex === fromIndex + 1;
 }

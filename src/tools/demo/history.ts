@@ -8,7 +8,7 @@ import { type Order, type Shoppers, VISIT_MS_MAX, type Visit } from './shoppers.
 
 /** The history of one customer. */
 export interface CustomerHistory {
-  /** What the shop knew of the customer. An id that an earlier customer of the person has links the two. */
+  /** The ids that the shop had for the customer. An id shared with an earlier customer links the two. */
   readonly ids: { customerId?: string; email?: string; anonymous?: string };
   readonly isGuest?: boolean;
   readonly events: readonly DatedEvent[];

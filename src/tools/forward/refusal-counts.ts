@@ -11,7 +11,8 @@ export class RefusalCounts {
   });
 
   /**
-   * Returns the message's refusals so far. A failure is one if the receiver has accepted others since the last attempt.
+   * Records a failure, and returns the message's refusals so far. Any failure counts as a refusal if the receiver has
+   * accepted other messages since the last attempt.
    * @param acceptedCount all messages that the receiver has accepted
    */
   add(key: string, kind: Answer['kind'], acceptedCount: number): number {

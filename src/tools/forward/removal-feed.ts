@@ -51,7 +51,7 @@ export class RemovalFeed {
 
   #subscribe(from: SubscribeOptions['from']) {
     const { client, callOptions } = this.#parts;
-    // A person's id and contact data come from the first two.
+    // Always include `customer` and `$identity`, because a person's id and contact data come from them.
     const aggregates = [...new Set(['customer', IDENTITY_AGGREGATE, ...this.#settings.aggregates])];
     return client.subscribe({
       from,

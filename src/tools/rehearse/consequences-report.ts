@@ -79,7 +79,7 @@ function linesOf({
   ];
 }
 
-/** Undefined if another line says it. */
+/** Describes a change of the model. Undefined if another line of the report covers it. */
 function changeLine(change: ModelChange, all: readonly ModelChange[]): Line | undefined {
   const text = changeText(change);
   switch (change.kind) {

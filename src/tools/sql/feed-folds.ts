@@ -33,7 +33,7 @@ export function canFoldCustomers({ aggregates, masked }: ReadableModel): boolean
 /** What to store besides the states. */
 export interface FoldOptions {
   readonly withOrders: boolean;
-  /** Otherwise the table `events` needs only the streams that are not folded, or are linked. */
+  /** Whether all events are stored. If false, `events` needs only the streams that are linked or not folded. */
   readonly withEvents: boolean;
 }
 

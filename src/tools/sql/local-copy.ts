@@ -10,7 +10,7 @@ import type { Workspace } from './workspace.js';
 /** Raise it when the same events would give other rows. Changed columns are noticed without it. */
 const DERIVATION_VERSION = 5;
 
-/** What the tables are a copy of. It changes in the same transaction as they do. */
+/** Identifies the source and the position of the tables. It changes in the same transaction as they do. */
 interface Position {
   readonly clusterId: string;
   readonly account: string;

@@ -1,7 +1,7 @@
 /** The tables of `ringfold sql`. Their definitions, `--tables` and docs/reference/sql.md come from here. */
 
 export interface Table {
-  /** What one row is. */
+  /** Describes what one row of the table represents. */
   readonly row: string;
   readonly columns: readonly (readonly [name: string, type: string, meaning: string])[];
 }

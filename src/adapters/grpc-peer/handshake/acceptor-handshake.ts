@@ -23,8 +23,8 @@ interface Pending {
 }
 
 /**
- * The accepting side of a handshake. It checks the opener's claims, proves that it has the key, and then checks the
- * opener's proof.
+ * The accepting side of a handshake. It checks the opener's hello message, proves that it has the key, and then checks
+ * the opener's proof.
  */
 export class AcceptorHandshake {
   private readonly identity: LinkIdentity;

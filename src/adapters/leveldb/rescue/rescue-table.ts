@@ -28,7 +28,7 @@ export function rescueTable(table: Buffer): Buffer | undefined {
     const key = lastKeyOf(table, handle);
     if (key === undefined) continue;
     const value = Buffer.concat([varint(offset), varint(handle.sizeBytes)]);
-    // It shares nothing with the key before it, so that a search may begin at any entry.
+    // The key is stored without prefix compression, so that a search can begin at any entry.
     index.push(Buffer.concat([varint(0), varint(key.length), varint(value.length), key, value]));
     parts.push(table.subarray(handle.offset, blockEnd(handle)));
     offset += parts.at(-1)!.length;

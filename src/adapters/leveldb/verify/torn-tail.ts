@@ -10,10 +10,10 @@ import { hasCrc } from './masked-crc.js';
 
 /** The least that a disk writes or loses as a whole. */
 const SECTOR_SIZE_BYTES = 512;
-/** Fewer zeros at the edge of a record may be its own. */
+/** A shorter run of zeros at the edge of a record may be real data, and does not prove an unwritten sector. */
 const ZEROS_MIN = 8;
 
-/** What a fragment that is not intact may be: rot, the end of the log, or a part of a longer torn record. */
+/** The diagnosis of a broken fragment: damaged data, a torn end of the log, or part of a longer torn record. */
 type Verdict = 'damaged' | 'torn' | { continuesAt: number };
 
 /**

@@ -67,7 +67,7 @@ function problemsOf(
       findingOnAnyRow(previous.name, 'its end is missing, and it is not the last one', previous.end.offset),
     );
   }
-  // MANIFEST may know of rows in this file already, but not of fewer than came before it.
+  // MANIFEST's last sequence number covers all rows before the first file, and may cover some of that file's too.
   const isFirst = previous === undefined;
   const { firstSequence } = log;
   const expected = previous?.nextSequence ?? lastSequence + 1;

@@ -52,7 +52,8 @@ export class ClusterMembership implements Enrollment {
 
   /**
    * Two processes with copies of one directory would vote and acknowledge as one member, and lose what only one of them
-   * stored. Call this before the node listens: any process with this node's id at its recorded address is then a twin.
+   * stored. Call this before the node listens: any process with this node's id at its recorded address is then a
+   * duplicate.
    * @throws DATA_DIRECTORY_IN_USE
    */
   async refuseTwin(): Promise<void> {

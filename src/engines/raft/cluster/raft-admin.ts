@@ -162,7 +162,7 @@ export class RaftAdmin implements EngineAdmin {
     if (checkOnly || inTheWay.length > 0 || featureLevel >= FEATURE_LEVEL) return view;
     for (const member of present) {
       const featureLevelMax = levels.get(member.nodeId) ?? member.featureLevelMax;
-      // The record decides, and a node that has just started may not have updated it yet.
+      // The upgrade checks the levels in the record, which a node that has just started may not have updated yet.
       if (featureLevelMax > member.featureLevelMax)
         await catalog.propose({ kind: 'update_member', member: { ...member, featureLevelMax } });
     }

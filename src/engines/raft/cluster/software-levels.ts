@@ -10,7 +10,7 @@ import { FEATURE_LEVEL_MIN } from './known-cluster.js';
 
 /** Nodes ask each other with the operator's `Upgrade` call in its check-only form. */
 export const SOFTWARE_QUESTION = 'Upgrade';
-/** A running node answers at once. */
+/** This deadline is short, because a running node answers at once. */
 const ANSWER_MS_MAX = 2000;
 
 const { requestSerialize, responseSerialize, responseDeserialize } = CONTROL_CALLS.upgrade;

@@ -557,7 +557,7 @@ export class Raft<Payload> {
     this.leadership = new Leadership(this.state);
   }
 
-  /** An only voter is free: the leader that made it one gave up its lease with that change. */
+  /** An only voter is not bound: the previous leader gave up its lease with the change that left only one voter. */
   private get isBoundByPromise(): boolean {
     return this.promise.isInForce && !this.isOnlyVoter;
   }

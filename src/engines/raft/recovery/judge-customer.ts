@@ -150,7 +150,7 @@ function judgeTombstone(evidence: CustomerEvidence): Pick<CustomerVerdict, 'tomb
     const removed = appends.filter((append) => append.record.lastRevision <= lastRevision);
     const gone = { ...removalOf(aggregateType, removed), lastRevision };
     const state = evidence.cuts.get(aggregateType);
-    // A truncation must not be taken for a removal, or the removal ledger would delete the stream from backups.
+    // A truncation must not be taken for a removal, or a scrub would delete the stream from backups.
     if (state !== undefined && lastRevision <= state.revision)
       cuts.set(aggregateType, {
         ...gone,
@@ -237,7 +237,7 @@ function judgeStream(
     if (!hasGap) kept.push(commit);
     if (commit.firstRevision > next)
       lost.push({ firstRevision: next, lastRevision: commit.firstRevision - 1 });
-    // Never step back: a commit that an earlier recovery discarded can reappear.
+    // `next` must never decrease, because a commit that an earlier recovery discarded can reappear.
     next = Math.max(next, commit.lastRevision + 1);
   }
   if (known !== undefined && next <= known.lastRevision)

@@ -15,7 +15,7 @@ import { type CustomerAddress, customerAddress, type SlotKeys } from '../../../p
 import type { CustomerVerdict } from './judge-customer.js';
 import type { Recovery } from './recovery.js';
 
-/** Rewrites a customer's rows to match the verdict. Readable events that cannot stay are salvaged first. */
+/** Rewrites a customer's rows to match the diagnosis. Readable events that cannot stay are salvaged first. */
 export async function mendCustomer(
   recovery: Recovery,
   verdict: CustomerVerdict,

@@ -91,7 +91,7 @@ export class PartitionRecovery {
     else
       for await (const customer of customersOf(recovery, keys, recordUseless))
         await this.recoverCustomer(customer);
-    // These rows do not affect the verdict, but a damaged one would still fail its reader.
+    // These rows do not affect the diagnosis, but a damaged one would still fail its reader.
     for (const kind of kindsWhere('recover', 'kept', 'rebuilt'))
       for await (const page of recovery.pages(keys.all(kind)))
         for (const { key, damaged } of page) if (damaged) recordUseless(kind, key);

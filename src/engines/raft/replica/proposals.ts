@@ -130,7 +130,7 @@ export class Proposals<Value, Outcome> {
     return false;
   }
 
-  /** Gives the claimed proposal its result. */
+  /** Gives the proposal from the last `takeCommitted` its result. */
   answer(result: Outcome | RingfoldError): void {
     this.decide(result).confirm(1);
   }

@@ -114,8 +114,8 @@ export class SlotRegistry {
     const emptiedNow: number[] = [];
     let damage: RingfoldError | undefined;
     for (const slot of [...this.discarded]) {
-      // Check again, because a slot that was being filled may be in use by now. A slot that is neither stays so, since
-      // no slot is allocated twice.
+      // Check again, because a slot that was being filled may be in use by now. A discarded slot that is not being
+      // filled is safe to clear, since no slot is allocated twice.
       if (!this.discarded.has(slot) || this.filling.has(slot) || emptiedBefore.has(slot)) continue;
       const unreadable = await this.deleteReadable(rangesOf([slot]), isStopped);
       damage ??= unreadable;

@@ -78,7 +78,7 @@ export function putMissedSplit(
   const appliedRow = storage.getSync(before.applied());
   if (appliedRow === undefined) return undefined;
   const applied = decodeApplied(appliedRow);
-  // The replica passed the split without this copy, which only waits to be cleared. Later indexes are the parent's.
+  // The replica has already applied the split without using this copy, so the copy only waits to be cleared.
   if (applied.index >= index) return undefined;
   const marks = log!.marks.all.filter(({ firstIndex }) => firstIndex <= applied.index);
   const range = { start: atHash, end: splitOff.rangeEnd };

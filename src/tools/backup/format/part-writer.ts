@@ -8,7 +8,7 @@ import { CHUNK_HEADER_BYTES, encodeRecord, type RecordKind } from './records.js'
 
 const compress = promisify(deflate);
 
-/** The size before compression. */
+/** The size limit of a chunk before compression. */
 const CHUNK_BYTES_MAX = 1024 * 1024;
 /** Records that are compressed while the next one fills. */
 const COMPRESSED_AT_ONCE_MAX = 2;

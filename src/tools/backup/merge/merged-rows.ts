@@ -30,7 +30,7 @@ const PAGE_ROWS = 1024;
 const PAGE_BYTES = 256 * 1024;
 
 export interface RowMergeOptions extends MergeOptions {
-  /** Reads in place of a backup's files. It must give all rows of a hash, or none. */
+  /** Replaces the reading of a backup's files. It must return all rows of a hash, or none. */
   rowsOf?: (backup: Backup, window: HashWindow | undefined) => AsyncIterable<readonly BackupRow[]>;
 }
 
@@ -147,7 +147,8 @@ function continued(before: HashHeads, changes: HashHeads): HashHeads {
     heads.set(digest, {
       key: change.key ?? key,
       record: change.record,
-      // A customer's row comes with its tombstone. An earlier one is then from a scrub that this backup has missed.
+      // A changed customer row always comes with its tombstone. So ignore an earlier tombstone: it is from a scrub that
+      // missed this backup.
       tombstone: change.record === undefined ? (change.tombstone ?? tombstone) : change.tombstone,
       cuts: new Map([...cuts, ...change.cuts]),
       values: new Map([...values, ...change.values]),

@@ -11,14 +11,14 @@ import { type BackupRow, storeKeyOf, streamOf } from '../../../partition/backup/
 import { parseDigestKey } from '../../../partition/rows/keys.js';
 import { type CustomerHeads, digestOfRow, type HashHeads, NO_HEADS } from './customer-heads.js';
 
-/** The heads of a hash as one backup of a chain leaves them. */
+/** The heads of the customers with one hash, after one backup of a chain. */
 export interface Generation {
   readonly heads: HashHeads;
   /** The moment of the backup's part. */
   readonly index: number;
 }
 
-/** Turns the customers with one hash back to a time. Pass every commit and append id to `keeps`, then take `heads`. */
+/** Rolls the customers with one hash back to `untilMs`. Pass every commit and append id to `keeps`, then take `heads`. */
 export class RowsUntil {
   readonly #customers = new Map<string, CustomerUntil>();
 
@@ -46,7 +46,7 @@ export class RowsUntil {
   }
 }
 
-/** A stream as far as its commits have been kept. */
+/** A stream's head after the commits that were kept so far. */
 interface KeptStream extends StreamHead {
   /** Retention has replaced the events before `firstRevision` by a state. */
   readonly cut: { row: BackupRow; stream: RemovedStream } | undefined;
@@ -128,7 +128,10 @@ class CustomerUntil {
     };
   }
 
-  /** The latest beginning whose state holds no late event; if there is none, the earliest. */
+  /**
+   * Chooses where a truncated stream starts: at the latest state without an event after `untilMs`, or else at the
+   * earliest.
+   */
   #beginningOf(aggregateType: string, earlier: readonly CustomerHeads[]): KeptStream {
     const removed = this.#newest.tombstone?.streams.find((stream) => stream.aggregateType === aggregateType);
     const newest = headOf(this.#newest.record, aggregateType)!;

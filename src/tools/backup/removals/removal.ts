@@ -19,7 +19,7 @@ export const LINE_BYTES_MAX = 16 * 1024 * 1024;
 const count = z.int().min(0);
 
 const TIMES = {
-  /** The time of the audit, or else `seenAtMs`. */
+  /** The time in the removal's audit record, or `seenAtMs` if it has none. */
   removedAtMs: z.int(),
   /** The moment of the first backup that had it, by the cluster's clock. */
   seenAtMs: z.int(),
@@ -63,7 +63,7 @@ export const REMOVED_CUSTOMER = z.object({
   values: z.array(REMOVED_VALUES),
   /** One for each redacted event. Absent: none. */
   redactions: z.array(REDACTED_EVENT).optional(),
-  /** It erases nothing, so `select` and `without` leave it out. */
+  /** A suppression erases nothing, so `select` and `without` leave it out. */
   suppression: SUPPRESSION.optional(),
 });
 

@@ -1,7 +1,10 @@
 import type { CustomerHistory, RecordedEvent, RemovedAppend } from '../../../core/customer-store.js';
 import { compareBytes, NO_BYTES } from '../../../lib/bytes.js';
 
-/** Beyond it, an append id may lose its digest: a retry with other events then counts as a repeat. */
+/**
+ * The most append ids that wait for a digest. Further ones may lose it, and a retry with other events then counts as a
+ * repeat.
+ */
 const DEFERRED_APPENDS_MAX = 10_000;
 
 /**

@@ -40,7 +40,8 @@ export async function declareSuccessor(
       rivalId,
       `its successor is ${rivalId}. Leave out --successor-of, or name that cluster if this one has replaced it too`,
     );
-  // An option that stays in a cron job must not take the backups from a running cluster again and again.
+  // Refuse a second declaration. Otherwise a forgotten option in a cron job would keep taking over a running cluster's
+  // backups.
   if ((await readSuccession(location, clusterId)) !== undefined)
     throw claimed(
       clusterId,

@@ -26,8 +26,8 @@ export interface RestoreCustomerOptions {
 
 /**
  * Restores one customer into a cluster that is in use, and keeps the existing data. Missing events are added, under
- * later revisions if the old ones were removed. A value is added unless one of its name exists. The ledger of removals
- * is not applied, because the purpose is to undo a removal.
+ * later revisions if the old ones were removed. A value is added unless one of its name exists. The removal log is not
+ * applied, because the purpose is to undo a removal.
  *
  * @returns undefined if the backup does not have the customer
  * @throws INVALID_ARGUMENT if missing events would come after newer ones: states would then end with the old events

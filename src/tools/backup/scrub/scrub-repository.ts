@@ -149,7 +149,7 @@ class Scrub {
     const { round } = this.#options;
     if (round === undefined) return true;
     if (round.clusterId !== undefined) return lineage.owns(round.clusterId, makerId);
-    // The round is taken to be the owner's, if the repository has only one.
+    // The cluster has not answered. If a single cluster owns all backups in the repository, assume that it is this one.
     return lineage.clusterIds.some((id) => all.every(({ manifest }) => lineage.owns(id, manifest.clusterId)));
   }
 

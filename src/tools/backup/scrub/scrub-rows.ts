@@ -151,7 +151,10 @@ function isReplaced({ kind }: BackupRow): boolean {
   return kind === 'tombstone' || kind === 'customer';
 }
 
-/** A part's rows with other tombstones and customer rows, redacted by them, and without the rows that these no longer name. */
+/**
+ * Replaces a part's tombstones and customer rows by `heads`, applies their redactions, and drops the rows that are no
+ * longer live.
+ */
 async function* withHeads(pages: Pages, heads: HashRowCursor, { end }: BackupPart): Pages {
   const own = new HashRowCursor(pages);
   try {

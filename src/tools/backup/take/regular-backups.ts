@@ -126,7 +126,7 @@ class Schedule {
     const { clusterId } = await admin.listPartitions(session.callOptions);
     this.#clusterId = clusterId;
     const repository = await readRepository(directory);
-    // A refused claim must not cost the cluster its backup.
+    // Take the backup even if the declaration is refused.
     await this.#reportingFailure('no succession', () => this.#declare(repository, clusterId));
     for (const { directory, error } of repository.unreadable) {
       if (isRegular(directory) && !this.#reportedUnreadable.has(directory)) await this.#note(error.message);
