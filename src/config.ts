@@ -1,3 +1,9 @@
+/**
+ * Reads a node's configuration. Flags take precedence over the environment, then comes the file, then the defaults.
+ * Every source passes the same schemas (`config/options.ts`). An error names the option and where it was set, and never
+ * shows a secret.
+ */
+
 import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';

@@ -1,4 +1,10 @@
-/** Puts the servers and a backend together. */
+/**
+ * Starts a node: it opens a backend, builds the node on it, and binds its ports. This wiring chooses the adapters and
+ * the engine. The node itself sees them only through ports.
+ *
+ * Keys and addresses are checked before anything is written, so a start that they fail leaves nothing behind. A node
+ * that stops closes its ports before its store, so accepted calls can finish.
+ */
 
 import { readSecurity, type Security, warnOfPlainPeerPort } from './adapters/cluster-security.js';
 import { directoryError } from './adapters/data-directory/directory-error.js';

@@ -1,3 +1,12 @@
+/**
+ * Makes a key-value store's silent failures visible. Its parts are in `checked-storage/`.
+ *
+ * - Every row carries a checksum of its key and value, so a damaged or misplaced row fails its read.
+ * - Every batch writes a numbered row, so a lost batch leaves a gap that the next open finds. Only the loss of the
+ *   newest batches leaves none.
+ * - One batch is in flight at a time. After a failed write, nothing more is written until the store is reopened.
+ */
+
 import { assert } from '../lib/assert.js';
 import { Scratch } from '../lib/scratch.js';
 import type { ByteRange, KeyValueStore, RowScan, ScanOptions, WriteBatch } from '../ports/key-value-store.js';

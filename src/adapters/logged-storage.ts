@@ -1,3 +1,12 @@
+/**
+ * Storage with a write-ahead log in front of it (docs/internals/decisions/0040-a-write-ahead-log-of-our-own.md). A
+ * commit writes one record. Its rows wait in memory, where reads find them, and reach the store later in large sorted
+ * batches. Until `begin`, everything passes through to the store.
+ *
+ * A row is visible only once its record is durable. A segment of the log is reused only after the store has all of its
+ * rows. A failed write stops the storage. The parts are in `logged-storage/`.
+ */
+
 import { assert } from '../lib/assert.js';
 import type { EntryLog, LoggedEntry } from '../ports/entry-log.js';
 import type { LogFiles } from '../ports/log-files.js';
@@ -42,11 +51,7 @@ export interface OpenedLoggedStorage {
   suspicion: string | undefined;
 }
 
-/**
- * Storage with a write-ahead log in front of it (docs/internals/decisions/0040-a-write-ahead-log-of-our-own.md). A commit
- * writes one record. Its rows wait in memory, where reads find them, and reach the store later in large sorted batches.
- * Until `begin`, everything passes through to the store.
- */
+/** Storage that commits to a write-ahead log, and flushes to its store later. */
 export class LoggedStorage implements Storage, EntryLog {
   readonly #store: Storage;
   readonly #logOptions: WriteAheadLogOptions;

@@ -1,3 +1,11 @@
+/**
+ * Lists the commands. Each has a module in `commands/`, which declares its options, calls the client or a tool, and
+ * prints the result. Formatting that is shared or long is in `output/`.
+ *
+ * Only the module of the requested command is loaded, to keep the start fast. Commands throw their errors, and `run.ts`
+ * reports them.
+ */
+
 import { Command, Help, type Option } from 'commander';
 import { exitCodesHelp } from '../tools/terminal/exit-codes.js';
 import { TLS_FLAGS } from './client-tls.js';

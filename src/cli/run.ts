@@ -1,3 +1,11 @@
+/**
+ * The entry point of the command line. It runs the program of `program.ts`, and turns the result or error into an exit
+ * code.
+ *
+ * A command gets its streams and signals from a `Terminal`, and the node and client from `ProgramParts`, so tests can
+ * run it in their own process. Results go to stdout, and notes and errors to stderr.
+ */
+
 import type { Command } from 'commander';
 import { withManualPaths } from '../lib/manual-paths.js';
 import { LineWriter } from '../tools/terminal/line-writer.js';

@@ -1,3 +1,9 @@
+/**
+ * Declares each option of a node once, with its kind, default and description. A kind (`option-kinds.ts`) parses the
+ * value and describes its range, so help, docs and validation cannot disagree. Parsed sizes are in bytes, and durations
+ * in milliseconds. Checks that span several options are in `conflicts.ts`.
+ */
+
 import type { z } from 'zod';
 import {
   address,

@@ -1,3 +1,13 @@
+/**
+ * A partition is one range of customer hashes, on any engine. `write/` turns requests into log entries and entries into
+ * rows. `read/` and `feed/` turn rows into states and events. Background work runs as jobs (`jobs.ts`).
+ *
+ * - Replicated rows change by log entries, which every replica decides alike.
+ * - Readers see a row only once it is durable.
+ * - A job reaches the partition only through a scope (`scope.ts`). That ends with a split, a restore, damage or a lost
+ *   leadership, so stale work cannot write.
+ */
+
 import type { PartitionRestoreStep, RestoredPartition } from '../core/backup-restore.js';
 import type { CallContext } from '../core/customer-store.js';
 import type { RingfoldError } from '../core/errors.js';

@@ -1,3 +1,12 @@
+/**
+ * The seam between a node and what makes its data durable. An engine gives each partition storage and a `PartitionLog`,
+ * says which node owns which partition, keeps the catalog, and carries calls between nodes. Everything else exists
+ * once, above it. Code that needs only one part takes only that part.
+ *
+ * Like this one, the other ports are interfaces that the wiring fills. A node reaches disks, networks, time and chance
+ * only through them, so the simulator can replace them all.
+ */
+
 import type { ClusterCommand } from '../core/cluster/commands.js';
 import type { ClusterRecord } from '../core/cluster/record.js';
 import type {
@@ -18,11 +27,7 @@ import type { Metrics } from './metrics.js';
 import type { PeerCallContext, PeerCallOptions } from './peer-transport.js';
 import type { PartitionStorage } from './storage.js';
 
-/**
- * The seam between a node and what makes its data durable. An engine gives each partition storage and a
- * `PartitionLog`, says which node owns which partition, keeps the catalog, and carries calls between nodes.
- * Everything else exists once, above it. Code that needs only one part takes only that part.
- */
+/** What a node needs from the Raft engine or the PostgreSQL engine. */
 export interface Engine<Partitions = never> {
   readonly nodeId: string;
   readonly catalog: Catalog;

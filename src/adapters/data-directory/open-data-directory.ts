@@ -1,3 +1,11 @@
+/**
+ * Turns a directory on disk into a node's storage. `layout.ts` lists its files.
+ *
+ * One process uses a directory at a time, and takes its lock before it reads the store. The identity file keeps out
+ * software that does not know the directory's format. LevelDB's files are verified before LevelDB opens them, and a
+ * damaged store is never served: it waits for `ringfold recover`.
+ */
+
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readdir, stat, statfs } from 'node:fs/promises';

@@ -1,3 +1,12 @@
+/**
+ * The transport between nodes. A link is one gRPC stream on its own connection, which the sender opens on demand. It
+ * carries frames, which are one-way and may be lost, and calls, which are answered (`calls/`).
+ *
+ * Nothing is delivered before the link's handshake has succeeded (`handshake/`). Frames to one node arrive in order and
+ * at most once. A broken link is never repaired: its calls fail, and a new link replaces it. Large messages are split
+ * into packets, so that heartbeats do not wait behind them. `peer-bounds.ts` limits every queue.
+ */
+
 import { RingfoldError } from '../../core/errors.js';
 import { assert } from '../../lib/assert.js';
 import type { TlsSource } from '../../lib/tls-watcher.js';

@@ -1,3 +1,11 @@
+/**
+ * The part of `KeyValueStore` that LevelDB and the store in memory share. A backend supplies little more than how to
+ * open, close and compact its database.
+ *
+ * Opens and closes run one at a time, and so do writes. After a failed write, all later ones fail until the store is
+ * reopened. The database's errors are translated into `StoreError`.
+ */
+
 import type { AbstractIterator } from 'abstract-level';
 import { assert } from '../../lib/assert.js';
 import type {

@@ -1,3 +1,12 @@
+/**
+ * KeyValueStore on LevelDB (classic-level). What it cannot give, and who makes up for it:
+ * - LevelDB does not check its checksums when it reads: `verifyFiles` before the open, CheckedStorage after it;
+ * - after a failed write it goes on acknowledging what the next open drops: CheckedStorage stops;
+ * - it can crash when the disk fills during a manual compaction: Compactions avoids that;
+ * - rows that an open scan can still see stay on disk through `compact`: whoever wants them gone waits for those;
+ * - keys outlive a compaction in LevelDB's MANIFEST and LOG: KeyScrubber, after each one and at each open.
+ */
+
 import { ClassicLevel } from 'classic-level';
 import { toStoreError } from '../level/level-errors.js';
 import { type LevelBackend, LevelStore } from '../level/level-store.js';
@@ -38,15 +47,7 @@ const LEVELDB_DEFAULTS = {
   tableSizeBytesMax: 2 * MIB,
 } as const;
 
-/**
- * KeyValueStore on LevelDB (classic-level). What it cannot give, and who makes up for it:
- * - LevelDB does not check its checksums when it reads: `verifyFiles` before the open, CheckedStorage after
- *   it;
- * - after a failed write it goes on acknowledging what the next open drops: CheckedStorage stops;
- * - it can crash when the disk fills during a manual compaction: Compactions avoids that;
- * - rows that an open scan can still see stay on disk through `compact`: whoever wants them gone waits for those;
- * - keys outlive a compaction in LevelDB's MANIFEST and LOG: KeyScrubber, after each one and at each open.
- */
+/** `KeyValueStore` on LevelDB. */
 export class LevelDbStore extends LevelStore<LevelDatabase> {
   /**
    * Upper bound of the batch bytes that are only in write-ahead files: at most two write buffers are waiting

@@ -1,3 +1,11 @@
+/**
+ * Verifies LevelDB's files without LevelDB. The modules in `verify/` parse its formats: MANIFEST, tables and
+ * write-ahead files. They only read.
+ *
+ * A write that a crash has torn was never acknowledged, and is not damage. Everything else that fails a checksum or is
+ * missing becomes a finding, with the range of keys that it may affect.
+ */
+
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { FormatError } from './verify/byte-reader.js';

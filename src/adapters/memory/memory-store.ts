@@ -1,3 +1,8 @@
+/**
+ * Storage without a disk, for tests and `--ephemeral`. Only the lowest layer is replaced: the checksums and the
+ * write-ahead log above it are those of a data directory, so both run the same code.
+ */
+
 import { MemoryLevel } from 'memory-level';
 import { CheckedStorage } from '../checked-storage.js';
 import type { OpenDataDirectory } from '../data-directory/open-data-directory.js';

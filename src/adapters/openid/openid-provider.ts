@@ -1,3 +1,11 @@
+/**
+ * OpenID Connect's code flow with PKCE. Sign-ins are rare, so each step fetches the provider's metadata and keys anew.
+ * New keys then work at once, and no browser is sent to a provider that is down.
+ *
+ * The browser carries the state of its sign-in, so one node can finish what another has begun. No error quotes a token
+ * or the client's secret (`failure-reasons.ts`).
+ */
+
 import * as openid from 'openid-client';
 import type { VerifiedUser } from '../../core/access/listed-people.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -30,10 +38,7 @@ export interface OpenIdOptions extends ClaimOptions {
   consoleUrl: readonly string[];
 }
 
-/**
- * OpenID Connect's code flow with PKCE. Sign-ins are rare, so each step fetches the provider's metadata and keys anew.
- * New keys then work at once, and no browser is sent to a provider that is down.
- */
+/** An `IdentityProvider` for OpenID Connect. */
 export class OpenIdProvider implements IdentityProvider {
   readonly name: string;
   readonly #options: OpenIdOptions;

@@ -1,3 +1,11 @@
+/**
+ * `SqlDatabase` on the `pg` driver. Leases, writes and reads have separate pools, so a slow read cannot delay a lease.
+ * Sessions are opened only on the primary (`primary-connector.ts`).
+ *
+ * A session keeps its place in its pool until the server has finished with it, so a stalled server is not flooded with
+ * new connections (`session-watchdog.ts`). Every error says whether its statement may have taken effect.
+ */
+
 import { Semaphore } from '../../lib/semaphore.js';
 import {
   type DatabaseError,

@@ -1,3 +1,12 @@
+/**
+ * Failure detection by SWIM gossip. The package `swim` runs the protocol, and `swim-node.ts` replaces its socket, codec
+ * and suspicion timer.
+ *
+ * A datagram is authenticated (if the cluster has a key), validated and admitted before the package sees it, so none
+ * can crash the process. The package knows only addresses, which `host-table.ts` maps to node ids. It never probes a
+ * failed node again, so `seeker.ts` does. The result is only a hint: the cluster record decides who is a member.
+ */
+
 import { createSocket } from 'node:dgram';
 import { RingfoldError } from '../../core/errors.js';
 import { assert } from '../../lib/assert.js';

@@ -1,3 +1,9 @@
+/**
+ * Runs the nodes of `ringfold cluster`. Each is an ordinary `ringfold start` in a child process, with a directory and
+ * ports that follow from its number (`node-plan.ts`). One node starts first, and the others join it. No child outlives
+ * this process, even if it is killed.
+ */
+
 import { RingfoldError } from '../../core/errors.js';
 import type { LastError } from './last-error.js';
 import type { LaunchedNode, LaunchNode, NodeEnd, NodeFacts } from './launched-node.js';

@@ -1,3 +1,9 @@
+/**
+ * `ringfold status` has three steps. This module collects what the nodes report, `findings.ts` derives problems and
+ * warnings from that, and `status-text.ts` formats both. Only the first step makes calls. The console uses the same
+ * findings, so the two never disagree.
+ */
+
 import type {
   AdminClient,
   LastBackup,

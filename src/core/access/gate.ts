@@ -1,3 +1,11 @@
+/**
+ * Access control has two steps. The gate turns a call's credentials into a principal, and a `Caller` (`caller.ts`) then
+ * checks that principal's rights. While a cluster has no accounts, access control is off.
+ *
+ * Accounts are part of the cluster record, and `change-accounts.ts` changes them in the same way on every node. The
+ * record holds only the hashes of tokens.
+ */
+
 import type { FinishedRestore } from '../cluster/record.js';
 import type { CallContext } from '../customer-store.js';
 import type { RingfoldError } from '../errors.js';

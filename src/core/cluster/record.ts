@@ -1,3 +1,12 @@
+/**
+ * The cluster record, from which all other decisions about the cluster follow as pure functions. `apply-command.ts`
+ * gives the next record, `placement.ts` the nodes that should hold each partition, and `plan.ts` a leader's next safe
+ * step towards that placement.
+ *
+ * Nodes with the same record therefore agree without talking to each other. The partitions' ranges always cover the
+ * hash space, the feature level never falls, and a removed node id never returns.
+ */
+
 import type { Account } from '../access/account.js';
 import type { SessionRecord } from '../access/session-record.js';
 import type { KeyRange } from '../key-range.js';

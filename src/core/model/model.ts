@@ -1,3 +1,12 @@
+/**
+ * A model is the user's code: aggregates, indexes, projections and stages. The `define-*` modules check each definition
+ * once and erase its types, and this module combines the results. `index.ts` is the public API.
+ *
+ * An event is validated once, before it is stored (`check-event.ts`). Afterwards it is only upcast and folded
+ * (`fold-event.ts`), so a stricter schema never makes old events unreadable. Folds must be pure, and states are JSON.
+ * States share objects, so the results of a user's fold are frozen (`fold-guard.ts`).
+ */
+
 import { similarName } from '../../lib/similar-name.js';
 import { RingfoldError } from '../errors.js';
 import type { Aggregate } from './aggregate.js';

@@ -1,3 +1,11 @@
+/**
+ * The data of a partition. This module has the entries of its log, `records.ts` the rows that they become, and
+ * `cursor.ts` a reader's position. `codec` encodes them all.
+ *
+ * An entry carries everything that needs a clock or the model, so each replica can decide its outcome from the entry
+ * and its own rows alone. A new kind or field is used only from the feature level at which all members know it.
+ */
+
 import type {
   ExpectedRevision,
   KnownAppend,

@@ -1,3 +1,14 @@
+/**
+ * The PostgreSQL engine (docs/internals/decisions/0042-postgresql-keeps-rows.md). The database stores and replicates
+ * the rows. A partition has one owner, which caches them and decides its entries (`tenure.ts`). Nodes find each other
+ * and share the partitions by polling tables (`coordinator.ts`).
+ *
+ * - Every write is fenced: it applies only if the partition's row still has the owner's mark and count of batches.
+ * - An owner answers linearizable reads from its cache only while its lease holds.
+ * - If the outcome of a write is unknown, the owner drops the partition and its cached rows. The next takeover reads
+ *   what the database has.
+ */
+
 import { applyClusterCommand } from '../../core/cluster/apply-command.js';
 import type { MemberProfile } from '../../core/cluster/commands.js';
 import type { ClusterRecord } from '../../core/cluster/record.js';

@@ -1,3 +1,12 @@
+/**
+ * The embedded engine. Each partition is a Raft group, and one more group keeps the cluster record. This module only
+ * connects the parts: `consensus/` is the algorithm, `replica/` runs it for each group, `commit/` writes and sends for
+ * all groups together, and `cluster/` manages members and placement.
+ *
+ * Nothing is acknowledged or readable before a majority has it on disk. All groups of a node share one store and one
+ * write loop, so one fsync serves them all.
+ */
+
 import type { Founding } from '../../codec/rows.js';
 import type { ClusterRecord } from '../../core/cluster/record.js';
 import { RingfoldError } from '../../core/errors.js';

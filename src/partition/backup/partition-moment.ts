@@ -1,3 +1,11 @@
+/**
+ * A partition's part of a backup (docs/internals/decisions/0035-backups-hold-rows.md). It has the customers' live rows
+ * in the order of their hashes, then the views and consumers, then a summary.
+ *
+ * All scans are opened between the same two batches, so the part shows one applied index. Its digests cover all live
+ * rows, even in an incremental part, and ignore log indexes, so they can verify a whole chain and its restore.
+ */
+
 import { decodeRange } from '../../codec/replica-rows.js';
 import { decodeRestoration } from '../../codec/restoration.js';
 import { decodeApplied } from '../../codec/rows.js';

@@ -1,3 +1,15 @@
+/**
+ * A partition's leader hands out its events to the processes of a consumer
+ * (docs/internals/decisions/0022-leaders-hand-out-events.md). `event-reader.ts` reads them, `dispatcher.ts` delivers
+ * them, and `outbox.ts` carries out the writes that handlers return.
+ *
+ * - A customer has one delivery in progress at a time, and a stream's events come in order, apart from parked ones.
+ * - The saved position passes an event only when it and all earlier ones are finished or recorded as failed. Delivery
+ *   is therefore at least once.
+ * - A handler's result is durable before its writes begin, and their append ids derive from the delivery. So they take
+ *   effect once.
+ */
+
 import { areAlike, type ConsumerFilter } from '../../core/consumer-filter.js';
 import type { ConsumerSettings, DeliveryDone, DeliveryFailed } from '../../core/consumers.js';
 import type { RecordedEvent } from '../../core/customer-store.js';

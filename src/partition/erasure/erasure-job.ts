@@ -1,3 +1,11 @@
+/**
+ * Removal has two steps. The log entry hides the data from all readers at once, and leaves an erasure row
+ * (`apply-remove.ts`). This job then clears the data from each copy's log, rows and files (`eraser.ts`).
+ *
+ * The erasure row is deleted last, so the work survives a restart. A tombstone and the append ids remain, under a
+ * digest of the customer's id. They keep revisions from being reused, and late retries from bringing data back.
+ */
+
 import { Semaphore } from '../../lib/semaphore.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import type { Clock } from '../../ports/clock.js';

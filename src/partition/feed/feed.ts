@@ -1,3 +1,18 @@
+/**
+ * The events of one partition from a cursor on. What is older than the tail is scanned from the store in key order, up
+ * to an index that is fixed when the scan begins. Further scans follow until the tail covers the rest, which comes in
+ * commit order. Nothing is missed or repeated at that seam: a scan leaves out what the cursor covers and what came
+ * after its fixed end. If the journal covers the scan's indexes, the scan skips unchanged customers.
+ *
+ * The tail reports a removal in its place. A scan first reports all removals up to its fixed end, and then sends the
+ * events that are left. So a customer's removal comes after the events that it has removed, and before later ones.
+ *
+ * Restored rows share one index and are never in the tail. The scan leaves out what the inherited cursors had passed.
+ *
+ * No iterator is held between steps, so a slow subscriber does not delay erasure. The tail is held from the beginning
+ * of a scan until the feed has caught up, so that the scan usually ends where the tail begins.
+ */
+
 import { decodeCommit, indexOfCommit } from '../../codec/rows.js';
 import { customerHash } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
@@ -55,20 +70,7 @@ const STEP_PASSED_MAX = 16_384;
 /** How many of those rows are read at a time. */
 const PASSED_PAGE_ROWS = 1024;
 
-/**
- * The events of one partition from a cursor on. What is older than the tail is scanned from the store in key order, up
- * to an index that is fixed when the scan begins. Further scans follow until the tail covers the rest, which comes in
- * commit order. Nothing is missed or repeated at that seam: a scan leaves out what the cursor covers and what came
- * after its fixed end. If the journal covers the scan's indexes, the scan skips unchanged customers.
- *
- * The tail reports a removal in its place. A scan first reports all removals up to its fixed end, and then sends the
- * events that are left. So a customer's removal comes after the events that it has removed, and before later ones.
- *
- * Restored rows share one index and are never in the tail. The scan leaves out what the inherited cursors had passed.
- *
- * No iterator is held between steps, so a slow subscriber does not delay erasure. The tail is held from the beginning
- * of a scan until the feed has caught up, so that the scan usually ends where the tail begins.
- */
+/** Reads a partition's events and removals from a cursor on, one step at a time. */
 export class Feed {
   private readonly scope: FeedScope;
   private readonly model: Model;

@@ -1,3 +1,11 @@
+/**
+ * A history is a customer's stored data in a portable form: events, values, removals and append ids. Exports and
+ * backups of format 1 consist of histories, in the order of customer hashes.
+ *
+ * A customer's removals come before its later events. Restoring a history goes through the log, and can be repeated:
+ * append ids identify what is already stored, and events that were removed here stay removed.
+ */
+
 import { decodeExportCursor, type ExportCursor } from '../../codec/export-cursor.js';
 import type { SnapshotPiece, SnapshotRequest } from '../../core/cluster-admin.js';
 import type {

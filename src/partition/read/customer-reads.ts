@@ -1,3 +1,11 @@
+/**
+ * The read path. A read first waits for what its consistency requires. A lookup then returns the cached state
+ * (`fold-cache.ts`), or folds the later events into the last stored state (`lookup.ts`).
+ *
+ * Readers see only published rows, and the customer's row says which events exist. Revisions have no gaps, so a missing
+ * commit is detected. Cached and folded states only save time, and can be lost without harm.
+ */
+
 import type { ConsumerState } from '../../core/access-report.js';
 import type { CustomerReading, WantedCustomer } from '../../core/customer-reading.js';
 import type {

@@ -1,3 +1,12 @@
+/**
+ * A redaction replaces one value in a stored event, and keeps the event's revision
+ * (docs/internals/decisions/0044-redaction.md).
+ *
+ * The leader computes the new commit and the customer's index keys. Replicas apply them only if the rows that they were
+ * computed from have not changed (`apply-redaction.ts`). The tombstone records the replacement, but never the old
+ * value, so that older backups can be redacted too. The erasure job clears the old bytes.
+ */
+
 import { decodeAppendRecord, decodeCommit } from '../../codec/rows.js';
 import { isActor } from '../../core/access/actor.js';
 import type { CallContext } from '../../core/customer-store.js';

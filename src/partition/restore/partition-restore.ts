@@ -1,3 +1,11 @@
+/**
+ * Restores a backup into an empty partition (docs/internals/decisions/0036-restore-into-a-closed-cluster.md). The
+ * partition is reserved, filled with rows, and opened again, each by entries of its log.
+ *
+ * It serves nobody in between, and every step can be repeated. Rows are validated before they are proposed, because
+ * every replica must be able to apply them. All restored rows share one log index.
+ */
+
 import type { PartitionRestoreStep, RestoredPartition } from '../../core/backup-restore.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';

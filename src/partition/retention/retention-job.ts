@@ -1,3 +1,11 @@
+/**
+ * Retention replaces the oldest events of a stream by the state that they led to. The leader folds that state and
+ * proposes the truncation, so all replicas truncate at the same place (`apply-truncation.ts`).
+ *
+ * A stream is truncated between two appends, and always keeps its newest one. A truncation waits for the views and
+ * consumers that still need the events. The erasure job then clears them from disk.
+ */
+
 import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
 import { decodeConsumedStream } from '../../codec/consumed-stream.js';
 import { decodeTotal } from '../../codec/derived-rows.js';

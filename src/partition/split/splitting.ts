@@ -1,3 +1,12 @@
+/**
+ * A partition is split while it serves (docs/internals/decisions/0019-partitions-split-by-copying.md). Each voter
+ * copies the leaving range into a new slot (`copy-job.ts`), and meanwhile writes new rows to both slots. One log entry
+ * then turns the copy into a partition, and moves no data.
+ *
+ * That entry takes effect only if all voters have a complete copy. Later entries for the moved customers are refused
+ * without effect, and the erasure job clears their old rows.
+ */
+
 import {
   decodeRange,
   decodeSplitCopy,

@@ -1,3 +1,11 @@
+/**
+ * A value is a named byte string of a customer, without a history. The customer's row lists the names and versions, and
+ * each value's bytes have a row of their own. Both change in one batch.
+ *
+ * Versions only grow, even across a deletion (`value-versions.ts`). A value expires by a log entry (`expiry-job.ts`),
+ * so all replicas agree on whether it exists.
+ */
+
 import { decodeCustomerRecord, decodeStoredValue } from '../../codec/rows.js';
 import type { CustomerValue, GetValuesRequest, ValueChange } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';

@@ -1,3 +1,13 @@
+/**
+ * Views are indexes and projections (docs/internals/decisions/0017-leaders-derive-indexes-and-projections.md). The
+ * leader runs the model's functions on new events (`deriver.ts`), and proposes the changed rows. Followers only apply
+ * them.
+ *
+ * One entry changes a view's rows and its checkpoint together, and is refused if the checkpoint has moved. So each
+ * event counts once, also across a change of leader. A query first lets its view catch up, so it reflects every
+ * acknowledged append.
+ */
+
 import { decodeCursor } from '../../codec/checkpoint.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';

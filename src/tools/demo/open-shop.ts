@@ -1,3 +1,8 @@
+/**
+ * The shop of `ringfold demo`. `history.ts` invents its past, which is stored at the start, and `visits.ts` then sends
+ * live traffic. The demo uses only the calls and the tracking API that a real shop would.
+ */
+
 import type { AdminClient } from '../../client/admin-types.js';
 import type { CallOptions, Client } from '../../client/types.js';
 import { mapInBatches } from '../../lib/batches.js';

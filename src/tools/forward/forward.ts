@@ -1,3 +1,12 @@
+/**
+ * `ringfold forward` posts events and removals to a URL as signed webhooks. Events come from a consumer
+ * (`forward-events.ts`), and removals from a subscription (`removal-feed.ts`). All progress is stored in the cluster,
+ * so several processes can share the work.
+ *
+ * Delivery is at least once. An event is read again before each attempt, so a retry sends no data that was erased
+ * meanwhile. An outage of the receiver pauses all requests and parks nothing, and a removal is never given up.
+ */
+
 import { setMaxListeners } from 'node:events';
 import type { Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';

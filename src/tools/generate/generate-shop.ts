@@ -1,3 +1,11 @@
+/**
+ * Generates test data for `ringfold generate`. Each customer is a small state machine (`customer-life.ts`), whose next
+ * action is drawn from `happenings.ts`.
+ *
+ * The output, including its append ids, depends only on the plan and its seed. So it is the same on every machine, and
+ * appending it again stores nothing twice.
+ */
+
 import type { NewEvent } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { Prng } from '../../lib/prng.js';

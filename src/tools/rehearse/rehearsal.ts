@@ -1,3 +1,11 @@
+/**
+ * `ringfold rehearse` tries a new model on a cluster's data before it is deployed. The new model runs only in this
+ * process, and nothing is written.
+ *
+ * Each stream is folded here, and compared with the node's state at the same revision, so concurrent appends cause no
+ * false differences. `append-trials.ts` also checks whether the new model would still accept the stored events.
+ */
+
 import { setTimeout } from 'node:timers/promises';
 import type { CallOptions, Client, Lookup } from '../../client/types.js';
 import type { RecordedEvent } from '../../core/customer-store.js';

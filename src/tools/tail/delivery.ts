@@ -1,3 +1,11 @@
+/**
+ * `ringfold tail` passes items on in one of three ways: it prints them (`printed-output.ts`), prints them and awaits
+ * acknowledgements (`acknowledged-output.ts`), or runs a command (`command-runs.ts`).
+ *
+ * Each way reports how much is done, and `checkpoint-saver.ts` never saves a position beyond that. After a crash, items
+ * may therefore be repeated, but no unfinished one is skipped.
+ */
+
 import type { RedactionItem, RemovalItem, SubscriptionItem } from '../../client/types.js';
 
 /** An event or a removal. */

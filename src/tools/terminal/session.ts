@@ -1,3 +1,9 @@
+/**
+ * A session is what a command or tool gets to work with: its output, its signal and its client. Results go to stdout,
+ * and notes to stderr. Writers wait for a slow reader, so memory stays bounded. They also escape control characters, so
+ * that customers' data cannot control the terminal.
+ */
+
 import type { Colors } from 'picocolors/types.js';
 import type { CallOptions, Client, ConnectOptions } from '../../client/types.js';
 import type { LineWriter } from './line-writer.js';

@@ -1,3 +1,12 @@
+/**
+ * Multiplexes calls over one link. The side that opened the link numbers its calls here, and `incoming-calls.ts`
+ * answers them on the other side.
+ *
+ * A call ends once: with its answer, at its deadline, when it is cancelled, or when the link breaks. Deadlines travel
+ * as durations, because the nodes' clocks differ. A stream's sender needs credit from its reader, so a slow reader
+ * cannot fill either node's memory.
+ */
+
 import { PART } from '../../../codec/peer-link.js';
 import { decodeError } from '../../../codec/wire/error-detail.js';
 import { RingfoldError } from '../../../core/errors.js';

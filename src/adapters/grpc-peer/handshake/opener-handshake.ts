@@ -1,3 +1,11 @@
+/**
+ * The handshake of a link. The opener introduces itself, the acceptor answers with its proof of the cluster's key
+ * (`acceptor-handshake.ts`), and the opener then sends its own proof. Neither class does any I/O.
+ *
+ * The key itself is never sent. Each proof covers a fresh nonce from both sides and names its role, so it can be
+ * neither replayed nor reflected. The same exchange yields the keys that authenticate the link's later packets.
+ */
+
 import {
   decodeLinkMessage,
   encodeHello,

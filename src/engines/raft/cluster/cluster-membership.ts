@@ -1,3 +1,11 @@
+/**
+ * How a node becomes and stays a member. The cluster record alone says who is a member. Gossip only leads to proposals
+ * (`cluster-watch.ts`), and each group's leader moves its replicas towards the record's placement (`reconciler.ts`).
+ *
+ * A node stores its cluster's id before it takes part in any group. A node id belongs to one data directory and one
+ * process, and its removal is final.
+ */
+
 import type { ClusterRecord } from '../../../core/cluster/record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../core/feature-levels.js';

@@ -1,3 +1,13 @@
+/**
+ * The node's single write loop. It collects the work of all members into one batch, makes it durable with one fsync,
+ * and then lets them answer. Work for the next batch accumulates meanwhile, so load makes batches larger instead of
+ * queues longer.
+ *
+ * One batch is in flight at a time. A failed commit fails all waiting work, and nothing is written until
+ * `storage-supervisor.ts` has reopened the store. Outgoing messages (`outgoing-frames.ts`) and the confirmations of
+ * reads (`read-rounds.ts`) are batched across groups in the same way.
+ */
+
 import { RingfoldError } from '../../../core/errors.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { CountedBatch, RowBatch, Storage } from '../../../ports/storage.js';
@@ -38,11 +48,7 @@ const LOAD_COMMITS_MIN = 4;
  */
 const BUSY_LOOKUPS_MIN = 8;
 
-/**
- * The node's single write loop. It collects the work of all members into one batch, makes it durable with one fsync,
- * and then lets them answer. Work for the next batch accumulates meanwhile, so load makes batches larger instead of
- * queues longer.
- */
+/** Writes the rows of all logs and background work, one batch at a time. */
 export class GroupCommit {
   private readonly options: GroupCommitOptions;
   private readonly members = new Set<BatchMember>();

@@ -1,3 +1,15 @@
+/**
+ * One replica of a group, as a pure step function. Messages and ticks go in. What must be sent, applied and written
+ * comes out of `takeMessages`, `takeCommitted` and `ready`. One batch at a time is in flight to the disk, from `ready`
+ * to `persisted`, and everything else continues meanwhile.
+ *
+ * Section numbers refer to Ongaro, "Consensus: Bridging Theory and Practice" (2014). PreVote, CheckQuorum and flow
+ * control follow etcd-io/raft.
+ *
+ * No message leaves before the term and vote that it depends on are durable, and no acknowledgement before its entries
+ * (`outbox.ts`). The configuration changes by one replica at a time, and replica ids are never reused.
+ */
+
 import type {
   Configuration,
   ConfigurationChange,
@@ -30,14 +42,7 @@ export interface SnapshotOffer {
   readonly position: Position;
 }
 
-/**
- * One replica of a group, as a pure step function. Messages and ticks go in. What must be sent, applied and written
- * comes out of `takeMessages`, `takeCommitted` and `ready`. One batch at a time is in flight to the disk, from `ready`
- * to `persisted`, and everything else continues meanwhile.
- *
- * Section numbers refer to Ongaro, "Consensus: Bridging Theory and Practice" (2014). PreVote, CheckQuorum and flow
- * control follow etcd-io/raft.
- */
+/** The Raft state machine of one replica. */
 export class Raft<Payload> {
   private readonly state: ReplicaState<Payload>;
   private readonly timer: ElectionTimer;

@@ -1,3 +1,12 @@
+/**
+ * The second step of `ringfold recover`, on the copy that `adapters/leveldb/rescue/` has made. For each customer it
+ * collects the intact rows (`customer-evidence.ts`), decides what can be served (`judge-customer.ts`), and rewrites the
+ * rows to match (`mend-customer.ts`).
+ *
+ * A stream is served only up to its first gap, and readable events after it are saved to a file. A removed event never
+ * returns. A repaired partition's log jumps ahead, so that no subscriber mistakes a new commit for a lost one.
+ */
+
 import { encodeFounding, type Founding } from '../../../codec/rows.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../core/feature-levels.js';

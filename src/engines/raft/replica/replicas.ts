@@ -1,3 +1,12 @@
+/**
+ * The life cycle of a node's replicas. A replica is a Raft log (`replicated-log.ts`) and a state machine. Its rows are
+ * in a slot, which is a numbered prefix of the store's keys.
+ *
+ * A node has at most one replica of a group. A snapshot is written into a new slot, and one batch then switches to it,
+ * so a crash leaves either the old rows or the new ones. Slots are never reused. A partition's damaged replica neither
+ * votes nor serves, while the node's other replicas continue.
+ */
+
 import type { ReplicaPlace } from '../../../codec/replica-rows.js';
 import { decodeSplitCopy } from '../../../codec/replica-rows.js';
 import { RingfoldError } from '../../../core/errors.js';

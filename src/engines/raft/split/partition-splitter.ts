@@ -1,3 +1,12 @@
+/**
+ * Completes the splits that the cluster record has reserved. Each voter copies the part that will leave. When all have
+ * it, the leader proposes the entry that turns the copies into a partition. When that has a leader, the record is
+ * updated. A new leader continues what its predecessor began.
+ *
+ * The partition serves throughout, and the new one starts with all of its voters. `partition-growth.ts` decides when to
+ * split automatically, and `partition/split/` makes the copies.
+ */
+
 import { encodePeerRequest } from '../../../codec/peer-request.js';
 import type { RangeRow, SplitOff } from '../../../codec/replica-rows.js';
 import type { PartitionSplit } from '../../../core/cluster/record.js';
@@ -50,11 +59,7 @@ const ANSWER_MS_MAX = 1000;
 /** The deadline for proposing a split entry. */
 const SPLIT_DEADLINE_MS = 5000;
 
-/**
- * Completes the splits that the cluster record has reserved. Each voter copies the part that will leave. When all have
- * it, the leader proposes the entry that turns the copies into a partition. When that has a leader, the record is
- * updated. A new leader continues what its predecessor began.
- */
+/** Takes the next step of each reserved split. */
 export class PartitionSplitter implements PartitionSplits {
   private readonly options: PartitionSplitterOptions;
   private readonly bandwidth: Bandwidth;

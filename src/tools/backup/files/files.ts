@@ -1,7 +1,11 @@
 /**
  * The files of backups. A location is a path or `s3://bucket/prefix`, and code that handles backups uses this module in
  * place of `node:fs` and `node:path`. `FileStore` describes the operations.
+ *
+ * A file appears under its name only when it is complete. Only a definite answer of the store counts as "missing", so
+ * an outage is never mistaken for an empty repository.
  */
+
 import { setMaxListeners } from 'node:events';
 import { RingfoldError } from '../../../core/errors.js';
 import { diskStore } from './disk-store.js';

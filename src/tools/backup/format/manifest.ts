@@ -1,3 +1,12 @@
+/**
+ * A backup is one part for each partition, and a manifest. A part is a sequence of checksummed records (`records.ts`),
+ * in the order of customer hashes.
+ *
+ * The manifest is written last, so a backup without one is incomplete. Its parts cover the whole hash space. An
+ * incremental backup names its base, and the backups from a full one up to it are its chain. All released formats must
+ * stay readable.
+ */
+
 import { crc32 } from 'node:zlib';
 import { z } from 'zod';
 import type { Account } from '../../../core/access/account.js';

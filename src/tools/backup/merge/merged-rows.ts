@@ -1,3 +1,11 @@
+/**
+ * Merges a chain of backups into the rows that a restore stores. `merged-histories.ts` does the same for format 1.
+ *
+ * All inputs are in the order of customer hashes, so the merge streams them in one pass. A customer's newest row and
+ * tombstone decide which earlier rows still count. Later removals and redactions are applied on the way, and the append
+ * ids of removed events stay.
+ */
+
 import { decodeAppendRecord, encodeAppendRecord } from '../../../codec/rows.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { hexText, latin1Text } from '../../../lib/bytes.js';

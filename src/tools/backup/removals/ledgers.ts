@@ -1,4 +1,12 @@
-/** The ledgers of a repository: what each cluster has removed, and which backups that concerns. See ADR 37. */
+/**
+ * A repository has a removal log for each cluster, so that restoring an old backup does not bring back customers who
+ * were removed later (docs/internals/decisions/0037-removals-reach-the-backups.md). Its file name, messages and
+ * `--ignore-ledger` call it the ledger.
+ *
+ * The log is built from the tombstones in the backups, and outlives them. It names removed customers only by digests,
+ * and is replaced atomically under a lock. A restore applies it (`removals-to-apply.ts`), and a scrub erases what it
+ * lists.
+ */
 
 import { RingfoldError } from '../../../core/errors.js';
 import { isDraft } from '../../atomic-file.js';

@@ -1,4 +1,10 @@
-/** Finds and opens backups. A repository is a directory or prefix that holds backups as subdirectories. */
+/**
+ * Finds and opens backups. A repository is a directory or prefix that holds backups as subdirectories. It has no
+ * catalog: the manifests say which backups exist, and which continue which.
+ *
+ * Several clusters may share a repository. Only a backup's own cluster or its declared successor may rewrite or delete
+ * it (`lineage.ts`). A backup is not deleted while another one continues it (`delete-old.ts`).
+ */
 
 import { RingfoldError } from '../../../core/errors.js';
 import { mapInBatches } from '../../../lib/batches.js';

@@ -1,3 +1,11 @@
+/**
+ * Restores a chain of backups into an empty cluster, without the customers who were removed since. Format 2 is sent as
+ * rows (`restore-rows.ts`), and the cluster stays closed until it has them all. Format 1 is sent as histories
+ * (`restore-histories.ts`).
+ *
+ * The same command continues an interrupted restore. Only `restore-customer.ts` writes to a cluster that is in use.
+ */
+
 import type { Client } from '../../../client/types.js';
 import type { FinishedRestore } from '../../../core/cluster/record.js';
 import { momentText } from '../../../lib/moment.js';

@@ -1,3 +1,12 @@
+/**
+ * A scrub rewrites backups without the data of removed customers
+ * (docs/internals/decisions/0037-removals-reach-the-backups.md).
+ *
+ * Every backup stays restorable if the scrub is interrupted. The removal log is written first, and each backup is
+ * rewritten before the one that it continues. New parts get new names, and replacing the manifest switches to them
+ * (`rewrite-backup.ts`).
+ */
+
 import { createHash } from 'node:crypto';
 import { RingfoldError } from '../../../core/errors.js';
 import { isOfSameEvent } from '../../../core/redaction.js';

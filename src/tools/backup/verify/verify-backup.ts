@@ -1,3 +1,9 @@
+/**
+ * Verifies a backup without changing it, at three depths. Checksums show that its files are intact. The digests in the
+ * manifest show that its chain adds up to the rows that the cluster had. `verify-restore.ts` shows that a node can
+ * store those rows.
+ */
+
 import { decodeCheckpointsChunk } from '../../../codec/checkpoints-chunk.js';
 import { outlineOfCommit } from '../../../codec/commit-outline.js';
 import { decodeCustomerRecord, decodeTombstone } from '../../../codec/rows.js';

@@ -1,3 +1,10 @@
+/**
+ * Backups in S3 or a compatible store. A directory is a prefix that ends in a slash, and exists while it has objects.
+ *
+ * Every request must be safe to repeat, because `s3-connection.ts` retries it. Objects are read in ranges and written
+ * in parts, so memory does not grow with their size. Errors never include the SDK's own, which hold signed requests.
+ */
+
 import {
   DeleteObjectCommand,
   GetBucketVersioningCommand,
@@ -16,7 +23,7 @@ import { statusOf, storeError } from './s3-failure.js';
 import { S3Reader } from './s3-reader.js';
 import { abortUpload, S3Writer } from './s3-writer.js';
 
-/** Backups in S3 or a compatible store. A directory is a prefix that ends in a slash, and exists while it has objects. */
+/** A `FileStore` on S3. */
 export class S3Store implements FileStore {
   readonly #connection: S3Connection;
 
