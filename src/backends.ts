@@ -69,7 +69,7 @@ export function raftBackend(options: BackendOptions, opened: OpenDataDirectory):
     };
     const engine = await RaftEngine.create(parts, config);
     const node = await RingfoldNode.open(engine, parts, config);
-    await engine.refuseTwin().catch(async (error: unknown) => {
+    await engine.refuseDuplicateNode().catch(async (error: unknown) => {
       await node.close();
       throw error;
     });

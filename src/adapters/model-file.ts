@@ -28,7 +28,7 @@ const OWN_MODULES = {
 /** What `defineAggregate`, `defineIndex` and `defineProjection` return. */
 export type Definition = Aggregate | Index | Projection;
 
-const INTAKE_RULE = 'intake must be a list of what filter, sanitize and enrich return';
+const INTAKE_ADVICE = 'intake must be a list of what filter, sanitize and enrich return';
 
 /** A definition, and where the user finds it. */
 interface Found {
@@ -43,7 +43,7 @@ export async function loadModel(
   otherStages: readonly Stage[] = [],
 ): Promise<Model> {
   if (!Array.isArray(otherStages) || !otherStages.every(isStage))
-    throw new RingfoldError('INVALID_MODEL', INTAKE_RULE);
+    throw new RingfoldError('INVALID_MODEL', INTAKE_ADVICE);
   const fromFiles = await Promise.all(paths.map((path) => definitionsIn(path)));
   const found = [...fromFiles.flatMap((file) => file.found), ...given(others)];
   checkDiffer(found);
@@ -190,14 +190,14 @@ function exportsOf(exported: unknown): Exports {
 
 /** A stage that is exported but would never run is refused: it may be the one that hides a secret. */
 function intakeAmong(named: Exports, path: string): Stage[] {
-  const membersOf = (value: unknown): unknown[] => [value].flat(Number.POSITIVE_INFINITY);
+  const itemsOf = (value: unknown): unknown[] => [value].flat(Number.POSITIVE_INFINITY);
   const listed = named.find(([name]) => name === 'intake')?.[1];
   // Model files that are older than stages may use this name for definitions, constants or anything that is no list.
   const isOther = (one: unknown) => ['string', 'number'].includes(typeof one) || isDefinition(one);
-  const members = Array.isArray(listed) ? membersOf(listed) : [];
-  const intake = members.every(isOther) ? [] : members.filter((one) => adopt(one) === undefined);
-  if (!intake.every(isStage)) throw invalidModelFile(path, `is wrong: ${INTAKE_RULE}`);
-  const exported = named.flatMap(([, value]) => membersOf(value)).filter(isStage);
+  const items = Array.isArray(listed) ? itemsOf(listed) : [];
+  const intake = items.every(isOther) ? [] : items.filter((one) => adopt(one) === undefined);
+  if (!intake.every(isStage)) throw invalidModelFile(path, `is wrong: ${INTAKE_ADVICE}`);
+  const exported = named.flatMap(([, value]) => itemsOf(value)).filter(isStage);
   const unlisted = exported.find((stage) => !intake.includes(stage));
   if (unlisted === undefined) return intake;
   throw invalidModelFile(

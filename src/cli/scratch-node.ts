@@ -3,17 +3,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadConfig } from '../config.js';
 import { ALL } from '../core/access/account.js';
-import type { ScratchNode } from '../tools/backup/verify/verify-restore.js';
+import type { TemporaryNode } from '../tools/backup/verify/verify-restore.js';
 import { fileError } from '../tools/input/text-file.js';
 import type { ProgramParts } from './program-parts.js';
 
 /**
  * Runs `work` with a node in this process. Its data is in the temporary directory, and is always deleted afterwards.
  */
-export async function withScratchNode(
+export async function withTemporaryNode(
   { startNode, connect, connectAdmin }: ProgramParts,
   partitionCount: number,
-  work: (node: ScratchNode) => Promise<void>,
+  work: (node: TemporaryNode) => Promise<void>,
 ): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), 'ringfold-verify-')).catch((thrown) => {
     throw fileError(tmpdir(), thrown);

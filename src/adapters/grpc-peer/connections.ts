@@ -61,15 +61,15 @@ export class Connections {
     this.strangers.delete(remote);
     if (this.strangers.size >= this.strangersMax) {
       const [oldest] = this.strangers.keys();
-      if (oldest !== undefined) this.cut(oldest);
+      if (oldest !== undefined) this.disconnect(oldest);
     }
     this.strangers.set(
       remote,
-      this.clock.schedule(this.patienceMs, () => this.cut(remote)),
+      this.clock.schedule(this.patienceMs, () => this.disconnect(remote)),
     );
   }
 
-  private cut(remote: string): void {
+  private disconnect(remote: string): void {
     this.strangers.get(remote)?.();
     this.strangers.delete(remote);
     this.sockets.get(remote)?.destroy();

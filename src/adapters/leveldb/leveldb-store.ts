@@ -11,7 +11,7 @@ import { ClassicLevel } from 'classic-level';
 import { toStoreError } from '../level/level-errors.js';
 import { type LevelBackend, LevelStore } from '../level/level-store.js';
 import { Compactions } from './compaction.js';
-import { claimDirectory, type DirectoryClaim } from './directory-claims.js';
+import { type DirectoryReservation, reserveDirectory } from './directory-claims.js';
 import { KeyScrubber } from './key-scrubber.js';
 
 type LevelDatabase = ClassicLevel<Uint8Array, Uint8Array>;
@@ -62,7 +62,7 @@ export class LevelDbStore extends LevelStore<LevelDatabase> {
 }
 
 function levelDbBackend(options: LevelDbOptions): LevelBackend<LevelDatabase> {
-  let claim: DirectoryClaim | undefined;
+  let reservation: DirectoryReservation | undefined;
   let compactions: Compactions;
   let scrubber = new KeyScrubber(options.directory);
   const release = async (database: LevelDatabase | undefined) => {
@@ -70,12 +70,12 @@ function levelDbBackend(options: LevelDbOptions): LevelBackend<LevelDatabase> {
       await database?.close();
       await scrubber.idle();
     } finally {
-      claim?.release();
+      reservation?.release();
     }
   };
   return {
     async acquire() {
-      claim = await claimDirectory(options.directory);
+      reservation = await reserveDirectory(options.directory);
       let database: LevelDatabase | undefined;
       try {
         database = await openDatabase(options);

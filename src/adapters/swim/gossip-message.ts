@@ -84,7 +84,7 @@ function profileList(meta: GossipMeta): readonly unknown[] {
   return [nodeId, clusterId, peerAddress, zone, STATES.indexOf(state), isGone ? FLAG_GONE : 0];
 }
 
-const FIELD_RULES: readonly string[] = [
+const FIELD_REQUIREMENTS: readonly string[] = [
   `its node id must have 1 to nodeIdBytesMax ${nodeIdBytesMax} bytes in UTF-8`,
   `its cluster id must have at most clusterIdBytesMax ${clusterIdBytesMax} bytes in UTF-8`,
   `its peer address must be host:port of at most addressBytesMax ${addressBytesMax} bytes`,
@@ -101,7 +101,7 @@ export function profileProblem(profile: GossipProfile): string | undefined {
   }
   const parsed = profileShape.safeParse(list);
   if (parsed.success) return undefined;
-  return FIELD_RULES[Number(parsed.error.issues[0]?.path[0])];
+  return FIELD_REQUIREMENTS[Number(parsed.error.issues[0]?.path[0])];
 }
 
 function encodedBytes(list: readonly unknown[]): number {

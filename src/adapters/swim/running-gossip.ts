@@ -10,7 +10,7 @@ import type { DropLog } from './gossip-counters.js';
 import type { GossipMessage, HostState } from './gossip-message.js';
 import { HostTable } from './host-table.js';
 import { type AddressFamily, resolveHostPort } from './resolve-host.js';
-import { Seeker } from './seeker.js';
+import { Reconnector } from './seeker.js';
 import { SwimNode } from './swim-node.js';
 
 export interface RunningGossipOptions {
@@ -41,7 +41,7 @@ export class RunningGossip {
   private readonly table: HostTable;
   private readonly swim: SwimNode;
   private readonly admission: Admission;
-  private readonly seeker: Seeker;
+  private readonly reconnector: Reconnector;
   private readonly duplicates: DuplicateWatch;
   private cancelRound: Cancel = () => {};
   private isStopped = false;
@@ -58,7 +58,7 @@ export class RunningGossip {
     const resolve = resolveHostPort;
     const { prng, table } = this;
     const { warnIntervalMs } = options;
-    this.seeker = new Seeker({ ...wiring, prng, table, resolve, contact, warnIntervalMs });
+    this.reconnector = new Reconnector({ ...wiring, prng, table, resolve, contact, warnIntervalMs });
     const nodeId = profile.nodeId;
     this.duplicates = new DuplicateWatch({
       logger,
@@ -99,7 +99,7 @@ export class RunningGossip {
 
   seek(addresses: readonly string[]): void {
     // Addresses that the reconnector already has must cause no work.
-    if (!this.seeker.add(addresses)) return;
+    if (!this.reconnector.add(addresses)) return;
     this.cancelRound();
     this.round();
   }
@@ -131,7 +131,7 @@ export class RunningGossip {
     const nowMs = clock.monotonicMs();
     for (const host of this.table.outdatedHosts(nowMs)) this.forget(host);
     this.duplicates.poll(this.table, nowMs);
-    this.seeker.round(nowMs);
+    this.reconnector.round(nowMs);
     const isAlone = this.table.liveHosts().length === 0;
     const intervalMs = isAlone ? options.lonelySeekIntervalMs : options.seekIntervalMs;
     // The jitter spreads the rounds of nodes that started together.

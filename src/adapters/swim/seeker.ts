@@ -7,7 +7,7 @@ import { GOSSIP_BOUNDS } from './bounds.js';
 import type { HostTable } from './host-table.js';
 import type { AddressFamily, resolveHostPort } from './resolve-host.js';
 
-export interface SeekerOptions {
+export interface ReconnectorOptions {
   logger: Logger;
   prng: Prng;
   family: AddressFamily;
@@ -25,8 +25,8 @@ export interface SeekerOptions {
  * Keeps contacting missing nodes: seeds that do not answer yet, and nodes that failed. swim never probes a failed node
  * again, so without this the halves of a healed network would stay apart.
  */
-export class Seeker {
-  private readonly options: SeekerOptions;
+export class Reconnector {
+  private readonly options: ReconnectorOptions;
   /** The last address that each seed's name resolved to. */
   private readonly hostOfSeed = new Map<string, string | undefined>();
   private readonly unresolved = new Set<string>();
@@ -34,7 +34,7 @@ export class Seeker {
   /** On the monotonic clock. Infinite once the warning has been logged. */
   private aloneSinceMs: number | undefined;
 
-  constructor(options: SeekerOptions) {
+  constructor(options: ReconnectorOptions) {
     this.options = options;
   }
 

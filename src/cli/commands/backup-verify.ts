@@ -54,10 +54,10 @@ async function verify(
     await readAll(session, chain, nameOf);
     if (hasDigests) await verifyChainDigests(chain, session.stopped);
     if (restore) {
-      const { withScratchNode } = await import('../scratch-node.js');
+      const { withTemporaryNode } = await import('../scratch-node.js');
       const { verifyRestore } = await import('../../tools/backup/verify/verify-restore.js');
       const { foundedPartitionCount = 1 } = newest.manifest;
-      await withScratchNode(parts, foundedPartitionCount, (node) => verifyRestore(session, node, chain));
+      await withTemporaryNode(parts, foundedPartitionCount, (node) => verifyRestore(session, node, chain));
     }
     for (const backup of chain)
       await report(session, backup, nameOf(backup), restore === true && backup === newest);

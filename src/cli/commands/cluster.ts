@@ -129,10 +129,10 @@ async function pollStatus(
 ): Promise<ClusterStatus | 'refused' | undefined> {
   const callOptions = { signal: session.stopped, deadlineMs: DEADLINE_MS };
   const connect = async (address: string) => connectAdmin(await session.connectOptions(address));
-  for (const { facts } of cluster.living) {
-    if (facts === undefined) continue;
+  for (const { announced } of cluster.living) {
+    if (announced === undefined) continue;
     try {
-      const admin = await connect(facts.controlAddress);
+      const admin = await connect(announced.controlAddress);
       try {
         return await askClusterStatus({ admin, connect, callOptions });
       } finally {

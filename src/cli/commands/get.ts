@@ -78,12 +78,12 @@ function heading(
 ): string {
   const { revision, recordedAt } = lookup;
   const name = colours.bold(printable(customerId));
-  const facts = [
+  const details = [
     ...[aggregate, `revision ${revision}`, `recorded ${recordedAt.toISOString()}`],
     // The state version of a built-in aggregate means nothing to users.
     ...(hasAuthorCode(lookup) ? [`state version ${authorStateVersion(lookup)}`] : []),
   ].join(' · ');
-  return `${name}  ${colours.dim(facts)}`;
+  return `${name}  ${colours.dim(details)}`;
 }
 
 /** Explains why a lookup found no state. */

@@ -58,9 +58,9 @@ async function showPerson(
 
 function personText(session: Session, person: Person, aggregate: string): string {
   const { colours } = session;
-  const facts = `person · ${counted(person.customers.length, 'customer')} · ${aggregate}`;
+  const details = `person · ${counted(person.customers.length, 'customer')} · ${aggregate}`;
   return [
-    `${colours.bold(printable(person.id))}  ${colours.dim(facts)}`,
+    `${colours.bold(printable(person.id))}  ${colours.dim(details)}`,
     ...statesOf(session, person, aggregate),
     ...Object.entries(person.aggregates ?? {}).flatMap(([name, states]) => [
       '',

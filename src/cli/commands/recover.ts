@@ -56,7 +56,7 @@ Exit code 6: the directory is damaged and was not repaired.`;
 const SEVERITY_COLOURS = { note: 'dim', warning: 'yellow', damage: 'red' } as const;
 
 function reportText({ colours }: Session, report: RecoveryReport, options: RecoverCommandOptions): string {
-  const sections = [verdict(report, options)];
+  const sections = [conclusion(report, options)];
   if (report.findings.length > 0) {
     const rows = report.findings.map(({ severity, where, what }) => {
       return [colours[SEVERITY_COLOURS[severity]](severity), printable(where), printable(what)];
@@ -90,7 +90,7 @@ function partitionTable({ partitions }: RecoveryReport, colours: Session['colour
   return renderTable(columns, rows, { colours });
 }
 
-function verdict(
+function conclusion(
   { healthy, findings, hasCopiesElsewhere, isNewCluster }: RecoveryReport,
   { dataDir, acceptLoss }: RecoverCommandOptions,
 ): string {

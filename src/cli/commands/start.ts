@@ -67,11 +67,11 @@ const PLACEHOLDERS_WITH_RANGE = ['number', 'size', 'duration', 'choice'];
 function flagOf(option: ConfigOption): Option {
   const { flag, environment, placeholder, range, default: byDefault, meaning } = option;
   const isSwitch = option.kind === 'switch';
-  const facts = [
+  const details = [
     PLACEHOLDERS_WITH_RANGE.includes(placeholder) && range,
     !isSwitch && byDefault && `default: ${byDefault}`,
   ];
-  const description = `${meaning} (${[...facts, `env: ${environment}`].filter(Boolean).join('; ')})`;
+  const description = `${meaning} (${[...details, `env: ${environment}`].filter(Boolean).join('; ')})`;
   const made = new Option(isSwitch ? flag : `${flag} <${placeholder}>`, description);
   return option.kind === 'list' ? made.argParser(collect) : made;
 }

@@ -127,8 +127,8 @@ async function show(session: Session, customerId: string, name: string): Promise
     await session.notes.prose(absence(customerId, name));
   } else {
     const { colours } = session;
-    const facts = [`version ${found.version}`, ...(found.expiresAt ? [`until ${ended(found)}`] : [])];
-    await session.out.line(`${colours.bold(printable(name))}  ${colours.dim(facts.join(' · '))}`);
+    const details = [`version ${found.version}`, ...(found.expiresAt ? [`until ${ended(found)}`] : [])];
+    await session.out.line(`${colours.bold(printable(name))}  ${colours.dim(details.join(' · '))}`);
     await session.out.line(prettyJson(found.value, colours));
   }
   return found === undefined ? EXIT.notFound : EXIT.ok;

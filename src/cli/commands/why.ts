@@ -69,8 +69,8 @@ async function why(
   } else if (isUnknown) {
     await session.notes.prose(unknownPath(customerId, explained.state, path));
   } else {
-    const facts = `${aggregate} · ${options.person ? 'person' : `revision ${explained.revision}`}`;
-    await print(session, facts, customerId, path, explained);
+    const details = `${aggregate} · ${options.person ? 'person' : `revision ${explained.revision}`}`;
+    await print(session, details, customerId, path, explained);
   }
   return isUnknown ? EXIT.notFound : EXIT.ok;
 }
@@ -113,13 +113,13 @@ async function explainPerson(
 
 async function print(
   { out, colours, columnsMax }: Session,
-  facts: string,
+  details: string,
   customerId: string,
   path: ValuePath,
   { value, events, revision }: Explained,
 ): Promise<void> {
   const name = printable([customerId, pathText(path)].join(' ').trimEnd());
-  await out.line(`${colours.bold(name)}  ${colours.dim(facts)}`);
+  await out.line(`${colours.bold(name)}  ${colours.dim(details)}`);
   await out.line(value === undefined ? colours.dim('no value') : prettyJson(value, colours));
   await out.line('');
   if (events.length === 0) {

@@ -50,11 +50,12 @@ export class ClusterDisplay {
   }
 
   private nodeLine(node: LocalNode): string {
-    const { plan, pid, facts, end } = node;
+    const { plan, pid, announced, end } = node;
     const name = `node ${plan.number} (pid ${pid})`;
     if (end === undefined) {
-      const data = facts?.database === undefined ? '' : `; its data is in PostgreSQL at ${facts.database}`;
-      return `${name} listens on ${facts?.address}, for operators on ${facts?.controlAddress}${data}`;
+      const data =
+        announced?.database === undefined ? '' : `; its data is in PostgreSQL at ${announced.database}`;
+      return `${name} listens on ${announced?.address}, for operators on ${announced?.controlAddress}${data}`;
     }
     const line = `${name} ${endText(end)}`;
     return this.isStopping ? line : `${line}\n${restartHint(node, this.ringfold)}`;
@@ -67,11 +68,11 @@ export class ClusterDisplay {
 }
 
 /** The JSON line for a change of a node's process. */
-function nodeChangeJson({ plan, pid, facts, end }: LocalNode): object {
+function nodeChangeJson({ plan, pid, announced, end }: LocalNode): object {
   const { number: node, dataDirectory, logFile } = plan;
   return end === undefined
-    ? { change: 'node_started', node, pid, ...facts, dataDirectory, logFile }
-    : { change: 'node_ended', node, pid, nodeId: facts?.nodeId ?? null, ...end };
+    ? { change: 'node_started', node, pid, ...announced, dataDirectory, logFile }
+    : { change: 'node_ended', node, pid, nodeId: announced?.nodeId ?? null, ...end };
 }
 
 /** The JSON line for a change of the cluster's status. */

@@ -1,7 +1,7 @@
 import type { ClusterStatus } from '../status/cluster-status.js';
 import { type Finding, findingsOf, isDegraded } from '../status/findings.js';
 import { shortIds } from '../status/short-ids.js';
-import type { NodeFacts } from './launched-node.js';
+import type { NodeAnnouncement } from './launched-node.js';
 import type { LocalNode } from './local-cluster.js';
 
 /** The result of one poll of a local cluster. */
@@ -28,10 +28,10 @@ export function reportOf(
   const findings = findingsOf(status, shortIds(status.members.map(({ member }) => member.nodeId)));
   const there = status.members.filter(({ member, node }) => member.status === 'active' && node !== undefined);
   // A node on PostgreSQL has a new id after each start.
-  const isThere = ({ nodeId, address, database }: NodeFacts) =>
+  const isThere = ({ nodeId, address, database }: NodeAnnouncement) =>
     there.some(({ member }) => member.nodeId === nodeId || (database && member.addresses.client === address));
-  const members = nodes.filter(({ facts }) => facts !== undefined && isThere(facts));
-  const back = members.filter(({ end }) => end !== undefined).map(({ facts }) => facts!.nodeId);
+  const members = nodes.filter(({ announced }) => announced !== undefined && isThere(announced));
+  const back = members.filter(({ end }) => end !== undefined).map(({ announced }) => announced!.nodeId);
   // A consumer can only recover once the cluster is ready.
   const ofNodes = findings.filter(({ kind }) => kind !== 'consumer_blocked');
   const isReady = members.length === nodeCount && !isDegraded(ofNodes);

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { open } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
-import type { LaunchedNode, LaunchNode, NodeEnd, NodeFacts } from './launched-node.js';
+import type { LaunchedNode, LaunchNode, NodeAnnouncement, NodeEnd } from './launched-node.js';
 
 /**
  * Starts nodes as processes of this same installation.
@@ -46,7 +46,9 @@ function launched(child: ChildProcess): LaunchedNode {
   };
 }
 
-function firstLine(child: ChildProcess): Promise<NodeFacts> {
+function firstLine(child: ChildProcess): Promise<NodeAnnouncement> {
   const lines = createInterface({ input: child.stdout! });
-  return new Promise((resolve) => lines.once('line', (line) => resolve(JSON.parse(line) as NodeFacts)));
+  return new Promise((resolve) =>
+    lines.once('line', (line) => resolve(JSON.parse(line) as NodeAnnouncement)),
+  );
 }

@@ -1,5 +1,5 @@
 /** What `ringfold start --json` prints once the node serves. */
-export interface NodeFacts {
+export interface NodeAnnouncement {
   readonly address: string;
   readonly controlAddress: string;
   readonly gossipAddress: string;
@@ -20,7 +20,7 @@ export interface NodeEnd {
 export interface LaunchedNode {
   readonly pid: number;
   /** Resolves when the node serves, or with undefined if it exits first. */
-  readonly ready: Promise<NodeFacts | undefined>;
+  readonly ready: Promise<NodeAnnouncement | undefined>;
   /** Never rejects. */
   readonly ended: Promise<NodeEnd>;
   /** Asks the node to stop gracefully. */

@@ -6,7 +6,7 @@
 
 import { RingfoldError } from '../../core/errors.js';
 import type { LastError } from './last-error.js';
-import type { LaunchedNode, LaunchNode, NodeEnd, NodeFacts } from './launched-node.js';
+import type { LaunchedNode, LaunchNode, NodeAnnouncement, NodeEnd } from './launched-node.js';
 import { firstOf, type NodePlan, startWords } from './node-plan.js';
 
 export interface LocalClusterOptions {
@@ -28,7 +28,7 @@ export interface LocalNode {
   /** The arguments that would start it by hand. */
   readonly words: readonly string[];
   /** Undefined until it serves. */
-  readonly facts: NodeFacts | undefined;
+  readonly announced: NodeAnnouncement | undefined;
   /** Undefined while it runs. */
   readonly end: NodeEnd | undefined;
 }
@@ -81,7 +81,7 @@ export class LocalCluster {
     this.processes.get(number)?.stop();
   }
 
-  private async startNode(plan: NodePlan, join: string | undefined): Promise<NodeFacts> {
+  private async startNode(plan: NodePlan, join: string | undefined): Promise<NodeAnnouncement> {
     const { launch, environment, extra, onChange } = this.options;
     const words = startWords(plan, join, extra, environment);
     const launched = await launch({ words, environment, logFile: plan.logFile });
@@ -91,14 +91,14 @@ export class LocalCluster {
     const set = (change: Partial<LocalNode>) => {
       const node = { ...this.states.get(plan.number)!, ...change };
       this.states.set(plan.number, node);
-      if (node.facts !== undefined) onChange(node);
+      if (node.announced !== undefined) onChange(node);
     };
-    this.states.set(plan.number, { plan, words, pid: launched.pid, facts: undefined, end: undefined });
+    this.states.set(plan.number, { plan, words, pid: launched.pid, announced: undefined, end: undefined });
     void launched.ended.then((end) => set({ end }));
-    const facts = await launched.ready;
-    if (facts !== undefined) {
-      set({ facts });
-      return facts;
+    const announced = await launched.ready;
+    if (announced !== undefined) {
+      set({ announced });
+      return announced;
     }
     throw this.whyNotStarted(plan);
   }

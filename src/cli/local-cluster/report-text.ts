@@ -45,13 +45,13 @@ export function reportText(
 
 function processTable(report: ClusterReport, colours: Colors): string {
   const rows = report.nodes.map((node) => {
-    const { plan, pid, facts } = node;
+    const { plan, pid, announced } = node;
     return [
       ...[
         String(plan.number),
         isBack(report, node) ? '-' : String(pid),
-        facts?.address ?? '-',
-        facts?.controlAddress ?? '-',
+        announced?.address ?? '-',
+        announced?.controlAddress ?? '-',
       ],
       processState(report, node, colours),
     ];
@@ -60,14 +60,14 @@ function processTable(report: ClusterReport, colours: Colors): string {
 }
 
 function processState(report: ClusterReport, node: LocalNode, colours: Colors): string {
-  const { facts, end } = node;
+  const { announced, end } = node;
   if (end !== undefined)
     return isBack(report, node) ? colours.green('running again') : colours.red(endText(end));
-  return facts === undefined ? colours.yellow('starting') : colours.green('running');
+  return announced === undefined ? colours.yellow('starting') : colours.green('running');
 }
 
-function isBack({ back }: ClusterReport, { facts, end }: LocalNode): boolean {
-  return end !== undefined && facts !== undefined && back.has(facts.nodeId);
+function isBack({ back }: ClusterReport, { announced, end }: LocalNode): boolean {
+  return end !== undefined && announced !== undefined && back.has(announced.nodeId);
 }
 
 export function endText({ exitCode, signal }: NodeEnd): string {
@@ -85,8 +85,8 @@ export function restartHint({ plan, words, end }: LocalNode, ringfold: string): 
 }
 
 export function suggestions(nodes: readonly LocalNode[], ringfold: string): string {
-  const facts = nodes.flatMap((node) => node.facts ?? []);
-  const [first, last] = [facts[0], facts.at(-1)];
+  const announced = nodes.flatMap((node) => node.announced ?? []);
+  const [first, last] = [announced[0], announced.at(-1)];
   if (first === undefined || last === undefined) return '';
   const lines = [
     'Try, in another terminal:',
@@ -104,12 +104,12 @@ export function suggestions(nodes: readonly LocalNode[], ringfold: string): stri
 export function statusLine({ status, findings, isReady, isRefused }: ClusterReport): string {
   if (isRefused) return `status: ${REFUSED}`;
   if (status === undefined) return 'status: no node answers';
-  const verdict = isDegraded(findings)
+  const health = isDegraded(findings)
     ? 'DEGRADED'
     : isReady
       ? 'healthy, all nodes are members'
       : 'healthy, but not all nodes are members';
-  return [`status: ${verdict}`, ...findings.map(({ severity, message }) => `  ${severity}: ${message}`)]
+  return [`status: ${health}`, ...findings.map(({ severity, message }) => `  ${severity}: ${message}`)]
     .map(printable)
     .join('\n');
 }

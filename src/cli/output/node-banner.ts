@@ -51,10 +51,10 @@ export function nodeText(
     node.clusterId === ''
       ? `${bold('Ringfold is running')} and ${yellow('still joining')} its cluster.`
       : bold('Ringfold is ready.');
-  return `${heading}\n${facts(session, node, config)}\n\n${suggestions(session, node, another, config)}\n\nCtrl-C stops it.`;
+  return `${heading}\n${details(session, node, config)}\n\n${suggestions(session, node, another, config)}\n\nCtrl-C stops it.`;
 }
 
-function facts(
+function details(
   { colours }: Session,
   node: RunningNode,
   { join, model }: Pick<Config, 'join' | 'model'>,

@@ -43,10 +43,10 @@ function heading(
   findings: readonly Finding[],
   colours: Colors,
 ): string {
-  const verdict = isDegraded(findings) ? colours.red(colours.bold('DEGRADED')) : colours.green('healthy');
+  const health = isDegraded(findings) ? colours.red(colours.bold('DEGRADED')) : colours.green('healthy');
   const present = members.filter(({ member }) => member.status !== 'removed').length;
-  const facts = `${counted(present, 'node')} · ${counted(partitions.length, 'partition')}`;
-  return `cluster ${colours.bold(printable(shortIds([clusterId])(clusterId)))}  ${verdict}  ${colours.dim(facts)}`;
+  const details = `${counted(present, 'node')} · ${counted(partitions.length, 'partition')}`;
+  return `cluster ${colours.bold(printable(shortIds([clusterId])(clusterId)))}  ${health}  ${colours.dim(details)}`;
 }
 
 function backupText({ lastBackup }: ClusterStatus): string {

@@ -205,10 +205,11 @@ function checkAccount(
   if (utf8Bytes(commonName).length > commonNameBytesMax)
     throw invalid(`a common name has at most ${commonNameBytesMax} bytes`);
   const isOwn = ({ hash }: StoredToken) => tokens.some((own) => own.hash === hash);
-  const twin = others.find(
+  const duplicate = others.find(
     (other) => (commonName !== '' && other.commonName === commonName) || other.tokens.some(isOwn),
   );
-  if (twin !== undefined) throw invalid(`account '${twin.name}' already has this certificate or token`);
+  if (duplicate !== undefined)
+    throw invalid(`account '${duplicate.name}' already has this certificate or token`);
 }
 
 function invalid(message: string): RingfoldError {

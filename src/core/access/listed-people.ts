@@ -64,9 +64,9 @@ export function withoutPeople(
 export function checkPeople({ people = [] }: Listing, others: readonly Listing[]): void {
   checkSize(people);
   for (const entry of people.map(normalEntry)) {
-    const twin = others.find((other) => findEntry(other.people, entry));
-    if (twin !== undefined)
-      throw invalid(`account '${twin.name}' already lists ${flagOf(entry)}; revoke it there first`);
+    const duplicate = others.find((other) => findEntry(other.people, entry));
+    if (duplicate !== undefined)
+      throw invalid(`account '${duplicate.name}' already lists ${flagOf(entry)}; revoke it there first`);
   }
 }
 

@@ -23,7 +23,7 @@ export function ruleError(
   wholeReason: string,
 ): RingfoldError {
   const reason = shorten(wholeReason, REASON_LENGTH_MAX);
-  const message = `${verdictText(code, event)}: ${reason}; ${NOTHING_STORED}`;
+  const message = `${outcomeText(code, event)}: ${reason}; ${NOTHING_STORED}`;
   return new RingfoldError(code, message, { details: { ...event, reason } });
 }
 
@@ -36,7 +36,7 @@ export function withoutRuleReason(error: RingfoldError): RingfoldError {
   if (!RULE_CODES.includes(error.code)) return error;
   const { reason: _, ...details } = error.details;
   const message =
-    `${verdictText(error.code, details)}; ${NOTHING_STORED}. Only a caller that may read ` +
+    `${outcomeText(error.code, details)}; ${NOTHING_STORED}. Only a caller that may read ` +
     `'${details.aggregate}' without masks gets the reason`;
   return new RingfoldError(error.code, message, { details });
 }
@@ -46,6 +46,6 @@ export function withOutcome({ code, message, details }: RingfoldError, outcome: 
   return new RingfoldError(code, message.replace(NOTHING_STORED, outcome), { details });
 }
 
-function verdictText(code: ErrorCode, { eventType }: ErrorDetails): string {
+function outcomeText(code: ErrorCode, { eventType }: ErrorDetails): string {
   return `the rule of event '${eventType}' ${code === 'RULE_REFUSED' ? 'refused it' : 'failed'}`;
 }

@@ -76,18 +76,18 @@ export class Rules {
 
   #ask(rule: EventRule, state: unknown, stored: FoldedEvent, place: RuledEvent): void {
     const event = deepFreeze(this.#newest(stored, place));
-    let verdict: unknown;
+    let answer: unknown;
     try {
-      verdict = rule(state, event);
+      answer = rule(state, event);
     } catch (thrown) {
       throw ruleError('RULE_FAILED', place, thrownText(thrown));
     }
-    if (typeof verdict === 'string' && verdict !== '') throw ruleError('RULE_REFUSED', place, verdict);
+    if (typeof answer === 'string' && answer !== '') throw ruleError('RULE_REFUSED', place, answer);
     // A rejection that nobody handles would end the process.
-    if (verdict instanceof Promise) verdict.catch(() => undefined);
-    if (verdict !== true) throw ruleError('RULE_FAILED', place, wrongVerdictText(verdict));
+    if (answer instanceof Promise) answer.catch(() => undefined);
+    if (answer !== true) throw ruleError('RULE_FAILED', place, wrongAnswerText(answer));
     // Outside strict mode, a change to the frozen state throws nothing.
-    if (this.#guard.faultOf(verdict, { fold: rule } as Folding, state, event) !== undefined)
+    if (this.#guard.faultOf(answer, { fold: rule } as Folding, state, event) !== undefined)
       throw ruleError('RULE_FAILED', place, CHANGES_ARGUMENT);
   }
 
@@ -107,8 +107,8 @@ function thrownText(thrown: unknown): string {
   return typeof thrown === 'string' ? `it threw: ${thrown}` : 'it threw';
 }
 
-function wrongVerdictText(verdict: unknown): string {
-  if (verdict instanceof Promise) return 'it returned a promise, but allow must be synchronous';
-  const what = verdict ? `a value of type ${typeof verdict}` : String(verdict) || 'an empty text';
+function wrongAnswerText(answer: unknown): string {
+  if (answer instanceof Promise) return 'it returned a promise, but allow must be synchronous';
+  const what = answer ? `a value of type ${typeof answer}` : String(answer) || 'an empty text';
   return `it returned ${what}, but allow must return true or the reason for a refusal`;
 }

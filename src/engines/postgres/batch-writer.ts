@@ -10,7 +10,7 @@ import type { PostgresStorage } from './postgres-storage.js';
 import type { SchemaLayout } from './schema.js';
 import { slotOf } from './stored-rows.js';
 import { type Tenure, type TenureHost, tenureEnded } from './tenure.js';
-import { type PartitionBatch, writeStatement } from './write-statement.js';
+import { batchWriteSql, type PartitionBatch } from './write-statement.js';
 
 export interface BatchWriterOptions extends Pick<TenureHost, 'onLost'> {
   database: SqlDatabase;
@@ -193,7 +193,7 @@ export class BatchWriter implements BackgroundWrites {
     sizeBytes: number,
   ): Promise<ReadonlySet<number> | DatabaseError> {
     const { database, layout, clock } = this.options;
-    const { text, values } = writeStatement(layout.schema, batches);
+    const { text, values } = batchWriteSql(layout.schema, batches);
     const startedAtMs = clock.monotonicMs();
     try {
       const fenced = await database.writes.query<[number]>(text, values, {

@@ -30,7 +30,7 @@ const ROW_COLUMNS = { ...KEY_COLUMNS, value: 'bytea' } as const;
  * Builds the one statement that writes a turn. It returns the partitions whose fences held; the rows of the others are
  * left out. A single statement holds no lock while it waits for this node, which may be paused at any moment.
  */
-export function writeStatement(
+export function batchWriteSql(
   schema: string,
   batches: readonly PartitionBatch[],
 ): { text: string; values: unknown[] } {

@@ -288,8 +288,8 @@ export class RaftEngine implements Engine<LocalPartitions> {
   }
 
   /** Call it before `start`. @throws DATA_DIRECTORY_IN_USE when another process runs with a copy of this node's data */
-  refuseTwin(): Promise<void> {
-    return this.member.refuseTwin();
+  refuseDuplicateNode(): Promise<void> {
+    return this.member.refuseDuplicateNode();
   }
 
   async start(addresses: ServiceAddresses): Promise<void> {

@@ -22,7 +22,7 @@ import type { ConsumerContext } from './consumer-context.js';
 import { Dispatcher, type OnFinished, type Task } from './dispatcher.js';
 import { EventReader } from './event-reader.js';
 import { FailedEvents } from './failed-events.js';
-import { Ledger } from './ledger.js';
+import { ProgressTracker } from './ledger.js';
 import { Outbox } from './outbox.js';
 import { SavedPosition } from './saved-position.js';
 import { isGone, type StreamName } from './stream-reads.js';
@@ -49,7 +49,7 @@ export class Consumption {
   private readonly context: ConsumerContext;
   private readonly saved: SavedPosition;
   private readonly streams: ConsumedStreams;
-  private readonly ledger: Ledger;
+  private readonly progress: ProgressTracker;
   private readonly outbox: Outbox;
   private window = new Window(BEGINNING);
   /** Both are undefined until the saved position is loaded. */
@@ -66,22 +66,22 @@ export class Consumption {
     this.context = context;
     this.saved = new SavedPosition(context, settings);
     this.streams = new ConsumedStreams(scope, this.saved);
-    this.ledger = new Ledger(scope, this.streams, pacer);
-    this.failures = new FailedEvents(scope, this.ledger);
-    this.outbox = new Outbox(context, this.ledger, this.failures);
+    this.progress = new ProgressTracker(scope, this.streams, pacer);
+    this.failures = new FailedEvents(scope, this.progress);
+    this.outbox = new Outbox(context, this.progress, this.failures);
   }
 
   /** Serves until the scope ends or any of its work fails, and throws the reason. */
   async run(): Promise<never> {
     const { scope, pacer, holds } = this.context;
-    const { saved, ledger, failures, outbox } = this;
+    const { saved, progress, failures, outbox } = this;
     let stopSaving: (() => void) | undefined;
     try {
       this.position = await saved.load();
       if (scope.remote !== undefined) await this.streams.held.followRecords();
       this.window = new Window(this.position);
       const reader = new EventReader(this.context, saved.filter, this.position);
-      const dispatcher = new Dispatcher(this.context, { saved, ledger, failures, outbox, reader });
+      const dispatcher = new Dispatcher(this.context, { saved, progress, failures, outbox, reader });
       this.reader = reader;
       this.dispatcher = dispatcher;
       this.adapt();
@@ -176,7 +176,7 @@ export class Consumption {
     pacer.check();
     dispatcher.addDue();
     this.position = this.window.position(reader.cursor);
-    this.ledger.forgetPassed(this.position);
+    this.progress.forgetPassed(this.position);
     if (streams.hasChanges || saved.dueInMs(this.position) <= 0 || !areAlike(reader.filter, saved.filter)) {
       const { totals, derivedAtIndex } = streams.take(ENTRY_BYTES_MAX);
       await saved.save(this.position, reader.filter, totals, derivedAtIndex);
@@ -190,7 +190,7 @@ export class Consumption {
   private async savePosition(): Promise<void> {
     if (this.isEnded) return;
     const written = this.window.doneAhead.map((place) =>
-      this.ledger.held.during(place.event, () => this.recordDone(place)),
+      this.progress.held.during(place.event, () => this.recordDone(place)),
     );
     if (written.length > 0 || this.saved.isOutdated)
       await Promise.all([...written, this.saved.requestSave()]);
@@ -200,7 +200,7 @@ export class Consumption {
   private recordDone(place: Place): Promise<unknown> | undefined {
     const { customerId, aggregateType, revision } = place.event;
     const name = { customerId, aggregateType };
-    const stream = this.ledger.get(name);
+    const stream = this.progress.get(name);
     if (
       isGone(this.context.scope, name, revision) ||
       stream.waiting !== undefined ||
@@ -208,9 +208,9 @@ export class Consumption {
     )
       return undefined;
     const written = new Promise((resolve) =>
-      this.ledger.change(name, { ...stream, nextRevision: revision + 1 }, resolve),
+      this.progress.change(name, { ...stream, nextRevision: revision + 1 }, resolve),
     );
-    this.ledger.forgetLater(name, place);
+    this.progress.forgetLater(name, place);
     return written;
   }
 
@@ -251,10 +251,10 @@ export class Consumption {
     let resuming: Promise<void>[] = [];
     for await (const { name, hasMoved } of storedStreams(scope, this.saved.records)) {
       const resume = () => {
-        if (hasMoved) this.ledger.change(name, undefined);
+        if (hasMoved) this.progress.change(name, undefined);
         else if (!this.streams.isChanging(name)) this.resume(name);
       };
-      resuming.push(this.ledger.held.during(name, resume).catch(pacer.fail));
+      resuming.push(this.progress.held.during(name, resume).catch(pacer.fail));
       if (resuming.length < RESUMED_AT_ONCE) continue;
       await Promise.all(resuming);
       resuming = [];
@@ -265,13 +265,13 @@ export class Consumption {
   }
 
   private resume(name: StreamName): void {
-    const { ledger } = this;
-    const stream = ledger.get(name);
-    ledger.tracked.update(name, stream);
+    const { progress } = this;
+    const stream = progress.get(name);
+    progress.tracked.update(name, stream);
     if (stream.writes.length > 0)
-      ledger.held
-        .during(name, () => this.outbox.flush(name).then(() => ledger.forgetLater(name)))
+      progress.held
+        .during(name, () => this.outbox.flush(name).then(() => progress.forgetLater(name)))
         .catch(this.context.pacer.fail);
-    else if (stream.state.length === 0) ledger.forgetLater(name);
+    else if (stream.state.length === 0) progress.forgetLater(name);
   }
 }

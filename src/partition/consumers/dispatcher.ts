@@ -58,7 +58,7 @@ export class Dispatcher {
 
   /** When `addDue` has something to do. */
   get dueAtMs(): number {
-    return this.lanes.hasRoomForDue ? this.parts.ledger.tracked.dueAtMs : Number.POSITIVE_INFINITY;
+    return this.lanes.hasRoomForDue ? this.parts.progress.tracked.dueAtMs : Number.POSITIVE_INFINITY;
   }
 
   addEvent(event: RecordedEvent, place: Place): void {
@@ -67,10 +67,10 @@ export class Dispatcher {
   }
 
   addDue(): void {
-    const { ledger } = this.parts;
+    const { progress } = this.parts;
     const { scope, consumer } = this.context;
     for (const nowMs = scope.clock.nowMs(); this.dueAtMs <= nowMs; ) {
-      const { customerId, aggregateType } = ledger.tracked.takeDue(nowMs)!;
+      const { customerId, aggregateType } = progress.tracked.takeDue(nowMs)!;
       this.lanes.add(customerId, { kind: 'due', aggregateType });
       consumer.notifyReady();
     }
@@ -114,20 +114,20 @@ export class Dispatcher {
 
   /** Returns the stream's new row. Where there is nothing to store, it deals with the task itself. */
   private takeOutcome(task: Task, outcome: DeliveryDone | DeliveryFailed): ConsumedStream | undefined {
-    const { ledger } = this.parts;
+    const { progress } = this.parts;
     const { name, item } = task;
     if (item.kind === 'event' && isPlain(outcome)) return void this.complete(task);
-    const before = ledger.get(name);
+    const before = progress.get(name);
     if (outcome.kind === 'done') return this.afterSuccess(before, task, outcome);
     // An operator has skipped it during the attempt.
     if (isSettled(item, before)) return void this.complete(task);
-    if (!ledger.tracked.hasRoomFor(name)) return void this.holdUp(task, before, outcome);
+    if (!progress.tracked.hasRoomFor(name)) return void this.holdUp(task, before, outcome);
     return failed(before, item, outcome, this.context.scope.clock.nowMs());
   }
 
   /** Returns undefined if the lane has no task for this process now. */
   private begin(lane: Lane, filter: ConsumerFilter): Task | undefined {
-    const { ledger, outbox, reader } = this.parts;
+    const { progress, outbox, reader } = this.parts;
     const { scope, consumer, environment, pacer } = this.context;
     const { customerId } = lane;
     for (let item = lane.items[0]; item !== undefined; item = lane.items[0]) {
@@ -137,7 +137,7 @@ export class Dispatcher {
         loading.then(() => this.release(lane), pacer.fail);
         return undefined;
       }
-      const stream = ledger.get(name);
+      const stream = progress.get(name);
       if (stream.writes.length > 0 || item.kind === 'due') {
         const prepared = stream.writes.length > 0 ? outbox.flush(name) : this.replaceDue(lane, name);
         prepared.then(() => this.release(lane), pacer.fail);
@@ -148,7 +148,7 @@ export class Dispatcher {
         continue;
       }
       if (item.kind !== 'timer' && !reader.isWanted(item.event)) {
-        if (item.kind === 'again') ledger.change(name, dropped(stream, item, scope.clock.nowMs()));
+        if (item.kind === 'again') progress.change(name, dropped(stream, item, scope.clock.nowMs()));
         this.advance(lane, name, item);
         continue;
       }
@@ -178,7 +178,7 @@ export class Dispatcher {
 
   /** Keeps the stream's rows readable for as long as the lane exists. Returns a promise if they must be fetched. */
   private hold(lane: Lane, name: StreamName): Promise<void> | undefined {
-    const held = lane.held?.get(name.aggregateType) ?? this.parts.ledger.held.hold(name);
+    const held = lane.held?.get(name.aggregateType) ?? this.parts.progress.held.hold(name);
     if (held === undefined) return undefined;
     lane.held ??= new Map();
     lane.held.set(name.aggregateType, held);
@@ -203,9 +203,9 @@ export class Dispatcher {
 
   /** Schedules a stream again after its due work, because it may have further timers or retries. */
   private afterDue(name: StreamName): void {
-    const { ledger } = this.parts;
-    ledger.tracked.update(name, ledger.get(name));
-    ledger.forgetLater(name);
+    const { progress } = this.parts;
+    progress.tracked.update(name, progress.get(name));
+    progress.forgetLater(name);
     this.context.pacer.wake();
   }
 
@@ -232,7 +232,7 @@ export class Dispatcher {
       let error: RingfoldError | undefined;
       try {
         pacer.check();
-        if (fate === 'removed') this.parts.ledger.tracked.forget(name);
+        if (fate === 'removed') this.parts.progress.tracked.forget(name);
         this.completeAfterWrites(task);
       } catch (thrown) {
         pacer.fail(thrown);
@@ -241,7 +241,7 @@ export class Dispatcher {
       onFinished(error);
     };
     const cause = { revision: originOf(item, stream).revision, derivedAtIndex };
-    this.parts.ledger.change(name, stream, onDecided, cause);
+    this.parts.progress.change(name, stream, onDecided, cause);
   }
 
   /**
@@ -249,13 +249,13 @@ export class Dispatcher {
    * The tasks of one log entry all come here in one loop, so their first writes form one run for each partition.
    */
   private completeAfterWrites(task: Task): void {
-    const { ledger, outbox } = this.parts;
+    const { progress, outbox } = this.parts;
     const { name, item } = task;
     const goOn = () => {
-      if (item.kind === 'event') ledger.forgetLater(name, item.place);
+      if (item.kind === 'event') progress.forgetLater(name, item.place);
       this.complete(task);
     };
-    if (ledger.get(name).writes.length === 0) goOn();
+    if (progress.get(name).writes.length === 0) goOn();
     else outbox.flush(name).then(goOn).catch(this.context.pacer.fail);
   }
 
@@ -264,14 +264,14 @@ export class Dispatcher {
     { name, item, delivery }: Task,
     outcome: DeliveryDone,
   ): ConsumedStream {
-    const { ledger } = this.parts;
+    const { progress } = this.parts;
     const { scope, consumer, environment } = this.context;
     const { digest } = environment;
     const chain = item.kind === 'timer' ? item.timer.chain : chainOf(item.event);
     const context = { consumer: consumer.name, key: delivery.key, chain, digest, nowMs: scope.clock.nowMs() };
     const { writes: unchecked, timers } = effectsOf(outcome, context);
     const writes = unchecked.map((write) => this.context.writes.deferred(write));
-    if (timers.length > 0 && !ledger.tracked.hasRoomFor(name))
+    if (timers.length > 0 && !progress.tracked.hasRoomFor(name))
       throw new RingfoldError('RESOURCE_EXHAUSTED', `the timer is not set: ${NO_ROOM}`);
     return succeeded(before, item, { state: outcome.state, cancelled: outcome.cancelled, writes, timers });
   }

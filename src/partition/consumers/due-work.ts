@@ -2,14 +2,14 @@ import type { ConsumedStream, ConsumerTimer } from '../../core/stream/consumed-s
 import type { Clock } from '../../ports/clock.js';
 import type { EventReader } from './event-reader.js';
 import type { Lane } from './lanes.js';
-import type { Ledger } from './ledger.js';
+import type { ProgressTracker } from './ledger.js';
 import type { Outbox } from './outbox.js';
 import type { SavedPosition } from './saved-position.js';
 import { NEXT_FROM_STREAM, type WorkItem } from './stream-progress.js';
 import type { StreamName } from './stream-reads.js';
 
 export interface DueWorkParts {
-  ledger: Ledger;
+  progress: ProgressTracker;
   outbox: Outbox;
   reader: EventReader;
   saved: SavedPosition;
@@ -30,23 +30,23 @@ export class DueWork {
    * no earlier event is left. The caller has taken the lane.
    */
   async find(name: StreamName, lane: Lane): Promise<WorkItem[]> {
-    const { ledger } = this.parts;
-    if (ledger.get(name).parked.some(({ isDue }) => isDue)) return await this.findParked(name);
+    const { progress } = this.parts;
+    if (progress.get(name).parked.some(({ isDue }) => isDue)) return await this.findParked(name);
     const found = await this.findWaiting(name);
-    if (found.length > 0 || ledger.get(name).waiting !== undefined) return found;
+    if (found.length > 0 || progress.get(name).waiting !== undefined) return found;
     return await this.findTimers(name, lane);
   }
 
   private async findParked(name: StreamName): Promise<WorkItem[]> {
-    const { ledger, outbox, reader } = this.parts;
-    const before = ledger.get(name);
+    const { progress, outbox, reader } = this.parts;
+    const before = progress.get(name);
     const due = before.parked.find(({ isDue }) => isDue);
     if (due === undefined) return [];
     const { revision, timer, attempts, writes } = due;
     if (writes.length > 0) {
       // The handler has succeeded: another call would change its state twice.
       const parked = before.parked.filter((one) => one !== due);
-      ledger.change(name, {
+      progress.change(name, {
         ...before,
         parked,
         writes,
@@ -57,47 +57,47 @@ export class DueWork {
     }
     const event = await reader.nextEvent(name, revision, 'any');
     if (event?.revision === revision) return [{ kind: 'again', event, isParked: true, attempts }];
-    const stream = ledger.get(name);
+    const stream = progress.get(name);
     const gone = { isDue: false, message: 'the event is not stored any more' };
     const parked = stream.parked.map((one) =>
       one.isDue && one.revision === revision ? { ...one, ...gone } : one,
     );
-    ledger.change(name, { ...stream, parked });
+    progress.change(name, { ...stream, parked });
     return [];
   }
 
   private async findWaiting(name: StreamName): Promise<WorkItem[]> {
     const { clock } = this;
-    const { ledger, reader } = this.parts;
-    const { waiting, nextRevision } = ledger.get(name);
+    const { progress, reader } = this.parts;
+    const { waiting, nextRevision } = progress.get(name);
     if (waiting === undefined || waiting.retryAtMs > clock.nowMs()) return [];
     // An event that has failed must not vanish when the filter drops its type.
     const event = await reader.nextEvent(name, nextRevision, waiting.attempts > 0 ? 'any' : 'wanted');
     if (event !== undefined) return [{ kind: 'again', event, isParked: false, attempts: waiting.attempts }];
     // Later events come from the feed.
-    ledger.change(name, { ...ledger.get(name), waiting: undefined });
+    progress.change(name, { ...progress.get(name), waiting: undefined });
     return [];
   }
 
   private async findTimers(name: StreamName, lane: Lane): Promise<WorkItem[]> {
     const { clock } = this;
-    const { ledger, reader, saved } = this.parts;
-    const [first] = timersUntil(ledger.get(name), clock.nowMs());
+    const { progress, reader, saved } = this.parts;
+    const [first] = timersUntil(progress.get(name), clock.nowMs());
     if (first === undefined) return [];
     const recordedUntilMs = await saved.whenRecordedUntil(first.dueAtMs);
     // `timerBefore` decides whether that event or the timer comes first.
     if (lane.items.some((item) => item.kind === 'event' && item.event.aggregateType === name.aggregateType))
       return [];
-    const unread = await reader.firstUnread(name, ledger.get(name).nextRevision);
+    const unread = await reader.firstUnread(name, progress.get(name).nextRevision);
     const event = unread === undefined ? undefined : await reader.nextEvent(name, unread, 'wanted');
-    const stream = ledger.get(name);
+    const stream = progress.get(name);
     const due = timersUntil(stream, Math.min(recordedUntilMs, clock.nowMs()));
     if (event === undefined || due.length === 0)
       return due.map((timer) => timerItem(name.aggregateType, timer));
     const earlier = due.filter(({ dueAtMs }) => dueAtMs < event.recordedAtMs);
     if (earlier.length > 0) return earlier.map((timer) => timerItem(name.aggregateType, timer));
     // Other customers may hold up the feed for long, so the stream's events are read ahead of it.
-    ledger.change(name, { ...stream, nextRevision: event.revision, waiting: NEXT_FROM_STREAM });
+    progress.change(name, { ...stream, nextRevision: event.revision, waiting: NEXT_FROM_STREAM });
     return [{ kind: 'again', event, isParked: false, attempts: 0 }];
   }
 }

@@ -3,7 +3,7 @@ import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
 import { batchesOf, mapInBatches } from '../../lib/batches.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import type { PartitionScope } from '../scope.js';
-import type { Ledger } from './ledger.js';
+import type { ProgressTracker } from './ledger.js';
 import { retried, skipped } from './stream-progress.js';
 import type { StreamName } from './stream-reads.js';
 import type { FailureCounts } from './tracked-streams.js';
@@ -16,26 +16,27 @@ export type HeldFailure = Omit<TroubledEvent, 'isParked' | 'retryAtMs'>;
 
 /** A consumer's failed events in a partition, as operators see and resolve them. */
 export class FailedEvents {
-  private readonly ledger: Ledger;
+  private readonly progress: ProgressTracker;
   private readonly scope: PartitionScope;
   private readonly held = new Map<TroubledEvent, (action: Action) => void>();
 
-  constructor(scope: PartitionScope, ledger: Ledger) {
-    this.ledger = ledger;
+  constructor(scope: PartitionScope, progress: ProgressTracker) {
+    this.progress = progress;
     this.scope = scope;
   }
 
   get counts(): FailureCounts {
-    const { waitingCount, parkedCount } = this.ledger.tracked.failureCounts;
+    const { waitingCount, parkedCount } = this.progress.tracked.failureCounts;
     return { waitingCount: waitingCount + this.held.size, parkedCount };
   }
 
   /** Returns up to `countMax` events. Events that hold up the position come first. */
   async events(countMax: number): Promise<TroubledEvent[]> {
-    const { ledger } = this;
+    const { progress } = this;
     const events = [...this.held.keys()];
-    const names = [...ledger.tracked.failing()];
-    const read = (name: StreamName) => ledger.held.during(name, () => this.eventsOf(name, ledger.get(name)));
+    const names = [...progress.tracked.failing()];
+    const read = (name: StreamName) =>
+      progress.held.during(name, () => this.eventsOf(name, progress.get(name)));
     for (const batch of batchesOf(names, RESOLVED_AT_ONCE)) {
       if (events.length >= countMax) break;
       events.push(...(await Promise.all(batch.map(read))).flat());
@@ -78,22 +79,22 @@ export class FailedEvents {
   /** Retries or skips the failed events of one customer, or of all. Resolves with their number. */
   async resolve(action: Action, customerId: string | undefined): Promise<number> {
     const isMeant = (name: StreamName) => customerId === undefined || name.customerId === customerId;
-    const names = [...this.ledger.tracked.failing()].filter(isMeant);
+    const names = [...this.progress.tracked.failing()].filter(isMeant);
     const held = [...this.held].filter(([event]) => isMeant(event));
     for (const [, end] of held) end(action);
     const counts = await mapInBatches(names, RESOLVED_AT_ONCE, (name) =>
-      this.ledger.held.during(name, () => this.resolveStream(action, name)),
+      this.progress.held.during(name, () => this.resolveStream(action, name)),
     );
     return counts.reduce((sum, count) => sum + count, held.length);
   }
 
   private async resolveStream(action: Action, name: StreamName): Promise<number> {
-    const before = this.ledger.get(name);
+    const before = this.progress.get(name);
     const count = this.eventsOf(name, before).length;
     if (count === 0) return 0;
     const stream = action === 'retry' ? retried(before, this.scope.clock.nowMs()) : skipped(before);
-    const isDecided = new Promise((resolve) => this.ledger.change(name, stream, resolve));
-    this.ledger.forgetLater(name);
+    const isDecided = new Promise((resolve) => this.progress.change(name, stream, resolve));
+    this.progress.forgetLater(name);
     return (await isDecided) === 'written' ? count : 0;
   }
 
@@ -124,7 +125,7 @@ export class FailedEvents {
         retryAtMs: 0,
       });
     // The removal of a customer deletes its row without notifying the consumer.
-    if (events.length === 0) this.ledger.tracked.update(name, stream);
+    if (events.length === 0) this.progress.tracked.update(name, stream);
     return events;
   }
 }

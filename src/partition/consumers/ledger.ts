@@ -19,7 +19,7 @@ interface SpentRow {
 }
 
 /** Changes a consumer's rows, tracks what falls due, and deletes rows that the position has made needless. */
-export class Ledger {
+export class ProgressTracker {
   readonly tracked = new TrackedStreams(TRACKED_STREAMS_MAX);
   private readonly streams: ConsumedStreams;
   private readonly scope: PartitionScope;

@@ -5,7 +5,7 @@ import { asBuffer } from '../../lib/bytes.js';
 import type { Attempts } from '../job-failures.js';
 import type { ConsumerContext } from './consumer-context.js';
 import type { FailedEvents, HeldFailure } from './failed-events.js';
-import type { Ledger } from './ledger.js';
+import type { ProgressTracker } from './ledger.js';
 import { originOfWrites, withoutFirstWrite, withParkedWrite } from './stream-progress.js';
 import type { StreamName } from './stream-reads.js';
 import { idOf } from './stream-reads.js';
@@ -23,13 +23,13 @@ const REFUSALS: ReadonlySet<ErrorCode> = new Set([
 /** Carries out the writes that handlers have returned, in order for each stream. */
 export class Outbox {
   private readonly context: ConsumerContext;
-  private readonly ledger: Ledger;
+  private readonly progress: ProgressTracker;
   private readonly failures: FailedEvents;
   private readonly underWay = new Map<string, Promise<void>>();
 
-  constructor(context: ConsumerContext, ledger: Ledger, failures: FailedEvents) {
+  constructor(context: ConsumerContext, progress: ProgressTracker, failures: FailedEvents) {
     this.context = context;
-    this.ledger = ledger;
+    this.progress = progress;
     this.failures = failures;
   }
 
@@ -38,14 +38,14 @@ export class Outbox {
     const id = idOf(name);
     const flushed =
       this.underWay.get(id) ??
-      this.ledger.held.during(name, () => this.sendAll(name)).finally(() => this.underWay.delete(id));
+      this.progress.held.during(name, () => this.sendAll(name)).finally(() => this.underWay.delete(id));
     this.underWay.set(id, flushed);
     return flushed;
   }
 
   private async sendAll(name: StreamName): Promise<void> {
     for (;;) {
-      const [first] = this.ledger.get(name).writes;
+      const [first] = this.progress.get(name).writes;
       if (first === undefined) return;
       const retries = this.context.scope.attempts();
       try {
@@ -57,7 +57,7 @@ export class Outbox {
   }
 
   private async send(name: StreamName, write: WriteRequest, retries: Attempts): Promise<void> {
-    const { ledger, failures } = this;
+    const { progress, failures } = this;
     const { scope, holds, pacer } = this.context;
     let isSkipped = false;
     let failure: HeldFailure | undefined;
@@ -71,16 +71,16 @@ export class Outbox {
       // Nothing may be awaited between this and the change of the row.
       while (holds.released !== undefined) await holds.released;
       pacer.check();
-      const stream = ledger.get(name);
+      const stream = progress.get(name);
       const [first] = stream.writes;
       // The customer was removed meanwhile.
       if (first === undefined || !asBuffer(first.appendId).equals(write.appendId)) return;
-      if (error === undefined) return ledger.change(name, withoutFirstWrite(stream));
+      if (error === undefined) return progress.change(name, withoutFirstWrite(stream));
       // The message is stored with this stream, and would outlast the removal of the state that a rule has quoted.
       const message: string = `what it led to was refused: ${withoutRuleReason(error).message}`;
       const parked =
-        REFUSALS.has(error.code) && ledger.tracked.hasRoomFor(name) && withParkedWrite(stream, message);
-      if (parked) return ledger.change(name, parked);
+        REFUSALS.has(error.code) && progress.tracked.hasRoomFor(name) && withParkedWrite(stream, message);
+      if (parked) return progress.change(name, parked);
       const delayMs = Math.min(RETRY_MS_MIN * 2 ** (attempts - 1), RETRY_MS_MAX);
       // A stage may throw for one event every time, and then only an operator can end the waiting.
       if (error.retryable && error.code !== 'STAGE_UNAVAILABLE') {

@@ -104,8 +104,8 @@ function eventLine(event: RecordedEvent, { stream, recordedAt, appendId }: Share
 function stateText(before: StateBefore | undefined): string {
   if (before === undefined) return '';
   const { state, stateVersion, recordedAtMs } = before;
-  const facts = `"stateVersion":${stateVersion},"recordedAt":"${momentText(recordedAtMs)}"`;
-  return `,"stateBefore":{${facts},"state":${compact(utf8Text(state))}}`;
+  const fields = `"stateVersion":${stateVersion},"recordedAt":"${momentText(recordedAtMs)}"`;
+  return `,"stateBefore":{${fields},"state":${compact(utf8Text(state))}}`;
 }
 
 function removalLine(

@@ -15,7 +15,7 @@ export const pageNumber = z.int().min(1).max(PAGES_MAX).default(1);
 export interface Answer {
   /** Everything that a customer or a browser may have written, ids and names of fields included. */
   readonly untrusted?: unknown;
-  readonly [fact: string]: unknown;
+  readonly [field: string]: unknown;
 }
 
 export interface Tool<Input extends z.ZodObject = z.ZodObject> {

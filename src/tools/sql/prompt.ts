@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline';
 import { RingfoldError } from '../../core/errors.js';
 import { printableLines } from '../../lib/printable.js';
 import type { Session } from '../terminal/session.js';
-import { splitStatements } from './statements.js';
+import { splitSqlStatements } from './statements.js';
 
 const GREETING = 'End a query with a semicolon. `show tables;` lists the tables. Ctrl-D exits.';
 const EXIT_WORDS = /^\s*[.\\]?(exit|quit|q)\s*;?\s*$/i;
@@ -38,7 +38,7 @@ export async function runPrompt(
   for await (const line of reader) {
     if (text === '' && EXIT_WORDS.test(line)) break;
     text += `${line}\n`;
-    const { statements, isTerminated } = splitStatements(text);
+    const { statements, isTerminated } = splitSqlStatements(text);
     if (isTerminated && statements.length > 0) {
       running = new AbortController();
       await run(text, AbortSignal.any([running.signal, stopped])).catch(async (thrown: unknown) => {

@@ -25,7 +25,7 @@ import { Database, resourceError } from './database.js';
 import { LocalCopy } from './local-copy.js';
 import { MIRROR, MirrorFile } from './mirror-file.js';
 import { type ResultColumn, resultColumn } from './result-values.js';
-import { quoted, splitStatements, tablesNamedIn, tablesToLoadFor } from './statements.js';
+import { quoted, splitSqlStatements, tablesNamedIn, tablesToLoadFor } from './statements.js';
 import {
   CUSTOMER_TABLES,
   createTablesSql,
@@ -105,7 +105,7 @@ export class SqlRunner {
 
   /** @throws INVALID_ARGUMENT for a wrong statement, CANCELLED, and the errors of the client */
   async run(client: Client, text: string, printer: ResultPrinter, signal: AbortSignal): Promise<void> {
-    const { statements } = splitStatements(text);
+    const { statements } = splitSqlStatements(text);
     if (statements.length === 0) throw new RingfoldError('INVALID_ARGUMENT', 'the query is empty');
     const beforeKill = () => {
       this.deleteDraft();

@@ -11,7 +11,7 @@ export interface Script {
   readonly isTerminated: boolean;
 }
 
-export function splitStatements(text: string): Script {
+export function splitSqlStatements(text: string): Script {
   const statements: string[] = [];
   let start: number | undefined;
   const tokens = new RegExp(TOKEN);

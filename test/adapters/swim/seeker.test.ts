@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { GOSSIP_BOUNDS } from '../../../src/adapters/swim/bounds.js';
 import { HostTable } from '../../../src/adapters/swim/host-table.js';
-import { Seeker } from '../../../src/adapters/swim/seeker.js';
+import { Reconnector } from '../../../src/adapters/swim/seeker.js';
 import { formatHostPort } from '../../../src/lib/host-port.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
 import { seededPrng } from '../../support/seeds.js';
@@ -15,7 +15,7 @@ function setUp() {
   const names = new Map<string, string>();
   const contacted: string[][] = [];
   const lookups: string[] = [];
-  const seeker = new Seeker({
+  const reconnector = new Reconnector({
     logger,
     prng: seededPrng(1),
     family: 4,
@@ -43,18 +43,18 @@ function setUp() {
   /** Whom a round contacts, by address and then by name. */
   const round = async (nowMs = 0) => {
     contacted.length = 0;
-    seeker.round(nowMs);
+    reconnector.round(nowMs);
     // The names' answers above come at once.
     await new Promise<void>((resolve) => setImmediate(resolve));
     return contacted.flat();
   };
-  return { seeker, logger, names, lookups, put, round };
+  return { reconnector, logger, names, lookups, put, round };
 }
 
 describe('seeking', () => {
   test('contacts seeds and failed nodes that do not answer, and one node that does, but never itself', async () => {
-    const { seeker, put, round } = setUp();
-    seeker.add(['10.0.0.2:7', '10.0.0.3:7', OWN]);
+    const { reconnector, put, round } = setUp();
+    reconnector.add(['10.0.0.2:7', '10.0.0.3:7', OWN]);
     put('b', '10.0.0.2:7', 0);
     put('d', '10.0.0.4:7', 2);
     expect((await round()).sort()).toEqual(['10.0.0.2:7', '10.0.0.3:7', '10.0.0.4:7']);
@@ -65,9 +65,9 @@ describe('seeking', () => {
   });
 
   test('contacts seekTargetsMax of the missing in a round, and all of them in time', async () => {
-    const { seeker, round } = setUp();
+    const { reconnector, round } = setUp();
     const seeds = Array.from({ length: 40 }, (_, at) => `10.0.1.${at + 1}:7`);
-    seeker.add(seeds);
+    reconnector.add(seeds);
     const met = new Set<string>();
     for (let time = 0; time < 60; time++) {
       const targets = await round();
@@ -78,20 +78,20 @@ describe('seeking', () => {
   });
 
   test('of more than seedsMax the ones named first are forgotten; naming one again keeps it', () => {
-    const { seeker } = setUp();
+    const { reconnector } = setUp();
     const seeds = Array.from({ length: GOSSIP_BOUNDS.seedsMax }, (_, at) => `host-${at}:7`);
-    expect(seeker.add(seeds)).toBe(true);
-    expect(seeker.add(['host-0:7'])).toBe(false);
-    seeker.add(['one-more:7']);
-    expect(seeker.seeds.length).toBe(GOSSIP_BOUNDS.seedsMax);
-    expect(seeker.seeds).toContain('host-0:7');
-    expect(seeker.seeds).not.toContain('host-1:7');
+    expect(reconnector.add(seeds)).toBe(true);
+    expect(reconnector.add(['host-0:7'])).toBe(false);
+    reconnector.add(['one-more:7']);
+    expect(reconnector.seeds.length).toBe(GOSSIP_BOUNDS.seedsMax);
+    expect(reconnector.seeds).toContain('host-0:7');
+    expect(reconnector.seeds).not.toContain('host-1:7');
   });
 
   test('a name is looked up again while nobody answers there, and no longer when somebody does', async () => {
-    const { seeker, names, lookups, put, round } = setUp();
+    const { reconnector, names, lookups, put, round } = setUp();
     names.set('b', '10.0.0.2');
-    seeker.add(['b:7']);
+    reconnector.add(['b:7']);
     expect(await round()).toEqual(['10.0.0.2:7']);
     names.set('b', '10.0.0.9');
     expect(await round()).toEqual(['10.0.0.2:7', '10.0.0.9:7']);
@@ -102,8 +102,8 @@ describe('seeking', () => {
   });
 
   test('a name without an address is said once, and tried again', async () => {
-    const { seeker, names, logger, round } = setUp();
-    seeker.add(['later:7']);
+    const { reconnector, names, logger, round } = setUp();
+    reconnector.add(['later:7']);
     expect([...(await round()), ...(await round())]).toEqual([]);
     expect(logger.lines).toEqual([expect.stringContaining("'later:7' cannot be resolved")]);
     names.set('later', '10.0.0.2');
@@ -111,8 +111,8 @@ describe('seeking', () => {
   });
 
   test('that nobody answers is said after a while, once for each time alone', async () => {
-    const { seeker, logger, put, round } = setUp();
-    seeker.add(['10.0.0.2:7']);
+    const { reconnector, logger, put, round } = setUp();
+    reconnector.add(['10.0.0.2:7']);
     const warnings = () => logger.lines.filter((line) => line.includes('no node answers')).length;
     await round(0);
     await round(WARN_INTERVAL_MS - 1);

@@ -81,7 +81,7 @@ it('a restore without later removals does not search the backup for removals', a
   expect(opened).toEqual([]);
 });
 
-it('a ledger that is up to date is not written again', async () => {
+it('a removal log that is up to date is not written again', async () => {
   const { backup, backUp } = await withAna();
   await backUp();
   const created = await pathsOf('create', () =>
@@ -97,7 +97,7 @@ it('a chain is found without reading the manifests of its repository again', asy
   expect(await pathsOf('readText', () => chainIn(repository, last))).toEqual([]);
 });
 
-it('the search for streamed backups opens neither directories nor ledgers', async () => {
+it('the search for streamed backups opens neither directories nor removal logs', async () => {
   const { location, backUp } = await withAna();
   await backUp();
   expect(await pathsOf('open', () => streamedBackupsIn(location))).toEqual([]);

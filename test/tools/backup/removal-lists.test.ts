@@ -6,11 +6,15 @@ import { encodeCommit } from '../../../src/codec/rows.js';
 import { customerHash } from '../../../src/core/hash.js';
 import { HIDDEN_ID_PREFIX } from '../../../src/core/reserved.js';
 import { backupRow, customerRowKeys } from '../../../src/partition/backup/backup-rows.js';
-import { ledgerFile, readLedger, writeLedger } from '../../../src/tools/backup/removals/ledger-file.js';
+import {
+  readRemovalLog,
+  removalLogFile,
+  writeRemovalLog,
+} from '../../../src/tools/backup/removals/ledger-file.js';
 import { type RemovedCustomer, type Suppression, union } from '../../../src/tools/backup/removals/removal.js';
 import { indexRemovals } from '../../../src/tools/backup/removals/removal-index.js';
 import { openRemovalsFile, removalLines } from '../../../src/tools/backup/removals/removals-file.js';
-import { Scratch } from '../../../src/tools/backup/removals/scratch.js';
+import { SpillStore } from '../../../src/tools/backup/removals/scratch.js';
 import { suppressionOfRow } from '../../../src/tools/backup/removals/suppressions.js';
 import { collect } from '../../support/collect.js';
 import { anEvent, appendIdOf } from '../../support/store-requests.js';
@@ -24,23 +28,26 @@ function removed(id: string, lastRevision: number, seenAtMs: number): RemovedCus
   return { hash: customerHash('', id), digest: customerDigest(id), streams, values: [] };
 }
 
-function aScratch(memoryBytesMax?: number): Scratch {
-  const scratch = new Scratch(memoryBytesMax);
-  onTestFinished(() => scratch.close());
-  return scratch;
+function aScratch(memoryBytesMax?: number): SpillStore {
+  const spill = new SpillStore(memoryBytesMax);
+  onTestFinished(() => spill.close());
+  return spill;
 }
 
-it('a ledger that outgrows memory is read, written and searched through a file without a name', async () => {
+it('a removal log that outgrows memory is read, written and searched through a file without a name', async () => {
   const [repository, temporary] = [await temporaryDirectory(), await temporaryDirectory()];
   vi.stubEnv('TMPDIR', temporary);
-  const scratch = aScratch(20_000);
+  const spill = aScratch(20_000);
   const all = Array.from({ length: 3000 }, (_, at) => removed(`c${2 * at}`, at, 5));
-  const customers = await scratch.keep(all.sort((one, other) => one.hash - other.hash));
+  const customers = await spill.keep(all.sort((one, other) => one.hash - other.hash));
   const header = { clusterId: 'shop', origins: [], backedUpAtMs: 5, backupIds: ['one'], scrubbed: [] };
-  await writeLedger(repository, { ...header, customers }, async () => undefined);
-  const ledger = (await readLedger(repository, 'shop', scratch))!;
-  expect({ ...ledger, customers: await collect(ledger.customers) }).toEqual({ ...header, customers: all });
-  const isRemoved = await indexRemovals(ledger.customers, scratch);
+  await writeRemovalLog(repository, { ...header, customers }, async () => undefined);
+  const removalLog = (await readRemovalLog(repository, 'shop', spill))!;
+  expect({ ...removalLog, customers: await collect(removalLog.customers) }).toEqual({
+    ...header,
+    customers: all,
+  });
+  const isRemoved = await indexRemovals(removalLog.customers, spill);
   for (let number = 0; number < 400; number++)
     expect(await isRemoved(`c${number}`, 'cart')).toBe(number % 2 === 0);
   expect([await isRemoved('c0', 'orders'), await isRemoved('c0', undefined)]).toEqual([false, false]);
@@ -52,13 +59,13 @@ it('a ledger that outgrows memory is read, written and searched through a file w
 });
 
 it('a removal keeps the time at which it was first seen, and values take the time of their streams', async () => {
-  const scratch = aScratch();
+  const spill = aScratch();
   const first = removed('ana', 3, 100);
   const again = removed('ana', 8, 900);
   const audited = { ...again.streams[0]!, removedAtMs: 700 };
   const values = [{ lastVersion: 40, removedAtMs: 900, seenAtMs: 900 }];
   const found = { ...again, streams: [removed('ana', 3, 900).streams[0]!, audited], values };
-  expect(await collect(union(await scratch.keep([first]), await scratch.keep([found])))).toEqual([
+  expect(await collect(union(await spill.keep([first]), await spill.keep([found])))).toEqual([
     { ...first, streams: [first.streams[0], audited], values: [{ ...values[0], removedAtMs: 700 }] },
   ]);
 });
@@ -67,13 +74,13 @@ it.each<[string, (text: string) => string]>([
   ['has lines after its end mark', (text) => `${text}${JSON.stringify(removed('ana', 0, 1))}\n`],
   ['was written by a later version', (text) => text.replace('"format":1', '"format":2')],
   ['belongs to another cluster', (text) => text.replace('shop', 'test')],
-])('a ledger is refused if it %s', async (message, change) => {
-  const [repository, scratch] = [await temporaryDirectory(), aScratch()];
+])('a removal log is refused if it %s', async (message, change) => {
+  const [repository, spill] = [await temporaryDirectory(), aScratch()];
   const header = { clusterId: 'shop', origins: [], backedUpAtMs: 5, backupIds: [], scrubbed: [] };
-  await writeLedger(repository, { ...header, customers: await scratch.keep([]) }, async () => undefined);
-  const file = ledgerFile(repository, 'shop');
+  await writeRemovalLog(repository, { ...header, customers: await spill.keep([]) }, async () => undefined);
+  const file = removalLogFile(repository, 'shop');
   await writeFile(file, change(await readFile(file, 'utf8')));
-  await expect(readLedger(repository, 'shop', scratch)).rejects.toThrow(message);
+  await expect(readRemovalLog(repository, 'shop', spill)).rejects.toThrow(message);
 });
 
 it.each<[string, (lines: string[]) => string[], string]>([

@@ -92,7 +92,7 @@ const wrote = (text: string) => ({ type: 'wrote', data: { text } });
 const statusOf = async ({ client }: Cluster, id: string) => (await client.get(id)).status;
 const scrub = (cluster: Cluster, age = '0s') =>
   cluster.must('backup', 'scrub', directory, '--removed-before', age);
-const ledgerOf = ({ node }: Cluster) => at(`.removals-${node.clusterId}.ledger`);
+const removalLogOf = ({ node }: Cluster) => at(`.removals-${node.clusterId}.ledger`);
 
 /** Backs up ana, ben and cid as `monday`, and then removes ana. */
 async function afterRemoval(options?: Parameters<typeof aCluster>[0]): Promise<Cluster> {
@@ -174,7 +174,7 @@ describe('a list of removals', () => {
 });
 
 describe.each([1, 2])('an older backup of format %i', (format) => {
-  it('gives the same answers with the ledger and after a scrub, and a late retry brings nothing back', async () => {
+  it('gives the same answers with the removal log and after a scrub, and a late retry brings nothing back', async () => {
     const source = await afterRemoval({ format });
     const appendId = '00000000-0000-4000-8000-000000000001';
     await source.client.append('dora', tagged('tag of dora'), { appendId });
@@ -186,7 +186,7 @@ describe.each([1, 2])('an older backup of format %i', (format) => {
     await source.client.values.put('ben', 'cart', 'new cart');
     await source.client.remove('cid', { aggregate: 'diary' });
     await source.must('backup', at('wednesday'), '--since', at('tuesday'));
-    expect(await readFile(ledgerOf(source), 'utf8')).not.toMatch(/dora|"ben"/);
+    expect(await readFile(removalLogOf(source), 'utf8')).not.toMatch(/dora|"ben"/);
 
     const expectAnswers = async (copy: Cluster) => {
       await copy.client.append('dora', tagged('tag of dora'), { appendId }).catch(() => undefined);
@@ -198,9 +198,9 @@ describe.each([1, 2])('an older backup of format %i', (format) => {
         firstRevision: 1n,
       });
     };
-    const withLedger = await restoredFrom('tuesday');
-    expect(withLedger.stderr).toContain('later removals of 3 customers');
-    await expectAnswers(withLedger);
+    const withRemovalLog = await restoredFrom('tuesday');
+    expect(withRemovalLog.stderr).toContain('later removals of 3 customers');
+    await expectAnswers(withRemovalLog);
 
     expect((await scrub(source, '1h')).stdout).toMatch(
       /nothing to erase\nnot due yet: 4 removed customers, the first at \d{4}-/,
@@ -231,19 +231,19 @@ describe.each([1, 2])('an older backup of format %i', (format) => {
   });
 });
 
-describe('the ledger', () => {
+describe('the removal log', () => {
   it('outlives the backup that saw a removal, and newer backups stand in for a missing one', async () => {
     const source = await afterRemoval();
     expect(await readdir(directory)).toEqual(['monday']);
     await source.must('backup', at('tuesday'));
-    const ledger = await readFile(ledgerOf(source), 'utf8');
+    const removalLog = await readFile(removalLogOf(source), 'utf8');
     const copy = await aCluster();
     for (const damaged of [
       '',
-      ledger.slice(0, ledger.lastIndexOf('{"end"')),
-      ledger.replace('"lastRevision":0', '"lastRevision":1'),
+      removalLog.slice(0, removalLog.lastIndexOf('{"end"')),
+      removalLog.replace('"lastRevision":0', '"lastRevision":1'),
     ]) {
-      await writeFile(ledgerOf(source), damaged);
+      await writeFile(removalLogOf(source), damaged);
       for (const words of [
         ['restore', at('monday')],
         ['backup', 'scrub', directory, '--removed-before', '0s'],
@@ -256,11 +256,11 @@ describe('the ledger', () => {
     expect((await source.must('backup', at('wednesday'))).stderr).toContain(
       'its removals are not in the ledger',
     );
-    await rm(ledgerOf(source));
+    await rm(removalLogOf(source));
     await copy.must('restore', at('monday'));
     expect(await statusOf(copy, 'ana')).toBe('removed');
 
-    await writeFile(ledgerOf(source), ledger);
+    await writeFile(removalLogOf(source), removalLog);
     for (const name of ['tuesday', 'wednesday']) await rm(at(name), { recursive: true });
     expect(await statusOf(await restoredFrom('monday'), 'ana')).toBe('removed');
   });
@@ -452,7 +452,7 @@ describe('a scrub', () => {
   it('fails when the only backup that may know a removal is damaged', async () => {
     const source = await afterRemoval({ partitions: 1 });
     await source.must('backup', at('tuesday'));
-    await rm(ledgerOf(source));
+    await rm(removalLogOf(source));
     await rm(at('tuesday', 'range-00000000.backup'));
     expect(await source.run('backup', 'scrub', directory, '--removed-before', '0s')).toMatchObject({
       exitCode: EXIT.storage,

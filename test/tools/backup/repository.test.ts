@@ -168,7 +168,7 @@ it('a directory with parts and no manifest is listed as unfinished', async () =>
   expect(await listBackups(directory, RUNNING)).toMatchObject([{ directory, state: 'unfinished' }]);
 });
 
-it('a backup whose parent directory may not be listed gets no ledger and no warning', async () => {
+it('a backup whose parent directory may not be listed gets no removal log and no warning', async () => {
   const { location, backUp } = await smallRepository();
   const [backup, onWarning] = [await backUp(), vi.fn()];
   failDisk('list', location, 'PERMISSION_DENIED');
@@ -181,7 +181,7 @@ it.each<[string, (backup: Backup) => Promise<unknown>]>([
   ['check a chain', (backup) => checkChain([backup], STOPPED)],
   ['read removals', (backup) => collect(removalsIn(backup, STOPPED))],
   [
-    'update the ledger',
+    'update the removal log',
     (backup) => recordRemovals(backup, { isInRepository: true, signal: STOPPED, onWarning() {} }),
   ],
 ])('a stopped command does not %s', async (_, work) => {

@@ -75,7 +75,7 @@ beforeAll(async () => {
   await client.remove('guest-2');
   exported = (await source.command(['export'])).stdout;
   root = await mkdtemp(join(tmpdir(), 'ringfold-test-'));
-  // In different repositories, so that neither has a ledger.
+  // In different repositories, so that neither has a removal log.
   backups = { open: join(root, 'open', 'b'), guarded: join(root, 'guarded', 'b') };
   await source.command(['backup', backups.open]);
   const ops = await source.grant('ops', '--operate');

@@ -3,9 +3,13 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { AdminClient } from '../../../src/client/admin-types.js';
 import { connectAdmin } from '../../../src/client/index.js';
-import { ledgerFile, readLedger, writeLedger } from '../../../src/tools/backup/removals/ledger-file.js';
+import {
+  readRemovalLog,
+  removalLogFile,
+  writeRemovalLog,
+} from '../../../src/tools/backup/removals/ledger-file.js';
 import { select } from '../../../src/tools/backup/removals/removal.js';
-import { withScratch } from '../../../src/tools/backup/removals/scratch.js';
+import { withSpillStore } from '../../../src/tools/backup/removals/scratch.js';
 import { BackedUpNode } from '../../support/backed-up-node.js';
 import { runOn } from '../../support/backup-repository.js';
 import { checkedRowsOf } from '../../support/node-backups.js';
@@ -74,14 +78,14 @@ describe('a person who was removed after a backup stays out of imports and track
     await expectKeptOut(second);
   });
 
-  it('by a ledger that has no identifier, even if the address is on the block list', async () => {
+  it('by a removal log that has no identifier, even if the address is on the block list', async () => {
     await importGus(source, 'gus-1', '--identify');
     await source.client.identifiers.block({ email });
     await source.client.identifiers.unblock({ email });
     const { directory } = await source.backUp(repository);
     await rm(await removeGus(), { recursive: true });
     await source.must('backup', 'scrub', repository, '--removed-before', '0s');
-    expect(await readFile(ledgerFile(repository, source.id), 'utf8')).not.toMatch(/gus-1|example/);
+    expect(await readFile(removalLogFile(repository, source.id), 'utf8')).not.toMatch(/gus-1|example/);
     await using target = await restored(directory);
     expect(await target.client.identify({ email }, { passive: true })).toMatchObject({
       status: 'suppressed',
@@ -106,28 +110,32 @@ describe('a person who was removed after a backup stays out of imports and track
     const until = new Date().toISOString();
     await source.backUp(repository);
     const directory = await removeGus();
-    await rm(ledgerFile(repository, source.id));
+    await rm(removalLogFile(repository, source.id));
     await using target = await restored(directory, '--until', until);
     await expectKeptOut(target);
   });
 
-  it('if the backup and the ledger are of earlier releases', async () => {
+  it('if the backup and the removal log are of earlier releases', async () => {
     await importGus(source, 'gus-1');
     const directory = join(repository, 'format-1');
     await runOn(source.node, ['backup', directory], {
       adminAt: () => beforeUpgrade(connectAdmin(source.node.controlAddress)),
     });
     await removeGus();
-    await withScratch(async (scratch) => {
-      const ledger = (await readLedger(repository, source.id, scratch))!;
-      const customers = await scratch.keep(select(ledger.customers, () => true));
-      await writeLedger(repository, { ...ledger, customers, hasSuppressions: undefined }, async () => {});
+    await withSpillStore(async (spill) => {
+      const removalLog = (await readRemovalLog(repository, source.id, spill))!;
+      const customers = await spill.keep(select(removalLog.customers, () => true));
+      await writeRemovalLog(
+        repository,
+        { ...removalLog, customers, hasSuppressions: undefined },
+        async () => {},
+      );
     });
     await using target = await restored(directory);
     await expectKeptOut(target);
   });
 
-  it('unless the restore ignores the ledger', async () => {
+  it('unless the restore ignores the removal log', async () => {
     await using target = await restored(await backUpAndRemove('--identify'), '--ignore-ledger');
     expect(await target.client.identify({ email }, { passive: true })).toMatchObject({ customerId: 'gus-1' });
   });
@@ -144,7 +152,7 @@ describe('a list of removals keeps a person out who was removed after the last b
 
   it.each([
     ['has the key of the digests', ['--identify'], []],
-    ['has no key yet, and the ledger is ignored', [], ['--ignore-ledger']],
+    ['has no key yet, and the removal log is ignored', [], ['--ignore-ledger']],
   ])('if the backup %s', async (_, importWords, restoreWords) => {
     await importGus(source, 'gus-1', ...importWords);
     const { directory } = await source.backUp(repository);

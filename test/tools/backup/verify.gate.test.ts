@@ -42,7 +42,7 @@ const weighings = defineProjection({
 const weigh = (client: Client, customerId: string, parcel: string) =>
   client.append(customerId, { type: 'weighed', data: { parcel } }, { aggregate: 'scale' });
 
-/** An incremental backup from after a split, of a cluster with a model that the scratch node lacks. */
+/** An incremental backup from after a split, of a cluster with a model that the temporary node lacks. */
 async function aChain(): Promise<string> {
   const cluster = await TestCluster.start({ aggregates: [scale, parcels, weighings], partitions: 2 });
   const { client } = cluster;
@@ -57,7 +57,7 @@ async function aChain(): Promise<string> {
   return await cluster.backUp({ since: full });
 }
 
-/** @param change what the scratch node gets in place of a step; undefined: nothing */
+/** @param change what the temporary node gets in place of a step; undefined: nothing */
 async function verify(
   words: readonly string[],
   change: (step: RestoreStep) => RestoreStep | undefined = (step) => step,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { CustomerState } from '../../../src/client/index.js';
 import { TRACKING_SOURCE } from '../../../src/core/write-keys.js';
-import { splitStatements } from '../../../src/tools/sql/statements.js';
+import { splitSqlStatements } from '../../../src/tools/sql/statements.js';
 import { TABLE_NAMES } from '../../../src/tools/sql/tables.js';
 import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -293,5 +293,5 @@ it.each([
   ["select $x$;$x$, e'\\';' /* ; */;;", ["select $x$;$x$, e'\\';' /* ; */"], true],
   ["select 'it''s;", ["select 'it''s;"], false],
 ])('splits %j into statements', (text, statements, isTerminated) => {
-  expect(splitStatements(text)).toEqual({ statements, isTerminated });
+  expect(splitSqlStatements(text)).toEqual({ statements, isTerminated });
 });

@@ -14,7 +14,7 @@ const SECTOR_SIZE_BYTES = 512;
 const ZEROS_MIN = 8;
 
 /** The diagnosis of a broken fragment: damaged data, a torn end of the log, or part of a longer torn record. */
-type Verdict = 'damaged' | 'torn' | { continuesAt: number };
+type Diagnosis = 'damaged' | 'torn' | { continuesAt: number };
 
 /**
  * Distinguishes a write that a power loss interrupted from damage to acknowledged data. LevelDB silently drops both.
@@ -30,32 +30,32 @@ export function looksTorn(log: Buffer, position: number): boolean {
   if (recordBeginsAfter(log, position)) return false;
   let at = position;
   while (at < log.length) {
-    const verdict = judgeFragment(log, at);
-    if (typeof verdict === 'string') return verdict === 'torn';
-    at = verdict.continuesAt;
+    const diagnosis = diagnoseFragment(log, at);
+    if (typeof diagnosis === 'string') return diagnosis === 'torn';
+    at = diagnosis.continuesAt;
   }
   return true;
 }
 
-function judgeFragment(log: Buffer, at: number): Verdict {
+function diagnoseFragment(log: Buffer, at: number): Diagnosis {
   if (at + LOG_HEADER_SIZE_BYTES > log.length) return 'torn';
   const type = log[at + 6]!;
   const end = at + LOG_HEADER_SIZE_BYTES + payloadSizeBytesAt(log, at);
-  if (type === 0) return judgeLostHeader(log, at);
+  if (type === 0) return diagnoseLostHeader(log, at);
   if (type === FRAGMENT.first || type === FRAGMENT.middle) {
     // The writer lets a record go on in the next block only when this one is full.
     if (end % LOG_BLOCK_SIZE_BYTES !== 0 || end - at > LOG_BLOCK_SIZE_BYTES) return 'damaged';
-    if (end > log.length) return judgeCutOff(log, at);
+    if (end > log.length) return diagnoseTruncated(log, at);
     return isIntactFragment(log, at) || losesSector(log, at, end) ? { continuesAt: end } : 'damaged';
   }
   if (type !== FRAGMENT.full && type !== FRAGMENT.last) return 'damaged';
-  if (end > log.length) return judgeCutOff(log, at);
+  if (end > log.length) return diagnoseTruncated(log, at);
   if (end < log.length) return 'damaged';
   return isIntactFragment(log, at) || losesSector(log, at, end) ? 'torn' : 'damaged';
 }
 
 /** The sector with the type was not written, so it cannot be known where in the block the fragment ends. */
-function judgeLostHeader(log: Buffer, at: number): Verdict {
+function diagnoseLostHeader(log: Buffer, at: number): Diagnosis {
   const typeOffset = at + LOG_HEADER_SIZE_BYTES - 1;
   const sectorStart = typeOffset - (typeOffset % SECTOR_SIZE_BYTES);
   const from = Math.max(at, sectorStart);
@@ -64,7 +64,7 @@ function judgeLostHeader(log: Buffer, at: number): Verdict {
 }
 
 /** If the fragment would be valid ending with the file, it was not truncated: its length is damaged. */
-function judgeCutOff(log: Buffer, at: number): Verdict {
+function diagnoseTruncated(log: Buffer, at: number): Diagnosis {
   return hasCrc(log.subarray(at + 6), log.readUInt32LE(at)) ? 'damaged' : 'torn';
 }
 

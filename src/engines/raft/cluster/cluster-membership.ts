@@ -35,7 +35,7 @@ export interface ClusterMembershipOptions extends IntroductionsOptions {
 }
 
 /** Usually nothing listens at the node's old address, and the connection is refused at once. */
-const TWIN_TIMEOUT_MS = 1000;
+const DUPLICATE_TIMEOUT_MS = 1000;
 
 /** This node's membership: it founds or joins a cluster, keeps its entry in the record current, and stops once removed. */
 export class ClusterMembership implements Enrollment {
@@ -64,13 +64,13 @@ export class ClusterMembership implements Enrollment {
    * duplicate.
    * @throws DATA_DIRECTORY_IN_USE
    */
-  async refuseTwin(): Promise<void> {
+  async refuseDuplicateNode(): Promise<void> {
     const { cluster } = this.options;
     const { nodeId } = cluster;
     const address = cluster.member(nodeId)?.addresses.peer ?? '';
     if (address === '' || cluster.others().length === 0) return;
     try {
-      await this.introductions.ask({ address }, TWIN_TIMEOUT_MS);
+      await this.introductions.ask({ address }, DUPLICATE_TIMEOUT_MS);
     } catch (thrown) {
       if (RingfoldError.from(thrown).details.reason !== 'self') return;
       const message = `node ${nodeId} runs already, at ${address}: this data directory is a copy of that node's`;

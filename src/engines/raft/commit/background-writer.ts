@@ -2,7 +2,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import { Queue } from '../../../lib/queue.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { RowBatch } from '../../../ports/storage.js';
-import type { BatchMember, GroupCommit } from './group-commit.js';
+import type { BatchSource, GroupCommit } from './group-commit.js';
 
 interface Write {
   fill: (batch: RowBatch) => void;
@@ -14,7 +14,7 @@ interface Write {
 const WAITING_MAX = 10_000;
 
 /** Adds background writes to the group commit (ports/background-writes.ts). */
-export class BackgroundWriter implements BackgroundWrites, BatchMember {
+export class BackgroundWriter implements BackgroundWrites, BatchSource {
   private readonly loop: Pick<GroupCommit, 'wake' | 'stoppedBy' | 'addBackground'>;
   private readonly waiting = new Queue<Write>(WAITING_MAX);
   private underWay: Write[] = [];

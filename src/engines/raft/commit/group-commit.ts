@@ -1,5 +1,5 @@
 /**
- * The node's single write loop. It collects the work of all members into one batch, makes it durable with one fsync,
+ * The node's single write loop. It collects the work of all sources into one batch, makes it durable with one fsync,
  * and then lets them answer. Work for the next batch accumulates meanwhile, so load makes batches larger instead of
  * queues longer.
  *
@@ -16,11 +16,11 @@ import type { OutgoingFrames } from './outgoing-frames.js';
 import type { StorageSupervisor } from './storage-supervisor.js';
 
 /** A source of rows for the group commit: a group's log, or background work. */
-export interface BatchMember {
+export interface BatchSource {
   readonly hasWork: boolean;
   /** Adds rows until the batch reaches `sizeBytesMax`. The rest waits for the next batch. */
   collect(batch: RowBatch, sizeBytesMax: number): void;
-  /** The collected rows are durable. A member with more work must ask for another batch. */
+  /** The collected rows are durable. A source with more work must ask for another batch. */
   settle(): void;
   /** The commit failed. The collected rows may or may not be durable. */
   fail(error: RingfoldError): void;
@@ -38,8 +38,8 @@ export interface GroupCommitOptions {
 const PATIENCE_MS = 5;
 /** Under load, such rows skip this many batches. By then their partition usually has more to write. */
 const BATCHES_PASSED_MAX = 4;
-/** A batch with fewer members also takes all rows that could wait. */
-const SMALL_BATCH_MEMBERS = 3;
+/** A batch with fewer sources also takes all rows that could wait. */
+const SMALL_BATCH_SOURCES = 3;
 /** This many commits in a row, with pauses shorter than `PATIENCE_MS`, count as load. */
 const LOAD_COMMITS_MIN = 4;
 /**
@@ -51,12 +51,12 @@ const BUSY_LOOKUPS_MIN = 8;
 /** Writes the rows of all logs and background work, one batch at a time. */
 export class GroupCommit {
   private readonly options: GroupCommitOptions;
-  private readonly members = new Set<BatchMember>();
-  private background: BatchMember | undefined;
-  /** Members that asked for a batch, in order. One that does not fit into a batch comes first in the next. */
-  private readonly due = new Set<BatchMember>();
-  /** Members that can wait, in order, each with the batch count at which it started waiting. */
-  private readonly patient = new Map<BatchMember, number>();
+  private readonly sources = new Set<BatchSource>();
+  private background: BatchSource | undefined;
+  /** Sources that asked for a batch, in order. One that does not fit into a batch comes first in the next. */
+  private readonly due = new Set<BatchSource>();
+  /** Sources that can wait, in order, each with the batch count at which it started waiting. */
+  private readonly patient = new Map<BatchSource, number>();
   private batches = 0;
   private commitsInARow = 0;
   private committedAtMs = Number.NEGATIVE_INFINITY;
@@ -73,22 +73,22 @@ export class GroupCommit {
     this.options = options;
   }
 
-  /** Registers a member, which is then notified of every failure. */
-  add(member: BatchMember): void {
-    this.members.add(member);
+  /** Registers a source, which is then notified of every failure. */
+  add(source: BatchSource): void {
+    this.sources.add(source);
   }
 
-  /** Unregisters a member. It is still notified of the outcome of a batch that it is in. */
-  remove(member: BatchMember): void {
-    this.members.delete(member);
-    this.due.delete(member);
-    this.patient.delete(member);
+  /** Unregisters a source. It is still notified of the outcome of a batch that it is in. */
+  remove(source: BatchSource): void {
+    this.sources.delete(source);
+    this.due.delete(source);
+    this.patient.delete(source);
   }
 
-  /** Registers the member whose rows come first in a batch. If another member writes the same row, the other's wins. */
-  addBackground(member: BatchMember): void {
-    this.background = member;
-    this.add(member);
+  /** Registers the source whose rows come first in a batch. If another source writes the same row, the other's wins. */
+  addBackground(source: BatchSource): void {
+    this.background = source;
+    this.add(source);
   }
 
   /** Whether commits follow each other closely. Work that no caller waits for is then postponed. */
@@ -103,15 +103,15 @@ export class GroupCommit {
   }
 
   /** Requests a batch for work that a caller waits for. Requests of one event loop turn share a batch. */
-  wake(member: BatchMember): void {
-    this.due.add(member);
+  wake(source: BatchSource): void {
+    this.due.add(source);
     this.begin();
   }
 
   /** Requests a batch, with no urgency, for work that no caller waits for. */
-  wakeSoon(member: BatchMember): void {
-    if (this.failure !== undefined || this.due.has(member) || this.patient.has(member)) return;
-    this.patient.set(member, this.batches);
+  wakeSoon(source: BatchSource): void {
+    if (this.failure !== undefined || this.due.has(source) || this.patient.has(source)) return;
+    this.patient.set(source, this.batches);
     if (!this.isScheduled) this.scheduleNextPatient();
   }
 
@@ -133,7 +133,7 @@ export class GroupCommit {
 
   /** Writes what is waiting, then refuses further writes. */
   async close(): Promise<void> {
-    for (const member of this.patient.keys()) this.due.add(member);
+    for (const source of this.patient.keys()) this.due.add(source);
     this.begin();
     while (this.isScheduled) {
       await this.nextTurn();
@@ -157,7 +157,7 @@ export class GroupCommit {
     this.cancelTimer = this.options.clock.schedule(PATIENCE_MS, () => {
       this.cancelTimer = undefined;
       if (this.isScheduled) return;
-      for (const member of this.patient.keys()) this.due.add(member);
+      for (const source of this.patient.keys()) this.due.add(source);
       this.begin();
     });
   }
@@ -178,7 +178,7 @@ export class GroupCommit {
 
   private async commitOne(): Promise<void> {
     const { storage, clock, frames, batchSizeBytesMax } = this.options;
-    const contributors: BatchMember[] = [];
+    const contributors: BatchSource[] = [];
     try {
       if (this.wantsEntryLog && storage.entryLog?.isInUse === false) {
         // Heartbeats must not be held while the log's files are created.
@@ -202,7 +202,7 @@ export class GroupCommit {
       this.stop(RingfoldError.from(error), contributors);
       return;
     }
-    for (const member of contributors) member.settle();
+    for (const source of contributors) source.settle();
   }
 
   private recordCommit({ sizeBytes, rowCount }: CountedBatch, startedAtMs: number): void {
@@ -216,35 +216,35 @@ export class GroupCommit {
     return new Promise((resolve) => this.options.clock.defer(resolve));
   }
 
-  private collect(batch: RowBatch, sizeBytesMax: number, contributors: BatchMember[]): void {
+  private collect(batch: RowBatch, sizeBytesMax: number, contributors: BatchSource[]): void {
     const { due, patient, background } = this;
     this.batches++;
-    const sinceMax = this.batches - (due.size < SMALL_BATCH_MEMBERS ? 0 : BATCHES_PASSED_MAX);
-    for (const [member, since] of patient) {
+    const sinceMax = this.batches - (due.size < SMALL_BATCH_SOURCES ? 0 : BATCHES_PASSED_MAX);
+    for (const [source, since] of patient) {
       if (since > sinceMax) break;
-      due.add(member);
+      due.add(source);
     }
-    const take = (member: BatchMember) => {
-      due.delete(member);
-      patient.delete(member);
-      if (!member.hasWork) return;
-      contributors.push(member);
-      member.collect(batch, sizeBytesMax);
+    const take = (source: BatchSource) => {
+      due.delete(source);
+      patient.delete(source);
+      if (!source.hasWork) return;
+      contributors.push(source);
+      source.collect(batch, sizeBytesMax);
     };
     if (background !== undefined && due.has(background)) take(background);
-    for (const member of due) {
+    for (const source of due) {
       if (batch.sizeBytes >= sizeBytesMax) return;
-      take(member);
+      take(source);
     }
   }
 
   /** Fails all waiting work, both in the batch and behind it. */
-  private stop(error: RingfoldError, contributors: readonly BatchMember[]): void {
+  private stop(error: RingfoldError, contributors: readonly BatchSource[]): void {
     this.failure = error;
     this.due.clear();
     this.patient.clear();
     // A contributor may have been removed while its batch was in flight.
-    for (const member of new Set([...this.members, ...contributors])) member.fail(error);
+    for (const source of new Set([...this.sources, ...contributors])) source.fail(error);
     this.options.storage.handleFailure(error);
   }
 }

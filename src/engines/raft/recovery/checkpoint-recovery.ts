@@ -19,7 +19,7 @@ import type { FoundRow } from '../../../ports/recoverable-storage.js';
 import { decodeIntact, type Recovery } from './recovery.js';
 
 /**
- * Checks and mends the views and consumers of one partition. Indexes and projections are dropped, and the node rebuilds
+ * Checks and repairs the views and consumers of one partition. Indexes and projections are dropped, and the node rebuilds
  * them. Consumers are kept, because no event records what they have handled or which timers they have set.
  */
 export class CheckpointRecovery {
@@ -68,20 +68,20 @@ export class CheckpointRecovery {
     log.lose('consumerStates', damaged.ofConsumers);
   }
 
-  /** Call it after `check`, when the customers are mended. */
-  async mend(): Promise<void> {
+  /** Call it after `check`, when the customers are repaired. */
+  async repair(): Promise<void> {
     const { recovery, keys, kept } = this;
     await recovery.flush();
     for await (const row of this.rows()) {
       const record = this.consumerWith(row);
       if (record === undefined) recovery.delete(row.key);
-      else await this.mendConsumed(row, record);
+      else await this.repairConsumed(row, record);
     }
     if (kept.keepers.length === 0) recovery.delete(keys.checkpoints());
     else recovery.put(keys.checkpoints(), encodeCheckpoints(kept));
   }
 
-  private async mendConsumed(row: FoundRow, { aggregateType }: CheckpointRecord): Promise<void> {
+  private async repairConsumed(row: FoundRow, { aggregateType }: CheckpointRecord): Promise<void> {
     const { recovery, keys } = this;
     const found = decodeIntact(row, (value) => ({
       customerId: String(decodeKey(parseDerivedKey(row.key).rest).key),

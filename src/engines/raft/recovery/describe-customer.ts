@@ -1,7 +1,7 @@
 import { hexText } from '../../../lib/bytes.js';
 import { shorten } from '../../../lib/shorten.js';
 import type { CustomerEvidence } from './customer-evidence.js';
-import { type CustomerVerdict, countEvents, type StreamVerdict } from './judge-customer.js';
+import { type CustomerDiagnosis, countEvents, type StreamDiagnosis } from './judge-customer.js';
 import type { RecoveryLog } from './recovery-log.js';
 
 const SHOWN_ID_LENGTH_MAX = 100;
@@ -9,9 +9,9 @@ const SHOWN_ID_LENGTH_MAX = 100;
 const SHOWN_SPANS_MAX = 5;
 
 /** Reports what is wrong with a customer and counts the losses. Reports nothing for a healthy customer. */
-export function describeCustomer(verdict: CustomerVerdict, partition: number, log: RecoveryLog): void {
-  const { streams, tombstoneWas, lostAppends, appendsToRebuild, lostEvents, lostValues } = verdict;
-  const where = `partition ${partition}, ${nameOf(verdict.evidence)}`;
+export function describeCustomer(diagnosis: CustomerDiagnosis, partition: number, log: RecoveryLog): void {
+  const { streams, tombstoneWas, lostAppends, appendsToRebuild, lostEvents, lostValues } = diagnosis;
+  const where = `partition ${partition}, ${nameOf(diagnosis.evidence)}`;
   const problemsBefore = log.problems;
   for (const stream of streams) describeStream(stream, where, log);
   if (tombstoneWas === 'lost') {
@@ -35,15 +35,15 @@ export function describeCustomer(verdict: CustomerVerdict, partition: number, lo
   log.lose('events', lostEvents);
   log.lose('values', lostValues.length);
   for (const name of lostValues) log.damage(where, `the value ${JSON.stringify(name)} is lost`);
-  if (verdict.isLost) {
+  if (diagnosis.isLost) {
     log.lose('customers');
     log.damage(where, 'nothing that can be read is left of this customer');
   }
-  if (!verdict.recordWasRight && log.problems === problemsBefore)
+  if (!diagnosis.recordWasRight && log.problems === problemsBefore)
     log.warning(where, 'the customer row is lost or older than the events; they tell what it said');
 }
 
-function describeStream(stream: StreamVerdict, where: string, log: RecoveryLog): void {
+function describeStream(stream: StreamDiagnosis, where: string, log: RecoveryLog): void {
   const { lost, stranded, strandedBy, resurfaced } = stream;
   const name = `the ${stream.aggregateType} stream`;
   if (lost.length > 0) {

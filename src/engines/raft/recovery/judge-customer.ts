@@ -15,7 +15,7 @@ import type { CustomerEvidence, FoundAppend, FoundCommit, FoundValue } from './c
 export type RevisionSpan = Pick<FoundCommit, 'firstRevision' | 'lastRevision'>;
 
 /** The outcome for one stream. */
-export interface StreamVerdict {
+export interface StreamDiagnosis {
   aggregateType: string;
   /** Covers the events up to the first gap, which can be served. Undefined if there are none. */
   head: StreamHead | undefined;
@@ -30,9 +30,9 @@ export interface StreamVerdict {
 }
 
 /** The outcome for one customer. */
-export interface CustomerVerdict {
+export interface CustomerDiagnosis {
   evidence: CustomerEvidence;
-  streams: readonly StreamVerdict[];
+  streams: readonly StreamDiagnosis[];
   /** The tombstone to store, or undefined for none. The same goes for `record`. */
   tombstone: Tombstone | undefined;
   /** The state in which the tombstone row was found. */
@@ -55,13 +55,15 @@ export interface CustomerVerdict {
 }
 
 /** Decides from a customer's intact rows what can be served. It changes nothing. */
-export function judgeCustomer(evidence: CustomerEvidence): CustomerVerdict {
+export function diagnoseCustomer(evidence: CustomerEvidence): CustomerDiagnosis {
   const { commits, appends } = evidence;
-  const { tombstone, tombstoneWas } = judgeTombstone(evidence);
+  const { tombstone, tombstoneWas } = diagnoseTombstone(evidence);
   const types = new Set([...headsOf(evidence).map(({ aggregateType }) => aggregateType), ...commits.keys()]);
-  const streams = [...types].map((type) => judgeStream(type, evidence, tombstone, tombstoneWas !== 'right'));
+  const streams = [...types].map((type) =>
+    diagnoseStream(type, evidence, tombstone, tombstoneWas !== 'right'),
+  );
   const heads = streams.flatMap(({ head }) => head ?? []);
-  const { values, lostValues, valuesToDelete } = judgeValues(evidence);
+  const { values, lostValues, valuesToDelete } = diagnoseValues(evidence);
   const hasTombstone = tombstone !== undefined;
   const record = heads.length + values.length === 0 ? undefined : { streams: heads, values, hasTombstone };
 
@@ -111,7 +113,7 @@ function isRowOf({ index, firstRevision }: FoundCommit, row: AppendRecord | unde
  * The customer row and its value rows are written together. A value row with an older version than the customer row
  * names is therefore outdated. A value row that is newer, or not named at all, shows that the customer row is outdated.
  */
-function judgeValues({ record, values: found, valuesErasedTo }: CustomerEvidence): {
+function diagnoseValues({ record, values: found, valuesErasedTo }: CustomerEvidence): {
   values: readonly ValueHead[];
   lostValues: readonly ValueHead[];
   valuesToDelete: readonly string[];
@@ -134,7 +136,9 @@ function judgeValues({ record, values: found, valuesErasedTo }: CustomerEvidence
  * Collects what is known about a customer's removed streams. A removed event must never be served again, nor its
  * revision reused, so when two rows disagree, the later removal wins.
  */
-function judgeTombstone(evidence: CustomerEvidence): Pick<CustomerVerdict, 'tombstone' | 'tombstoneWas'> {
+function diagnoseTombstone(
+  evidence: CustomerEvidence,
+): Pick<CustomerDiagnosis, 'tombstone' | 'tombstoneWas'> {
   const { tombstone, tombstoneIsDamaged, record, appends, erasures, commits, values } = evidence;
   const streams = new Map((tombstone?.streams ?? []).map((stream) => [stream.aggregateType, stream]));
   const cuts = new Map((tombstone?.cuts ?? []).map((cut) => [cut.aggregateType, cut]));
@@ -209,12 +213,12 @@ function isOfRemoved({ record }: FoundAppend, streams: readonly RemovedStream[])
  * Revisions are consecutive, so a missing commit shows as a gap. A missing last commit shows in the head, which is
  * written with every commit.
  */
-function judgeStream(
+function diagnoseStream(
   aggregateType: string,
   evidence: CustomerEvidence,
   tombstone: Tombstone | undefined,
   mayBeRemoved: boolean,
-): StreamVerdict {
+): StreamDiagnosis {
   const ofType = (one: { aggregateType: string }) => one.aggregateType === aggregateType;
   const known = headsOf(evidence).find(ofType);
   const removedUpTo = goneOf(tombstone, aggregateType)?.lastRevision ?? -1;
@@ -222,17 +226,18 @@ function judgeStream(
   const commits = evidence.commits.get(aggregateType) ?? [];
   const removed = commits.filter(({ lastRevision }) => lastRevision <= removedUpTo);
   const resurfaced = removed.some(({ lastRevision }) => lastRevision > clearedUpTo) ? removed : [];
-  const standing = commits.filter(({ lastRevision }) => lastRevision > removedUpTo);
-  const verdict = { aggregateType, head: undefined, kept: [], lost: [], resurfaced };
+  const unremoved = commits.filter(({ lastRevision }) => lastRevision > removedUpTo);
+  const diagnosis = { aggregateType, head: undefined, kept: [], lost: [], resurfaced };
   // Events that may have been removed are withheld, and a person decides about them.
-  if (known === undefined && mayBeRemoved) return { ...verdict, stranded: standing, strandedBy: 'removal' };
+  if (known === undefined && mayBeRemoved)
+    return { ...diagnosis, stranded: unremoved, strandedBy: 'removal' };
 
   const firstRevision = Math.max(known?.firstRevision ?? 0, removedUpTo + 1);
   const kept: FoundCommit[] = [];
   const lost: RevisionSpan[] = [];
   let next = firstRevision;
   let hasGap = false;
-  for (const commit of standing) {
+  for (const commit of unremoved) {
     hasGap ||= commit.firstRevision !== next;
     if (!hasGap) kept.push(commit);
     if (commit.firstRevision > next)
@@ -249,7 +254,7 @@ function judgeStream(
     lastRevision: last.lastRevision,
     lastRecordedAtMs: last.recordedAtMs,
   };
-  return { ...verdict, head, kept, lost, stranded: standing.slice(kept.length), strandedBy: 'gap' };
+  return { ...diagnosis, head, kept, lost, stranded: unremoved.slice(kept.length), strandedBy: 'gap' };
 }
 
 function headsOf({ record }: CustomerEvidence): readonly StreamHead[] {

@@ -12,33 +12,33 @@ import { NO_BYTES, parseJsonBytes } from '../../../lib/bytes.js';
 import { uuidText } from '../../../lib/uuid.js';
 import { recordedEvent } from '../../../partition/read/recorded-event.js';
 import { type CustomerAddress, customerAddress, type SlotKeys } from '../../../partition/rows/keys.js';
-import type { CustomerVerdict } from './judge-customer.js';
+import type { CustomerDiagnosis } from './judge-customer.js';
 import type { Recovery } from './recovery.js';
 
 /** Rewrites a customer's rows to match the diagnosis. Readable events that cannot stay are salvaged first. */
-export async function mendCustomer(
+export async function repairCustomer(
   recovery: Recovery,
-  verdict: CustomerVerdict,
+  diagnosis: CustomerDiagnosis,
   keys: SlotKeys,
 ): Promise<void> {
-  const { evidence, tombstone, tombstoneWas } = verdict;
+  const { evidence, tombstone, tombstoneWas } = diagnosis;
   const { hash, digest, name } = evidence;
   if (name !== undefined)
-    await mendNamed(recovery, verdict, keys, customerAddress(name.space, name.customerId, hash));
+    await repairNamed(recovery, diagnosis, keys, customerAddress(name.space, name.customerId, hash));
   if (tombstoneWas !== 'right' && tombstone !== undefined)
     recovery.put(keys.tombstone(hash, digest), encodeTombstone(tombstone));
   const appendKey = (appendIdHex: string) => keys.appendId(hash, digest, Buffer.from(appendIdHex, 'hex'));
-  for (const { appendIdHex } of verdict.appendsToForget) recovery.delete(appendKey(appendIdHex));
-  for (const { appendIdHex, firstRevision, lastRevision, index } of verdict.appendsToRebuild) {
+  for (const { appendIdHex } of diagnosis.appendsToForget) recovery.delete(appendKey(appendIdHex));
+  for (const { appendIdHex, firstRevision, lastRevision, index } of diagnosis.appendsToRebuild) {
     // The commit does not hold the original request. Without a digest, any retry counts as the same request.
     const record = { firstRevision, lastRevision, index, requestDigest: NO_BYTES };
     recovery.put(appendKey(appendIdHex), encodeAppendRecord(record));
   }
 }
 
-async function mendNamed(
+async function repairNamed(
   recovery: Recovery,
-  { evidence, streams, record, recordWasRight, valuesToDelete }: CustomerVerdict,
+  { evidence, streams, record, recordWasRight, valuesToDelete }: CustomerDiagnosis,
   keys: SlotKeys,
   address: CustomerAddress,
 ): Promise<void> {

@@ -19,8 +19,8 @@ import { partitionOf } from '../groups.js';
 import { CheckpointRecovery } from './checkpoint-recovery.js';
 import { type CustomerEvidence, customersOf } from './customer-evidence.js';
 import { describeCustomer } from './describe-customer.js';
-import { countEvents, judgeCustomer } from './judge-customer.js';
-import { mendCustomer } from './mend-customer.js';
+import { countEvents, diagnoseCustomer } from './judge-customer.js';
+import { repairCustomer } from './mend-customer.js';
 import { decodeIntact, type Recovery } from './recovery.js';
 import type { FoundReplica } from './store-layout.js';
 
@@ -35,7 +35,7 @@ export function indexAfterJump(highestIndex: number): number {
 /** How far a restore has filled a partition. */
 type Restored = 'partly' | 'wholly' | undefined;
 
-/** Checks and mends one partition. */
+/** Checks and repairs one partition. */
 export class PartitionRecovery {
   private readonly recovery: Recovery;
   private readonly number: number;
@@ -71,7 +71,7 @@ export class PartitionRecovery {
 
   /**
    * @param isSuspect the whole store is damaged, so this partition may have lost rows without a trace
-   * @param mark is stored if the partition is mended, so that no earlier backup is continued
+   * @param mark is stored if the partition is repaired, so that no earlier backup is continued
    */
   async run(isSuspect: boolean, mark: number | undefined): Promise<RecoveredPartition> {
     const { recovery, keys, number: partition } = this;
@@ -108,17 +108,17 @@ export class PartitionRecovery {
       else log.damage(this.where, rows);
     }
     const isDamaged = log.problems > before.problems;
-    if (isDamaged || isSuspect) await this.mend(checkpoints, mark);
-    const mended = recovery.parts.acceptsLoss ? 'recovered' : 'damaged';
+    if (isDamaged || isSuspect) await this.repair(checkpoints, mark);
+    const repaired = recovery.parts.acceptsLoss ? 'recovered' : 'damaged';
     return {
       partition,
-      state: isDamaged ? mended : 'healthy',
+      state: isDamaged ? repaired : 'healthy',
       customers: recovery.customers - before.customers,
       events: recovery.events - before.events,
     };
   }
 
-  /** Missing rows are no loss here, and nothing needs mending: the restore writes all rows again when it continues. */
+  /** Missing rows are no loss here, and nothing needs repairing: the restore writes all rows again when it continues. */
   private async checkPartlyRestored(recordUseless: (kind: RowKind, key: Uint8Array) => void): Promise<void> {
     const { recovery, keys } = this;
     recovery.log.note(
@@ -162,12 +162,12 @@ export class PartitionRecovery {
     const { recovery } = this;
     this.recordIndexes(evidence);
     this.recordVersions(evidence);
-    const verdict = judgeCustomer(evidence);
-    describeCustomer(verdict, this.number, recovery.log);
-    const events = verdict.streams.reduce((sum, { kept }) => sum + countEvents(kept), 0);
+    const diagnosis = diagnoseCustomer(evidence);
+    describeCustomer(diagnosis, this.number, recovery.log);
+    const events = diagnosis.streams.reduce((sum, { kept }) => sum + countEvents(kept), 0);
     recovery.events += events;
     if (events > 0) recovery.customers++;
-    await mendCustomer(recovery, verdict, this.keys);
+    await repairCustomer(recovery, diagnosis, this.keys);
   }
 
   /** All rows of an entry belong to one customer, so no index is counted twice. */
@@ -193,7 +193,7 @@ export class PartitionRecovery {
   }
 
   /** If the offset's row is lost, new versions must still be above all that were given out. */
-  private async mendVersions(): Promise<void> {
+  private async repairVersions(): Promise<void> {
     const { recovery, keys, highestVersion } = this;
     await recovery.flush();
     const { value: offset = 0 } = await recovery.read(keys.valueVersions(), decodeVersionOffset);
@@ -224,7 +224,7 @@ export class PartitionRecovery {
     if (log.lost.batches === undefined || this.wasSplit || this.restored !== undefined) return;
     let stretch = Math.floor(this.highestIndex / INDEXES_SKIPPED);
     const inLast = (this.highestIndex % INDEXES_SKIPPED) - (this.seen.get(stretch + 1) ?? 0);
-    // Each term begins with an entry that leaves no row, and a lone node leads every term. `mend` rounds the term up,
+    // Each term begins with an entry that leaves no row, and a lone node leads every term. `repair` rounds the term up,
     // so its remainder is the number of terms since the jump.
     let missing = inLast - (this.term % INDEXES_SKIPPED);
     for (let seen = this.seen.get(stretch); seen; seen = this.seen.get(--stretch))
@@ -235,9 +235,9 @@ export class PartitionRecovery {
     log.damage(this.where, `nothing but the place in the log is left of ${entries}`);
   }
 
-  private async mend(checkpoints: CheckpointRecovery, mark: number | undefined): Promise<void> {
+  private async repair(checkpoints: CheckpointRecovery, mark: number | undefined): Promise<void> {
     const { recovery, keys } = this;
-    await checkpoints.mend();
+    await checkpoints.repair();
     // Delete them all: it is not worth finding out which were derived from lost rows.
     for (const kind of kindsWhere('recover', 'rebuilt'))
       for await (const page of recovery.pages(keys.all(kind)))
@@ -252,7 +252,7 @@ export class PartitionRecovery {
         recovery.put(keys.expiry(address, place.aggregateType, expiresAtMs), NO_BYTES);
       }
     }
-    await this.mendVersions();
+    await this.repairVersions();
     recovery.delete(keys.quarantine());
     const term = (Math.floor(this.term / INDEXES_SKIPPED) + 1) * INDEXES_SKIPPED;
     const index = indexAfterJump(this.highestIndex);

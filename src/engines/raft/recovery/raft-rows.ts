@@ -42,7 +42,7 @@ const NOTHING_LOST = "no customer's data is lost with that";
  * - member: other nodes have replicas of the same groups.
  * - leaving: this store becomes a new cluster.
  */
-export type Standing = 'alone' | 'member' | 'leaving';
+export type ClusterRole = 'alone' | 'member' | 'leaving';
 
 // ---- checking
 
@@ -50,7 +50,7 @@ export type Standing = 'alone' | 'member' | 'leaving';
 export async function checkRaftRows(
   recovery: Recovery,
   layout: StoreLayout,
-  standing: Standing,
+  role: ClusterRole,
 ): Promise<void> {
   const { log } = recovery;
   const { slots, replicas, damagedPlaces } = layout;
@@ -60,33 +60,33 @@ export async function checkRaftRows(
   if (damagedPlaces > 0)
     log.damage('the store', `rows that say which replicas are here are damaged: ${damagedPlaces}`);
   const { divided, record, straySlots } = layout;
-  if (standing === 'alone' && slots.value !== undefined && straySlots.length > 0)
+  if (role === 'alone' && slots.value !== undefined && straySlots.length > 0)
     log.damage(
       'the store',
       `rows are left that belong to no partition, in slot ${straySlots}; ${NOTHING_LOST}`,
     );
-  if (standing === 'alone' && divided !== undefined && record !== undefined && !isDividedSo(record, divided))
+  if (role === 'alone' && divided !== undefined && record !== undefined && !isDividedSo(record, divided))
     log.damage('the cluster group', `its record is older than what the partitions say; ${NOTHING_LOST}`);
   for (const replica of replicas) {
     const { group, place } = replica;
     const where = group === CLUSTER_GROUP ? 'the cluster group' : `partition ${partitionOf(group)}`;
     if (place !== 'new') {
-      await checkReplica(recovery, replica, standing, (what) => log.damage(where, what));
+      await checkReplica(recovery, replica, role, (what) => log.damage(where, what));
       if (group !== CLUSTER_GROUP)
-        await checkSplits(recovery, replica, layout.rangeSinceSplit(replica), standing, (what) =>
+        await checkSplits(recovery, replica, layout.rangeSinceSplit(replica), role, (what) =>
           log.damage(where, what),
         );
       continue;
     }
     log.damage(where, 'nothing of it is here: it begins anew, empty');
-    if (standing === 'leaving' && group !== CLUSTER_GROUP) log.lose('partitions');
+    if (role === 'leaving' && group !== CLUSTER_GROUP) log.lose('partitions');
   }
 }
 
 async function checkReplica(
   recovery: Recovery,
   replica: FoundReplica,
-  standing: Standing,
+  role: ClusterRole,
   damage: (what: string) => void,
 ): Promise<void> {
   const { group, slot, place, configuration, state, applied, record } = replica;
@@ -96,7 +96,7 @@ async function checkReplica(
     damage(`the row that says where its rows are is lost; they are in slot ${slot}, so ${NOTHING_LOST}`);
   const check = (what: string, row: Reading<unknown>) => {
     // A new replica of a group with other replicas may not have these rows yet.
-    if (row.isDamaged || (row.value === undefined && standing === 'alone'))
+    if (row.isDamaged || (row.value === undefined && role === 'alone'))
       damage(`the row with ${what} is lost; ${NOTHING_LOST}`);
   };
   check('who belongs to its group', configuration);
@@ -109,7 +109,7 @@ async function checkReplica(
   }
   // A replica that has received a snapshot can be ahead of its own term. A lone replica cannot.
   const term = state.value?.hardState.term ?? appliedTerm;
-  if (standing === 'alone' && appliedTerm > term)
+  if (role === 'alone' && appliedTerm > term)
     damage(`its term is said to be ${term}, but entries of term ${appliedTerm} are applied; ${NOTHING_LOST}`);
   const marks = await countDamaged(recovery, keys.all('mark'), ({ value }) => decodeMark(value));
   if (marks > 0)
@@ -117,9 +117,9 @@ async function checkReplica(
 
   const log = await readLog(recovery, replica);
   if (log.damaged > 0) damage(`entries of its log are damaged: ${log.damaged}`);
-  if (log.cutOff === 0 || standing === 'member') return;
+  if (log.cutOff === 0 || role === 'member') return;
   // A new cluster discards the old cluster's record anyway.
-  if (standing === 'leaving' && group === CLUSTER_GROUP) return;
+  if (role === 'leaving' && group === CLUSTER_GROUP) return;
   recovery.log.lose('unappliedEntries', log.cutOff);
   damage(`entries after a gap in its log, which may have been acknowledged, are given up: ${log.cutOff}`);
 }
@@ -129,12 +129,12 @@ async function checkSplits(
   recovery: Recovery,
   { range, splitCopy }: FoundReplica,
   due: KeyRange | undefined,
-  standing: Standing,
+  role: ClusterRole,
   damage: (what: string) => void,
 ): Promise<void> {
   const isAsDue = due === undefined ? range.value === undefined : isSameRange(due, range.value);
   // A member may have received one half of a split partition before the other.
-  if (range.isDamaged || (standing === 'alone' && !isAsDue))
+  if (range.isDamaged || (role === 'alone' && !isAsDue))
     damage(`the row that says which hashes it has is lost; ${NOTHING_LOST}`);
   if (splitCopy.isDamaged)
     damage(`the row that says where the part is that is to be split off is lost; ${NOTHING_LOST}`);
@@ -212,16 +212,16 @@ async function countDamaged(
   return damaged;
 }
 
-// ---- mending
+// ---- repairing
 
 /**
  * Makes every replica the only one of its group, in its current slot. This changes less than founding a new cluster:
  * the record (removed nodes, the replication factor) stays, and no partition row moves. Call it after all partitions
- * are mended.
+ * are repaired.
  *
  * @param isNewCluster discard the old cluster's record
  */
-export async function mendRaftRows(
+export async function repairRaftRows(
   recovery: Recovery,
   layout: StoreLayout,
   founding: Founding,
@@ -237,7 +237,7 @@ export async function mendRaftRows(
   const { divided = [] } = layout;
   const restore = await finishedRestoreOf(recovery, layout);
   for (const replica of replicas) {
-    const appliedIndex = await mendReplica(recovery, replica, founding.nodeId, record?.index ?? 0);
+    const appliedIndex = await repairReplica(recovery, replica, founding.nodeId, record?.index ?? 0);
     if (replica.group !== CLUSTER_GROUP) {
       const { slot, range } = replica;
       const due = layout.rangeSinceSplit(replica);
@@ -276,7 +276,7 @@ export async function mendRaftRows(
 }
 
 /** Returns the group's applied index. */
-async function mendReplica(
+async function repairReplica(
   recovery: Recovery,
   replica: FoundReplica,
   nodeId: string,

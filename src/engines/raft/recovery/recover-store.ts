@@ -1,7 +1,7 @@
 /**
  * The second step of `ringfold recover`, on the copy that `adapters/leveldb/rescue/` has made. For each customer it
  * collects the intact rows (`customer-evidence.ts`), decides what can be served (`judge-customer.ts`), and rewrites the
- * rows to match (`mend-customer.ts`).
+ * rows to match (`repair-customer.ts`).
  *
  * A stream is served only up to its first gap, and readable events after it are saved to a file. A removed event never
  * returns. A repaired partition's log jumps ahead, so that no subscriber mistakes a new commit for a lost one.
@@ -22,7 +22,7 @@ import { restartSegments } from './checkpoint-recovery.js';
 import { finishedRestoreOf, restorationOf } from './found-restore.js';
 import { storeLoggedEntries } from './logged-entries.js';
 import { PartitionRecovery } from './partition-recovery.js';
-import { checkRaftRows, mendRaftRows, type Standing } from './raft-rows.js';
+import { type ClusterRole, checkRaftRows, repairRaftRows } from './raft-rows.js';
 import { Recovery, type RecoveryParts } from './recovery.js';
 import { StoreLayout } from './store-layout.js';
 
@@ -56,10 +56,10 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
   const recovery = new Recovery(options);
   if (options.salvageLog !== undefined) await takeOverLog(recovery, await options.salvageLog());
   const layout = await StoreLayout.read(recovery, options.isNewCluster);
-  const standing = standingOf(layout, options.isNewCluster);
-  const founding = layout.isEmpty ? undefined : foundingOf(recovery, layout, standing, options);
+  const role = roleOf(layout, options.isNewCluster);
+  const founding = layout.isEmpty ? undefined : foundingOf(recovery, layout, role, options);
   const isSuspect = log.problems > 0;
-  if (founding !== undefined) await checkRaftRows(recovery, layout, standing);
+  if (founding !== undefined) await checkRaftRows(recovery, layout, role);
   const restore = await finishedRestoreOf(recovery, layout);
   const hasRowBackups = (layout.record?.featureLevel ?? FEATURE_LEVEL) >= FEATURE_LEVELS.rowBackups;
   const partitions: RecoveredPartition[] = [];
@@ -77,27 +77,27 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
   if (Object.keys(log.lost).length > 0)
     for (const { group, slot } of layout.replicas)
       if (group !== CLUSTER_GROUP) await restartSegments(recovery, new SlotKeys(slot));
-  if (standing === 'member' && log.problems > 0) {
+  if (role === 'member' && log.problems > 0) {
     if (acceptsLoss) throw refusal(layout);
     log.note(WHERE, adviceTo(layout));
   }
-  if (standing === 'leaving')
+  if (role === 'leaving')
     log.warning(
       WHERE,
       `this node leaves its cluster (${others(layout)}) for a NEW ONE of its own, with new ids: what the others have ` +
         'been given and this copy has not is missing, checkpoints and session tokens from before are refused, and the ' +
         'two clusters must not both be used for the same customers',
     );
-  if (log.problems > 0 && founding !== undefined && standing !== 'member')
-    await mendRaftRows(recovery, layout, founding, standing === 'leaving');
+  if (log.problems > 0 && founding !== undefined && role !== 'member')
+    await repairRaftRows(recovery, layout, founding, role === 'leaving');
   await recovery.flush();
   return {
     healthy: log.problems === 0 || acceptsLoss,
     findings: log.findings,
     lost: log.lost,
     partitions,
-    ...(standing === 'member' && { hasCopiesElsewhere: true }),
-    ...(standing === 'leaving' && { isNewCluster: true }),
+    ...(role === 'member' && { hasCopiesElsewhere: true }),
+    ...(role === 'leaving' && { isNewCluster: true }),
   };
 }
 
@@ -126,7 +126,7 @@ async function takeOverLog(recovery: Recovery, salvaged: SalvagedLog): Promise<v
 function foundingOf(
   recovery: Recovery,
   { founding, record, nodeId, foundedCount: partitionCount }: StoreLayout,
-  standing: Standing,
+  role: ClusterRole,
   { clock, random }: StoreRecoveryOptions,
 ): Founding {
   if (founding.value === undefined) {
@@ -136,9 +136,9 @@ function foundingOf(
         : 'with new ids, checkpoints and session tokens from before are refused';
     const what = 'the row that says what it is, is lost; going by its other rows it has';
     recovery.log.damage(WHERE, `${what} ${partitionCount} partitions, ${ids}`);
-  } else if (standing !== 'leaving') return founding.value;
+  } else if (role !== 'leaving') return founding.value;
   // A leaving node gets a new node id too, so that its old peers do not mistake it for the same node.
-  const known = standing === 'leaving' ? undefined : { clusterId: record?.clusterId, nodeId };
+  const known = role === 'leaving' ? undefined : { clusterId: record?.clusterId, nodeId };
   const renewed = {
     clusterId: known?.clusterId || uuidText(random.uuid()),
     nodeId: known?.nodeId || uuidText(random.uuid()),
@@ -149,7 +149,7 @@ function foundingOf(
   return renewed;
 }
 
-function standingOf(layout: StoreLayout, isNewCluster: boolean): Standing {
+function roleOf(layout: StoreLayout, isNewCluster: boolean): ClusterRole {
   const { founding, record, replicas, otherReplicaNodes, otherMembers } = layout;
   // The node has joined a cluster, but no row names the members any more.
   const isUnknownMember =

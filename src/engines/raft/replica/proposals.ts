@@ -62,8 +62,8 @@ export class Proposals<Value, Outcome> {
   private readonly placed = new Queue<Placed<Value, Outcome>>();
   /** Their outcomes wait for the next batch, because no other replica has their entries. */
   private held: Span<Value, Outcome>[] = [];
-  private claimedRun: Run<Value, Outcome> | undefined;
-  private claimedAt = 0;
+  private takenRun: Run<Value, Outcome> | undefined;
+  private takenAt = 0;
   /** The number of commands in the mailbox. */
   waitingCount = 0;
 
@@ -116,12 +116,12 @@ export class Proposals<Value, Outcome> {
    * Takes the proposal of a committed entry, and returns false if it was not proposed here. Only `answer` or `hold` then
    * ends it, even if applying the entry stops the log. Rejects proposals whose entries were replaced.
    */
-  claim({ index, term }: Position): boolean {
+  takeCommitted({ index, term }: Position): boolean {
     for (let placed = this.placed.first; placed !== undefined; placed = this.placed.first) {
       if (placed.index > index) return false;
       const isThisEntry = placed.index === index && placed.term === term;
-      this.claimedRun = placed.run;
-      this.claimedAt = placed.from++;
+      this.takenRun = placed.run;
+      this.takenAt = placed.from++;
       placed.index++;
       if (placed.from === placed.to) this.placed.shift();
       if (isThisEntry) return true;
@@ -137,7 +137,7 @@ export class Proposals<Value, Outcome> {
 
   /** Like `answer`, but the outcome becomes final only when the span that `takeHeld` returns is confirmed. */
   hold(outcome: Outcome): void {
-    const at = this.claimedAt;
+    const at = this.takenAt;
     const run = this.decide(outcome);
     const last = this.held.at(-1);
     if (last?.run === run && last.to === at) last.to++;
@@ -171,9 +171,9 @@ export class Proposals<Value, Outcome> {
   }
 
   private decide(result: Outcome | RingfoldError): Run<Value, Outcome> {
-    const run = this.claimedRun!;
-    this.claimedRun = undefined;
-    run.results[this.claimedAt] = result;
+    const run = this.takenRun!;
+    this.takenRun = undefined;
+    run.results[this.takenAt] = result;
     return run;
   }
 }

@@ -16,7 +16,7 @@ import type { PartitionLog, ProposeOptions, StateMachine } from '../../../ports/
 import type { RowBatch } from '../../../ports/storage.js';
 import { AppliedWaiters, type Waited } from '../../applied-waiters.js';
 import { notReached } from '../../refusals.js';
-import type { BatchMember, GroupCommit } from '../commit/group-commit.js';
+import type { BatchSource, GroupCommit } from '../commit/group-commit.js';
 import type { Raft } from '../consensus/raft.js';
 import { Command, type CommandCodec } from './command.js';
 import { Laziness } from './laziness.js';
@@ -25,7 +25,7 @@ import { LogTail } from './log-tail.js';
 import { confirmSpans, Proposals, type Results, Run, rejectSpans, type Span } from './proposals.js';
 import { electionUnderWay, fateUnknown, stoppedBy } from './replica-refusals.js';
 import type { ReplicaRows } from './replica-rows.js';
-import { isStill, type Seen, seenOf } from './seen-raft.js';
+import { isSameStatus, type RaftStatus, raftStatusOf } from './seen-raft.js';
 import { WaitingRows } from './waiting-rows.js';
 
 /** The state that a log drives. */
@@ -85,7 +85,7 @@ interface BatchUnderWay<Value, Outcome> {
  * it is durable, `settle` notifies the core, publishes the rows to readers, and sends the messages that depended on it.
  * For an only voter, an entry and its rows share one batch, and answers wait for it.
  */
-export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcome>, BatchMember {
+export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcome>, BatchSource {
   readonly group: number;
   readonly raft: Raft<Command<Value>>;
   private readonly options: ReplicatedLogOptions<Value, Outcome>;
@@ -107,7 +107,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   /** The last applied entry, until a batch records it. */
   private lastApplied: Position | undefined;
   private underWay: BatchUnderWay<Value, Outcome> | undefined;
-  private seen: Seen | undefined;
+  private seen: RaftStatus | undefined;
   private failure: RingfoldError | undefined;
 
   constructor(options: ReplicatedLogOptions<Value, Outcome>) {
@@ -481,7 +481,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     const { proposals, machine, rows } = this;
     const waitingRows = this.waitingRows.rows;
     for (const entry of committed) {
-      const isAwaited = proposals.claim(entry);
+      const isAwaited = proposals.takeCommitted(entry);
       let outcome: Outcome | undefined;
       this.applying = entry;
       if (entry.kind === 'command') {
@@ -573,10 +573,10 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
 
   private reportChanges(): void {
     const { raft, seen } = this;
-    if (seen !== undefined && isStill(seen, raft)) return;
+    if (seen !== undefined && isSameStatus(seen, raft)) return;
     const { role } = raft;
     const hasLost = seen?.role === 'leader' && role !== 'leader';
-    this.seen = seenOf(raft);
+    this.seen = raftStatusOf(raft);
     if (hasLost) this.proposals.rejectAll(fateUnknown());
     else if (role !== 'leader') this.proposals.rejectWaiting(this.whyNotLeader());
     for (const listener of this.listeners) listener();

@@ -1,17 +1,17 @@
 import type { Raft } from '../consensus/raft.js';
 
 /** The Raft state whose changes are reported to listeners. */
-export type Seen = Pick<
+export type RaftStatus = Pick<
   Raft<unknown>,
   'role' | 'term' | 'leader' | 'configuration' | 'isConfigurationPending' | 'hasCommittedInTerm'
 >;
 
-export function seenOf(raft: Seen): Seen {
+export function raftStatusOf(raft: RaftStatus): RaftStatus {
   const { role, term, leader, configuration, isConfigurationPending, hasCommittedInTerm } = raft;
   return { role, term, leader, configuration, isConfigurationPending, hasCommittedInTerm };
 }
 
-export function isStill(seen: Seen, raft: Seen): boolean {
+export function isSameStatus(seen: RaftStatus, raft: RaftStatus): boolean {
   return (
     seen.role === raft.role &&
     seen.term === raft.term &&

@@ -16,7 +16,7 @@ import { deleteFile, join, kindOf, list, readText, writeText } from './files.js'
 const EXCLUDED_BY = {
   /** In a repository: for rewriting or deleting its backups, and for a round of `--every`. */
   repository: ['repository'],
-  /** In a repository: for updating a ledger. */
+  /** In a repository: for updating a removal log. */
   ledger: ['ledger'],
   /** In a backup's directory: for making or deleting that backup. */
   write: ['write', 'base'],

@@ -66,7 +66,7 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
           const { removedAppends: appends } = history;
           if (appends.some(({ requestDigest }) => requestDigest.length > 0)) yield history;
           else if (appends.length > 0) yield* withoutDigests.add(history, appends);
-          // A ledger has no append ids, so those of the events that it removes must stay.
+          // A removal log has no append ids, so those of the events that it removes must stay.
           const taken = goneLater.taken(history);
           if (taken.length > 0) yield* withoutDigests.add({ ...history, customerId: '' }, appendsOf(taken));
           const own = redactions.get(hexText(history.customerDigest));

@@ -1,13 +1,13 @@
-/** A ledger is a file of JSON lines: a header, one line for each removed customer, and an end mark with a checksum. */
+/** A removal log is a file of JSON lines: a header, one line for each removed customer, and an end mark with a checksum. */
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { RingfoldError } from '../../../core/errors.js';
 import { LineReader } from '../../input/line-reader.js';
 import { createFile, join, kindOf, openFile } from '../files/files.js';
 import { LINE_BYTES_MAX, REMOVED_CUSTOMER, type RemovedCustomer } from './removal.js';
-import type { Kept, Scratch } from './scratch.js';
+import type { Kept, SpillStore } from './scratch.js';
 
-const LEDGER_FORMAT = 1;
+const REMOVAL_LOG_FORMAT = 1;
 const PAGE_BYTES = 256 * 1024;
 
 const HEADER = z.object({
@@ -15,48 +15,48 @@ const HEADER = z.object({
   origins: z.array(z.object({ clusterId: z.string(), restoredAtMs: z.int() })),
   /** The moment of the cluster's newest backup, also after that was deleted. */
   backedUpAtMs: z.int(),
-  /** The backups in the repository whose removals the ledger has. */
+  /** The backups in the repository whose removals the removal log has. */
   backupIds: z.array(z.string()),
   /** Fingerprints of the backups that a scrub has finished, with the removals that were due for them. */
   scrubbed: z.array(z.string()),
-  /** An earlier release drops this field and the suppressions when it writes the ledger. */
+  /** An earlier release drops this field and the suppressions when it writes the removal log. */
   hasSuppressions: z.boolean().optional(),
 });
 
-export type LedgerHeader = z.infer<typeof HEADER>;
+export type RemovalLogHeader = z.infer<typeof HEADER>;
 
-export interface Ledger extends LedgerHeader {
+export interface RemovalLog extends RemovalLogHeader {
   readonly clusterId: string;
   readonly customers: Kept<RemovedCustomer>;
 }
 
 /** It is a hidden file, so that `ls | tail -1` still names the newest backup. */
-export function ledgerFile(repository: string, clusterId: string): string {
+export function removalLogFile(repository: string, clusterId: string): string {
   return join(repository, `.removals-${encodeURIComponent(clusterId)}.ledger`);
 }
 
 /** Returns undefined for the name of any other file. */
-export function clusterOfLedger(name: string): string | undefined {
+export function clusterOfRemovalLog(name: string): string | undefined {
   return /^\.removals-([\w.-]+)\.ledger$/.exec(name)?.[1];
 }
 
 /** Returns undefined if there is none. @throws STORAGE_DAMAGED */
-export async function readLedger(
+export async function readRemovalLog(
   repository: string,
   clusterId: string,
-  scratch: Scratch,
-): Promise<Ledger | undefined> {
-  const file = ledgerFile(repository, clusterId);
+  spill: SpillStore,
+): Promise<RemovalLog | undefined> {
+  const file = removalLogFile(repository, clusterId);
   if ((await kindOf(file)) === undefined) return undefined;
-  let header: LedgerHeader | undefined;
+  let header: RemovalLogHeader | undefined;
   const checked = async function* (): AsyncGenerator<RemovedCustomer> {
     const checksum = createHash('sha256');
     let [count, hasEnded] = [0, false];
     for await (const text of linesOf(file)) {
-      if (hasEnded) throw damagedLedger(file, 'has lines after its end mark');
+      if (hasEnded) throw damagedLog(file, 'has lines after its end mark');
       if (header === undefined) header = parseHeader(file, text, clusterId);
       else if (text.startsWith('{"end":')) {
-        if (text !== endMark(count, checksum.copy().digest('hex'))) throw damagedLedger(file);
+        if (text !== endMark(count, checksum.copy().digest('hex'))) throw damagedLog(file);
         hasEnded = true;
       } else {
         yield parseLine(file, text, REMOVED_CUSTOMER);
@@ -64,29 +64,29 @@ export async function readLedger(
       }
       checksum.update(`${text}\n`);
     }
-    if (!hasEnded) throw damagedLedger(file, 'was cut short');
+    if (!hasEnded) throw damagedLog(file, 'was cut short');
   };
-  const customers = await scratch.keep(checked());
+  const customers = await spill.keep(checked());
   return { ...header!, clusterId, customers };
 }
 
 /** Reads the first line alone, without checking the checksum. @throws STORAGE_DAMAGED */
-export async function readLedgerHeader(repository: string, clusterId: string): Promise<LedgerHeader> {
-  const file = ledgerFile(repository, clusterId);
+export async function readRemovalLogHeader(repository: string, clusterId: string): Promise<RemovalLogHeader> {
+  const file = removalLogFile(repository, clusterId);
   for await (const text of linesOf(file)) return parseHeader(file, text, clusterId);
-  throw damagedLedger(file, 'was cut short');
+  throw damagedLog(file, 'was cut short');
 }
 
-/** Replaces the ledger in one step. @param beforeCommit may throw, which keeps the earlier ledger */
-export async function writeLedger(
+/** Replaces the removal log in one step. @param beforeCommit may throw, which keeps the earlier removal log */
+export async function writeRemovalLog(
   repository: string,
-  { customers, clusterId, ...header }: Ledger,
+  { customers, clusterId, ...header }: RemovalLog,
   beforeCommit: () => Promise<void>,
 ): Promise<void> {
-  const writer = await createFile(ledgerFile(repository, clusterId));
+  const writer = await createFile(removalLogFile(repository, clusterId));
   try {
     const checksum = createHash('sha256');
-    let text = `${JSON.stringify({ format: LEDGER_FORMAT, clusterId, ...header })}\n`;
+    let text = `${JSON.stringify({ format: REMOVAL_LOG_FORMAT, clusterId, ...header })}\n`;
     let count = 0;
     for await (const customer of customers) {
       text += `${JSON.stringify(customer)}\n`;
@@ -122,15 +122,14 @@ async function* linesOf(file: string): AsyncGenerator<string> {
   }
 }
 
-function parseHeader(file: string, text: string, clusterId: string): LedgerHeader {
+function parseHeader(file: string, text: string, clusterId: string): RemovalLogHeader {
   const found = parseLine(file, text, z.object({ format: z.int(), clusterId: z.string() }));
-  if (found.format > LEDGER_FORMAT)
+  if (found.format > REMOVAL_LOG_FORMAT)
     throw new RingfoldError(
       'INVALID_ARGUMENT',
       `${file} was written by a later version of Ringfold: use that version`,
     );
-  if (found.clusterId !== clusterId)
-    throw damagedLedger(file, 'belongs to another cluster than its name says');
+  if (found.clusterId !== clusterId) throw damagedLog(file, 'belongs to another cluster than its name says');
   return parseLine(file, text, HEADER);
 }
 
@@ -138,11 +137,11 @@ function parseLine<Value>(file: string, text: string, schema: z.ZodType<Value>):
   try {
     return schema.parse(JSON.parse(text));
   } catch {
-    throw damagedLedger(file);
+    throw damagedLog(file);
   }
 }
 
-function damagedLedger(file: string, what = 'is damaged'): RingfoldError {
+function damagedLog(file: string, what = 'is damaged'): RingfoldError {
   return new RingfoldError(
     'STORAGE_DAMAGED',
     `the ledger ${file} ${what}. Replace it with a copy, or delete it: then the removals that the backups beside it ` +

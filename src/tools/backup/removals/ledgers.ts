@@ -15,37 +15,37 @@ import { withLock } from '../files/lock.js';
 import type { Backup } from '../format/manifest.js';
 import { faultOf } from '../repository/check-chain.js';
 import { momentOf, readRepository, repositoryOf } from '../repository/repository.js';
-import { type Ledger, ledgerFile, readLedger, writeLedger } from './ledger-file.js';
+import { type RemovalLog, readRemovalLog, removalLogFile, writeRemovalLog } from './ledger-file.js';
 import { type Removal, type RemovedCustomer, type RemovedCustomers, union } from './removal.js';
-import { type Kept, type Scratch, withScratch } from './scratch.js';
+import { type Kept, type SpillStore, withSpillStore } from './scratch.js';
 import { onlySuppressions } from './suppressions.js';
 import { removalsIn } from './tombstones.js';
 
-export interface LedgersOptions {
+export interface RemovalLogsOptions {
   repository: string;
   /** All backups in the repository, the oldest first. */
   backups: readonly Backup[];
-  scratch: Scratch;
+  spill: SpillStore;
   signal: AbortSignal;
   /** Receives a sentence for each file whose removals could not be read. */
   onWarning: (message: string) => unknown;
 }
 
-export class Ledgers {
-  readonly #options: LedgersOptions;
+export class RemovalLogs {
+  readonly #options: RemovalLogsOptions;
 
-  constructor(options: LedgersOptions) {
+  constructor(options: RemovalLogsOptions) {
     this.#options = options;
   }
 
-  /** Returns the stored ledger, or else an empty one. @throws STORAGE_DAMAGED */
-  async read(clusterId: string): Promise<Ledger> {
-    const { repository, scratch } = this.#options;
-    return (await readLedger(repository, clusterId, scratch)) ?? (await this.empty(clusterId));
+  /** Returns the stored removal log, or else an empty one. @throws STORAGE_DAMAGED */
+  async read(clusterId: string): Promise<RemovalLog> {
+    const { repository, spill } = this.#options;
+    return (await readRemovalLog(repository, clusterId, spill)) ?? (await this.empty(clusterId));
   }
 
-  async empty(clusterId: string): Promise<Ledger> {
-    const customers = await this.#options.scratch.keep<RemovedCustomer>([]);
+  async empty(clusterId: string): Promise<RemovalLog> {
+    const customers = await this.#options.spill.keep<RemovedCustomer>([]);
     return {
       clusterId,
       origins: [],
@@ -57,15 +57,21 @@ export class Ledgers {
     };
   }
 
-  /** Adds the removals of the backups that the ledger lacks. Returns the same ledger if there are no such backups. */
-  async completed(ledger: Ledger, backups = this.backupsOf(ledger.clusterId)): Promise<Ledger> {
-    const { scratch, signal, onWarning } = this.#options;
-    let result = ledger.hasSuppressions ? ledger : await this.#withSuppressions(ledger);
+  /**
+   * Adds the removals of the backups that the removal log lacks. Returns the same removal log if there are no such
+   * backups.
+   */
+  async completed(
+    removalLog: RemovalLog,
+    backups = this.backupsOf(removalLog.clusterId),
+  ): Promise<RemovalLog> {
+    const { spill, signal, onWarning } = this.#options;
+    let result = removalLog.hasSuppressions ? removalLog : await this.#withSuppressions(removalLog);
     for (const backup of backups) {
       const { id, origins = [] } = backup.manifest;
       if (result.backupIds.includes(id)) continue;
       try {
-        const customers = await scratch.keep(union(result.customers, removalsIn(backup, signal)));
+        const customers = await spill.keep(union(result.customers, removalsIn(backup, signal)));
         result.customers.drop();
         result = {
           ...result,
@@ -82,28 +88,28 @@ export class Ledgers {
     return result;
   }
 
-  /** Brings the stored ledger up to date. @param scrubbed replaces its fingerprints */
-  async update(clusterId: string, scrubbed?: readonly string[]): Promise<Ledger> {
+  /** Brings the stored removal log up to date. @param scrubbed replaces its fingerprints */
+  async update(clusterId: string, scrubbed?: readonly string[]): Promise<RemovalLog> {
     const { repository: directory, signal, onWarning: onWait } = this.#options;
     const command = 'ringfold backup';
     return await withLock({ directory, kind: 'ledger', command, signal, onWait }, async (lock) => {
-      await deleteLedgerDrafts(directory, clusterId);
+      await deleteLogDrafts(directory, clusterId);
       const stored = await this.read(clusterId);
       const completed = await this.completed(stored);
       if (completed === stored && scrubbed === undefined) return stored;
       const present = new Set(this.backupsOf(clusterId).map(({ manifest }) => manifest.id));
       const backupIds = completed.backupIds.filter((id) => present.has(id));
-      const ledger = { ...completed, backupIds, scrubbed: [...(scrubbed ?? completed.scrubbed)] };
-      await writeLedger(directory, ledger, () => lock.check());
-      return ledger;
+      const removalLog = { ...completed, backupIds, scrubbed: [...(scrubbed ?? completed.scrubbed)] };
+      await writeRemovalLog(directory, removalLog, () => lock.check());
+      return removalLog;
     });
   }
 
   /** Returns a cluster's own removals together with those of its successors. */
-  async reaching(ledger: Ledger, successorIds: readonly string[]): Promise<Kept<RemovedCustomer>> {
-    let all = ledger.customers;
+  async reaching(removalLog: RemovalLog, successorIds: readonly string[]): Promise<Kept<RemovedCustomer>> {
+    let all = removalLog.customers;
     for (const successorId of successorIds)
-      all = await this.#options.scratch.keep(union(all, this.handedBack(successorId, ledger.clusterId)));
+      all = await this.#options.spill.keep(union(all, this.handedBack(successorId, removalLog.clusterId)));
     return all;
   }
 
@@ -118,21 +124,21 @@ export class Ledgers {
     return this.#options.backups.filter(({ manifest }) => manifest.clusterId === clusterId);
   }
 
-  /** Completes the ledger of an earlier release. A suppression never ends, so the newest chain has them all. */
-  async #withSuppressions(ledger: Ledger): Promise<Ledger> {
-    const { scratch, signal, onWarning } = this.#options;
-    let { customers } = ledger;
-    for (const backup of this.backupsOf(ledger.clusterId).toReversed()) {
+  /** Completes the removal log of an earlier release. A suppression never ends, so the newest chain has them all. */
+  async #withSuppressions(removalLog: RemovalLog): Promise<RemovalLog> {
+    const { spill, signal, onWarning } = this.#options;
+    let { customers } = removalLog;
+    for (const backup of this.backupsOf(removalLog.clusterId).toReversed()) {
       try {
         const before = customers;
-        customers = await scratch.keep(union(before, onlySuppressions(removalsIn(backup, signal))));
+        customers = await spill.keep(union(before, onlySuppressions(removalsIn(backup, signal))));
         before.drop();
         if (backup.manifest.since === undefined) break;
       } catch (thrown) {
         await onWarning(`${faultOf(thrown)}. Suppressions that only ${backup.directory} knows are missing.`);
       }
     }
-    return { ...ledger, customers, hasSuppressions: true };
+    return { ...removalLog, customers, hasSuppressions: true };
   }
 }
 
@@ -144,8 +150,9 @@ export interface RecordOptions {
 }
 
 /**
- * Adds the removals of a new backup to the ledger beside it. A lone backup gets no ledger, since it knows its removals
- * itself. A ledger that cannot be written is only a warning: the backup is good, and a restore reads its removals.
+ * Adds the removals of a new backup to the removal log beside it. A lone backup gets no removal log, since it knows its
+ * removals itself. A removal log that cannot be written is only a warning: the backup is good, and a restore reads its
+ * removals.
  */
 export async function recordRemovals(backup: Backup, options: RecordOptions): Promise<void> {
   const { isInRepository, signal, onWarning } = options;
@@ -159,10 +166,10 @@ export async function recordRemovals(backup: Backup, options: RecordOptions): Pr
     const isNeeded =
       isInRepository ||
       backups.some(({ manifest }) => manifest.id !== id && related.has(manifest.clusterId)) ||
-      (await kindOf(ledgerFile(repository, clusterId))) !== undefined;
+      (await kindOf(removalLogFile(repository, clusterId))) !== undefined;
     if (!isNeeded) return;
-    await withScratch((scratch) =>
-      new Ledgers({ repository, backups, scratch, signal, onWarning }).update(clusterId),
+    await withSpillStore((spill) =>
+      new RemovalLogs({ repository, backups, spill, signal, onWarning }).update(clusterId),
     );
   } catch (thrown) {
     const error = RingfoldError.from(thrown);
@@ -206,9 +213,9 @@ function linkOf({ clusterId, restoredAtMs }: { clusterId: string; restoredAtMs: 
   return { clusterId, restoredAtMs };
 }
 
-/** The repository may be a directory that other programs write to, so only the ledger's own drafts are deleted. */
-async function deleteLedgerDrafts(repository: string, clusterId: string): Promise<void> {
-  const prefix = `${nameOf(ledgerFile(repository, clusterId))}.`;
+/** The repository may be a directory that other programs write to, so only the removal log's own drafts are deleted. */
+async function deleteLogDrafts(repository: string, clusterId: string): Promise<void> {
+  const prefix = `${nameOf(removalLogFile(repository, clusterId))}.`;
   for (const { name } of await list(repository))
     if (name.startsWith(prefix) && isDraft(name)) await deleteFile(join(repository, name));
 }

@@ -2,21 +2,21 @@ import { customerDigest } from '../../../client/customer-digest.js';
 import { customerHash } from '../../../core/hash.js';
 import type { IsRemoved } from '../../../partition/backup/checkpoints-section.js';
 import type { RemovedCustomer, RemovedCustomers } from './removal.js';
-import type { Kept, Scratch } from './scratch.js';
+import type { Kept, SpillStore } from './scratch.js';
 
 const PAGE_CUSTOMERS = 64;
 /** One bit for each value of a hash's first 24 bits, so that few lookups of other customers read a page. */
 const FILTER_SHIFT = 8;
 
-/** Returns a lookup by customer id, in any order. The removals stay compressed in the scratch space. */
-export async function indexRemovals(customers: RemovedCustomers, scratch: Scratch): Promise<IsRemoved> {
+/** Returns a lookup by customer id, in any order. The removals stay compressed in the spill store. */
+export async function indexRemovals(customers: RemovedCustomers, spill: SpillStore): Promise<IsRemoved> {
   const pages: { lastHash: number; customers: Kept<RemovedCustomer> }[] = [];
   const filter = new Uint8Array(2 ** (32 - FILTER_SHIFT) / 8);
   const byteOf = (hash: number) => hash >>> (FILTER_SHIFT + 3);
   const bitOf = (hash: number) => 1 << ((hash >>> FILTER_SHIFT) & 7);
   let page: RemovedCustomer[] = [];
   const endPage = async () => {
-    pages.push({ lastHash: page.at(-1)!.hash, customers: await scratch.keep(page) });
+    pages.push({ lastHash: page.at(-1)!.hash, customers: await spill.keep(page) });
     page = [];
   };
   for await (const customer of customers) {

@@ -84,7 +84,7 @@ export function withRemovals(
   return [{ hash, digest, streams, values, ...(redactions.length > 0 && { redactions }) }];
 }
 
-/** Returns a redaction as the ledger has it. */
+/** Returns a redaction as the removal log has it. */
 export function redactedEventOf(redaction: Redaction, seenAtMs: number): RedactedEvent {
   return { ...bare(redaction), removedAtMs: redaction.atMs, seenAtMs };
 }
@@ -167,8 +167,8 @@ function withRedaction(known: RedactedEvent[], found: RedactedEvent): RedactedEv
 }
 
 /**
- * A replacement may be personal data too, which the ledger must not keep after the removal of its stream. The redaction
- * itself is still needed, because `restore --customer` undoes removals.
+ * A replacement may be personal data too, which the removal log must not keep after the removal of its stream. The
+ * redaction itself is still needed, because `restore --customer` undoes removals.
  */
 function blankIfRemoved(redaction: RedactedEvent, customer: RemovedCustomer): RedactedEvent {
   if (!takesEvent(customer, redaction.aggregateType, redaction.revision)) return redaction;

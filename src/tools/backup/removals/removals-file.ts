@@ -18,7 +18,7 @@ import { fileError } from '../../input/text-file.js';
 import { beforeNextAttempt } from '../pause.js';
 import { parseSuppressionLine, suppressionLines, suppressionsInLines } from './listed-suppressions.js';
 import { LINE_BYTES_MAX, type RemovedCustomers } from './removal.js';
-import type { Scratch } from './scratch.js';
+import type { SpillStore } from './scratch.js';
 
 /** A partition may be split or lose its node meanwhile. */
 const ATTEMPTS_MAX = 5;
@@ -118,13 +118,13 @@ export interface RemovalsFile {
 }
 
 /** @throws INVALID_ARGUMENT if the file is empty, truncated, changed, or not a list of removals */
-export async function openRemovalsFile(path: string, scratch: Scratch): Promise<RemovalsFile> {
+export async function openRemovalsFile(path: string, spill: SpillStore): Promise<RemovalsFile> {
   const check = new ListCheck(path);
   const checked = async function* () {
     for await (const lines of new LineReader(createReadStream(path), LINE_BYTES_MAX))
       yield* lines.flatMap((line) => check.add(line) ?? []);
   };
-  const lines = await scratch.keep(checked()).catch((thrown: unknown) => {
+  const lines = await spill.keep(checked()).catch((thrown: unknown) => {
     throw fileError(path, thrown);
   });
   return {

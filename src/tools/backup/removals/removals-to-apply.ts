@@ -13,7 +13,7 @@ import { faultOf } from '../repository/check-chain.js';
 import { Lineage } from '../repository/lineage.js';
 import { momentOf, repositoryOf } from '../repository/repository.js';
 import { affectedCustomers } from './affected-customers.js';
-import { Ledgers } from './ledgers.js';
+import { RemovalLogs } from './ledgers.js';
 import {
   countOf,
   HashLookup,
@@ -28,7 +28,7 @@ import {
 } from './removal.js';
 import { indexRemovals } from './removal-index.js';
 import { openRemovalsFile, type RemovalsFile } from './removals-file.js';
-import { type Kept, Scratch, withScratch } from './scratch.js';
+import { type Kept, SpillStore, withSpillStore } from './scratch.js';
 import { onlySuppressions, suppressesAnybody } from './suppressions.js';
 import { removalsInChain } from './tombstones.js';
 
@@ -61,23 +61,23 @@ export interface RemovalsToApply {
 
 interface Context {
   readonly chain: readonly Backup[];
-  readonly scratch: Scratch;
+  readonly spill: SpillStore;
   readonly signal: AbortSignal;
   readonly lines: string[];
 }
 
 /**
- * Returns what a restore must leave out: the removals of the ledger, of newer backups that the ledger lacks, and of
- * `--removals`. Nothing is written to the repository.
- * @throws STORAGE_DAMAGED for a damaged ledger, INVALID_ARGUMENT for a file that cannot be trusted
+ * Returns what a restore must leave out: the removals of the removal log, of newer backups that the removal log lacks,
+ * and of `--removals`. Nothing is written to the repository.
+ * @throws STORAGE_DAMAGED for a damaged removal log, INVALID_ARGUMENT for a file that cannot be trusted
  */
 export async function removalsToApply(request: RemovalsRequest): Promise<RemovalsToApply> {
-  const scratch = new Scratch();
+  const spill = new SpillStore();
   try {
-    const context = { chain: request.chain, scratch, signal: request.signal, lines: [] };
-    return { ...(await gather(request, context)), lines: context.lines, close: () => scratch.close() };
+    const context = { chain: request.chain, spill, signal: request.signal, lines: [] };
+    return { ...(await gather(request, context)), lines: context.lines, close: () => spill.close() };
   } catch (thrown) {
-    await scratch.close();
+    await spill.close();
     throw thrown;
   }
 }
@@ -86,24 +86,24 @@ async function gather(
   { file: path, ignoreLedger = false, isStreamed = false, hasUntil = false }: RemovalsRequest,
   context: Context,
 ): Promise<Pick<RemovalsToApply, 'read' | 'isRemoved' | 'digest' | 'suppressions'>> {
-  const { chain, scratch, signal, lines } = context;
-  const file = path === undefined ? undefined : await openRemovalsFile(path, scratch);
+  const { chain, spill, signal, lines } = context;
+  const file = path === undefined ? undefined : await openRemovalsFile(path, spill);
   if (file !== undefined) checkCluster(path!, file, chain.at(-1)!);
-  const listed = await scratch.keep(file === undefined ? [] : removedCustomersOf(file.read(), 0));
-  const none = await scratch.keep<RemovedCustomer>([]);
+  const listed = await spill.keep(file === undefined ? [] : removedCustomersOf(file.read(), 0));
+  const none = await spill.keep<RemovedCustomer>([]);
   const recorded = isStreamed ? none : await recordedFor(context, ignoreLedger);
-  const later = await scratch.keep(newerThan(chain.at(-1)!, recorded));
-  const ofChain = hasUntil ? await removalsInChain(chain, scratch, signal) : undefined;
+  const later = await spill.keep(newerThan(chain.at(-1)!, recorded));
+  const ofChain = hasUntil ? await removalsInChain(chain, spill, signal) : undefined;
   const ofRepository = onlySuppressions(union(ofChain ?? none, ignoreLedger ? none : recorded));
-  const wanted = await scratch.keep(union(ofRepository, file?.suppressions() ?? none));
+  const wanted = await spill.keep(union(ofRepository, file?.suppressions() ?? none));
   const suppressions = (await suppressesAnybody(wanted)) ? wanted : undefined;
   if (ignoreLedger)
-    lines.push(await broughtBackText(chain, await scratch.keep(without(later, listed)), signal));
+    lines.push(await broughtBackText(chain, await spill.keep(without(later, listed)), signal));
   const applied = ignoreLedger ? none : later;
   if (file === undefined && applied.isEmpty)
     return { read: undefined, isRemoved: () => false, digest: null, suppressions };
 
-  const known = ofChain ?? (await removalsInChain(chain, scratch, signal));
+  const known = ofChain ?? (await removalsInChain(chain, spill, signal));
   if (file !== undefined && file.clusterId === undefined)
     lines.push(await checkUnmarked(path!, listed, known));
   else if (file?.hasSuppressions === false)
@@ -123,7 +123,7 @@ async function gather(
   return {
     read: () =>
       file === undefined ? historiesOfRemoved(applied) : byHash(file.read(), historiesOfRemoved(applied)),
-    isRemoved: await indexRemovals(without(union(applied, listed), known), scratch),
+    isRemoved: await indexRemovals(without(union(applied, listed), known), spill),
     digest: digest.digest('hex'),
     suppressions,
   };
@@ -141,12 +141,12 @@ export async function removalNote(
   const digest = customerDigest(customerId);
   const ownOf = async (customers: RemovedCustomers) =>
     (await new HashLookup(customers).at(customerHash('', customerId))).find((one) => one.digest === digest);
-  const found = await withScratch(async (scratch) => {
-    const later = await removalsAfter({ chain, scratch, signal, lines: [] });
+  const found = await withSpillStore(async (spill) => {
+    const later = await removalsAfter({ chain, spill, signal, lines: [] });
     const own = await ownOf(later);
     if (own === undefined || own.streams.length + own.values.length === 0) return undefined;
     // Only a scrub puts a later removal into a backup.
-    const left = await ownOf(without(later, await removalsInChain(chain, scratch, signal)));
+    const left = await ownOf(without(later, await removalsInChain(chain, spill, signal)));
     return { ...own, isScrubbed: left === undefined || left.streams.length + left.values.length === 0 };
   });
   if (found === undefined) return undefined;
@@ -170,8 +170,8 @@ export function laterRedactions(
   customerId: string,
   signal: AbortSignal,
 ): Promise<readonly Redaction[]> {
-  return withScratch(async (scratch) => {
-    const later = new HashLookup(await removalsAfter({ chain, scratch, signal, lines: [] }));
+  return withSpillStore(async (spill) => {
+    const later = new HashLookup(await removalsAfter({ chain, spill, signal, lines: [] }));
     const own = (await later.at(customerHash('', customerId))).find(
       ({ digest }) => digest === customerDigest(customerId),
     );
@@ -180,24 +180,24 @@ export function laterRedactions(
 }
 
 async function removalsAfter(context: Context): Promise<Kept<RemovedCustomer>> {
-  return await context.scratch.keep(newerThan(context.chain.at(-1)!, await recordedFor(context, true)));
+  return await context.spill.keep(newerThan(context.chain.at(-1)!, await recordedFor(context, true)));
 }
 
 /**
  * Returns what the repository has recorded for the backup's cluster and its successors.
- * @param isForInformation a damaged ledger is then reported, and not refused
+ * @param isForInformation a damaged removal log is then reported, and not refused
  */
 async function recordedFor(context: Context, isForInformation: boolean): Promise<Kept<RemovedCustomer>> {
-  const { chain, scratch, signal, lines } = context;
+  const { chain, spill, signal, lines } = context;
   const backup = chain.at(-1)!;
   const { clusterId } = backup.manifest;
   const repository = parentOf(backup.directory);
   const backups = await backupsBeside(backup, lines);
-  if (backups === undefined) return await scratch.keep([]);
-  const ledgers = new Ledgers({
+  if (backups === undefined) return await spill.keep([]);
+  const removalLogs = new RemovalLogs({
     repository,
     backups,
-    scratch,
+    spill,
     signal,
     onWarning: (message) => lines.push(message),
   });
@@ -205,16 +205,16 @@ async function recordedFor(context: Context, isForInformation: boolean): Promise
     if (!isForInformation) throw thrown;
     lines.push(`Not counted: ${faultOf(thrown)}.`);
   };
-  const stored = (await ledgers.read(clusterId).catch(tolerated)) ?? (await ledgers.empty(clusterId));
-  const newer = ledgers
+  const stored = (await removalLogs.read(clusterId).catch(tolerated)) ?? (await removalLogs.empty(clusterId));
+  const newer = removalLogs
     .backupsOf(clusterId)
     .filter((one) => momentOf(one) > momentOf(backup) && !stored.backupIds.includes(one.manifest.id));
   // The chain comes first, so that a removal that it knows does not count as a later one.
-  const ledger = await ledgers.completed(stored, newer.length === 0 ? [] : [...chain, ...newer]);
+  const removalLog = await removalLogs.completed(stored, newer.length === 0 ? [] : [...chain, ...newer]);
   const lineage = await Lineage.read({ location: repository, backups }, (message) => lines.push(message));
   const successorIds = lineage.successorsOf(clusterId);
-  const all = (await ledgers.reaching(ledger, successorIds).catch(tolerated)) ?? ledger.customers;
-  if (!isForInformation && successorIds.length > 0 && (await countOf(without(all, ledger.customers))) > 0)
+  const all = (await removalLogs.reaching(removalLog, successorIds).catch(tolerated)) ?? removalLog.customers;
+  if (!isForInformation && successorIds.length > 0 && (await countOf(without(all, removalLog.customers))) > 0)
     lines.push(...successorIds.map((id) => successorText(id, lineage.owns(id, clusterId))));
   return all;
 }

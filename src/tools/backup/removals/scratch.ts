@@ -19,7 +19,7 @@ const PAGE_LENGTH = 64 * 1024;
 type Page = Buffer | { offset: number; sizeBytes: number };
 
 /** Keeps the intermediate results of a command. Its temporary file has no name, so a killed process leaves nothing. */
-export class Scratch {
+export class SpillStore {
   #freeBytes: number;
   #file: Promise<FileHandle> | undefined;
   #fileBytes = 0;
@@ -85,12 +85,12 @@ export class Scratch {
   }
 }
 
-export async function withScratch<Result>(work: (scratch: Scratch) => Promise<Result>): Promise<Result> {
-  const scratch = new Scratch();
+export async function withSpillStore<Result>(work: (spill: SpillStore) => Promise<Result>): Promise<Result> {
+  const spill = new SpillStore();
   try {
-    return await work(scratch);
+    return await work(spill);
   } finally {
-    await scratch.close();
+    await spill.close();
   }
 }
 

@@ -27,8 +27,8 @@ export function suppressionOfRow(row: BackupRow): Suppression | undefined {
 }
 
 /**
- * Returns what the ledger and the list of removals keep of these events. Those of the block list are left out, because they
- * have the identifier itself.
+ * Returns what the removal log and the list of removals keep of these events. Those of the block list are left out,
+ * because they have the identifier itself.
  */
 export function suppressionOfEvents(
   customerId: string,

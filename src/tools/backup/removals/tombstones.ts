@@ -16,7 +16,7 @@ import {
   union,
   withRemovals,
 } from './removal.js';
-import type { Kept, Scratch } from './scratch.js';
+import type { Kept, SpillStore } from './scratch.js';
 import { suppressionOfRow } from './suppressions.js';
 
 /** The removals and suppressions that a backup's own files have. @throws STORAGE_DAMAGED, INVALID_ARGUMENT */
@@ -54,13 +54,13 @@ async function* removalsInRows(
 /** The removals that the backups of a chain have. */
 export async function removalsInChain(
   chain: readonly Backup[],
-  scratch: Scratch,
+  spill: SpillStore,
   signal: AbortSignal,
 ): Promise<RemovedCustomers> {
-  let all: Kept<RemovedCustomer> = await scratch.keep([]);
+  let all: Kept<RemovedCustomer> = await spill.keep([]);
   for (const backup of chain) {
     const before = all;
-    all = await scratch.keep(union(before, removalsIn(backup, signal)));
+    all = await spill.keep(union(before, removalsIn(backup, signal)));
     before.drop();
   }
   return all;

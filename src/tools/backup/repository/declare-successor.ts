@@ -10,7 +10,7 @@ const ID_LENGTH_MIN = 8;
  * Records that a cluster has replaced another one. The caller holds the lock of the repository.
  * @param name the id of the replaced cluster, or its beginning
  * @returns the id of the replaced cluster, or undefined if the succession was declared before
- * @throws INVALID_ARGUMENT for an unknown cluster, or if another cluster claims its backups
+ * @throws INVALID_ARGUMENT for an unknown cluster, or if another cluster owns its backups
  */
 export async function declareSuccessor(
   repository: Repository,
@@ -28,7 +28,7 @@ export async function declareSuccessor(
     );
   const clusterId = matches[0]!;
   if (lineage.owns(successorId, clusterId)) return undefined;
-  const claimed = (rivalId: string, explanation: string) =>
+  const contested = (rivalId: string, explanation: string) =>
     new RingfoldError(
       'INVALID_ARGUMENT',
       `two clusters claim the backups of cluster ${clusterId} in ${location}: ${explanation}`,
@@ -36,14 +36,14 @@ export async function declareSuccessor(
     );
   const rivalId = lineage.declaredSuccessorsOf(clusterId).at(-1);
   if (rivalId !== undefined)
-    throw claimed(
+    throw contested(
       rivalId,
       `its successor is ${rivalId}. Leave out --successor-of, or name that cluster if this one has replaced it too`,
     );
   // Refuse a second declaration. Otherwise a forgotten option in a cron job would keep taking over a running cluster's
   // backups.
   if ((await readSuccession(location, clusterId)) !== undefined)
-    throw claimed(
+    throw contested(
       clusterId,
       'it has made a backup since its successor was declared. Leave out --successor-of, or stop that cluster for ' +
         `good and delete ${successionFile(location, clusterId)}`,

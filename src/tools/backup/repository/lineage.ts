@@ -1,10 +1,10 @@
 import { list } from '../files/files.js';
-import { clusterOfLedger, type LedgerHeader, readLedgerHeader } from '../removals/ledger-file.js';
+import { clusterOfRemovalLog, type RemovalLogHeader, readRemovalLogHeader } from '../removals/ledger-file.js';
 import { faultOf } from './check-chain.js';
 import { momentOf, type Repository } from './repository.js';
 import { clusterOfSuccession, readSuccession, type Succession } from './succession-file.js';
 
-type Cluster = Pick<LedgerHeader, 'origins' | 'backedUpAtMs'>;
+type Cluster = Pick<RemovalLogHeader, 'origins' | 'backedUpAtMs'>;
 
 /** Which clusters of a repository were restored from which, and which have replaced which. See ADR 50. */
 export class Lineage {
@@ -89,8 +89,8 @@ export class Lineage {
   }
 
   async #readFile(location: string, name: string): Promise<void> {
-    const clusterId = clusterOfLedger(name);
-    if (clusterId !== undefined) this.#add(clusterId, await readLedgerHeader(location, clusterId));
+    const clusterId = clusterOfRemovalLog(name);
+    if (clusterId !== undefined) this.#add(clusterId, await readRemovalLogHeader(location, clusterId));
     const replacedId = clusterOfSuccession(name);
     if (replacedId === undefined) return;
     const succession = await readSuccession(location, replacedId);

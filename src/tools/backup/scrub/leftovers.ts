@@ -4,7 +4,7 @@ import { deleteDrafts, deleteEmptyDirectory, deleteFile, join, list, openFile } 
 import { isLockFile, type Lock } from '../files/lock.js';
 import { type Backup, isPartFile, MANIFEST_FILE } from '../format/manifest.js';
 import { HEADER_BYTES } from '../format/records.js';
-import { clusterOfLedger } from '../removals/ledger-file.js';
+import { clusterOfRemovalLog } from '../removals/ledger-file.js';
 import { checkFiles } from '../repository/check-chain.js';
 import { readBackup } from '../repository/repository.js';
 
@@ -43,7 +43,7 @@ export async function deleteUnfinished(
 export async function streamedBackupsIn(repository: string): Promise<string[]> {
   const found: string[] = [];
   for (const { kind, name } of await list(repository)) {
-    if (kind !== 'file' || isLockFile(name) || clusterOfLedger(name) !== undefined) continue;
+    if (kind !== 'file' || isLockFile(name) || clusterOfRemovalLog(name) !== undefined) continue;
     const file = join(repository, name);
     if (await beginsLikeBackup(file).catch(() => false)) found.push(file);
   }

@@ -55,12 +55,12 @@ function leftText(
   { clusterId, backups, removedBy, successorId }: ScrubReport['left'][number],
 ): string {
   const which = `${counted(backups, 'backup')} of cluster ${clusterId}`;
-  const fact =
+  const finding =
     removedBy.length === 0
       ? `--scrub-after has skipped ${which}`
       : `What cluster ${removedBy.join(' or ')} has removed was left in ${which}`;
-  if (successorId !== undefined) return `${fact}, because they belong to its successor ${successorId}.`;
-  return `${fact}. ${successionAdvice(repository, clusterId)}.`;
+  if (successorId !== undefined) return `${finding}, because they belong to its successor ${successorId}.`;
+  return `${finding}. ${successionAdvice(repository, clusterId)}.`;
 }
 
 function erasedText({ customers, events, values }: Erased): string {
@@ -93,9 +93,9 @@ function summaryLines(
 }
 
 function versionsText(isCertain: true | undefined): string {
-  const fact = isCertain
+  const finding = isCertain
     ? 'Warning: the bucket keeps old versions of objects, and these still hold the erased data.'
     : 'The store does not say whether the bucket keeps old versions of objects, which would still hold the erased data. ' +
       'Asking needs s3:GetBucketVersioning.';
-  return `${fact} Let a lifecycle rule expire noncurrent versions.`;
+  return `${finding} Let a lifecycle rule expire noncurrent versions.`;
 }

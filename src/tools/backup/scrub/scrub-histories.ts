@@ -17,14 +17,14 @@ import {
   takesEvent,
 } from '../removals/removal.js';
 import { appendsOf } from '../removals/removed-appends.js';
-import type { Scratch } from '../removals/scratch.js';
+import type { SpillStore } from '../removals/scratch.js';
 import { historiesIn } from '../removals/tombstones.js';
 import type { BackupChanges, PartChange } from './rewrite-backup.js';
 
 export async function historyChanges(
   backup: Backup,
   due: RemovedCustomers,
-  scratch: Scratch,
+  spill: SpillStore,
   signal: AbortSignal,
 ): Promise<BackupChanges> {
   const lookup = new HashLookup(due);
@@ -32,7 +32,7 @@ export async function historyChanges(
   let customers = 0;
   for (const part of backup.manifest.parts) {
     if ((await lookup.firstFrom(part.start)) >= part.end) continue;
-    const affected = await scratch.keep(
+    const affected = await spill.keep(
       affectedInHistories(historiesIn(backup, part, signal), lookup, isAffected),
     );
     if (affected.isEmpty) continue;

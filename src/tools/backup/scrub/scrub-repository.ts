@@ -14,7 +14,7 @@ import { absolute, kindOf, list, nameOf, parentOf, resolve } from '../files/file
 import { type Lock, withLock } from '../files/lock.js';
 import { type Backup, HISTORY_FORMAT, isPartFile, manifestText } from '../format/manifest.js';
 import { damaged } from '../format/records.js';
-import { Ledgers } from '../removals/ledgers.js';
+import { RemovalLogs } from '../removals/ledgers.js';
 import {
   allRemovalsOf,
   countOf,
@@ -27,7 +27,7 @@ import {
   takesEvent,
   without,
 } from '../removals/removal.js';
-import { type Kept, type Scratch, withScratch } from '../removals/scratch.js';
+import { type Kept, type SpillStore, withSpillStore } from '../removals/scratch.js';
 import { faultOf } from '../repository/check-chain.js';
 import { Lineage } from '../repository/lineage.js';
 import {
@@ -91,7 +91,7 @@ export async function scrubRepository(options: ScrubOptions): Promise<ScrubRepor
   const single = await readBackup(location);
   const directory = single === undefined ? location : parentOf(location);
   return await withLock({ directory, kind: 'repository', command: COMMAND, signal, onWait }, (lock) =>
-    withScratch((scratch) => new Scrub(options, directory, lock, scratch).run(single)),
+    withSpillStore((spill) => new Scrub(options, directory, lock, spill).run(single)),
   );
 }
 
@@ -107,7 +107,7 @@ class Scrub {
   readonly #options: ScrubOptions;
   readonly #repository: string;
   readonly #lock: Lock;
-  readonly #scratch: Scratch;
+  readonly #spill: SpillStore;
   readonly #report: Omit<ScrubReport, 'repository'> = {
     backups: 0,
     deleted: [],
@@ -116,11 +116,11 @@ class Scrub {
     notDue: { customers: 0, oldestAtMs: undefined },
   };
 
-  constructor(options: ScrubOptions, repository: string, lock: Lock, scratch: Scratch) {
+  constructor(options: ScrubOptions, repository: string, lock: Lock, spill: SpillStore) {
     this.#options = options;
     this.#repository = repository;
     this.#lock = lock;
-    this.#scratch = scratch;
+    this.#spill = spill;
   }
 
   async run(single: Backup | undefined): Promise<ScrubReport> {
@@ -136,17 +136,17 @@ class Scrub {
 
     const chains = new Chains(found);
     const wanted = backups.filter((backup) => single === undefined || chains.areRelated(backup, single));
-    const ledgers = new Ledgers({ repository, backups, scratch: this.#scratch, signal, onWarning });
+    const removalLogs = new RemovalLogs({ repository, backups, spill: this.#spill, signal, onWarning });
     const lineage = await Lineage.read(found, onWarning);
     for (const clusterId of new Set(wanted.map(({ manifest }) => manifest.clusterId))) {
       const own = wanted.filter(({ manifest }) => manifest.clusterId === clusterId);
       const successorIds = lineage.declaredSuccessorsOf(clusterId);
       const mayRewrite = this.#mayRewrite(lineage, clusterId, backups);
-      if (mayRewrite) await this.#scrubCluster(ledgers, successorIds, chains, own, single !== undefined);
+      if (mayRewrite) await this.#scrubCluster(removalLogs, successorIds, chains, own, single !== undefined);
       const copyIds = lineage.copiesOf(clusterId).filter((id) => !successorIds.includes(id));
       // A round whose cluster owns these backups has no use for the removals of test copies.
       const isOwnRound = mayRewrite && this.#options.round?.clusterId !== undefined;
-      const removedBy = isOwnRound ? [] : await this.#removersAmong(copyIds, ledgers, clusterId);
+      const removedBy = isOwnRound ? [] : await this.#removersAmong(copyIds, removalLogs, clusterId);
       const successorId = successorIds.at(-1);
       if (!mayRewrite || removedBy.length > 0)
         report.left.push({ clusterId, backups: own.length, removedBy, ...(successorId && { successorId }) });
@@ -163,12 +163,16 @@ class Scrub {
   }
 
   /** Returns the copies of a cluster that have due removals of their own. */
-  async #removersAmong(copyIds: readonly string[], ledgers: Ledgers, clusterId: string): Promise<string[]> {
+  async #removersAmong(
+    copyIds: readonly string[],
+    removalLogs: RemovalLogs,
+    clusterId: string,
+  ): Promise<string[]> {
     const removerIds: string[] = [];
     for (const copyId of copyIds) {
       try {
-        const { customers: known } = await ledgers.read(clusterId);
-        const due = select(ledgers.handedBack(copyId, clusterId), (removal) => this.#isDue(removal));
+        const { customers: known } = await removalLogs.read(clusterId);
+        const due = select(removalLogs.handedBack(copyId, clusterId), (removal) => this.#isDue(removal));
         if ((await countOf(without(due, known))) > 0) removerIds.push(copyId);
         known.drop();
       } catch (thrown) {
@@ -194,20 +198,20 @@ class Scrub {
 
   /** @param backups the oldest first @param isPartial the cluster may have others */
   async #scrubCluster(
-    ledgers: Ledgers,
+    removalLogs: RemovalLogs,
     successorIds: readonly string[],
     chains: Chains,
     backups: readonly Backup[],
     isPartial: boolean,
   ) {
     const { clusterId } = backups[0]!.manifest;
-    // The ledger is written first: a rewritten backup no longer shows when a removal was first seen.
-    const ledger = await ledgers.update(clusterId);
-    const removals = await ledgers.reaching(ledger, successorIds);
-    const due = await this.#dueOf(withoutMootRedactions(removals, ledger.customers));
+    // The removal log is written first: a rewritten backup no longer shows when a removal was first seen.
+    const removalLog = await removalLogs.update(clusterId);
+    const removals = await removalLogs.reaching(removalLog, successorIds);
+    const due = await this.#dueOf(withoutMootRedactions(removals, removalLog.customers));
     await this.#countNotDue(removals, backups[0]!);
-    const rows = new RowChanges(due.customers, this.#scratch, this.#options.signal);
-    const scrubbed = new Set(isPartial ? ledger.scrubbed : []);
+    const rows = new RowChanges(due.customers, this.#spill, this.#options.signal);
+    const scrubbed = new Set(isPartial ? removalLog.scrubbed : []);
     /** By the id of a backup: a backup that continues it, and could not be scrubbed. */
     const blocked = new Map<string, string>();
     for (const backup of chains.inScrubOrder(backups)) {
@@ -216,7 +220,7 @@ class Scrub {
         if (await hasLeftovers(backup))
           await this.#withWriteLock(directory, (lock) => deleteLeftovers(directory, lock));
         if (!manifest.parts.some(({ takenAt }) => Date.parse(takenAt) < due.lastSeenAtMs)) continue;
-        const isDone = ledger.scrubbed.includes(fingerprintOf(backup, due));
+        const isDone = removalLog.scrubbed.includes(fingerprintOf(backup, due));
         if (!isDone && blocked.has(manifest.id)) throw blockedBy(blocked.get(manifest.id)!);
         scrubbed.add(
           fingerprintOf(isDone ? backup : await this.#scrubBackup(backup, chains, due, rows), due),
@@ -236,14 +240,14 @@ class Scrub {
     }
     const { failures } = this.#report;
     for (const { directory, manifest } of backups)
-      if (!ledger.backupIds.includes(manifest.id) && !failures.some((one) => one.directory === directory))
+      if (!removalLog.backupIds.includes(manifest.id) && !failures.some((one) => one.directory === directory))
         failures.push({
           directory,
           error: damaged(directory, 'cannot be read, so its removals are unknown'),
         });
     await this.#warnOfBasesElsewhere(backups, chains, due);
-    if (scrubbed.size !== ledger.scrubbed.length || ledger.scrubbed.some((one) => !scrubbed.has(one)))
-      await ledgers.update(clusterId, [...scrubbed]);
+    if (scrubbed.size !== removalLog.scrubbed.length || removalLog.scrubbed.some((one) => !scrubbed.has(one)))
+      await removalLogs.update(clusterId, [...scrubbed]);
   }
 
   /** Returns the backup as it is afterwards. */
@@ -251,11 +255,11 @@ class Scrub {
     const { signal, onRewritten } = this.#options;
     // Through a symbolic link, this scrub may have rewritten the backup already.
     const backup = await openBackup(directory);
-    return await withScratch(async (scratch) => {
+    return await withSpillStore(async (spill) => {
       const changes =
         backup.manifest.format === HISTORY_FORMAT
-          ? await historyChanges(backup, newerThan(backup, due.customers), scratch, signal)
-          : await rows.of(await chains.open(backup), scratch);
+          ? await historyChanges(backup, newerThan(backup, due.customers), spill, signal)
+          : await rows.of(await chains.open(backup), spill);
       if (changes.parts.size === 0) return backup;
       const { rewritten, erased } = await this.#withWriteLock(backup.directory, (lock) =>
         rewriteBackup(backup, changes, { signal, lock, repositoryLock: this.#lock }),
@@ -266,7 +270,7 @@ class Scrub {
   }
 
   async #dueOf(removals: RemovedCustomers): Promise<Due> {
-    const customers = await this.#scratch.keep(select(removals, (removal) => this.#isDue(removal)));
+    const customers = await this.#spill.keep(select(removals, (removal) => this.#isDue(removal)));
     const checksum = createHash('sha256');
     let lastSeenAtMs = 0;
     for await (const customer of customers) {

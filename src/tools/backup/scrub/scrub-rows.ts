@@ -33,7 +33,7 @@ import {
   without,
 } from '../removals/removal.js';
 import { indexRemovals } from '../removals/removal-index.js';
-import type { Kept, Scratch } from '../removals/scratch.js';
+import type { Kept, SpillStore } from '../removals/scratch.js';
 import { checkNotStopped, removalsOfRow } from '../removals/tombstones.js';
 import { countRow } from '../verify/verify-backup.js';
 import type { BackupChanges, PartChange } from './rewrite-backup.js';
@@ -43,29 +43,29 @@ type Pages = AsyncIterable<readonly BackupRow[]>;
 /** Finds the changes for the backups of one cluster. It reads each backup once, however many others continue it. */
 export class RowChanges {
   readonly #due: RemovedCustomers;
-  readonly #scratch: Scratch;
+  readonly #spill: SpillStore;
   readonly #signal: AbortSignal;
   /** By directory: the rows with the hash of a customer whose removal is due. */
   readonly #extracts = new Map<string, Kept<Buffer>>();
 
-  constructor(due: RemovedCustomers, scratch: Scratch, signal: AbortSignal) {
+  constructor(due: RemovedCustomers, spill: SpillStore, signal: AbortSignal) {
     this.#due = due;
-    this.#scratch = scratch;
+    this.#spill = spill;
     this.#signal = signal;
   }
 
-  /** @param chain ends with the backup that is to change @param scratch for the result */
-  async of(chain: readonly Backup[], scratch: Scratch): Promise<BackupChanges> {
+  /** @param chain ends with the backup that is to change @param spill holds the result */
+  async of(chain: readonly Backup[], spill: SpillStore): Promise<BackupChanges> {
     const backup = chain.at(-1)!;
     const rowsOf = (one: Backup) => this.#extractOf(one);
     const merged = (removed?: RemovedCustomers) =>
       mergedRows({ chain, rowsOf, removals: removed && historiesOfRemoved(removed) });
-    const due = await scratch.keep(without(newerThan(backup, this.#due), removalsOf(merged(), backup)));
-    let affected = await scratch.keep<RemovedCustomer>([]);
-    for (const one of chain) affected = await scratch.keep(union(affected, affectedInRows(rowsOf(one), due)));
+    const due = await spill.keep(without(newerThan(backup, this.#due), removalsOf(merged(), backup)));
+    let affected = await spill.keep<RemovedCustomer>([]);
+    for (const one of chain) affected = await spill.keep(union(affected, affectedInRows(rowsOf(one), due)));
     const [before, after] = [await digestsOf(merged(), backup), await digestsOf(merged(affected), backup)];
-    const heads = new HashRowCursor(unpacked(await scratch.keepBytes(headsOf(merged(affected), affected))));
-    const isRemoved = await indexRemovals(due, scratch);
+    const heads = new HashRowCursor(unpacked(await spill.keepBytes(headsOf(merged(affected), affected))));
+    const isRemoved = await indexRemovals(due, spill);
 
     const lookup = new HashLookup(affected);
     const parts = new Map<BackupPart, PartChange>();
@@ -92,7 +92,7 @@ export class RowChanges {
 
   async *#extractOf(backup: Backup): Pages {
     const extract =
-      this.#extracts.get(backup.directory) ?? (await this.#scratch.keepBytes(this.#extract(backup)));
+      this.#extracts.get(backup.directory) ?? (await this.#spill.keepBytes(this.#extract(backup)));
     this.#extracts.set(backup.directory, extract);
     yield* unpacked(extract);
   }

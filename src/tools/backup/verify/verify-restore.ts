@@ -24,7 +24,7 @@ import { checkDigests } from './verify-backup.js';
 const SPLIT_POLL_MS = 20;
 
 /** An empty node, founded with as many partitions as the backup's cluster was. */
-export interface ScratchNode {
+export interface TemporaryNode {
   readonly client: Client;
   readonly admin: AdminClient;
   /** Deleted with the node. */
@@ -32,14 +32,15 @@ export interface ScratchNode {
 }
 
 /**
- * Restores a chain into a scratch node, and compares what the node has stored with the digests of the backup. The node has
- * the backup's ranges, so it needs no model to merge totals. It is never opened, so no timer, expiry or consumer changes it.
+ * Restores a chain into a temporary node, and compares what the node has stored with the digests of the backup. The
+ * node has the backup's ranges, so it needs no model to merge totals. It is never opened, so no timer, expiry or
+ * consumer changes it.
  *
  * @throws STORAGE_DAMAGED
  */
 export async function verifyRestore(
   session: Session,
-  node: ScratchNode,
+  node: TemporaryNode,
   chain: readonly Backup[],
 ): Promise<void> {
   const { callOptions, stopped } = session;
@@ -67,7 +68,7 @@ export async function verifyRestore(
 }
 
 async function restoreFormat1(
-  { client, directory }: ScratchNode,
+  { client, directory }: TemporaryNode,
   chain: readonly Backup[],
   callOptions: CallOptions,
   onProgress: (share: number, events: number) => void,

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { CheckedStorage } from '../../../../src/adapters/checked-storage.js';
 import { RingfoldError } from '../../../../src/core/errors.js';
-import { type BatchMember, GroupCommit } from '../../../../src/engines/raft/commit/group-commit.js';
+import { type BatchSource, GroupCommit } from '../../../../src/engines/raft/commit/group-commit.js';
 import { SlotKeys } from '../../../../src/partition/rows/keys.js';
 import type { RowBatch, Storage } from '../../../../src/ports/storage.js';
 import { CrashStore } from '../../../support/crash-store.js';
@@ -41,7 +41,7 @@ async function reopen(): Promise<void> {
 }
 
 /** Has so many rows to write, one in each batch. */
-class Writer implements BatchMember {
+class Writer implements BatchSource {
   readonly name: number;
   left: number;
 

@@ -41,7 +41,7 @@ const place = (index: number, term: number, sizeBytesMax = 10_000) =>
   proposals.place({ index, term }, sizeBytesMax).map(({ value }) => value);
 
 function commit(index: number, term: number): void {
-  if (proposals.claim({ index, term })) proposals.answer(`at ${index}`);
+  if (proposals.takeCommitted({ index, term })) proposals.answer(`at ${index}`);
 }
 
 describe('a mailbox', () => {
@@ -99,7 +99,7 @@ describe('proposals in the log', () => {
     place(1, 1);
     for (let index = 1; index <= WAITING_MAX; index++) commit(index, 1);
     expect(await Promise.all(runs)).toEqual(runs.map((_, at) => [`at ${at + 1}`]));
-    expect(proposals.claim({ index: WAITING_MAX + 1, term: 1 })).toBe(false);
+    expect(proposals.takeCommitted({ index: WAITING_MAX + 1, term: 1 })).toBe(false);
   });
 
   it('keep the outcomes of the beginning of their run when another node takes over', async () => {
@@ -109,16 +109,16 @@ describe('proposals in the log', () => {
     proposals.rejectWaiting(new RingfoldError('NOT_OWNER', 'elsewhere'));
     proposals.rejectAll(new RingfoldError('UNAVAILABLE', 'fate unknown'));
     expect(await codesOf(results)).toEqual(['at 1', 'UNAVAILABLE', 'NOT_OWNER']);
-    expect(proposals.claim({ index: 2, term: 1 })).toBe(false);
+    expect(proposals.takeCommitted({ index: 2, term: 1 })).toBe(false);
   });
 
   it('lose a held outcome when its batch fails', async () => {
     const results = add(['durable', 'lost']);
     place(1, 1);
-    proposals.claim({ index: 1, term: 1 });
+    proposals.takeCommitted({ index: 1, term: 1 });
     proposals.hold('first');
     confirmSpans(proposals.takeHeld());
-    proposals.claim({ index: 2, term: 1 });
+    proposals.takeCommitted({ index: 2, term: 1 });
     proposals.hold('second');
     rejectSpans(proposals.takeHeld(), new RingfoldError('STORAGE_FULL', 'no room'));
     expect(await codesOf(results)).toEqual(['first', 'STORAGE_FULL']);
