@@ -3,10 +3,21 @@ import { open } from 'node:fs/promises';
 
 /** Entries that file systems, storage appliances and file managers create by themselves, and git's placeholders. */
 const SYSTEM_ENTRIES = new Set([
-  ...['lost+found', '.zfs', '.snapshot', '.snapshots'],
-  ...['.DS_Store', '.fseventsd', '.Spotlight-V100', '.Trashes', '.TemporaryItems'],
-  ...['System Volume Information', '$RECYCLE.BIN', 'desktop.ini', 'Thumbs.db'],
-  ...['.gitkeep', '.keep'],
+  'lost+found',
+  '.zfs',
+  '.snapshot',
+  '.snapshots',
+  '.DS_Store',
+  '.fseventsd',
+  '.Spotlight-V100',
+  '.Trashes',
+  '.TemporaryItems',
+  'System Volume Information',
+  '$RECYCLE.BIN',
+  'desktop.ini',
+  'Thumbs.db',
+  '.gitkeep',
+  '.keep',
 ]);
 
 /** Whether a directory with this entry still counts as empty. Every new ext4 volume has `lost+found`. */

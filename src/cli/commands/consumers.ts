@@ -158,13 +158,12 @@ const FAILED_COLUMNS: readonly Column[] = [
 
 function failedCells({ name, events }: ConsumerStatus): string[][] {
   return events.map(({ customerId, aggregate, revision, timer, attempts, retryAt, isParked, message }) => [
-    ...[name, printable(customerId)],
+    name,
+    printable(customerId),
     timer === undefined ? `${aggregate}@${revision}` : `timer ${printable(timer)}`,
-    ...[
-      String(attempts),
-      retryAt?.toISOString() ?? (isParked ? 'parked' : 'only by retry'),
-      printable(message),
-    ],
+    String(attempts),
+    retryAt?.toISOString() ?? (isParked ? 'parked' : 'only by retry'),
+    printable(message),
   ]);
 }
 

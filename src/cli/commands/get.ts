@@ -79,7 +79,9 @@ function heading(
   const { revision, recordedAt } = lookup;
   const name = colours.bold(printable(customerId));
   const details = [
-    ...[aggregate, `revision ${revision}`, `recorded ${recordedAt.toISOString()}`],
+    aggregate,
+    `revision ${revision}`,
+    `recorded ${recordedAt.toISOString()}`,
     // The state version of a built-in aggregate means nothing to users.
     ...(hasAuthorCode(lookup) ? [`state version ${authorStateVersion(lookup)}`] : []),
   ].join(' · ');

@@ -89,7 +89,9 @@ function upgradeText({ colours }: Session, view: UpgradeView, isCheck: boolean):
   const { featureLevel, featureLevelMax, inTheWay } = view;
   if (inTheWay.length > 0) {
     const rows = inTheWay.map(({ nodeId, addresses, featureLevelMax: known }) => [
-      ...[printable(nodeId), printable(addresses.client), String(known)],
+      printable(nodeId),
+      printable(addresses.client),
+      String(known),
     ]);
     const nodes = inTheWay.length === 1 ? '1 node runs' : `${counted(inTheWay.length, 'node')} run`;
     return (

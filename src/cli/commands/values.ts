@@ -143,7 +143,9 @@ async function list(session: Session, customerId: string): Promise<ExitCode> {
   } else {
     const columns = [{ head: 'name' }, { head: 'version' }, { head: 'until' }, { head: 'value' }];
     const rows = found.map((value) => [
-      ...[printable(value.name), `${value.version}`, ended(value)],
+      printable(value.name),
+      `${value.version}`,
+      ended(value),
       shorten(printable(JSON.stringify(value.value)), SHOWN_LENGTH_MAX),
     ]);
     await session.out.line(renderTable(columns, rows, session));

@@ -47,12 +47,10 @@ function processTable(report: ClusterReport, colours: Colors): string {
   const rows = report.nodes.map((node) => {
     const { plan, pid, announced } = node;
     return [
-      ...[
-        String(plan.number),
-        isBack(report, node) ? '-' : String(pid),
-        announced?.address ?? '-',
-        announced?.controlAddress ?? '-',
-      ],
+      String(plan.number),
+      isBack(report, node) ? '-' : String(pid),
+      announced?.address ?? '-',
+      announced?.controlAddress ?? '-',
       processState(report, node, colours),
     ];
   });

@@ -50,7 +50,14 @@ export function checkDefinition(definition: unknown): CheckedDefinition {
   const type = name(what, 'type', fields.type);
   const where = `aggregate '${type}'`;
   onlyFields(where, fields, [
-    ...['type', 'stateVersion', 'initial', 'events', 'snapshotEvery', 'retain', 'upgradeState', 'mask'],
+    'type',
+    'stateVersion',
+    'initial',
+    'events',
+    'snapshotEvery',
+    'retain',
+    'upgradeState',
+    'mask',
     'merge',
   ]);
   if (fields.merge !== undefined && fields.merge !== true)

@@ -94,9 +94,7 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
   const fields = object(what, definition);
   const identity = { kind: 'index', name: name(what, 'name', fields.name) } as const;
   const where = `index '${identity.name}'`;
-  onlyFields(where, fields, [
-    ...['name', 'version', 'of', 'keys', 'eventKeys', 'normalize', 'events', 'unique'],
-  ]);
+  onlyFields(where, fields, ['name', 'version', 'of', 'keys', 'eventKeys', 'normalize', 'events', 'unique']);
   const { of, keys, eventKeys, normalize, events, unique = false } = fields;
   const version = integer(where, 'version', fields.version, VERSION_MAX);
   const aggregate = adoptAggregate(of);

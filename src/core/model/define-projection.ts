@@ -117,9 +117,7 @@ function define(definition: unknown): DefinedProjection<unknown> {
   const fields = object(what, definition);
   const identity = { kind: 'projection', name: name(what, 'name', fields.name) } as const;
   const where = `projection '${identity.name}'`;
-  onlyFields(where, fields, [
-    ...['name', 'version', 'from', 'key', 'initial', 'add', 'merge', 'expiresAfterMs'],
-  ]);
+  onlyFields(where, fields, ['name', 'version', 'from', 'key', 'initial', 'add', 'merge', 'expiresAfterMs']);
   const version = integer(where, 'version', fields.version, VERSION_MAX);
   const { aggregate, eventTypes } = source(where, fields.from);
   const functions = functionsOf(where, fields);
@@ -138,15 +136,13 @@ function define(definition: unknown): DefinedProjection<unknown> {
     expiresAfterMs,
     initial,
     fingerprint: fingerprintOf(
-      ...[
-        aggregate.type,
-        [...eventTypes],
-        initial,
-        expiresAfterMs,
-        functions.key,
-        functions.add,
-        functions.merge,
-      ],
+      aggregate.type,
+      [...eventTypes],
+      initial,
+      expiresAfterMs,
+      functions.key,
+      functions.add,
+      functions.merge,
     ),
     isByCustomer: functions.key === undefined,
     ...guarded({ ...identity, version }, functions),

@@ -151,7 +151,13 @@ export class OwnedPartitions {
 /** The rows of which a partition has at most one. */
 function residentKeys(keys: SlotKeys): Buffer[] {
   return [
-    ...[keys.applied(), keys.quarantine(), keys.rangeRow(), keys.splitCopy()],
-    ...[keys.restoration(), keys.valueVersions(), keys.endedValues(), keys.checkpoints()],
+    keys.applied(),
+    keys.quarantine(),
+    keys.rangeRow(),
+    keys.splitCopy(),
+    keys.restoration(),
+    keys.valueVersions(),
+    keys.endedValues(),
+    keys.checkpoints(),
   ];
 }

@@ -124,7 +124,10 @@ function removalLine(
       audit: audit && { actor: audit.actor, at: momentText(audit.atMs) },
     })),
     appends: removedAppends.map(({ appendId, firstRevision, lastRevision, requestDigest }) => [
-      ...[uuidText(appendId), firstRevision, lastRevision, hexText(requestDigest)],
+      uuidText(appendId),
+      firstRevision,
+      lastRevision,
+      hexText(requestDigest),
     ]),
     ...(removedValueVersion !== undefined && { valuesUpTo: removedValueVersion }),
     redactions,

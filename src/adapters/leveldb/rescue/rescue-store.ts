@@ -77,7 +77,8 @@ async function writeManifest(
   const withLength = (part: Uint8Array) => [varint(part.length), part];
   const numbers = { logNumber, previousLogNumber, nextFileNumber: number + 1, lastSequence };
   const edit = [
-    ...[varint(TAG.comparator), ...withLength(Buffer.from('leveldb.BytewiseComparator'))],
+    varint(TAG.comparator),
+    ...withLength(Buffer.from('leveldb.BytewiseComparator')),
     ...Object.entries(numbers).flatMap(([field, value]) => [
       varint(TAG[field as keyof typeof numbers]),
       varint(value),
