@@ -32,7 +32,7 @@ export class FakeLauncher {
       finish = resolve;
     });
     const host = `10.0.0.${number}`;
-    const facts = {
+    const announced = {
       address: `${host}:7400`,
       controlAddress: `${host}:7401`,
       gossipAddress: `${host}:7403`,
@@ -49,7 +49,7 @@ export class FakeLauncher {
       ended,
       end: finish,
       stops: () => stops,
-      ready: Promise.resolve(this.broken.has(number) ? undefined : facts),
+      ready: Promise.resolve(this.broken.has(number) ? undefined : announced),
       stop: () => {
         stops++;
         if (!this.stubborn.has(number)) finish({ exitCode: 0, signal: null });

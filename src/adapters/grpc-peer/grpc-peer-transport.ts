@@ -7,9 +7,12 @@
  * into packets, so that heartbeats do not wait behind them. `peer-bounds.ts` limits every queue.
  */
 
+import { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
 import { RingfoldError } from '../../core/errors.js';
 import { assert } from '../../lib/assert.js';
+import { boundConnecting } from '../../lib/connecting.js';
 import type { TlsSource } from '../../lib/tls-watcher.js';
+import { type NodePem, renewedFrom } from '../../lib/tls-watcher.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type {
@@ -28,7 +31,6 @@ import type { LinkSlot } from './link-slot.js';
 import { PEER_BOUNDS, type PeerBounds } from './peer-bounds.js';
 import { PeerLinks } from './peer-links.js';
 import { RepeatedWarnings } from './repeated-warnings.js';
-import { linkCredentials } from './tls.js';
 
 export interface GrpcPeerTransportOptions {
   /** `host:port`; port 0 lets the system choose. */
@@ -153,4 +155,37 @@ function environmentOf(options: GrpcPeerTransportOptions): LinkEnvironment {
     onProtocolMismatch: onProtocolMismatch ?? (() => {}),
     traffic: { framesSent: 0, framesReceived: 0, framesDropped: 0, sentBytes: 0, receivedBytes: 0 },
   };
+}
+
+interface LinkCredentials {
+  readonly channelCredentials: ChannelCredentials;
+  readonly serverCredentials: ServerCredentials;
+}
+
+/**
+ * Both sides show a certificate (mTLS); the accepting one's must name the address under which it is reached. The
+ * authorities must be the cluster's own, because any holder of one of their certificates is accepted as a node.
+ */
+function linkCredentials(tls: TlsSource | undefined): LinkCredentials {
+  if (tls === undefined) {
+    return {
+      channelCredentials: boundConnecting(ChannelCredentials.createInsecure()),
+      serverCredentials: ServerCredentials.createInsecure(),
+    };
+  }
+  const { certificate, privateKey, certificateAuthorities } = tls.current;
+  assert(certificateAuthorities !== undefined, 'links use TLS only with certificate authorities');
+  const pair = { private_key: privateKey, cert_chain: certificate };
+  let latest = openingWith(tls.current);
+  tls.follow((pem) => {
+    latest = openingWith(pem);
+  });
+  return {
+    channelCredentials: boundConnecting(latest, () => latest),
+    serverCredentials: renewedFrom(tls, ServerCredentials.createSsl(certificateAuthorities, [pair], true)),
+  };
+}
+
+function openingWith({ certificateAuthorities, privateKey, certificate }: NodePem): ChannelCredentials {
+  return ChannelCredentials.createSsl(certificateAuthorities, privateKey, certificate);
 }

@@ -6,6 +6,7 @@ import {
   LISTED_RIGHTS,
   type ListedRight,
   PEOPLE_KINDS,
+  type PeopleEntry,
   RIGHT_FLAGS,
   type Rights,
   rightLists,
@@ -28,7 +29,6 @@ import { renderTable } from '../output/table.js';
 import { visibleIdsWarning } from '../output/visible-ids.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
-import { addPeopleOptions, type PeopleOptions, parseNames, peopleIn } from './access-people.js';
 
 /** It also has the options for rights, which `rightsIn` reads. */
 interface AccessOptions extends ControlOptions, PeopleOptions {
@@ -325,4 +325,25 @@ function credentialTexts({ tokens, commonName }: Account): string[] {
     return `token, ${isExpired(token, Date.now()) ? 'expired' : 'until'} ${new Date(token.expiresAtMs).toISOString()}`;
   });
   return commonName === '' ? texts : [...texts, `certificate CN=${printable(commonName)}`];
+}
+
+type PeopleOptions = Partial<Record<PeopleEntry['kind'], string[]>>;
+
+function parseNames(text: string, before: string[] = []): string[] {
+  return [...before, ...text.split(',').map((name) => name.trim())];
+}
+
+function addPeopleOptions(command: Command): Command {
+  // The name of a group from LDAP contains commas.
+  const one = (text: string, before: string[] = []) => [...before, text];
+  return command
+    .option('--email <addresses>', 'sign-in to the console for these people', parseNames)
+    .option('--group <name>', 'sign-in for the members of this group; repeatable', one)
+    .option('--domain <domains>', 'sign-in for all addresses of these domains', parseNames);
+}
+
+/** Undefined if none of the options is given. */
+function peopleIn(options: PeopleOptions): PeopleEntry[] | undefined {
+  const people = PEOPLE_KINDS.flatMap((kind) => (options[kind] ?? []).map((name) => ({ kind, name })));
+  return people.length === 0 ? undefined : people;
 }

@@ -1,13 +1,14 @@
+import { successionAdvice } from '../../core/backup-admin.js';
 import type { ConsumerProgress } from '../../core/cluster-admin.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
 import { PORT_PROTECTIONS, unprotectedText } from '../../core/port-protection.js';
 import { groupBy } from '../../lib/group-by.js';
 import { counted, printable } from '../../lib/printable.js';
+import { parentOf } from '../../tools/backup/files/locations.js';
 import type { ClusterStatus, MemberStatusView } from './cluster-status.js';
 import type { Finding, FindingKind } from './finding.js';
 import { modelFindings } from './model-findings.js';
 import { numberRanges } from './number-ranges.js';
-import { otherBackups } from './other-backups.js';
 import { tlsFindings } from './tls-findings.js';
 import { criticalZoneWarnings } from './zone-findings.js';
 
@@ -347,4 +348,16 @@ function ageText(ageMs: number): string {
   if (ageMs < 120_000) return counted(Math.ceil(ageMs / 1000), 'second');
   if (ageMs < 7_200_000) return counted(Math.round(ageMs / 60_000), 'minute');
   return counted(Math.round(ageMs / 3_600_000), 'hour');
+}
+
+/** Returns a warning for each cluster whose backups the last backup found beside it, and had to leave alone. */
+function otherBackups({ lastBackup }: ClusterStatus) {
+  if (lastBackup?.otherClusterIds === undefined) return [];
+  const repository = parentOf(lastBackup.location);
+  return lastBackup.otherClusterIds.map((clusterId) => {
+    const message =
+      `${repository} also has backups of cluster ${clusterId}. Customers that you remove here stay in them, and ` +
+      `--keep does not delete them. ${successionAdvice(repository, clusterId)}`;
+    return { severity: 'warning', kind: 'backups_left', message } as const;
+  });
 }

@@ -5,10 +5,14 @@
 
 import { RingfoldError } from '../errors.js';
 import type { Aggregate, FoldedEvent } from './aggregate.js';
-import { checkPreviousModel } from './check-previous-model.js';
+import { changeText } from './change-text.js';
 import { refusalOfType } from './chosen-events.js';
 import type { Index, Projection } from './derived.js';
 import { createModel, type Model } from './model.js';
+import { isBackward, modelChanges } from './model-changes.js';
+import { outlineOf } from './model-outline.js';
+
+const NAMED_CHANGES_MAX = 5;
 
 type View = Index | Projection;
 type EventKind = Pick<FoldedEvent, 'type' | 'version'>;
@@ -119,4 +123,16 @@ function accepts(aggregate: Aggregate, type: string, version: number | undefined
   } catch {
     return false;
   }
+}
+
+/** @throws INVALID_MODEL if the previous model is newer or unrelated: the node would store what it cannot read */
+function checkPreviousModel(model: Model, previous: Model): void {
+  const causes = modelChanges(outlineOf(previous), outlineOf(model)).filter(isBackward).map(changeText);
+  if (causes.length === 0) return;
+  const more = causes.length > NAMED_CHANGES_MAX ? `; and ${causes.length - NAMED_CHANGES_MAX} more` : '';
+  throw new RingfoldError(
+    'INVALID_MODEL',
+    `--model is not a later version of --previous-model: ${causes.slice(0, NAMED_CHANGES_MAX).join('; ')}${more}. ` +
+      'Give --previous-model the files that the nodes ran so far, and --model all files of the new model',
+  );
 }

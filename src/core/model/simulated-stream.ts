@@ -1,3 +1,4 @@
+import { deepFreeze } from '../../lib/deep-freeze.js';
 import { checkWholeCharacters, InexactJsonError } from '../../lib/exact-json.js';
 import { jsonPath } from '../../lib/json-path.js';
 import { MomentError, parseMoment } from '../../lib/moment.js';
@@ -6,8 +7,16 @@ import { checkEventType } from '../names.js';
 import type { Aggregate, FoldedEvent } from './aggregate.js';
 import { NotJsonError, toJson } from './json.js';
 import { isJsonObject } from './json-value.js';
-import { throughStages } from './simulated-intake.js';
-import { type Stage, shapeForStages, stagesFor } from './stage.js';
+import {
+  applyStage,
+  type EnrichStage,
+  enriched,
+  type IncomingEvent,
+  type Stage,
+  shapeForStages,
+  stagesFor,
+  stageThrew,
+} from './stage.js';
 
 /** An event in a test, with the fields that a client appends. */
 export interface TestEvent {
@@ -143,4 +152,31 @@ function sentJson(value: unknown, place: string, field: string): unknown {
       `${place}.${jsonPath([field, ...thrown.path])} ${thrown.message}`,
     );
   }
+}
+
+/**
+ * Runs stages for a synchronous test. Returns undefined if a filter drops the event.
+ * @throws STAGE_FAILED, STAGE_UNAVAILABLE, INVALID_ARGUMENT for an asynchronous `add`
+ */
+function throughStages(stages: readonly Stage[], sent: IncomingEvent): IncomingEvent | undefined {
+  let event: IncomingEvent | undefined = deepFreeze(sent);
+  for (const stage of stages)
+    event &&= stage.kind === 'enrich' ? enrichNow(stage, event) : applyStage(stage, event);
+  return event;
+}
+
+function enrichNow(stage: EnrichStage, event: IncomingEvent): IncomingEvent {
+  let returned: unknown;
+  try {
+    returned = stage.add(event, { signal: new AbortController().signal });
+  } catch (thrown) {
+    throw stageThrew(stage, event, thrown);
+  }
+  if (!(returned instanceof Promise)) return enriched(stage, event, returned);
+  returned.catch(() => undefined);
+  throw new RingfoldError(
+    'INVALID_ARGUMENT',
+    `stage '${stage.name}' returned a promise, and given() is synchronous: in this test, replace it with an enrich ` +
+      'whose add returns its fields directly',
+  );
 }

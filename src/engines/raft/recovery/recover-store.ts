@@ -7,7 +7,8 @@
  * returns. A repaired partition's log jumps ahead, so that no subscriber mistakes a new commit for a lost one.
  */
 
-import { encodeFounding, type Founding } from '../../../codec/rows.js';
+import { decodeReplicaState, encodeEntryRow, encodeReplicaState } from '../../../codec/replica-rows.js';
+import { decodeApplied, encodeFounding, type Founding } from '../../../codec/rows.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { RecoveredPartition, RecoveryReport } from '../../../core/recovery-report.js';
@@ -20,7 +21,6 @@ import type { SalvagedLog } from '../../../ports/recoverable-storage.js';
 import { CLUSTER_GROUP } from '../groups.js';
 import { restartSegments } from './checkpoint-recovery.js';
 import { finishedRestoreOf, restorationOf } from './found-restore.js';
-import { storeLoggedEntries } from './logged-entries.js';
 import { PartitionRecovery } from './partition-recovery.js';
 import { type ClusterRole, checkRaftRows, repairRaftRows } from './raft-rows.js';
 import { Recovery, type RecoveryParts } from './recovery.js';
@@ -181,4 +181,20 @@ function adviceTo(layout: StoreLayout): string {
 function others({ otherReplicaNodes, otherMembers }: StoreLayout): string {
   const nodeIds = [...new Set([...otherReplicaNodes, ...otherMembers])].join(', ');
   return shorten(nodeIds || 'nothing tells any more which they are', NODE_IDS_LENGTH_MAX);
+}
+
+/** Turns the unapplied entries of the write-ahead log into rows, where they are checked like those of any store. */
+async function storeLoggedEntries(recovery: Recovery, { entries }: SalvagedLog): Promise<void> {
+  for (const [slot, logged] of entries) {
+    const keys = new SlotKeys(slot);
+    const applied = await recovery.read(keys.applied(), decodeApplied);
+    const { index, term } = applied.value ?? { index: logged[0]!.index - 1, term: 0 };
+    const unapplied = logged.filter((entry) => entry.index > index);
+    if (unapplied.length === 0) continue;
+    for (const entry of unapplied) recovery.put(keys.entry(entry.index), encodeEntryRow(entry));
+    const state = await recovery.read(keys.replicaState(), decodeReplicaState);
+    if (state.value !== undefined && applied.value !== undefined)
+      recovery.put(keys.replicaState(), encodeReplicaState({ ...state.value, logStart: { index, term } }));
+  }
+  await recovery.flush();
 }
