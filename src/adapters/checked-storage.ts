@@ -14,10 +14,10 @@ import type { RecoverableStorage } from '../ports/recoverable-storage.js';
 import type { CountedBatch, RowBatch, StorageState } from '../ports/storage.js';
 import { BatchSequence } from './checked-storage/batch-sequence.js';
 import { CheckedRowScan, StrictRowScan } from './checked-storage/checked-scan.js';
-import { countMissingBatches, deleteSequenceRows } from './checked-storage/missing-batches.js';
 import { OpenScans } from './checked-storage/open-scans.js';
 import { type FoundSequence, readSequence } from './checked-storage/read-sequence.js';
 import { intactValue, sealValue } from './checked-storage/row-checksum.js';
+import { countMissingBatches, deleteSequenceRows } from './checked-storage/sequence-recovery.js';
 import { isSequenceKey } from './checked-storage/sequence-rows.js';
 import {
   closedError,

@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import type { Jiti } from 'jiti';
 import * as zod from 'zod';
 import { RingfoldError } from '../core/errors.js';
-import { adoptAggregate, adoptDerived } from '../core/model/adopt.js';
+import { adoptAggregate, adoptDerived } from '../core/model/adopt-definitions.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import { hasBuiltInFields } from '../core/model/built-in-versions.js';
 import type { Index, Projection } from '../core/model/derived.js';

@@ -2,7 +2,7 @@ import { isatty } from 'node:tty';
 import picocolors from 'picocolors';
 import { type DestinationStream, destination, type Level, pino } from 'pino';
 import type { Logger } from '../ports/logger.js';
-import { readableLogLine } from './readable-log.js';
+import { readableLogLine } from './log-line-format.js';
 
 const STANDARD_ERROR = 2;
 const DEFAULT_COLUMNS = 80;

@@ -10,7 +10,7 @@ import type {
   Metrics,
   Report,
 } from '../ports/metrics.js';
-import { MetricFamily } from './prometheus-family.js';
+import { MetricFamily } from './prometheus-metric-family.js';
 
 export interface PrometheusMetricsOptions {
   /** All metrics. Each appears from the first scrape on, with whatever series it has. */
@@ -27,7 +27,7 @@ const EVENT_LOOP_RESOLUTION_MS = 100;
 
 /**
  * Metrics in Prometheus' text format. prom-client writes the text and measures the process. The node's own numbers are
- * plain fields (prometheus-family.ts), because prom-client's counters look up their labels on each use.
+ * plain fields (prometheus-metric-family.ts), because prom-client's counters look up their labels on each use.
  */
 export class PrometheusMetrics implements Metrics {
   /** The content type of `text()`. */

@@ -5,7 +5,7 @@ import { RingfoldError } from '../core/errors.js';
 import type { Identifier } from '../core/people.js';
 import { printable } from '../lib/printable.js';
 import type { Session } from '../tools/terminal/session.js';
-import { ringfoldWords } from './output/ringfold-words.js';
+import { ringfoldWords } from './output/command-prefix.js';
 import { shellWord } from './output/shell-command.js';
 
 /** Advice must not hold up the answer for long. */

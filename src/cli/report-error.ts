@@ -7,7 +7,7 @@ import { wrapWords } from '../lib/wrap-words.js';
 import { fileError } from '../tools/input/text-file.js';
 import { EXIT, exitCodeOf } from '../tools/terminal/exit-codes.js';
 import { columnsOf, type OutputStream, type Terminal } from '../tools/terminal/terminal.js';
-import { hintOf } from './hints.js';
+import { hintOf } from './error-hints.js';
 
 /** Continuation lines are aligned with the text after `error:` and `hint:`. */
 const INDENT = ' '.repeat('error: '.length);

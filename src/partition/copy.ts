@@ -10,7 +10,7 @@ import type { Digest } from '../ports/digest.js';
 import type { LogErasure, PartitionLog } from '../ports/partition-log.js';
 import type { RemoteRows } from '../ports/remote-rows.js';
 import type { ByteRange, PartitionStorage, RowScan, ScanOptions } from '../ports/storage.js';
-import { Journal } from './feed/journal.js';
+import { Journal } from './feed/change-journal.js';
 import { Tail } from './feed/tail.js';
 import { beingRestored, Restoration } from './restore/restoration.js';
 import { CheckpointRows } from './rows/checkpoint-rows.js';

@@ -23,7 +23,7 @@ import { PartitionConsumers } from './consumers/partition-consumers.js';
 import { type CopyEnvironment, PartitionCopy } from './copy.js';
 import { Eraser } from './erasure/eraser.js';
 import { ErasureJob, type ErasureRounds } from './erasure/erasure-job.js';
-import { Feeds } from './feed/feeds.js';
+import { Feeds } from './feed/subscriber-feeds.js';
 import { Histories } from './history/histories.js';
 import type { Job, JobRunner } from './jobs.js';
 import { CustomerReads } from './read/customer-reads.js';

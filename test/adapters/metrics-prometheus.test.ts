@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SERIES_PER_METRIC_MAX } from '../../src/adapters/prometheus-family.js';
+import { SERIES_PER_METRIC_MAX } from '../../src/adapters/prometheus-metric-family.js';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import type { MetricDefinition } from '../../src/ports/metrics.js';
 import { parseExposition, sampleOf } from '../support/exposition.js';

@@ -1,7 +1,7 @@
 import picocolors from 'picocolors';
 import { describe, expect, it } from 'vitest';
+import { readableLogLine } from '../../src/adapters/log-line-format.js';
 import { pinoLogger } from '../../src/adapters/pino-logger.js';
-import { readableLogLine } from '../../src/adapters/readable-log.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { systemRandom } from '../../src/adapters/system-random.js';

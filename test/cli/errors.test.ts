@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { hintOf } from '../../src/cli/hints.js';
+import { hintOf } from '../../src/cli/error-hints.js';
 import { ERROR_CODES, type ErrorCode, RingfoldError } from '../../src/core/errors.js';
 import { needsSecondStep } from '../../src/core/model/rollout.js';
 import { EXIT, EXIT_MEANINGS, exitCodeOf } from '../../src/tools/terminal/exit-codes.js';

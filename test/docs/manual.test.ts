@@ -37,7 +37,7 @@ describe('the manual', () => {
 
   it('has every page that a message, a help text or a comment names', () => {
     const texts = files.filter((file) => TEXT_FILE.test(file) && !CHECKERS.includes(file));
-    expect(texts).toContain('src/cli/hints.ts');
+    expect(texts).toContain('src/cli/error-hints.ts');
     expect(texts.flatMap((file) => deadMentions(tree, file))).toEqual([]);
   });
 

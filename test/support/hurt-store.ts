@@ -8,7 +8,7 @@ import { equalKeyRanges, findKeyRange } from '../../src/core/key-range.js';
 import type { Model } from '../../src/core/model/model.js';
 import type { RecoveryReport } from '../../src/core/recovery-report.js';
 import { recoverStore } from '../../src/engines/raft/recovery/recover-store.js';
-import { RecoveryLog } from '../../src/engines/raft/recovery/recovery-log.js';
+import { RecoveryLog } from '../../src/engines/raft/recovery/recovery-findings.js';
 import { type CustomerAddress, customerAddress, SlotKeys } from '../../src/partition/rows/keys.js';
 import type { KeyValueStore, Row } from '../../src/ports/key-value-store.js';
 import type { RingfoldNode } from '../../src/service/node.js';

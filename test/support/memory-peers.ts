@@ -1,4 +1,4 @@
-import { PEER_BOUNDS, type PeerBounds } from '../../src/adapters/grpc-peer/peer-bounds.js';
+import { PEER_BOUNDS, type PeerBounds } from '../../src/adapters/grpc-peer/link-limits.js';
 import { decodePeerRequest, type PeerRequest } from '../../src/codec/peer-request.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { Clock } from '../../src/ports/clock.js';

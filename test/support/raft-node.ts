@@ -1,5 +1,5 @@
+import type { RaftParts, RaftSettings } from '../../src/engines/raft/raft-dependencies.js';
 import { RaftEngine } from '../../src/engines/raft/raft-engine.js';
-import type { RaftParts, RaftSettings } from '../../src/engines/raft/raft-parts.js';
 import { assert } from '../../src/lib/assert.js';
 import { type NodeParts, type NodeSettings, RingfoldNode } from '../../src/service/node.js';
 

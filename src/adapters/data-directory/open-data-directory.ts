@@ -22,8 +22,8 @@ import { directoryError } from './directory-error.js';
 import { lockDirectory } from './directory-lock.js';
 import { ensureIdentity, raiseFormat, readOrUndefined, writeDurably } from './identity-file.js';
 import { type DataDirectoryLayout, layoutOf } from './layout.js';
+import { finishTakeOver } from './replace-store.js';
 import { SegmentFiles, segmentFileName } from './segment-files.js';
-import { finishTakeOver } from './take-over.js';
 
 export interface OpenDataDirectory {
   storage: Storage;

@@ -1,7 +1,7 @@
 import { RingfoldError } from '../../core/errors.js';
 import { parseHostPort } from '../../lib/host-port.js';
-import type { LinkEnvironment } from './environment.js';
-import { LinkSlot } from './link-slot.js';
+import type { LinkEnvironment } from './link-environment.js';
+import { LinkSlot } from './reconnecting-link.js';
 
 /** Links to addresses whose node id is unknown, such as the seeds of a joining node. */
 export class AddressLinks {

@@ -1,7 +1,7 @@
 import type { ChannelOptions, ServerOptions } from '@grpc/grpc-js';
 import { PEER_LINK_PATH } from '../../codec/peer-link.js';
 import { asBuffer } from '../../lib/bytes.js';
-import { WIRE_MESSAGE_BYTES_MAX } from './peer-bounds.js';
+import { WIRE_MESSAGE_BYTES_MAX } from './link-limits.js';
 
 /** A node that vanishes is noticed after the keepalive time plus its timeout, and its link is then reopened. */
 const KEEPALIVE_TIME_MS = 5_000;

@@ -4,7 +4,7 @@
  *
  * Nothing is delivered before the link's handshake has succeeded (`handshake/`). Frames to one node arrive in order and
  * at most once. A broken link is never repaired: its calls fail, and a new link replaces it. Large messages are split
- * into packets, so that heartbeats do not wait behind them. `peer-bounds.ts` limits every queue.
+ * into packets, so that heartbeats do not wait behind them. `link-limits.ts` limits every queue.
  */
 
 import { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
@@ -24,13 +24,13 @@ import type {
 } from '../../ports/peer-transport.js';
 import type { Random } from '../../ports/random.js';
 import { AddressLinks } from './address-links.js';
-import type { LinkEnvironment, ProtocolMismatch } from './environment.js';
 import { ClusterKeys } from './handshake/cluster-keys.js';
+import type { LinkEnvironment, ProtocolMismatch } from './link-environment.js';
+import { PEER_BOUNDS, type PeerBounds } from './link-limits.js';
 import { LinkListener } from './link-listener.js';
-import type { LinkSlot } from './link-slot.js';
-import { PEER_BOUNDS, type PeerBounds } from './peer-bounds.js';
 import { PeerLinks } from './peer-links.js';
-import { RepeatedWarnings } from './repeated-warnings.js';
+import type { LinkSlot } from './reconnecting-link.js';
+import { RepeatedWarnings } from './throttled-warnings.js';
 
 export interface GrpcPeerTransportOptions {
   /** `host:port`; port 0 lets the system choose. */

@@ -1,6 +1,6 @@
 import { NotALinkMessage } from '../../codec/peer-link.js';
 import { HandshakeRefusal } from './handshake/refusal.js';
-import { LinkViolation } from './inbox.js';
+import { LinkViolation } from './message-assembler.js';
 
 /** Why one side has to end a link. */
 export interface LinkFailure {

@@ -6,10 +6,10 @@ import { formatHostPort, parseHostPort } from '../../lib/host-port.js';
 import { badListenAddress, type ListenFailure, listenFailureOf } from '../../lib/listen-failure.js';
 import type { PeerHandlers } from '../../ports/peer-transport.js';
 import { AcceptedLink } from './accepted-link.js';
-import { Connections } from './connections.js';
-import type { LinkEnvironment } from './environment.js';
 import { PEER_SERVER_OPTIONS, PEER_SERVICE } from './grpc-options.js';
 import type { Established } from './handshake/identity.js';
+import { Connections } from './incoming-connections.js';
+import type { LinkEnvironment } from './link-environment.js';
 
 /** The node's own port for other nodes, and the links that they have opened here. */
 export class LinkListener {

@@ -1,8 +1,8 @@
 import { decodeLinkMessage } from '../../codec/peer-link.js';
 import { receivedRefusal } from './handshake/opener-handshake.js';
-import { Inbox, LinkViolation } from './inbox.js';
 import type { PeerMessage } from './message.js';
-import type { Seals } from './seal.js';
+import { Inbox, LinkViolation } from './message-assembler.js';
+import type { Seals } from './packet-authentication.js';
 
 /** Decodes the data of an established link: it checks the seal, and turns packets into whole messages. */
 export class LinkReader {

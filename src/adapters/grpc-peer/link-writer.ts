@@ -1,7 +1,7 @@
 import { encodePacket, encodePacketToSeal } from '../../codec/peer-link.js';
 import type { Clock } from '../../ports/clock.js';
+import type { Seals } from './packet-authentication.js';
 import type { PacketQueue } from './packet-queue.js';
-import type { Seals } from './seal.js';
 
 /** One packet passes through the socket while the next is built. Anything that arrives meanwhile shares a later one. */
 const PACKETS_IN_FLIGHT_MAX = 2;

@@ -1,7 +1,7 @@
 import { type LinkPart, PART } from '../../codec/peer-link.js';
 import { Queue } from '../../lib/queue.js';
+import { PACKET_BODY_BYTES_MAX, PART_OVERHEAD_BYTES, type PeerBounds } from './link-limits.js';
 import type { PeerMessage } from './message.js';
-import { PACKET_BODY_BYTES_MAX, PART_OVERHEAD_BYTES, type PeerBounds } from './peer-bounds.js';
 
 /**
  * The unsent messages of one link. Frames and calls have separate lanes, so neither delays the other by more than a

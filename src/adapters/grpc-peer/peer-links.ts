@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../core/errors.js';
-import type { LinkEnvironment } from './environment.js';
-import { LinkSlot } from './link-slot.js';
+import type { LinkEnvironment } from './link-environment.js';
+import { LinkSlot } from './reconnecting-link.js';
 
 interface Peer {
   readonly address: string;

@@ -11,7 +11,7 @@ import { ClassicLevel } from 'classic-level';
 import { toStoreError } from '../level/level-errors.js';
 import { type LevelBackend, LevelStore } from '../level/level-store.js';
 import { Compactions } from './compaction.js';
-import { type DirectoryReservation, reserveDirectory } from './directory-claims.js';
+import { type DirectoryReservation, reserveDirectory } from './directory-reservations.js';
 import { KeyScrubber } from './key-scrubber.js';
 
 type LevelDatabase = ClassicLevel<Uint8Array, Uint8Array>;

@@ -1,9 +1,9 @@
 import { asBuffer } from '../../lib/bytes.js';
 import { type LogFiles, type Segment, SPARE_BYTES } from '../../ports/log-files.js';
 import type { FlushMark } from './flush.js';
-import { KeptEntries } from './kept-entries.js';
 import { declaredSizeAt, LOG_ID_OFFSET, type LogRecord, readChanges, recordAt } from './log-record.js';
 import { RowTable } from './row-table.js';
+import { KeptEntries } from './unreleased-entries.js';
 
 /** The contents of both segments. */
 export type Segments = readonly [Buffer, Buffer];

@@ -3,9 +3,9 @@ import type { LoggedEntry } from '../../ports/entry-log.js';
 import type { SalvagedLog } from '../../ports/recoverable-storage.js';
 import type { Storage } from '../../ports/storage.js';
 import { decodeFlushMark, FLUSH_MARK_KEY, type FlushMark, flush } from './flush.js';
-import { KeptEntries } from './kept-entries.js';
 import { type LogRecord, readChanges, recordAt } from './log-record.js';
 import { findLog, isAbandoned, recordsIn, type Segments, tableOf } from './replay.js';
+import { KeptEntries } from './unreleased-entries.js';
 
 /** Writes what is left of a log into a copy of its store. The copy then has no log. */
 export async function salvageLog(segments: Segments, store: Storage): Promise<SalvagedLog> {

@@ -1,11 +1,11 @@
 import type { LogFiles } from '../../ports/log-files.js';
 import type { Storage } from '../../ports/storage.js';
 import { flush } from './flush.js';
-import { KeptEntries } from './kept-entries.js';
 import { LogBatch } from './log-batch.js';
 import { HEADER_BYTES } from './log-record.js';
 import { type ReplayedLog, segmentOf } from './replay.js';
 import { RowTable } from './row-table.js';
+import { KeptEntries } from './unreleased-entries.js';
 
 export interface WriteAheadLogOptions {
   store: Storage;

@@ -16,10 +16,10 @@ import {
   type SqlRow,
   type SqlSnapshot,
 } from '../../ports/sql-database.js';
-import { answerWithin } from './answer-within.js';
 import type { ConnectionSettings } from './connection-url.js';
 import { databaseError, READ_ONLY } from './database-errors.js';
 import { PrimaryConnector, RETRY_PAUSE_MS } from './primary-connector.js';
+import { answerWithin } from './query-timeout.js';
 import type { Session } from './session.js';
 import { SessionPool } from './session-pool.js';
 import { SessionWatchdog, SUSPECT_AFTER_MS } from './session-watchdog.js';

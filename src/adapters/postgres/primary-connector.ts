@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import type { DatabaseError } from '../../ports/sql-database.js';
-import { answerWithin, NoAnswer } from './answer-within.js';
 import { type ConnectionSettings, serverText } from './connection-url.js';
 import { AFTER_LOGIN, databaseError, READ_ONLY } from './database-errors.js';
+import { answerWithin, NoAnswer } from './query-timeout.js';
 import { ServerConnector } from './server-connector.js';
 import type { Session } from './session.js';
 

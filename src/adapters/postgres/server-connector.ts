@@ -1,11 +1,11 @@
 import { isIP, type Socket } from 'node:net';
 import { type ConnectionOptions, checkServerIdentity } from 'node:tls';
 import pg from 'pg';
-import { answerWithin } from './answer-within.js';
 import { ChannelBoundClient } from './channel-bound-client.js';
 import type { ConnectionSettings, Server } from './connection-url.js';
 import { NOT_ADMITTED } from './database-errors.js';
 import { passwordFor } from './password-file.js';
+import { answerWithin } from './query-timeout.js';
 import { Session } from './session.js';
 
 /** The driver's parsers, except that a `bigint` is a number: Ringfold stores none above 2^53. */

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import { DatabaseError } from '../../ports/sql-database.js';
-import { answerWithin } from './answer-within.js';
 import { databaseError } from './database-errors.js';
 import type { PrimaryConnector } from './primary-connector.js';
+import { answerWithin } from './query-timeout.js';
 import type { Session } from './session.js';
 
 /** A session is watched when the server has not answered for this long. */

@@ -1,6 +1,6 @@
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
-import type { SealProblem } from './datagram-seal.js';
+import type { SealProblem } from './datagram-encryption.js';
 
 /**
  * Why something was dropped.

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { z } from 'zod';
 import { formatHostPort, splitHostPort } from '../../lib/host-port.js';
 import type { GossipProfile, GossipState } from '../../ports/membership.js';
-import { GOSSIP_BOUNDS } from './bounds.js';
+import { GOSSIP_BOUNDS } from './gossip-limits.js';
 
 /** The metadata that swim spreads about a node: its profile, and whether it has left. */
 export interface GossipMeta extends GossipProfile {

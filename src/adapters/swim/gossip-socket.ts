@@ -2,9 +2,9 @@ import type { RemoteInfo, Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { RingfoldError } from '../../core/errors.js';
 import { formatHostPort, type HostPort, parseHostPort } from '../../lib/host-port.js';
-import { GOSSIP_BOUNDS } from './bounds.js';
-import type { DatagramSeal } from './datagram-seal.js';
+import type { DatagramSeal } from './datagram-encryption.js';
 import type { DropLog } from './gossip-counters.js';
+import { GOSSIP_BOUNDS } from './gossip-limits.js';
 import { decodeMessages, type GossipMessage } from './gossip-message.js';
 import type { AddressFamily } from './resolve-host.js';
 

@@ -1,5 +1,5 @@
 import type { GossipHealth, GossipMember } from '../../ports/membership.js';
-import { GOSSIP_BOUNDS } from './bounds.js';
+import { GOSSIP_BOUNDS } from './gossip-limits.js';
 import type { HostState } from './gossip-message.js';
 
 /** What was last heard of an address. */

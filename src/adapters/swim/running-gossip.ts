@@ -3,14 +3,14 @@ import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { GossipMember, GossipProfile } from '../../ports/membership.js';
 import type { Random } from '../../ports/random.js';
-import { Admission } from './admission.js';
-import type { SwimOptions } from './bounds.js';
-import { DuplicateWatch } from './duplicate-watch.js';
+import { DuplicateWatch } from './duplicate-node-detector.js';
 import type { DropLog } from './gossip-counters.js';
+import type { SwimOptions } from './gossip-limits.js';
 import type { GossipMessage, HostState } from './gossip-message.js';
 import { HostTable } from './host-table.js';
+import { Admission } from './message-admission.js';
+import { Reconnector } from './reconnector.js';
 import { type AddressFamily, resolveHostPort } from './resolve-host.js';
-import { Reconnector } from './seeker.js';
 import { SwimNode } from './swim-node.js';
 
 export interface RunningGossipOptions {

@@ -4,7 +4,7 @@
  *
  * A datagram is authenticated (if the cluster has a key), validated and admitted before the package sees it, so none
  * can crash the process. The package knows only addresses, which `host-table.ts` maps to node ids. It never probes a
- * failed node again, so `seeker.ts` does. The result is only a hint: the cluster record decides who is a member.
+ * failed node again, so `reconnector.ts` does. The result is only a hint: the cluster record decides who is a member.
  */
 
 import { createSocket } from 'node:dgram';
@@ -15,14 +15,14 @@ import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { GossipMember, GossipProfile, Membership } from '../../ports/membership.js';
 import type { Random } from '../../ports/random.js';
-import { GOSSIP_BOUNDS, SWIM_DEFAULTS, type SwimOptions } from './bounds.js';
-import { type DatagramSeal, datagramSeal } from './datagram-seal.js';
+import { type DatagramSeal, datagramSeal } from './datagram-encryption.js';
 import { DropLog, type GossipCounters } from './gossip-counters.js';
+import { GOSSIP_BOUNDS, SWIM_DEFAULTS, type SwimOptions } from './gossip-limits.js';
 import { profileProblem } from './gossip-message.js';
 import { type CreateSocket, GossipSocket } from './gossip-socket.js';
 import { ownAddress } from './own-address.js';
+import { parseSeed } from './reconnector.js';
 import { RunningGossip } from './running-gossip.js';
-import { parseSeed } from './seeker.js';
 
 export interface SwimMembershipOptions {
   /** `host:port` to receive on; port 0 lets the system choose. */

@@ -1,5 +1,5 @@
 import Swim from 'swim';
-import { GOSSIP_BOUNDS, type SwimOptions } from './bounds.js';
+import { GOSSIP_BOUNDS, type SwimOptions } from './gossip-limits.js';
 import {
   encodeMessage,
   type GossipMessage,

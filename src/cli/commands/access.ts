@@ -25,8 +25,8 @@ import { printable } from '../../lib/printable.js';
 import { EXIT } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
+import { visibleIdsWarning } from '../output/email-id-warning.js';
 import { renderTable } from '../output/table.js';
-import { visibleIdsWarning } from '../output/visible-ids.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
 

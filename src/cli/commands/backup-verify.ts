@@ -54,7 +54,7 @@ async function verify(
     await readAll(session, chain, nameOf);
     if (hasDigests) await verifyChainDigests(chain, session.stopped);
     if (restore) {
-      const { withTemporaryNode } = await import('../scratch-node.js');
+      const { withTemporaryNode } = await import('../temporary-node.js');
       const { verifyRestore } = await import('../../tools/backup/verify/verify-restore.js');
       const { foundedPartitionCount = 1 } = newest.manifest;
       await withTemporaryNode(parts, foundedPartitionCount, (node) => verifyRestore(session, node, chain));

@@ -150,10 +150,10 @@ async function backUp(
       'a backup is no text for a terminal: redirect it, or name a directory',
     );
   // Loaded lazily, because other commands do not need the backup code.
-  const { ByteRate } = await import('../../tools/backup/byte-rate.js');
+  const { ByteRate } = await import('../../tools/backup/bandwidth-limit.js');
   const rate = new ByteRate(bytesPerSecond);
   if (isRegular) {
-    const { backUpRegularly } = await import('../../tools/backup/take/regular-backups.js');
+    const { backUpRegularly } = await import('../../tools/backup/take/scheduled-backups.js');
     return await backUpRegularly({
       session,
       admin,

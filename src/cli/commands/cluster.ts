@@ -10,7 +10,7 @@ import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { ClusterDisplay } from '../local-cluster/cluster-display.js';
 import { reportOf } from '../local-cluster/cluster-report.js';
-import { endOf, lastErrorIn } from '../local-cluster/last-error.js';
+import { endOf, lastErrorIn } from '../local-cluster/last-logged-error.js';
 import { LocalCluster } from '../local-cluster/local-cluster.js';
 import { environmentOfNodes, NODES_MAX, type NodePlan, planNodes } from '../local-cluster/node-plan.js';
 import type { ProgramParts } from '../program-parts.js';

@@ -10,11 +10,11 @@ import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import { LineWriter } from '../../tools/terminal/line-writer.js';
 import { startProgress } from '../../tools/terminal/progress.js';
 import type { Session } from '../../tools/terminal/session.js';
-import { exportReport } from '../export-report.js';
+import { exportReport } from '../export-access-report.js';
 import { findPerson } from '../find-person.js';
-import { nameDoubtful } from '../name-doubtful.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
+import { nameDoubtful } from '../warn-of-related-customers.js';
 
 /** Lines are written together, because each write to a pipe or file is a system call. */
 const WRITE_LENGTH_MIN = 32 * 1024;

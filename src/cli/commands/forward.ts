@@ -1,10 +1,10 @@
 import { type Command, Option } from 'commander';
 import { RingfoldError } from '../../core/errors.js';
 import { checkConsumerName } from '../../core/names.js';
+import { type Selection, type SelectionOptions, selectionOf } from '../../tools/forward/event-selection.js';
 import { forward } from '../../tools/forward/forward.js';
 import { sampleMessage } from '../../tools/forward/messages.js';
 import type { Receiver } from '../../tools/forward/receiver.js';
-import { type Selection, type SelectionOptions, selectionOf } from '../../tools/forward/selection.js';
 import { collect, parseCount, parseCountOrZero } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';

@@ -4,7 +4,7 @@ import { parseRevision } from '../../tools/input/arguments.js';
 import { readJsonArgument } from '../../tools/input/json-argument.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
-import { awaitReceipt, receiptText } from '../output/receipt.js';
+import { awaitReceipt, receiptText } from '../output/erasure-receipt.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
 

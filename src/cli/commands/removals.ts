@@ -30,7 +30,7 @@ The list also keeps removed persons suppressed. Anybody who can read it can test
 a guessed email address, so protect it like a backup.`;
 
 async function listRemovals(session: Session, admin: AdminClient): Promise<ExitCode> {
-  const { removalLines } = await import('../../tools/backup/removals/removals-file.js');
+  const { removalLines } = await import('../../tools/backup/removals/removal-list-file.js');
   const lines = removalLines(admin, session.callOptions, (message) => session.notes.prose(message));
   for await (const line of lines) await session.out.line(line);
   return EXIT.ok;

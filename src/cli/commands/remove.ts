@@ -10,11 +10,11 @@ import { parseRevision } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { findPerson, looksLikeIdentifier, personNamed } from '../find-person.js';
-import { nameDoubtful } from '../name-doubtful.js';
+import { awaitReceipt, receiptText } from '../output/erasure-receipt.js';
 import { customersTable } from '../output/person-text.js';
-import { awaitReceipt, receiptText } from '../output/receipt.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
+import { nameDoubtful } from '../warn-of-related-customers.js';
 
 interface RemoveCommandOptions {
   aggregate?: string;

@@ -14,9 +14,9 @@ import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import type { InputStream } from '../../tools/terminal/terminal.js';
 import { DEFAULT_CONTROL } from '../control-session.js';
+import { ringfoldWords } from '../output/command-prefix.js';
 import { printReload } from '../output/model-reload.js';
 import { nodeJson, nodeText, placeForAnother } from '../output/node-banner.js';
-import { ringfoldWords } from '../output/ringfold-words.js';
 import type { ProgramParts, RunningNode } from '../program-parts.js';
 import { setAction } from '../session.js';
 

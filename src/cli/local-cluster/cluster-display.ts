@@ -1,5 +1,5 @@
 import type { Session } from '../../tools/terminal/session.js';
-import { ringfoldWords } from '../output/ringfold-words.js';
+import { ringfoldWords } from '../output/command-prefix.js';
 import { isDegraded } from '../status/findings.js';
 import type { ClusterReport } from './cluster-report.js';
 import type { LocalNode } from './local-cluster.js';

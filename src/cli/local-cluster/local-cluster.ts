@@ -5,7 +5,7 @@
  */
 
 import { RingfoldError } from '../../core/errors.js';
-import type { LastError } from './last-error.js';
+import type { LastError } from './last-logged-error.js';
 import type { LaunchedNode, LaunchNode, NodeAnnouncement, NodeEnd } from './launched-node.js';
 import { firstOf, type NodePlan, startWords } from './node-plan.js';
 

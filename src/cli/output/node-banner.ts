@@ -5,7 +5,7 @@ import type { Session } from '../../tools/terminal/session.js';
 import { DEFAULT_CONTROL } from '../control-session.js';
 import type { ProgramParts, RunningNode } from '../program-parts.js';
 import { DEFAULT_ADDRESS } from '../settings.js';
-import { ringfoldWords } from './ringfold-words.js';
+import { ringfoldWords } from './command-prefix.js';
 import { shellCommand, shellWord } from './shell-command.js';
 
 /** The distance between the client ports of two nodes on one machine. Each node uses seven ports in a row. */

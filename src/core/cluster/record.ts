@@ -1,6 +1,6 @@
 /**
  * The cluster record, from which all other decisions about the cluster follow as pure functions. `apply-command.ts`
- * gives the next record, `placement.ts` the nodes that should hold each partition, and `plan.ts` a leader's next safe
+ * gives the next record, `placement.ts` the nodes that should hold each partition, and `plan-replica-moves.ts` a leader's next safe
  * step towards that placement.
  *
  * Nodes with the same record therefore agree without talking to each other. The partitions' ranges always cover the

@@ -10,9 +10,9 @@ import type { AggregateDefinition, AppendableEvent, DefinedAggregate, ReadableEv
 import { foldEvent } from './fold-event.js';
 import { FoldGuard } from './fold-guard.js';
 import { NotJsonError, toJson } from './json.js';
-import type { KeepLiterals } from './keep-literals.js';
 import type { KnownEvents } from './known-events.js';
 import { defaultVersionsOf, isNewest, knownEvent, newestShape, rulesOf } from './known-events.js';
+import type { KeepLiterals } from './literal-inference.js';
 
 /**
  * Defines a kind of aggregate: which events it has, and how they fold into its state. The types of states

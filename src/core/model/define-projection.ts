@@ -1,6 +1,6 @@
 import { RingfoldError } from '../errors.js';
 import { LIMITS } from '../limits.js';
-import { adoptAggregate } from './adopt.js';
+import { adoptAggregate } from './adopt-definitions.js';
 import type { Aggregate } from './aggregate.js';
 import { isExtension } from './built-in-versions.js';
 import {
@@ -16,11 +16,11 @@ import {
 import { chosenEvents } from './chosen-events.js';
 import type { EventOfType, EventTypeOf, StateOf, StoredEventOf } from './definition.js';
 import type { Key, ProjectedEvent, Projection } from './derived.js';
-import { type CalledFor, derivedFailure, eventContext } from './derived-failure.js';
 import { fingerprintOf } from './fingerprint.js';
 import { FoldGuard } from './fold-guard.js';
-import type { KeepLiterals } from './keep-literals.js';
+import type { KeepLiterals } from './literal-inference.js';
 import { checkKey } from './ordered-key.js';
+import { type CalledFor, derivedFailure, eventContext } from './view-failure.js';
 
 /** A hundred years. */
 const EXPIRES_AFTER_MS_MAX = 100 * 366 * 24 * 60 * 60 * 1000;

@@ -1,5 +1,5 @@
 import { LIMITS } from '../limits.js';
-import { adoptAggregate } from './adopt.js';
+import { adoptAggregate } from './adopt-definitions.js';
 import type { Aggregate } from './aggregate.js';
 import { isExtension } from './built-in-versions.js';
 import { integer, invalidModel, name, object, onlyFields, show } from './check-fields.js';

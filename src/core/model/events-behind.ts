@@ -1,5 +1,5 @@
 import { RingfoldError } from '../errors.js';
-import { countedEvents, MEASURES_MAX, outermostMeasures } from './counted-events.js';
+import { countedEvents, MEASURES_MAX, outermostMeasures } from './explain-sums.js';
 import { FieldChanges } from './field-changes.js';
 import { isSameJson } from './json-value.js';
 import type { PartialFold, Steps } from './partial-fold.js';

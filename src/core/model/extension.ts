@@ -7,7 +7,7 @@ import type {
   ReadableEvent,
   SchemaOf,
 } from './definition.js';
-import type { KeepLiterals } from './keep-literals.js';
+import type { KeepLiterals } from './literal-inference.js';
 
 interface TypedData {
   readonly type: string;

@@ -41,7 +41,7 @@ export type {
 } from './definition.js';
 export type { Key } from './derived.js';
 export type { ExtensibleAggregate, ExtensionDefinition } from './extension.js';
-export { type Given, given, type Outcome, type TestEventOf } from './given.js';
+export { type Given, given, type Outcome, type TestEventOf } from './given-when-then.js';
 export { isOutdated } from './is-outdated.js';
 export { createModel, type Model } from './model.js';
 export type { IncomingEvent, Stage } from './stage.js';

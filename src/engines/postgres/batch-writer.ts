@@ -6,11 +6,11 @@ import type { Clock } from '../../ports/clock.js';
 import { DatabaseError, type SqlDatabase } from '../../ports/sql-database.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { CommitMeter } from '../engine-metrics.js';
+import { batchWriteSql, type PartitionBatch } from './batch-write-sql.js';
+import { type Tenure, type TenureHost, tenureEnded } from './partition-tenure.js';
 import type { PostgresStorage } from './postgres-storage.js';
 import type { SchemaLayout } from './schema.js';
 import { slotOf } from './stored-rows.js';
-import { type Tenure, type TenureHost, tenureEnded } from './tenure.js';
-import { batchWriteSql, type PartitionBatch } from './write-statement.js';
 
 export interface BatchWriterOptions extends Pick<TenureHost, 'onLost'> {
   database: SqlDatabase;

@@ -4,7 +4,7 @@ import type { ClusterRecord } from '../../core/cluster/record.js';
 import { RingfoldError } from '../../core/errors.js';
 import { ROW_KINDS } from '../../partition/rows/row-kinds.js';
 import { SHOW_WARNINGS, type SqlDatabase, type SqlQueries } from '../../ports/sql-database.js';
-import type { Fence } from './read-statements.js';
+import type { Fence } from './read-queries.js';
 import type { SchemaLayout } from './schema.js';
 
 /** The cluster's row. The record has no members: they are the rows of `nodes`. */

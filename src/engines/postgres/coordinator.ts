@@ -14,9 +14,9 @@ import { Ticker } from '../../ports/ticker.js';
 import type { ClusterRows, ClusterTables, PartitionRow, StoredRecord } from './cluster-tables.js';
 import { LEASE_MS, type Members } from './members.js';
 import type { OwnedPartitions } from './owned-partitions.js';
+import type { Tenure } from './partition-tenure.js';
 import type { PostgresCatalog } from './postgres-catalog.js';
 import type { PostgresOwnership } from './postgres-ownership.js';
-import type { Tenure } from './tenure.js';
 import { ThrottledLog } from './throttled-log.js';
 
 export interface CoordinatorOptions {

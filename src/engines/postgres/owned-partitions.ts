@@ -15,10 +15,10 @@ import type { BackgroundWrites } from '../../ports/background-writes.js';
 import type { LogErasure } from '../../ports/partition-log.js';
 import type { SqlDatabase } from '../../ports/sql-database.js';
 import type { TakenPartition } from './cluster-tables.js';
+import { Tenure, type TenureHost } from './partition-tenure.js';
 import type { PostgresStorage } from './postgres-storage.js';
-import { readLatestCommitKeys } from './read-statements.js';
+import { readLatestCommitKeys } from './read-queries.js';
 import { keyInSlot } from './stored-rows.js';
-import { Tenure, type TenureHost } from './tenure.js';
 
 export interface OwnedPartitionsOptions {
   database: SqlDatabase;

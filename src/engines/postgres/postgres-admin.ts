@@ -16,7 +16,7 @@ import type { Members } from './members.js';
 import type { OwnedPartition } from './owned-partitions.js';
 import type { PostgresCatalog } from './postgres-catalog.js';
 import type { PostgresOwnership } from './postgres-ownership.js';
-import { SnapshotHolders } from './snapshot-holders.js';
+import { SnapshotHolders } from './vacuum-blockers.js';
 
 export interface PostgresAdminOptions {
   database: SqlDatabase;

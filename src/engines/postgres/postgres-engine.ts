@@ -1,6 +1,6 @@
 /**
  * The PostgreSQL engine (docs/internals/decisions/0042-postgresql-keeps-rows.md). The database stores and replicates
- * the rows. A partition has one owner, which caches them and decides its entries (`tenure.ts`). Nodes find each other
+ * the rows. A partition has one owner, which caches them and decides its entries (`partition-tenure.ts`). Nodes find each other
  * and share the partitions by polling tables (`coordinator.ts`).
  *
  * - Every write is fenced: it applies only if the partition's row still has the owner's mark and count of batches.

@@ -2,12 +2,12 @@ import { RingfoldError } from '../../core/errors.js';
 import type { Clock } from '../../ports/clock.js';
 import type { SqlDatabase, SqlSnapshot } from '../../ports/sql-database.js';
 import type { ByteRange, PartitionStorage, Row, RowScan, ScanOptions } from '../../ports/storage.js';
-import { type Fence, type Page, type RangeRead, readFences, readRanges } from './read-statements.js';
+import { type Tenure, tenureEnded } from './partition-tenure.js';
+import { type Fence, type Page, type RangeRead, readFences, readRanges } from './read-queries.js';
 import { RowCache } from './row-cache.js';
 import { RowLoader } from './row-loader.js';
 import type { SchemaLayout } from './schema.js';
 import { slotOf, storedRange } from './stored-rows.js';
-import { type Tenure, tenureEnded } from './tenure.js';
 
 /** A scan reads at least this many rows at a time unless it has a limit, since a query costs more than they do. */
 const READ_AHEAD_ROWS = 64;

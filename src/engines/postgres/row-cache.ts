@@ -3,9 +3,9 @@ import { latin1Text } from '../../lib/bytes.js';
 import { ByteBoundedCache } from '../../partition/rows/byte-bounded-cache.js';
 import { ROW_KINDS } from '../../partition/rows/row-kinds.js';
 import { type RemoteRows, type RowHold, RowNotLoaded } from '../../ports/remote-rows.js';
+import { type Tenure, tenureEnded } from './partition-tenure.js';
 import type { KeyRequest, RowLoader } from './row-loader.js';
 import { kindOf, slotOf } from './stored-rows.js';
-import { type Tenure, tenureEnded } from './tenure.js';
 
 /** A value as `latin1Text` makes it, which takes less memory than a buffer. Null: the database has no such row. */
 type Cached = string | null;

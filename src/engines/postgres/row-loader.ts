@@ -1,9 +1,9 @@
 import { RingfoldError } from '../../core/errors.js';
 import type { Clock } from '../../ports/clock.js';
 import { READ_CONNECTIONS, type SqlQueries } from '../../ports/sql-database.js';
-import { type Page, type RangeRead, readKeys, readRanges, shapeOf } from './read-statements.js';
+import type { Tenure } from './partition-tenure.js';
+import { type Page, type RangeRead, readKeys, readRanges, shapeOf } from './read-queries.js';
 import type { SchemaLayout } from './schema.js';
-import type { Tenure } from './tenure.js';
 
 const KEYS_PER_QUERY_MAX = 1024;
 const RANGES_PER_QUERY_MAX = 128;

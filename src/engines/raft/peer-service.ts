@@ -8,7 +8,7 @@ import { RingfoldError } from '../../core/errors.js';
 import type { PeerCallContext, PeerHandlers } from '../../ports/peer-transport.js';
 import type { PeerCalls } from '../peer-calls.js';
 import type { ClusterProposals } from './cluster/cluster-proposals.js';
-import type { Introductions } from './cluster/introductions.js';
+import type { Introductions } from './cluster/node-introductions.js';
 import type { PartitionCommands } from './cluster/partition-commands.js';
 import type { GroupRuntime } from './replica/group-runtime.js';
 

@@ -20,7 +20,7 @@ import type { PartitionStorage, Row, RowScan } from '../../ports/storage.js';
 import { consumerOf, fingerprintOf, settingsOf } from '../consumers/consumer-checkpoints.js';
 import { customerAddress, parseDerivedKey, parseTruncationVersionKey, type SlotKeys } from '../rows/keys.js';
 import type { KindsWhere, RowKind } from '../rows/row-kinds.js';
-import { customerOfTotal, customersNamedBy, withoutCustomers } from './checkpoints-section.js';
+import { customerOfTotal, customersNamedBy, withoutCustomers } from './scrub-checkpoints.js';
 
 export interface CheckpointsMomentOptions {
   storage: PartitionStorage;

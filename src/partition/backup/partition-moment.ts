@@ -17,8 +17,8 @@ import { notOfThisHistory } from '../history/snapshot-history.js';
 import type { Partition } from '../partition.js';
 import { highestVersion } from '../values/value-versions.js';
 import { CheckpointsMoment } from './checkpoints-moment.js';
-import { MomentRows } from './moment-rows.js';
-import { PartRows } from './part-rows.js';
+import { PartRows } from './select-backup-rows.js';
+import { MomentRows } from './snapshot-rows.js';
 
 /**
  * A partition's share of a backup, as it is stored when this is constructed. Construct it between two batches. It reads

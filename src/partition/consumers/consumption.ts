@@ -17,16 +17,16 @@ import { RingfoldError } from '../../core/errors.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import { RowNotLoaded } from '../../ports/remote-rows.js';
 import { messageSizeBytes } from '../read/message-size.js';
-import { ConsumedStreams, storedStreams } from './consumed-streams.js';
 import type { ConsumerContext } from './consumer-context.js';
+import { type Place, Window } from './delivery-window.js';
 import { Dispatcher, type OnFinished, type Task } from './dispatcher.js';
 import { EventReader } from './event-reader.js';
 import { FailedEvents } from './failed-events.js';
-import { ProgressTracker } from './ledger.js';
 import { Outbox } from './outbox.js';
+import { ProgressTracker } from './progress-tracker.js';
 import { SavedPosition } from './saved-position.js';
 import { isGone, type StreamName } from './stream-reads.js';
-import { type Place, Window } from './window.js';
+import { ConsumedStreams, storedStreams } from './stream-state-rows.js';
 
 /** The approximate size of the rows that one log entry saves. */
 const ENTRY_BYTES_MAX = 512 * 1024;

@@ -3,11 +3,11 @@ import type { Delivery, DeliveryDone, DeliveryFailed } from '../../core/consumer
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
-import type { ChangeFate } from './consumed-streams.js';
 import type { ConsumerContext } from './consumer-context.js';
+import type { Place } from './delivery-window.js';
 import { DueWork, type DueWorkParts, timerBefore } from './due-work.js';
-import { chainOf, effectsOf } from './effects.js';
 import type { FailedEvents } from './failed-events.js';
+import { chainOf, effectsOf } from './handler-effects.js';
 import { type Lane, Lanes, type WorkItemKind } from './lanes.js';
 import {
   contentOf,
@@ -22,8 +22,8 @@ import {
   type WorkItem,
 } from './stream-progress.js';
 import { isGone, type StreamName } from './stream-reads.js';
-import { TRACKED_STREAMS_MAX } from './tracked-streams.js';
-import type { Place } from './window.js';
+import { TRACKED_STREAMS_MAX } from './stream-schedule.js';
+import type { ChangeFate } from './stream-state-rows.js';
 
 interface DispatcherParts extends DueWorkParts {
   failures: FailedEvents;

@@ -2,8 +2,8 @@ import type { ConsumedStream, ConsumerTimer } from '../../core/stream/consumed-s
 import type { Clock } from '../../ports/clock.js';
 import type { EventReader } from './event-reader.js';
 import type { Lane } from './lanes.js';
-import type { ProgressTracker } from './ledger.js';
 import type { Outbox } from './outbox.js';
+import type { ProgressTracker } from './progress-tracker.js';
 import type { SavedPosition } from './saved-position.js';
 import { NEXT_FROM_STREAM, type WorkItem } from './stream-progress.js';
 import type { StreamName } from './stream-reads.js';

@@ -3,10 +3,10 @@ import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
 import { batchesOf, mapInBatches } from '../../lib/batches.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import type { PartitionScope } from '../scope.js';
-import type { ProgressTracker } from './ledger.js';
+import type { ProgressTracker } from './progress-tracker.js';
 import { retried, skipped } from './stream-progress.js';
 import type { StreamName } from './stream-reads.js';
-import type { FailureCounts } from './tracked-streams.js';
+import type { FailureCounts } from './stream-schedule.js';
 
 /** Rows that an operator's command has in memory at a time. */
 const RESOLVED_AT_ONCE = 500;

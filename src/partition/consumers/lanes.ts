@@ -1,6 +1,6 @@
 import { LIMITS } from '../../core/limits.js';
 import { Queue } from '../../lib/queue.js';
-import type { HeldStream } from './held-streams.js';
+import type { HeldStream } from './prefetched-streams.js';
 import type { WorkItem } from './stream-progress.js';
 
 /** @limit consumer Due timers and retries held in memory, per partition. The rest wait in the store. */

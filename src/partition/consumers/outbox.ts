@@ -5,7 +5,7 @@ import { asBuffer } from '../../lib/bytes.js';
 import type { Attempts } from '../job-failures.js';
 import type { ConsumerContext } from './consumer-context.js';
 import type { FailedEvents, HeldFailure } from './failed-events.js';
-import type { ProgressTracker } from './ledger.js';
+import type { ProgressTracker } from './progress-tracker.js';
 import { originOfWrites, withoutFirstWrite, withParkedWrite } from './stream-progress.js';
 import type { StreamName } from './stream-reads.js';
 import { idOf } from './stream-reads.js';

@@ -5,11 +5,11 @@ import type { PartitionCopy } from '../copy.js';
 import type { JobHandle, JobRunner } from '../jobs.js';
 import { PartitionScope } from '../scope.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
-import { storedStreams } from './consumed-streams.js';
 import { consumersOf, recordsOf } from './consumer-checkpoints.js';
 import type { ConsumedPartition, Consumer, ConsumerEnvironment } from './consumer-context.js';
 import { ConsumerJob } from './consumer-job.js';
 import { type OutboxHold, OutboxHolds } from './outbox-holds.js';
+import { storedStreams } from './stream-state-rows.js';
 
 export interface ServedConsumer {
   readonly job: ConsumerJob;

@@ -16,7 +16,7 @@ import {
   settingsOf,
 } from './consumer-checkpoints.js';
 import type { ConsumerContext } from './consumer-context.js';
-import type { Place } from './window.js';
+import type { Place } from './delivery-window.js';
 
 /** The position is saved at this interval. After a crash, the events since then are delivered again. */
 const SAVE_INTERVAL_MS = 100;

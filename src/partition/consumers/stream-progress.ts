@@ -16,7 +16,7 @@ import type {
 } from '../../core/stream/consumed-stream.js';
 import { hexText, NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import { writeSizeBytes } from '../write/prepare-append.js';
-import type { Place } from './window.js';
+import type { Place } from './delivery-window.js';
 
 /** @limit consumer Parked events per stream. The next event that fails waits for an operator. */
 const PARKED_PER_STREAM_MAX = 100;

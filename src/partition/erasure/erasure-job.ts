@@ -15,7 +15,7 @@ import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { PartitionScope } from '../scope.js';
 import { clearDroppedViews } from './dropped-views.js';
 import { ERASURES_PER_RUN, type Eraser } from './eraser.js';
-import { Leftovers } from './leftovers.js';
+import { Leftovers } from './split-leftovers.js';
 
 /** Work that waits for scans to end is tried again after this time. */
 export const SCANS_INTERVAL_MS = 1000;

@@ -25,9 +25,9 @@ import { lastRowKey } from '../read/stream-reader.js';
 import { type CustomerAddress, customerAddress, parseStreamKey, type StreamKeyParts } from '../rows/keys.js';
 import { expectCustomers, withRows } from '../rows/with-rows.js';
 import type { ByteRange, PartitionScope, Row, RowScan } from '../scope.js';
+import { PassedBeforeRestore } from './cursor-coverage.js';
 import { type FeedFilter, FeedStep, type FeedStepSource, hasAggregate } from './feed-step.js';
 import { isRemoval, type TailCommit, type TailEntry, type TailRemoval } from './packed-entries.js';
-import { PassedBeforeRestore } from './passed-events.js';
 import {
   hasPassedAll,
   keyAfter,

@@ -23,7 +23,7 @@ import {
 import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
 import type { Cancel } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
-import { isNewSince } from '../backup/part-rows.js';
+import { isNewSince } from '../backup/select-backup-rows.js';
 import { recordedEvent } from '../read/recorded-event.js';
 import {
   type CustomerAddress,

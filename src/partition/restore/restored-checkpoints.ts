@@ -20,7 +20,7 @@ import { headOf, type StreamHead } from '../../core/stream/records.js';
 import { latin1Text } from '../../lib/bytes.js';
 import { groupBy } from '../../lib/group-by.js';
 import { Semaphore } from '../../lib/semaphore.js';
-import { customerOfTotal } from '../backup/checkpoints-section.js';
+import { customerOfTotal } from '../backup/scrub-checkpoints.js';
 import { consumerOf } from '../consumers/consumer-checkpoints.js';
 import type { PartitionCopy } from '../copy.js';
 import { customerAddress } from '../rows/keys.js';

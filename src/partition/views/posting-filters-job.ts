@@ -3,7 +3,7 @@ import type { Cancel } from '../../ports/clock.js';
 import type { Job } from '../jobs.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { PartitionScope, Row } from '../scope.js';
-import { KeyFilter } from './key-filter.js';
+import { KeyFilter } from './bloom-filter.js';
 
 /** The scan that fills a filter reads this many rows for each search that found nothing. */
 const PAGE_ROWS = 256;

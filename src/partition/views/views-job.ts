@@ -1,6 +1,6 @@
 /**
  * Views are indexes and projections (docs/internals/decisions/0017-leaders-derive-indexes-and-projections.md). The
- * leader runs the model's functions on new events (`deriver.ts`), and proposes the changed rows. Followers only apply
+ * leader runs the model's functions on new events (`view-deriver.ts`), and proposes the changed rows. Followers only apply
  * them.
  *
  * One entry changes a view's rows and its checkpoint together, and is refused if the checkpoint has moved. So each
@@ -22,10 +22,10 @@ import type { Job } from '../jobs.js';
 import type { Lookups } from '../read/lookup.js';
 import { PartitionScope } from '../scope.js';
 import { type Derived, idOf, type ViewEnvironment } from './derive-step.js';
-import { Deriver } from './deriver.js';
 import { PostingFiltersJob } from './posting-filters-job.js';
 import { countByRow, countByScan, findOne, listCustomers, readPostings, readTotals } from './read-keys.js';
 import type { KeyLifetime } from './stale-rows.js';
+import { Deriver } from './view-deriver.js';
 
 export interface ViewQuery extends KeyQuery {
   /** Undefined: all customers are listed. */

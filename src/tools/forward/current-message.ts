@@ -1,7 +1,7 @@
 import type { CallOptions, Client, RecordedEvent } from '../../client/types.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
+import { ENTERING_TYPES } from './event-selection.js';
 import { type Contact, eventMessage, type Message } from './messages.js';
-import { ENTERING_TYPES } from './selection.js';
 
 /**
  * Builds a message from what is stored now, because an event can wait for days and be redacted meanwhile.

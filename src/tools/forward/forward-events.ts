@@ -1,7 +1,7 @@
 import { HandBackEvent, ParkEvent } from '../../client/consume/handler-errors.js';
 import type { Consumer, EventHandler } from '../../client/consume-types.js';
 import { currentMessage } from './current-message.js';
-import type { ForwardParts, ForwardSettings } from './forward-parts.js';
+import type { ForwardParts, ForwardSettings } from './forward-dependencies.js';
 import { RefusalCounts } from './refusal-counts.js';
 
 /** A handler waits out the receiver's pauses, so it gets the longest time that a consumer allows. */

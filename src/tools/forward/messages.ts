@@ -4,7 +4,7 @@ import type { RecordedEvent, StreamRemoval } from '../../client/call-types.js';
 import { customerDigest } from '../../client/customer-digest.js';
 import type { SegmentMember } from '../../client/segment-types.js';
 import { eventJson } from '../terminal/event-json.js';
-import type { Selection } from './selection.js';
+import type { Selection } from './event-selection.js';
 
 export interface Message {
   readonly id: string;

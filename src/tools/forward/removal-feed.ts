@@ -3,7 +3,7 @@ import type { StreamRemoval, SubscribeOptions } from '../../client/call-types.js
 import { RingfoldError } from '../../core/errors.js';
 import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import { backOffMs } from './back-off.js';
-import type { ForwardParts, ForwardSettings } from './forward-parts.js';
+import type { ForwardParts, ForwardSettings } from './forward-dependencies.js';
 import { removalMessage } from './messages.js';
 import type { SharedState } from './shared-state.js';
 

@@ -1,6 +1,6 @@
 /**
- * Generates test data for `ringfold generate`. Each customer is a small state machine (`customer-life.ts`), whose next
- * action is drawn from `happenings.ts`.
+ * Generates test data for `ringfold generate`. Each customer is a small state machine (`customer-state.ts`), whose next
+ * action is drawn from `customer-actions.ts`.
  *
  * The output, including its append ids, depends only on the plan and its seed. So it is the same on every machine, and
  * appending it again stores nothing twice.
@@ -10,8 +10,8 @@ import type { NewEvent } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { Prng } from '../../lib/prng.js';
 import { uuidText } from '../../lib/uuid.js';
-import { beginLife, type CustomerEvent, type CustomerLife, register } from './customer-life.js';
-import { nextHappening } from './happenings.js';
+import { nextHappening } from './customer-actions.js';
+import { beginLife, type CustomerEvent, type CustomerLife, register } from './customer-state.js';
 
 export interface ShopPlan {
   /** An integer. The same plan gives the same shop, on every machine. */

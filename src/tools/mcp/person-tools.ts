@@ -3,7 +3,7 @@ import type { CallOptions, Client, RecordedEvent } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { CustomerState } from '../../core/model/index.js';
 import { parsePath } from '../../core/model/path-text.js';
-import { brief } from './brief.js';
+import { brief } from './abbreviate-values.js';
 import { ITEM_LENGTH_MAX, PAGE_ITEMS_MAX, pageNumber, pageOf, STATE_LENGTH_MAX, tool } from './tool.js';
 
 const LATEST_ORDERS = 5;

@@ -2,7 +2,7 @@
  * The Model Context Protocol server of `ringfold mcp`. Its tools only read, and have no rights beyond the client's
  * account.
  *
- * Answers are shortened to fit an assistant's context, and every omission is marked (`brief.ts`). Text that customers
+ * Answers are shortened to fit an assistant's context, and every omission is marked (`abbreviate-values.ts`). Text that customers
  * may have written is kept in a field of its own (`tool.ts`), because it is not trusted.
  */
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Condition } from '../../client/segment-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { ModelField } from '../../core/readable-model.js';
-import { brief } from './brief.js';
+import { brief } from './abbreviate-values.js';
 import { ITEM_LENGTH_MAX, pageNumber, pageOf, STATE_LENGTH_MAX, tool } from './tool.js';
 
 export const model = tool({

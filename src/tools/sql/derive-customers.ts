@@ -1,5 +1,5 @@
 import { UNDATED_AT_MS } from '../../lib/undated.js';
-import type { Workspace } from './workspace.js';
+import type { Workspace } from './update-context.js';
 
 const STATE = JSON.stringify({
   profile: {

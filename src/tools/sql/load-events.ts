@@ -11,12 +11,12 @@ import { utf8Text } from '../../lib/bytes.js';
 import { parseKeepingDigits } from '../../lib/exact-json.js';
 import { counted } from '../../lib/printable.js';
 import { uuidText } from '../../lib/uuid.js';
-import { FeedFolds, type FoldOptions } from './feed-folds.js';
+import { FeedFolds, type FoldOptions } from './fold-during-load.js';
+import { quoted } from './parse-sql.js';
 import { ORDER_COLUMNS } from './read-ledgers.js';
 import { type Cell, type Columns, RowWriter } from './row-writer.js';
-import { quoted } from './statements.js';
 import { TABLES } from './tables.js';
-import { jsonText, type Workspace } from './workspace.js';
+import { jsonText, type Workspace } from './update-context.js';
 
 /** Nodes truncate a stream at 1.25 times its limit. The margin is for a clock that differs from theirs. */
 const TRUNCATION_FACTOR_MIN = 1.2;

@@ -6,7 +6,7 @@ import { hasOnlyContact } from '../../core/provisional-marks.js';
 import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import { batchesOf } from '../../lib/batches.js';
 import { counted } from '../../lib/printable.js';
-import { jsonText, type Workspace } from './workspace.js';
+import { jsonText, type Workspace } from './update-context.js';
 
 /** A node merges only a few histories at once, and further lookups wait. */
 const LOOKUPS_AT_ONCE_MAX = 100;

@@ -1,5 +1,5 @@
 import { counted } from '../../lib/printable.js';
-import type { Workspace } from './workspace.js';
+import type { Workspace } from './update-context.js';
 
 const REPORT_EVERY_ROWS = 1000;
 

@@ -2,7 +2,7 @@ import type { DuckDBAppender } from '@duckdb/node-api';
 import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import { groupBy } from '../../lib/group-by.js';
 import { counted } from '../../lib/printable.js';
-import { appendText, jsonText, type Workspace } from './workspace.js';
+import { appendText, jsonText, type Workspace } from './update-context.js';
 
 /** A page is looked up in several batches, so that the node folds one while this process stores another. */
 const BATCH_STATES = 250;

@@ -2,10 +2,10 @@ import type { ReadableModel } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { fingerprintOf } from '../../core/model/fingerprint.js';
 import type { MirrorFile } from './mirror-file.js';
-import { quoted } from './statements.js';
+import { quoted } from './parse-sql.js';
 import { createTablesSql, type TableName } from './tables.js';
+import type { Workspace } from './update-context.js';
 import { updateTables } from './update-tables.js';
-import type { Workspace } from './workspace.js';
 
 /** Raise it when the same events would give other rows. Changed columns are noticed without it. */
 const DERIVATION_VERSION = 5;

@@ -16,7 +16,7 @@ import type { DuckDBConnection } from '@duckdb/node-api';
 import { RingfoldError } from '../../core/errors.js';
 import { syncDirectory } from '../../lib/directories.js';
 import { fileError } from '../input/text-file.js';
-import { quoted } from './statements.js';
+import { quoted } from './parse-sql.js';
 
 /** The name of the attached file in SQL. */
 export const MIRROR = 'mirror';

@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline';
 import { RingfoldError } from '../../core/errors.js';
 import { printableLines } from '../../lib/printable.js';
 import type { Session } from '../terminal/session.js';
-import { splitSqlStatements } from './statements.js';
+import { splitSqlStatements } from './parse-sql.js';
 
 const GREETING = 'End a query with a semicolon. `show tables;` lists the tables. Ctrl-D exits.';
 const EXIT_WORDS = /^\s*[.\\]?(exit|quit|q)\s*;?\s*$/i;

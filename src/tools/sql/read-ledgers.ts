@@ -5,9 +5,9 @@ import { SALE_EVENTS, type SaleEvent } from '../../core/shop/sales/report.js';
 import { type OrderSums, viewsOf } from '../../core/shop/sales/sales-view.js';
 import { LEDGER_BYTES_MAX } from '../../lib/heap-share.js';
 import { shortSha256 } from '../../lib/sha256.js';
+import { quoted } from './parse-sql.js';
 import { type Cell, type Columns, RowWriter } from './row-writer.js';
-import { quoted } from './statements.js';
-import { jsonText, type Workspace } from './workspace.js';
+import { jsonText, type Workspace } from './update-context.js';
 
 /** Roughly the memory that a ledger takes for an event, besides the length of its JSON. */
 const EVENT_BYTES = 1000;

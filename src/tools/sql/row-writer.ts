@@ -1,4 +1,4 @@
-import { jsonText, type Workspace } from './workspace.js';
+import { jsonText, type Workspace } from './update-context.js';
 
 /** A larger batch would outlive the young generation of the garbage collector. */
 const BATCH_ROWS = 512;

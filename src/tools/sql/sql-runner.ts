@@ -24,8 +24,8 @@ import type { Session } from '../terminal/session.js';
 import { Database, resourceError } from './database.js';
 import { LocalCopy } from './local-copy.js';
 import { MIRROR, MirrorFile } from './mirror-file.js';
+import { quoted, splitSqlStatements, tablesNamedIn, tablesToLoadFor } from './parse-sql.js';
 import { type ResultColumn, resultColumn } from './result-values.js';
-import { quoted, splitSqlStatements, tablesNamedIn, tablesToLoadFor } from './statements.js';
 import {
   CUSTOMER_TABLES,
   createTablesSql,
@@ -33,8 +33,8 @@ import {
   SALES_TABLES,
   type TableName,
 } from './tables.js';
+import { Workspace } from './update-context.js';
 import { readsCustomers } from './update-tables.js';
-import { Workspace } from './workspace.js';
 
 const MASKED_SALES =
   'Masks hide the metadata that matches payments and copies to their orders, so the sums in orders, order_items and ' +

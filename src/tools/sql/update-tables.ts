@@ -6,7 +6,7 @@ import { SALE_EVENTS } from '../../core/shop/sales/report.js';
 import { assert } from '../../lib/assert.js';
 import { deriveCustomers } from './derive-customers.js';
 import { deriveSales } from './derive-sales.js';
-import { canFoldCustomers } from './feed-folds.js';
+import { canFoldCustomers } from './fold-during-load.js';
 import {
   applyRedactions,
   applyRemovals,
@@ -19,7 +19,7 @@ import { loadPersons } from './load-persons.js';
 import { loadSegments } from './load-segments.js';
 import { loadStates } from './load-states.js';
 import { FOLLOWING_TABLES, SALES_TABLES, type TableName } from './tables.js';
-import type { Workspace } from './workspace.js';
+import type { Workspace } from './update-context.js';
 
 const LISTED_ROWS_MAX = 10_000;
 

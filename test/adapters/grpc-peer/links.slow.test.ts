@@ -8,7 +8,7 @@ import {
   type Socket,
 } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { PeerBounds } from '../../../src/adapters/grpc-peer/peer-bounds.js';
+import type { PeerBounds } from '../../../src/adapters/grpc-peer/link-limits.js';
 import { encodeHello, PART } from '../../../src/codec/peer-link.js';
 import { CERTIFICATES, fixedTls } from '../../support/certificates.js';
 import { collect, take } from '../../support/collect.js';

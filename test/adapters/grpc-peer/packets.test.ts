@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { Inbox, LinkViolation } from '../../../src/adapters/grpc-peer/inbox.js';
+import { PEER_BOUNDS, WIRE_MESSAGE_BYTES_MAX } from '../../../src/adapters/grpc-peer/link-limits.js';
 import { LinkReader } from '../../../src/adapters/grpc-peer/link-reader.js';
-import { reconnectDelayMs } from '../../../src/adapters/grpc-peer/link-slot.js';
 import type { PeerMessage } from '../../../src/adapters/grpc-peer/message.js';
+import { Inbox, LinkViolation } from '../../../src/adapters/grpc-peer/message-assembler.js';
+import { Seals } from '../../../src/adapters/grpc-peer/packet-authentication.js';
 import { PacketQueue } from '../../../src/adapters/grpc-peer/packet-queue.js';
-import { PEER_BOUNDS, WIRE_MESSAGE_BYTES_MAX } from '../../../src/adapters/grpc-peer/peer-bounds.js';
-import { Seals } from '../../../src/adapters/grpc-peer/seal.js';
+import { reconnectDelayMs } from '../../../src/adapters/grpc-peer/reconnecting-link.js';
 import {
   decodeLinkMessage,
   encodePacket,

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { IncomingCalls } from '../../../src/adapters/grpc-peer/calls/incoming-calls.js';
 import { OutgoingCalls } from '../../../src/adapters/grpc-peer/calls/outgoing-calls.js';
+import { PEER_BOUNDS } from '../../../src/adapters/grpc-peer/link-limits.js';
 import { LinkWriter } from '../../../src/adapters/grpc-peer/link-writer.js';
 import type { PeerMessage, PostMessage } from '../../../src/adapters/grpc-peer/message.js';
 import { PacketQueue } from '../../../src/adapters/grpc-peer/packet-queue.js';
-import { PEER_BOUNDS } from '../../../src/adapters/grpc-peer/peer-bounds.js';
 import { decodeLinkMessage } from '../../../src/codec/peer-link.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { utf8Bytes, utf8Text } from '../../../src/lib/bytes.js';

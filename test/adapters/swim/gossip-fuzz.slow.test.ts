@@ -1,8 +1,8 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
-import { GOSSIP_BOUNDS, SWIM_DEFAULTS } from '../../../src/adapters/swim/bounds.js';
-import { type DatagramSeal, datagramSeal } from '../../../src/adapters/swim/datagram-seal.js';
+import { type DatagramSeal, datagramSeal } from '../../../src/adapters/swim/datagram-encryption.js';
+import { GOSSIP_BOUNDS, SWIM_DEFAULTS } from '../../../src/adapters/swim/gossip-limits.js';
 import { decodeMessages } from '../../../src/adapters/swim/gossip-message.js';
 import type { SwimMembership } from '../../../src/adapters/swim/swim-membership.js';
 import type { Prng } from '../../../src/lib/prng.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SWIM_DEFAULTS } from '../../../src/adapters/swim/bounds.js';
+import { SWIM_DEFAULTS } from '../../../src/adapters/swim/gossip-limits.js';
 import type { Membership } from '../../../src/ports/membership.js';
 import { healthOf, profileOf, useWorld } from '../../ports/membership/nodes.js';
 import { isThorough, times } from '../../support/thorough.js';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { GOSSIP_BOUNDS } from '../../../src/adapters/swim/bounds.js';
+import { GOSSIP_BOUNDS } from '../../../src/adapters/swim/gossip-limits.js';
 import type { HostState } from '../../../src/adapters/swim/gossip-message.js';
 import { HostTable } from '../../../src/adapters/swim/host-table.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { GOSSIP_BOUNDS } from '../../../src/adapters/swim/bounds.js';
-import { datagramSeal } from '../../../src/adapters/swim/datagram-seal.js';
+import { datagramSeal } from '../../../src/adapters/swim/datagram-encryption.js';
+import { GOSSIP_BOUNDS } from '../../../src/adapters/swim/gossip-limits.js';
 import {
   decodeMessages,
   encodeMessage,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { GOSSIP_BOUNDS } from '../../../src/adapters/swim/bounds.js';
-import { datagramSeal, GOSSIP_KEY_BYTES } from '../../../src/adapters/swim/datagram-seal.js';
+import { datagramSeal, GOSSIP_KEY_BYTES } from '../../../src/adapters/swim/datagram-encryption.js';
+import { GOSSIP_BOUNDS } from '../../../src/adapters/swim/gossip-limits.js';
 import { seededPrng } from '../../support/seeds.js';
 
 const MESSAGE = Buffer.from('a message');

@@ -1,4 +1,4 @@
-import type { SwimOptions } from '../../../src/adapters/swim/bounds.js';
+import type { SwimOptions } from '../../../src/adapters/swim/gossip-limits.js';
 import {
   type SwimMembership,
   type SwimMembershipOptions,

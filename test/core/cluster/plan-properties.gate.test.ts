@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { GroupView } from '../../../src/core/cluster/group-view.js';
-import { nextStep, type Step } from '../../../src/core/cluster/plan.js';
+import { nextStep, type Step } from '../../../src/core/cluster/plan-replica-moves.js';
 import type { Prng } from '../../../src/lib/prng.js';
 import { seededPrng } from '../../support/seeds.js';
 import { times } from '../../support/thorough.js';

@@ -1,6 +1,6 @@
 import type { GroupView } from '../../../src/core/cluster/group-view.js';
 import type { WantedReplicas } from '../../../src/core/cluster/placement.js';
-import { preferredLeader, type Step } from '../../../src/core/cluster/plan.js';
+import { preferredLeader, type Step } from '../../../src/core/cluster/plan-replica-moves.js';
 import type { MemberHealth } from '../../../src/core/cluster-admin.js';
 import type { Configuration, Replica, ReplicaId } from '../../../src/core/raft/types.js';
 import type { Prng } from '../../../src/lib/prng.js';

@@ -9,11 +9,11 @@ import type { Configuration, Message, MessageBody, SnapshotMetadata } from '../.
 import { BackgroundWriter } from '../../../src/engines/raft/commit/background-writer.js';
 import { GroupCommit } from '../../../src/engines/raft/commit/group-commit.js';
 import { OutgoingFrames } from '../../../src/engines/raft/commit/outgoing-frames.js';
-import { ReadRounds } from '../../../src/engines/raft/commit/read-rounds.js';
+import { ReadRounds } from '../../../src/engines/raft/commit/read-index-rounds.js';
 import type { Command, CommandCodec } from '../../../src/engines/raft/replica/command.js';
 import { RaftTiming } from '../../../src/engines/raft/replica/raft-timing.js';
+import { ReplicaBelonging } from '../../../src/engines/raft/replica/removed-replica-detector.js';
 import type { Replica, ReplicatedMachine } from '../../../src/engines/raft/replica/replica.js';
-import { ReplicaBelonging } from '../../../src/engines/raft/replica/replica-belonging.js';
 import { ReplicaMessages } from '../../../src/engines/raft/replica/replica-messages.js';
 import { Replicas } from '../../../src/engines/raft/replica/replicas.js';
 import { SlotRegistry } from '../../../src/engines/raft/replica/slot-registry.js';

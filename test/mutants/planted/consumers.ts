@@ -7,7 +7,7 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
     name: 'the position of a consumer passes events that nobody has finished',
     patches: [
       replace(
-        'src/partition/consumers/window.ts',
+        'src/partition/consumers/delivery-window.ts',
         'this.reached = end; return this.reached;',
         'this.reached = end; return end;',
       ),
@@ -19,7 +19,7 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
     name: 'a new leader does not know which events a consumer has handled',
     patches: [
       replace(
-        'src/partition/consumers/consumed-streams.ts',
+        'src/partition/consumers/stream-state-rows.ts',
         'row === undefined ? UNKNOWN_STREAM : decodeConsumedStream(row)',
         'UNKNOWN_STREAM',
       ),

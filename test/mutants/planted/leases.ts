@@ -26,7 +26,7 @@ export const LEASE_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a lease counts from the arrival of the promises',
-    patches: [replace('src/engines/raft/commit/read-rounds.ts', 'round.sentAt', 'this.leases.now()')],
+    patches: [replace('src/engines/raft/commit/read-index-rounds.ts', 'round.sentAt', 'this.leases.now()')],
     caughtBy: ['reads-fresh'],
     world: 'leasesAsleep',
     firstSeed: 5,

@@ -13,12 +13,12 @@ export const POSTGRES_BUGS: readonly PostgresBug[] = [
   {
     name: 'writes to PostgreSQL are not fenced',
     caughtBy: 'a deposed owner cannot write',
-    patches: [replace(`${ENGINE}/write-statement.ts`, FENCE, '')],
+    patches: [replace(`${ENGINE}/batch-write-sql.ts`, FENCE, '')],
   },
   {
     name: 'the fence does not count batches',
     caughtBy: 'appends nothing behind the gap',
-    patches: [replace(`${ENGINE}/write-statement.ts`, FENCE, 'and stored.mark = given.mark')],
+    patches: [replace(`${ENGINE}/batch-write-sql.ts`, FENCE, 'and stored.mark = given.mark')],
   },
   {
     name: 'a partition keeps its cache from one tenure to the next',
@@ -53,7 +53,7 @@ export const POSTGRES_BUGS: readonly PostgresBug[] = [
   {
     name: 'an append is answered before its commit',
     caughtBy: 'is not acknowledged unless it is stored',
-    patches: [insertAfter(`${ENGINE}/tenure.ts`, 'this.sealed = next;', 'next.finish(undefined);')],
+    patches: [insertAfter(`${ENGINE}/partition-tenure.ts`, 'this.sealed = next;', 'next.finish(undefined);')],
   },
   {
     name: 'a write whose connection broke counts as rolled back',
@@ -63,7 +63,7 @@ export const POSTGRES_BUGS: readonly PostgresBug[] = [
   {
     name: 'a tenure outlasts the loss of its commits',
     caughtBy: 'has lost commits stops serving them',
-    patches: [replace(`${ENGINE}/tenure.ts`, 'fence.batchCount < sentAtCount', 'false')],
+    patches: [replace(`${ENGINE}/partition-tenure.ts`, 'fence.batchCount < sentAtCount', 'false')],
   },
   {
     name: 'a slow poll restarts the leases of all other nodes',

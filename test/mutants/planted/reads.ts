@@ -7,7 +7,7 @@ export const READ_BUGS: readonly PlantedBug[] = [
     name: 'a leader reads without asking whether it still leads',
     patches: [
       insertAfter(
-        'src/engines/raft/commit/read-rounds.ts',
+        'src/engines/raft/commit/read-index-rounds.ts',
         'confirm(group: number, term: number): Promise<void> {',
         'return Promise.resolve();',
       ),

@@ -38,7 +38,7 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
     name: 'a query does not wait for its view to catch up',
     patches: [
       replace(
-        'src/partition/views/deriver.ts',
+        'src/partition/views/view-deriver.ts',
         'const counted = this.counted(view, index);',
         'const counted = this.counted(view, 0);',
       ),
@@ -92,7 +92,7 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
 
 function viewsBeginOffBy(offset: number): Patch {
   return insertAfter(
-    'src/partition/views/track.ts',
+    'src/partition/views/view-track.ts',
     'cursor: Cursor) { this.context = context;',
     shiftCursor(offset),
   );

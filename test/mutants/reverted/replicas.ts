@@ -19,7 +19,7 @@ export const REVERTED_REPLICA_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/replica-made-on-full-disk.test.ts',
     patches: [
       {
-        file: 'src/engines/raft/replica/replica-places.ts',
+        file: 'src/engines/raft/replica/replica-slot-map.ts',
         find: 'batch.put(replicaKey(group), encodeReplicaPlace(place));',
         replace: 'batch.put(replicaKey(group), encodeReplicaPlace(place)); this.places.set(group, place);',
       },
@@ -47,7 +47,7 @@ export const REVERTED_REPLICA_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/record-unreadable-in-snapshot.test.ts',
     patches: [
       {
-        file: 'src/engines/raft/cluster/cluster-state.ts',
+        file: 'src/engines/raft/cluster/cluster-state-machine.ts',
         find: "if (error.code !== 'STORAGE_DAMAGED') throw error;",
         replace: '',
       },
@@ -63,7 +63,7 @@ export const REVERTED_REPLICA_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/vote-kept-after-failed-read.test.ts',
     patches: [
       {
-        file: 'src/engines/raft/replica/failed-reads.ts',
+        file: 'src/engines/raft/replica/reopen-after-failed-read.ts',
         find: 'return this.has(group) && !this.isLasting(group);',
         replace: 'return false;',
       },
@@ -82,7 +82,7 @@ export const REVERTED_REPLICA_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/undone-addition.test.ts',
     patches: [
       {
-        file: 'src/engines/raft/replica/replica-belonging.ts',
+        file: 'src/engines/raft/replica/removed-replica-detector.ts',
         find: 'return log.raft.term > 0 && log.raft.term < term;',
         replace: 'return false;',
       },
@@ -104,7 +104,7 @@ export const REVERTED_REPLICA_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/learner-removed-while-away.test.ts',
     patches: [
       {
-        file: 'src/engines/raft/replica/replica-belonging.ts',
+        file: 'src/engines/raft/replica/removed-replica-detector.ts',
         find: 'if (!mayCampaign)',
         replace: 'if (false)',
       },

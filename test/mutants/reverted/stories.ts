@@ -207,7 +207,7 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/unused-copy-and-snapshot.test.ts',
     patches: [
       {
-        file: 'src/engines/raft/replica/split-off.ts',
+        file: 'src/engines/raft/replica/split-off-replica.ts',
         find: 'if (applied.index >= index) return undefined;',
         replace: '',
       },
@@ -257,7 +257,7 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/missed-leader-update.test.ts',
     patches: [
       {
-        file: 'src/engines/raft/replica/topology-spread.ts',
+        file: 'src/engines/raft/replica/leader-announcements.ts',
         find: 'if (at % 2 === half)',
         // The old code chose the node at random. Taking them in turn is the best that it could do.
         replace: 'if (at === this.intervals % this.options.cluster.otherNodeIds().length)',

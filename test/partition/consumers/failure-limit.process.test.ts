@@ -1,10 +1,10 @@
 import { expect, it, vi } from 'vitest';
 import { NO_BYTES } from '../../../src/lib/bytes.js';
-import { TRACKED_STREAMS_MAX } from '../../../src/partition/consumers/tracked-streams.js';
+import { TRACKED_STREAMS_MAX } from '../../../src/partition/consumers/stream-schedule.js';
 import { ConsumedNode, done, failure, HOUR_MS, nameOf } from '../../support/consumed-node.js';
 
 // The real limit takes minutes to reach, so only a thorough run keeps it.
-vi.mock('../../../src/partition/consumers/tracked-streams.js', async (importOriginal) => {
+vi.mock('../../../src/partition/consumers/stream-schedule.js', async (importOriginal) => {
   const original = await importOriginal<{ TRACKED_STREAMS_MAX: number }>();
   const { times } = await import('../../support/thorough.js');
   return { ...original, TRACKED_STREAMS_MAX: times(1500, original.TRACKED_STREAMS_MAX) };

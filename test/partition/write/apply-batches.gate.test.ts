@@ -15,7 +15,7 @@ import { headOf } from '../../../src/core/stream/records.js';
 import { timedUuid } from '../../../src/lib/uuid.js';
 import { PartitionCopy } from '../../../src/partition/copy.js';
 import { Eraser } from '../../../src/partition/erasure/eraser.js';
-import { Leftovers } from '../../../src/partition/erasure/leftovers.js';
+import { Leftovers } from '../../../src/partition/erasure/split-leftovers.js';
 import { FoldCache } from '../../../src/partition/read/fold-cache.js';
 import { Interests } from '../../../src/partition/read/interests.js';
 import { ByteBoundedCache } from '../../../src/partition/rows/byte-bounded-cache.js';

@@ -9,7 +9,7 @@ import { createModel, defineAggregate, z } from '../../../src/core/model/index.j
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { NO_BYTES } from '../../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
-import { ByteRate } from '../../../src/tools/backup/byte-rate.js';
+import { ByteRate } from '../../../src/tools/backup/bandwidth-limit.js';
 import { mergedHistories } from '../../../src/tools/backup/merge/merged-histories.js';
 import { openBackup, openChain, sinceOf } from '../../../src/tools/backup/repository/repository.js';
 import { restoreCustomer } from '../../../src/tools/backup/restore/restore-customer.js';

@@ -7,10 +7,10 @@ import { HISTORY_FORMAT, isPartFile, ROW_FORMAT } from '../../../src/tools/backu
 import { readRows } from '../../../src/tools/backup/format/read-part.js';
 import { mergedHistories, partOf } from '../../../src/tools/backup/merge/merged-histories.js';
 import { mergedRows } from '../../../src/tools/backup/merge/merged-rows.js';
-import { recordRemovals } from '../../../src/tools/backup/removals/ledgers.js';
+import { recordRemovals } from '../../../src/tools/backup/removals/removal-logs.js';
 import { removalsToApply } from '../../../src/tools/backup/removals/removals-to-apply.js';
 import { chainIn, openBackup, readRepository } from '../../../src/tools/backup/repository/repository.js';
-import { streamedBackupsIn } from '../../../src/tools/backup/scrub/leftovers.js';
+import { streamedBackupsIn } from '../../../src/tools/backup/scrub/orphaned-files.js';
 import { collect } from '../../support/collect.js';
 import { RUNNING, smallRepository } from './small-repository.js';
 

@@ -6,15 +6,15 @@ import { encodeCommit } from '../../../src/codec/rows.js';
 import { customerHash } from '../../../src/core/hash.js';
 import { HIDDEN_ID_PREFIX } from '../../../src/core/reserved.js';
 import { backupRow, customerRowKeys } from '../../../src/partition/backup/backup-rows.js';
+import { type RemovedCustomer, type Suppression, union } from '../../../src/tools/backup/removals/removal.js';
+import { indexRemovals } from '../../../src/tools/backup/removals/removal-index.js';
+import { openRemovalsFile, removalLines } from '../../../src/tools/backup/removals/removal-list-file.js';
 import {
   readRemovalLog,
   removalLogFile,
   writeRemovalLog,
-} from '../../../src/tools/backup/removals/ledger-file.js';
-import { type RemovedCustomer, type Suppression, union } from '../../../src/tools/backup/removals/removal.js';
-import { indexRemovals } from '../../../src/tools/backup/removals/removal-index.js';
-import { openRemovalsFile, removalLines } from '../../../src/tools/backup/removals/removals-file.js';
-import { SpillStore } from '../../../src/tools/backup/removals/scratch.js';
+} from '../../../src/tools/backup/removals/removal-log-file.js';
+import { SpillStore } from '../../../src/tools/backup/removals/spill-store.js';
 import { suppressionOfRow } from '../../../src/tools/backup/removals/suppressions.js';
 import { collect } from '../../support/collect.js';
 import { anEvent, appendIdOf } from '../../support/store-requests.js';

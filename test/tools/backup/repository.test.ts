@@ -5,24 +5,24 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { diskStore } from '../../../src/tools/backup/files/disk-store.js';
 import { Lock, withLock } from '../../../src/tools/backup/files/lock.js';
 import { type Backup, MANIFEST_FILE } from '../../../src/tools/backup/format/manifest.js';
-import { recordRemovals } from '../../../src/tools/backup/removals/ledgers.js';
+import { recordRemovals } from '../../../src/tools/backup/removals/removal-logs.js';
 import { removalsIn } from '../../../src/tools/backup/removals/tombstones.js';
-import { checkFits, checkNotTakenOver } from '../../../src/tools/backup/repository/chain-fit.js';
 import { checkChain } from '../../../src/tools/backup/repository/check-chain.js';
+import { checkFits, checkNotTakenOver } from '../../../src/tools/backup/repository/check-scrubbed-chain.js';
+import { Lineage } from '../../../src/tools/backup/repository/cluster-lineage.js';
 import { declareSuccessor } from '../../../src/tools/backup/repository/declare-successor.js';
 import {
   type DeletionContext,
   deleteOld,
   deleteUnfinished,
 } from '../../../src/tools/backup/repository/delete-old.js';
-import { Lineage } from '../../../src/tools/backup/repository/lineage.js';
 import { listBackups } from '../../../src/tools/backup/repository/list-backups.js';
-import { regularName } from '../../../src/tools/backup/repository/regular-name.js';
 import {
   openChain,
   type Repository,
   readRepository,
 } from '../../../src/tools/backup/repository/repository.js';
+import { regularName } from '../../../src/tools/backup/repository/scheduled-backup-name.js';
 import { writeSuccession } from '../../../src/tools/backup/repository/succession-file.js';
 import { collect } from '../../support/collect.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';

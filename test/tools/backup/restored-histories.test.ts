@@ -4,7 +4,7 @@ import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { customerHash } from '../../../src/core/hash.js';
 import { NO_BYTES, utf8Text } from '../../../src/lib/bytes.js';
-import { CustomerInRows } from '../../../src/tools/backup/merge/customer-in-rows.js';
+import { CustomerInRows } from '../../../src/tools/backup/merge/single-customer-reader.js';
 import { checkUntil } from '../../../src/tools/backup/restore/check-until.js';
 import { HistoryWriter, noTotals } from '../../../src/tools/backup/restore/history-writer.js';
 import { restoreTarget } from '../../../src/tools/backup/restore/restore-target.js';

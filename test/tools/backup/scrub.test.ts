@@ -12,7 +12,7 @@ import {
   deleteLeftovers,
   deleteUnfinished,
   type WithWriteLock,
-} from '../../../src/tools/backup/scrub/leftovers.js';
+} from '../../../src/tools/backup/scrub/orphaned-files.js';
 import { collect } from '../../support/collect.js';
 import { run } from '../../support/command-line.js';
 import { checkedRowsOf } from '../../support/node-backups.js';

@@ -14,8 +14,8 @@ import {
   ROW_FORMAT,
 } from '../../../src/tools/backup/format/manifest.js';
 import { CHUNK_HEADER_BYTES, encodeRecord, HEADER_BYTES } from '../../../src/tools/backup/format/records.js';
-import { regularName } from '../../../src/tools/backup/repository/regular-name.js';
 import { openBackup } from '../../../src/tools/backup/repository/repository.js';
+import { regularName } from '../../../src/tools/backup/repository/scheduled-backup-name.js';
 import { scrubRepository } from '../../../src/tools/backup/scrub/scrub-repository.js';
 import { run } from '../../support/command-line.js';
 import { ManualClock } from '../../support/manual-clock.js';

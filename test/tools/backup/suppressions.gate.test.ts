@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { AdminClient } from '../../../src/client/admin-types.js';
 import { connectAdmin } from '../../../src/client/index.js';
+import { select } from '../../../src/tools/backup/removals/removal.js';
 import {
   readRemovalLog,
   removalLogFile,
   writeRemovalLog,
-} from '../../../src/tools/backup/removals/ledger-file.js';
-import { select } from '../../../src/tools/backup/removals/removal.js';
-import { withSpillStore } from '../../../src/tools/backup/removals/scratch.js';
+} from '../../../src/tools/backup/removals/removal-log-file.js';
+import { withSpillStore } from '../../../src/tools/backup/removals/spill-store.js';
 import { BackedUpNode } from '../../support/backed-up-node.js';
 import { runOn } from '../../support/backup-repository.js';
 import { checkedRowsOf } from '../../support/node-backups.js';

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { AdminClient } from '../../../src/client/admin-types.js';
-import { ByteRate } from '../../../src/tools/backup/byte-rate.js';
+import { ByteRate } from '../../../src/tools/backup/bandwidth-limit.js';
 import { HISTORY_FORMAT, ROW_FORMAT } from '../../../src/tools/backup/format/manifest.js';
 import { readRepository } from '../../../src/tools/backup/repository/repository.js';
 import { DirectoryTarget } from '../../../src/tools/backup/take/backup-target.js';
-import { ClusterMoment } from '../../../src/tools/backup/take/cluster-moment.js';
+import { ClusterMoment } from '../../../src/tools/backup/take/cluster-snapshot.js';
 import { takeBackup } from '../../../src/tools/backup/take/take-backup.js';
 import { run } from '../../support/command-line.js';
 import { runBackup } from '../../support/node-backups.js';

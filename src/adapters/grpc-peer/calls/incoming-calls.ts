@@ -7,11 +7,11 @@ import { ChurningMap } from '../../../lib/churning-map.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { PeerCallContext, PeerHandlers } from '../../../ports/peer-transport.js';
-import { LinkViolation } from '../inbox.js';
+import type { PeerBounds } from '../link-limits.js';
 import type { PeerMessage, PostMessage } from '../message.js';
-import type { PeerBounds } from '../peer-bounds.js';
+import { LinkViolation } from '../message-assembler.js';
 import { RETRY_AFTER_MS } from './outgoing-calls.js';
-import { OutgoingItems } from './outgoing-items.js';
+import { OutgoingItems } from './stream-sender.js';
 
 export interface IncomingCallsOptions {
   readonly fromNodeId: string;

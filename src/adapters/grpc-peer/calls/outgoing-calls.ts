@@ -14,11 +14,11 @@ import { NO_BYTES } from '../../../lib/bytes.js';
 import { ChurningMap } from '../../../lib/churning-map.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { PeerCallOptions } from '../../../ports/peer-transport.js';
-import { LinkViolation } from '../inbox.js';
+import type { PeerBounds } from '../link-limits.js';
 import type { PeerMessage, PostMessage } from '../message.js';
-import type { PeerBounds } from '../peer-bounds.js';
-import { CallEnds } from './call-ends.js';
-import { IncomingItems } from './incoming-items.js';
+import { LinkViolation } from '../message-assembler.js';
+import { CallEnds } from './call-cancellation.js';
+import { IncomingItems } from './stream-receiver.js';
 
 export interface OutgoingCallsOptions {
   /** `node n2 at 10.0.0.2:7402`, for messages. */

@@ -1,4 +1,4 @@
-import { CLUSTER_ID_BYTES_MAX, NODE_ID_BYTES_MAX } from '../peer-bounds.js';
+import { CLUSTER_ID_BYTES_MAX, NODE_ID_BYTES_MAX } from '../link-limits.js';
 import { mayTalk, NONCE_BYTES } from './identity.js';
 import { HandshakeRefusal } from './refusal.js';
 

@@ -1,5 +1,5 @@
 import type { Random } from '../../../ports/random.js';
-import { Seals } from '../seal.js';
+import { Seals } from '../packet-authentication.js';
 import type { ClusterKey, ClusterKeys } from './cluster-keys.js';
 import { type Side, sessionSecrets } from './proofs.js';
 

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
+import { WholeFileReader } from './file-reader.js';
 import { type Finding, findingOnAnyRow, isReadFailure } from './finding.js';
 import { type LogEnd, readLog } from './log-format.js';
 import type { LiveFiles } from './manifest.js';
-import { WholeFileReader } from './whole-file.js';
 
 interface NamedLog extends WriteAheadLog {
   name: string;

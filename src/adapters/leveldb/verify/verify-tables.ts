@@ -1,8 +1,8 @@
 import { join } from 'node:path';
+import { WholeFileReader } from './file-reader.js';
 import { type Finding, isReadFailure } from './finding.js';
 import type { LiveFiles, LiveTable } from './manifest.js';
 import { verifyTable } from './table-format.js';
-import { WholeFileReader } from './whole-file.js';
 
 /** Tables read at once: one is checked while the other is on its way, and threads are left for others. */
 const READS_AT_ONCE = 2;

@@ -1,6 +1,6 @@
 /**
  * How a node becomes and stays a member. The cluster record alone says who is a member. Gossip only leads to proposals
- * (`cluster-watch.ts`), and each group's leader moves its replicas towards the record's placement (`reconciler.ts`).
+ * (`member-health-monitor.ts`), and each group's leader moves its replicas towards the record's placement (`placement-reconciler.ts`).
  *
  * A node stores its cluster's id before it takes part in any group. A node id belongs to one data directory and one
  * process, and its removal is final.
@@ -13,15 +13,15 @@ import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { ServiceAddresses } from '../../../ports/engine.js';
 import type { Storage } from '../../../ports/storage.js';
 import type { GroupCommit } from '../commit/group-commit.js';
-import type { RaftParts, RaftSettings } from '../raft-parts.js';
-import type { OpeningReplicas } from '../replica/opening-replicas.js';
+import type { RaftParts, RaftSettings } from '../raft-dependencies.js';
+import type { OpeningReplicas } from '../replica/replica-opener.js';
 import type { SlotRegistry } from '../replica/slot-registry.js';
 import type { ClusterProposals } from './cluster-proposals.js';
-import { foundCluster, joinCluster, leaveCluster, nodeRemoved, softwareTooOld } from './identity.js';
-import { Introductions, type IntroductionsOptions } from './introductions.js';
 import { type Enrollment, Joining } from './joining.js';
 import { FEATURE_LEVEL_MIN } from './known-cluster.js';
 import { MemberSearch } from './member-search.js';
+import { foundCluster, joinCluster, leaveCluster, nodeRemoved, softwareTooOld } from './node-identity.js';
+import { Introductions, type IntroductionsOptions } from './node-introductions.js';
 
 export interface ClusterMembershipOptions extends IntroductionsOptions {
   parts: RaftParts;

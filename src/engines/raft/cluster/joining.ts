@@ -1,9 +1,9 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { sleep } from '../../../ports/clock.js';
 import type { GossipMember, Membership } from '../../../ports/membership.js';
-import type { RaftParts, RaftSettings } from '../raft-parts.js';
+import type { RaftParts, RaftSettings } from '../raft-dependencies.js';
 import type { ClusterProposals } from './cluster-proposals.js';
-import type { Introductions } from './introductions.js';
+import type { Introductions } from './node-introductions.js';
 
 /** The two ways in which a node gets a cluster. Both store the result before they resolve. */
 export interface Enrollment {

@@ -2,8 +2,8 @@ import type { Member } from '../../../core/cluster/record.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { Membership } from '../../../ports/membership.js';
-import type { Introductions } from './introductions.js';
 import type { KnownCluster } from './known-cluster.js';
+import type { Introductions } from './node-introductions.js';
 
 export interface MemberSearchOptions {
   clock: Clock;

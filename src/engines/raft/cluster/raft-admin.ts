@@ -19,14 +19,14 @@ import type { Membership } from '../../../ports/membership.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
 import { CLUSTER_GROUP, groupOf, partitionOf } from '../groups.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
-import { PartitionMachine } from '../replica/partition-machine.js';
+import { PartitionMachine } from '../replica/partition-state-machine.js';
 import type { Replica } from '../replica/replica.js';
 import type { SlotRegistry } from '../replica/slot-registry.js';
+import type { PlacementInForce } from './current-placement.js';
 import type { PartitionCommands } from './partition-commands.js';
-import type { PlacementInForce } from './placement-in-force.js';
+import type { Reconciler } from './placement-reconciler.js';
 import type { RaftCatalog } from './raft-catalog.js';
-import type { Reconciler } from './reconciler.js';
-import { softwareLevels } from './software-levels.js';
+import { softwareLevels } from './supported-levels.js';
 
 export interface RaftAdminOptions {
   nodeId: string;

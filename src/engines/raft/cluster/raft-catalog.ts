@@ -8,7 +8,7 @@ import type { PeerTransport } from '../../../ports/peer-transport.js';
 import { CLUSTER_GROUP } from '../groups.js';
 import type { ClusterProposals } from './cluster-proposals.js';
 import type { KnownCluster } from './known-cluster.js';
-import { askLevels } from './software-levels.js';
+import { askLevels } from './supported-levels.js';
 
 export interface RaftCatalogOptions {
   clock: Clock;

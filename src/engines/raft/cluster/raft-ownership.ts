@@ -8,7 +8,7 @@ import type { Membership } from '../../../ports/membership.js';
 import { groupOf } from '../groups.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import type { Replica } from '../replica/replica.js';
-import type { PlacementInForce } from './placement-in-force.js';
+import type { PlacementInForce } from './current-placement.js';
 
 export interface RaftOwnershipOptions {
   nodeId: string;

@@ -5,7 +5,7 @@
  *
  * One batch is in flight at a time. A failed commit fails all waiting work, and nothing is written until
  * `storage-supervisor.ts` has reopened the store. Outgoing messages (`outgoing-frames.ts`) and the confirmations of
- * reads (`read-rounds.ts`) are batched across groups in the same way.
+ * reads (`read-index-rounds.ts`) are batched across groups in the same way.
  */
 
 import { RingfoldError } from '../../../core/errors.js';

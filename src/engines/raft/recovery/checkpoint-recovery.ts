@@ -16,7 +16,7 @@ import { consumerOf } from '../../../partition/consumers/consumer-checkpoints.js
 import { customerAddress, parseDerivedKey, type SlotKeys } from '../../../partition/rows/keys.js';
 import { DERIVED_ROW_KINDS } from '../../../partition/rows/row-kinds.js';
 import type { FoundRow } from '../../../ports/recoverable-storage.js';
-import { decodeIntact, type Recovery } from './recovery.js';
+import { decodeIntact, type Recovery } from './store-under-recovery.js';
 
 /**
  * Checks and repairs the views and consumers of one partition. Indexes and projections are dropped, and the node rebuilds

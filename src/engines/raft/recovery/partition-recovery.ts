@@ -17,12 +17,12 @@ import { customerAddress, parseStreamKey, SlotKeys } from '../../../partition/ro
 import { cellOf, HASHED_KINDS, kindsWhere, type RowKind } from '../../../partition/rows/row-kinds.js';
 import { partitionOf } from '../groups.js';
 import { CheckpointRecovery } from './checkpoint-recovery.js';
-import { type CustomerEvidence, customersOf } from './customer-evidence.js';
-import { describeCustomer } from './describe-customer.js';
-import { countEvents, diagnoseCustomer } from './judge-customer.js';
-import { repairCustomer } from './mend-customer.js';
-import { decodeIntact, type Recovery } from './recovery.js';
+import { countEvents, diagnoseCustomer } from './diagnose-customer.js';
+import { type CustomerEvidence, customersOf } from './intact-customer-rows.js';
+import { repairCustomer } from './repair-customer.js';
+import { describeCustomer } from './report-customer-damage.js';
 import type { FoundReplica } from './store-layout.js';
+import { decodeIntact, type Recovery } from './store-under-recovery.js';
 
 /**
  * Returns the index at which a recovered log continues. It is a multiple, so a later recovery does not count the jump

@@ -25,11 +25,11 @@ import {
 import { SLOT_KINDS } from '../../../partition/rows/row-kinds.js';
 import type { FoundRow } from '../../../ports/recoverable-storage.js';
 import type { ByteRange } from '../../../ports/storage.js';
-import { foundingRecord } from '../cluster/identity.js';
+import { foundingRecord } from '../cluster/node-identity.js';
 import { CLUSTER_GROUP, partitionOf } from '../groups.js';
-import { finishedRestoreOf } from './found-restore.js';
-import { decodeIntact, type Reading, type Recovery } from './recovery.js';
+import { finishedRestoreOf } from './detect-finished-restore.js';
 import type { FoundReplica, StoreLayout } from './store-layout.js';
+import { decodeIntact, type Reading, type Recovery } from './store-under-recovery.js';
 
 /** The default replication factor, used when the original one is unknown. */
 const USUAL_REPLICATION_FACTOR = 3;

@@ -1,6 +1,6 @@
 /**
  * The second step of `ringfold recover`, on the copy that `adapters/leveldb/rescue/` has made. For each customer it
- * collects the intact rows (`customer-evidence.ts`), decides what can be served (`judge-customer.ts`), and rewrites the
+ * collects the intact rows (`intact-customer-rows.ts`), decides what can be served (`diagnose-customer.ts`), and rewrites the
  * rows to match (`repair-customer.ts`).
  *
  * A stream is served only up to its first gap, and readable events after it are saved to a file. A removed event never
@@ -20,11 +20,11 @@ import type { Random } from '../../../ports/random.js';
 import type { SalvagedLog } from '../../../ports/recoverable-storage.js';
 import { CLUSTER_GROUP } from '../groups.js';
 import { restartSegments } from './checkpoint-recovery.js';
-import { finishedRestoreOf, restorationOf } from './found-restore.js';
+import { finishedRestoreOf, restorationOf } from './detect-finished-restore.js';
 import { PartitionRecovery } from './partition-recovery.js';
 import { type ClusterRole, checkRaftRows, repairRaftRows } from './raft-rows.js';
-import { Recovery, type RecoveryParts } from './recovery.js';
 import { StoreLayout } from './store-layout.js';
+import { Recovery, type RecoveryParts } from './store-under-recovery.js';
 
 const WHERE = 'the store';
 const NODE_IDS_LENGTH_MAX = 200;

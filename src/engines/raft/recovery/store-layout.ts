@@ -32,7 +32,7 @@ import type { FoundRow } from '../../../ports/recoverable-storage.js';
 import type { ByteRange } from '../../../ports/storage.js';
 import { CLUSTER_GROUP, groupOf, partitionOf } from '../groups.js';
 import { dividedHashes, type KnownRange } from './partition-ranges.js';
-import { decodeIntact, type Reading, type Recovery } from './recovery.js';
+import { decodeIntact, type Reading, type Recovery } from './store-under-recovery.js';
 
 const LAST_SLOT = 0xfffffffe;
 /** The page size when only the first intact row of a range is needed. */

@@ -3,15 +3,15 @@ import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { LeaderUpdate } from '../../../core/raft/frame.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
 import type { OutgoingFrames } from '../commit/outgoing-frames.js';
-import { ReadRounds } from '../commit/read-rounds.js';
+import { ReadRounds } from '../commit/read-index-rounds.js';
+import { TopologySpread } from './leader-announcements.js';
 import type { PartitionTable } from './partition-table.js';
 import { type MessageBounds, RaftTiming } from './raft-timing.js';
+import { ReplicaBelonging } from './removed-replica-detector.js';
 import type { Replica } from './replica.js';
-import { ReplicaBelonging } from './replica-belonging.js';
 import { ReplicaMessages, type ReplicaMessagesOptions } from './replica-messages.js';
 import { Replicas, type ReplicasOptions } from './replicas.js';
 import { Snapshots } from './snapshots.js';
-import { TopologySpread } from './topology-spread.js';
 
 export interface GroupRuntimeOptions
   extends Omit<ReplicasOptions, 'open' | 'rounds' | 'timing'>,

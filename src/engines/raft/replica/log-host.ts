@@ -6,11 +6,11 @@ import type { Logger } from '../../../ports/logger.js';
 import type { Random } from '../../../ports/random.js';
 import type { KnownCluster } from '../cluster/known-cluster.js';
 import type { OutgoingFrames } from '../commit/outgoing-frames.js';
+import type { ReadRounds } from '../commit/read-index-rounds.js';
 import type { LeaseHolder } from '../commit/read-leases.js';
-import type { ReadRounds } from '../commit/read-rounds.js';
 import type { Raft } from '../consensus/raft.js';
 import type { Command } from './command.js';
-import type { FailedReads } from './failed-reads.js';
+import type { FailedReads } from './reopen-after-failed-read.js';
 import type { ReplicaObserver } from './replica-observer.js';
 
 export interface LogHostOptions {

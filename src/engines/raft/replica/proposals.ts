@@ -3,7 +3,7 @@ import type { Position } from '../../../core/raft/types.js';
 import { Queue } from '../../../lib/queue.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { ProposeOptions } from '../../../ports/partition-log.js';
-import { mailboxFull, whyNotToExecute } from '../../refusals.js';
+import { mailboxFull, whyNotToExecute } from '../../log-errors.js';
 import type { Command } from './command.js';
 
 export type Results<Outcome> = readonly (Outcome | RingfoldError)[];

@@ -1,6 +1,6 @@
 import type { Configuration, ReplicaId } from '../../../core/raft/types.js';
 import { Prng } from '../../../lib/prng.js';
-import type { PromiseLength } from '../commit/read-rounds.js';
+import type { PromiseLength } from '../commit/read-index-rounds.js';
 import type { RaftOptions } from '../consensus/options.js';
 
 export type MessageBounds = Pick<RaftOptions<never>, 'appendBytesMax' | 'inFlightMessagesMax'>;

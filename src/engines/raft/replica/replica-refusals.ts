@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
-import { READ_AGAIN_MS } from './failed-reads.js';
+import { READ_AGAIN_MS } from './reopen-after-failed-read.js';
 
 /** Retry delay while a group is between leaders. */
 const RETRY_ELECTION_MS = 50;

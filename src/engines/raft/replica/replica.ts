@@ -11,7 +11,7 @@ import type { GroupCommit } from '../commit/group-commit.js';
 import { Raft } from '../consensus/raft.js';
 import { CLUSTER_GROUP } from '../groups.js';
 import type { Command, CommandCodec } from './command.js';
-import { refuseUnlessReplaceable } from './essential-rows.js';
+import { refuseUnlessReplaceable } from './fatal-damage.js';
 import type { LogHost } from './log-host.js';
 import type { RaftTiming } from './raft-timing.js';
 import { ReplicaRows } from './replica-rows.js';

@@ -16,13 +16,13 @@ import { SlotKeys } from '../../../partition/rows/keys.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { RowBatch } from '../../../ports/storage.js';
 import { CLUSTER_GROUP, groupOf } from '../groups.js';
-import { FailedReads } from './failed-reads.js';
 import { LogHost, type LogHostOptions } from './log-host.js';
+import { FailedReads } from './reopen-after-failed-read.js';
 import { type AnyMachine, Replica, type ReplicaHost } from './replica.js';
-import { ReplicaPlaces } from './replica-places.js';
 import { ReplicaRows } from './replica-rows.js';
+import { ReplicaPlaces } from './replica-slot-map.js';
 import type { SlotRegistry } from './slot-registry.js';
-import { findUnnamedCopies, holdsNoReplica, putMissedSplit } from './split-off.js';
+import { findUnnamedCopies, holdsNoReplica, putMissedSplit } from './split-off-replica.js';
 
 export interface ReplicasOptions
   extends Omit<ReplicaHost, 'nodeId' | 'logs'>,

@@ -14,19 +14,19 @@ import { assert } from '../../../lib/assert.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { PartitionLog, ProposeOptions, StateMachine } from '../../../ports/partition-log.js';
 import type { RowBatch } from '../../../ports/storage.js';
-import { AppliedWaiters, type Waited } from '../../applied-waiters.js';
-import { notReached } from '../../refusals.js';
+import { AppliedWaiters, type Waited } from '../../applied-index-waiters.js';
+import { notReached } from '../../log-errors.js';
 import type { BatchSource, GroupCommit } from '../commit/group-commit.js';
 import type { Raft } from '../consensus/raft.js';
+import { WaitingRows } from './applied-row-buffer.js';
 import { Command, type CommandCodec } from './command.js';
-import { Laziness } from './laziness.js';
+import { Laziness } from './lazy-apply-timer.js';
 import type { LogHost } from './log-host.js';
 import { LogTail } from './log-tail.js';
 import { confirmSpans, Proposals, type Results, Run, rejectSpans, type Span } from './proposals.js';
+import { isSameStatus, type RaftStatus, raftStatusOf } from './raft-status.js';
 import { electionUnderWay, fateUnknown, stoppedBy } from './replica-refusals.js';
 import type { ReplicaRows } from './replica-rows.js';
-import { isSameStatus, type RaftStatus, raftStatusOf } from './seen-raft.js';
-import { WaitingRows } from './waiting-rows.js';
 
 /** The state that a log drives. */
 export interface DrivenState<Value, Outcome> {

@@ -5,7 +5,7 @@ import { SLOTS_KEY, SlotKeys } from '../../../partition/rows/keys.js';
 import { SLOT_KINDS } from '../../../partition/rows/row-kinds.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { ByteRange, RowBatch, Storage } from '../../../ports/storage.js';
-import { refusalToStart } from './essential-rows.js';
+import { refusalToStart } from './fatal-damage.js';
 
 /** Rows deleted in one batch. */
 const ROWS_PER_BATCH = 1000;

@@ -11,7 +11,7 @@ import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
 import type { RowScan, Storage } from '../../../ports/storage.js';
-import { Bandwidth } from './bandwidth.js';
+import { Bandwidth } from './bandwidth-limit.js';
 import type { Replica } from './replica.js';
 import type { Replicas } from './replicas.js';
 import type { SlotRegistry } from './slot-registry.js';

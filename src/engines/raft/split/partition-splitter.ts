@@ -3,7 +3,7 @@
  * it, the leader proposes the entry that turns the copies into a partition. When that has a leader, the record is
  * updated. A new leader continues what its predecessor began.
  *
- * The partition serves throughout, and the new one starts with all of its voters. `partition-growth.ts` decides when to
+ * The partition serves throughout, and the new one starts with all of its voters. `automatic-splits.ts` decides when to
  * split automatically, and `partition/split/` makes the copies.
  */
 
@@ -25,13 +25,13 @@ import type { ClusterProposals } from '../cluster/cluster-proposals.js';
 import type { KnownCluster } from '../cluster/known-cluster.js';
 import type { RaftOwnership } from '../cluster/raft-ownership.js';
 import { groupOf, partitionOf } from '../groups.js';
-import { Bandwidth } from '../replica/bandwidth.js';
+import { Bandwidth } from '../replica/bandwidth-limit.js';
 import type { Replica } from '../replica/replica.js';
 import type { Replicas } from '../replica/replicas.js';
 import type { AnyLog } from '../replica/replicated-log.js';
 import type { SlotRegistry } from '../replica/slot-registry.js';
 import type { Snapshots } from '../replica/snapshots.js';
-import { isOutdated, putSplitOff, splitOffAt } from '../replica/split-off.js';
+import { isOutdated, putSplitOff, splitOffAt } from '../replica/split-off-replica.js';
 
 export interface PartitionSplitterOptions {
   storage: Storage;

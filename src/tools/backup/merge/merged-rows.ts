@@ -12,6 +12,7 @@ import { hexText, latin1Text } from '../../../lib/bytes.js';
 import { type BackupRow, backupRow } from '../../../partition/backup/backup-rows.js';
 import type { Backup } from '../format/manifest.js';
 import { type HashWindow, readRows } from '../format/read-part.js';
+import { headsWithout } from './apply-removals.js';
 import {
   type CustomerHeads,
   decodeHeads,
@@ -29,9 +30,8 @@ import {
   valuesBackupAt,
   within,
 } from './merged-histories.js';
+import { type Generation, RowsUntil } from './point-in-time-rows.js';
 import { redacting } from './redacted-rows.js';
-import { type Generation, RowsUntil } from './rows-until.js';
-import { headsWithout } from './without-removed.js';
 
 /** A page ends at about this many rows, or this size. */
 const PAGE_ROWS = 1024;

@@ -9,7 +9,7 @@ import { digestOfRow } from '../merge/customer-heads.js';
 import { mergedHistories } from '../merge/merged-histories.js';
 import { mergedRows } from '../merge/merged-rows.js';
 import { HashLookup, type RemovedCustomer, type RemovedCustomers, takesEvent } from './removal.js';
-import type { Kept } from './scratch.js';
+import type { Kept } from './spill-store.js';
 import { unlessStopped } from './tombstones.js';
 
 /** Selects the customers whose removed events or values a restore of the chain would bring back. */

@@ -1,8 +1,8 @@
 import { customerDigest } from '../../../client/customer-digest.js';
 import { customerHash } from '../../../core/hash.js';
-import type { IsRemoved } from '../../../partition/backup/checkpoints-section.js';
+import type { IsRemoved } from '../../../partition/backup/scrub-checkpoints.js';
 import type { RemovedCustomer, RemovedCustomers } from './removal.js';
-import type { Kept, SpillStore } from './scratch.js';
+import type { Kept, SpillStore } from './spill-store.js';
 
 const PAGE_CUSTOMERS = 64;
 /** One bit for each value of a hash's first 24 bits, so that few lookups of other customers read a page. */

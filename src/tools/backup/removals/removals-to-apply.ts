@@ -6,14 +6,13 @@ import { customerHash } from '../../../core/hash.js';
 import type { Redaction } from '../../../core/redaction.js';
 import { momentText } from '../../../lib/moment.js';
 import { counted } from '../../../lib/printable.js';
-import type { IsRemoved } from '../../../partition/backup/checkpoints-section.js';
+import type { IsRemoved } from '../../../partition/backup/scrub-checkpoints.js';
 import { list, parentOf } from '../files/files.js';
 import { type Backup, isPartFile, isScrubbed } from '../format/manifest.js';
 import { faultOf } from '../repository/check-chain.js';
-import { Lineage } from '../repository/lineage.js';
+import { Lineage } from '../repository/cluster-lineage.js';
 import { momentOf, repositoryOf } from '../repository/repository.js';
 import { affectedCustomers } from './affected-customers.js';
-import { RemovalLogs } from './ledgers.js';
 import {
   countOf,
   HashLookup,
@@ -27,8 +26,9 @@ import {
   without,
 } from './removal.js';
 import { indexRemovals } from './removal-index.js';
-import { openRemovalsFile, type RemovalsFile } from './removals-file.js';
-import { type Kept, SpillStore, withSpillStore } from './scratch.js';
+import { openRemovalsFile, type RemovalsFile } from './removal-list-file.js';
+import { RemovalLogs } from './removal-logs.js';
+import { type Kept, SpillStore, withSpillStore } from './spill-store.js';
 import { onlySuppressions, suppressesAnybody } from './suppressions.js';
 import { removalsInChain } from './tombstones.js';
 

@@ -16,7 +16,7 @@ import {
   union,
   withRemovals,
 } from './removal.js';
-import type { Kept, SpillStore } from './scratch.js';
+import type { Kept, SpillStore } from './spill-store.js';
 import { suppressionOfRow } from './suppressions.js';
 
 /** The removals and suppressions that a backup's own files have. @throws STORAGE_DAMAGED, INVALID_ARGUMENT */

@@ -1,8 +1,8 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { Lock } from '../files/lock.js';
 import type { Backup } from '../format/manifest.js';
-import { checkFits, checkNotTakenOver } from './chain-fit.js';
 import { checkChain, checkFiles, faultOf } from './check-chain.js';
+import { checkFits, checkNotTakenOver } from './check-scrubbed-chain.js';
 import { openChain } from './repository.js';
 
 /**

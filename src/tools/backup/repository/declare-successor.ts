@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
-import { Lineage } from './lineage.js';
+import { Lineage } from './cluster-lineage.js';
 import type { Repository } from './repository.js';
 import { readSuccession, successionFile, writeSuccession } from './succession-file.js';
 

@@ -4,11 +4,11 @@ import { RingfoldError } from '../../../core/errors.js';
 import { deleteDrafts, deleteEmptyDirectory, deleteFile, join, list } from '../files/files.js';
 import { isLockFile, Lock } from '../files/lock.js';
 import { type Backup, MANIFEST_FILE } from '../format/manifest.js';
-import { checkOlderFit } from './chain-fit.js';
 import { checkChain, faultOf } from './check-chain.js';
-import { Lineage } from './lineage.js';
-import { isRegular, regularTimeMs } from './regular-name.js';
+import { checkOlderFit } from './check-scrubbed-chain.js';
+import { Lineage } from './cluster-lineage.js';
 import { chainIn, type Repository, readBackup, startOf, subdirectoriesOf } from './repository.js';
+import { isRegular, regularTimeMs } from './scheduled-backup-name.js';
 
 export interface DeletionContext {
   /** Read under the lock. */

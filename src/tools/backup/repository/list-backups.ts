@@ -3,9 +3,9 @@ import { isInS3, kindOf, list, nameOf, resolve } from '../files/files.js';
 import { isLockFile } from '../files/lock.js';
 import { type Backup, isPartFile, MANIFEST_FILE } from '../format/manifest.js';
 import { type BackupContents, contentsOf } from '../verify/verify-backup.js';
-import { checkOlderFit } from './chain-fit.js';
 import { checkFiles, faultOf } from './check-chain.js';
-import { Lineage } from './lineage.js';
+import { checkOlderFit } from './check-scrubbed-chain.js';
+import { Lineage } from './cluster-lineage.js';
 import { chainIn, openBackup, openChain, readRepository, repositoryOf } from './repository.js';
 
 /** A line of `backup list --json`. A backup without a readable manifest has only directory, state and problem. */

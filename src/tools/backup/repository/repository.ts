@@ -3,7 +3,7 @@
  * catalog: the manifests say which backups exist, and which continue which.
  *
  * Several clusters may share a repository. Only a backup's own cluster or its declared successor may rewrite or delete
- * it (`lineage.ts`). A backup is not deleted while another one continues it (`delete-old.ts`).
+ * it (`cluster-lineage.ts`). A backup is not deleted while another one continues it (`delete-old.ts`).
  */
 
 import { RingfoldError } from '../../../core/errors.js';

@@ -20,7 +20,7 @@ import {
   checkpointsWithout,
   customerOfTotal,
   type IsRemoved,
-} from '../../../partition/backup/checkpoints-section.js';
+} from '../../../partition/backup/scrub-checkpoints.js';
 import type { Backup, BackupPart } from '../format/manifest.js';
 import { readCheckpoints } from '../format/read-part.js';
 

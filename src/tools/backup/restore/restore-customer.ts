@@ -9,8 +9,8 @@ import { counted } from '../../../lib/printable.js';
 import { uuidBytes, uuidText } from '../../../lib/uuid.js';
 import { followingId } from '../../import/append-ids.js';
 import { type Backup, ROW_FORMAT } from '../format/manifest.js';
-import { CustomerInRows } from '../merge/customer-in-rows.js';
 import { mergedHistories } from '../merge/merged-histories.js';
+import { CustomerInRows } from '../merge/single-customer-reader.js';
 import { HistoryWriter, noTotals, type RestoredTotals } from './history-writer.js';
 import type { RestoreTarget } from './restore-target.js';
 

@@ -7,7 +7,7 @@ import type { FinishedRestore } from '../../../core/cluster/record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { gapsText, type ModelSummary, modelGaps } from '../../../core/model/model-summary.js';
 import { streamOf } from '../../../partition/backup/backup-rows.js';
-import type { IsRemoved } from '../../../partition/backup/checkpoints-section.js';
+import type { IsRemoved } from '../../../partition/backup/scrub-checkpoints.js';
 import { mergedRows } from '../merge/merged-rows.js';
 import type { RestoredTotals } from './history-writer.js';
 import { type LoadOptions, loadRows, originOf, takeStep } from './load-rows.js';

@@ -11,7 +11,7 @@ import {
 import { type PartContent, PartWriter } from '../format/part-writer.js';
 import { checkNotStopped } from '../removals/tombstones.js';
 import { contentsOf } from '../verify/verify-backup.js';
-import { deleteLeftovers } from './leftovers.js';
+import { deleteLeftovers } from './orphaned-files.js';
 
 /** The new contents of a part. */
 export interface PartChange {

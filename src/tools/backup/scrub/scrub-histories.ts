@@ -17,7 +17,7 @@ import {
   takesEvent,
 } from '../removals/removal.js';
 import { appendsOf } from '../removals/removed-appends.js';
-import type { SpillStore } from '../removals/scratch.js';
+import type { SpillStore } from '../removals/spill-store.js';
 import { historiesIn } from '../removals/tombstones.js';
 import type { BackupChanges, PartChange } from './rewrite-backup.js';
 

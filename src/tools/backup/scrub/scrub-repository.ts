@@ -14,7 +14,6 @@ import { absolute, kindOf, list, nameOf, parentOf, resolve } from '../files/file
 import { type Lock, withLock } from '../files/lock.js';
 import { type Backup, HISTORY_FORMAT, isPartFile, manifestText } from '../format/manifest.js';
 import { damaged } from '../format/records.js';
-import { RemovalLogs } from '../removals/ledgers.js';
 import {
   allRemovalsOf,
   countOf,
@@ -27,9 +26,10 @@ import {
   takesEvent,
   without,
 } from '../removals/removal.js';
-import { type Kept, type SpillStore, withSpillStore } from '../removals/scratch.js';
+import { RemovalLogs } from '../removals/removal-logs.js';
+import { type Kept, type SpillStore, withSpillStore } from '../removals/spill-store.js';
 import { faultOf } from '../repository/check-chain.js';
-import { Lineage } from '../repository/lineage.js';
+import { Lineage } from '../repository/cluster-lineage.js';
 import {
   chainIn,
   openBackup,
@@ -44,7 +44,7 @@ import {
   hasLeftovers,
   streamedBackupsIn,
   type WithWriteLock,
-} from './leftovers.js';
+} from './orphaned-files.js';
 import { type Erased, rewriteBackup } from './rewrite-backup.js';
 import { historyChanges } from './scrub-histories.js';
 import { RowChanges } from './scrub-rows.js';

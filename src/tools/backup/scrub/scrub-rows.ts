@@ -5,7 +5,6 @@
  */
 
 import { type BackupRow, compareRows, packRows, unpackRows } from '../../../partition/backup/backup-rows.js';
-import { checkpointsWithout, type IsRemoved } from '../../../partition/backup/checkpoints-section.js';
 import { LiveRows } from '../../../partition/backup/live-rows.js';
 import {
   type Digests,
@@ -13,6 +12,7 @@ import {
   subtractDigests,
   sumDigests,
 } from '../../../partition/backup/row-digest.js';
+import { checkpointsWithout, type IsRemoved } from '../../../partition/backup/scrub-checkpoints.js';
 import type { Backup, BackupPart } from '../format/manifest.js';
 import type { PartContent } from '../format/part-writer.js';
 import { readCheckpoints, readRows } from '../format/read-part.js';
@@ -33,7 +33,7 @@ import {
   without,
 } from '../removals/removal.js';
 import { indexRemovals } from '../removals/removal-index.js';
-import type { Kept, SpillStore } from '../removals/scratch.js';
+import type { Kept, SpillStore } from '../removals/spill-store.js';
 import { checkNotStopped, removalsOfRow } from '../removals/tombstones.js';
 import { countRow } from '../verify/verify-backup.js';
 import type { BackupChanges, PartChange } from './rewrite-backup.js';

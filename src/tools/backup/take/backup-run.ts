@@ -3,7 +3,7 @@ import type { AdminClient } from '../../../client/admin-types.js';
 import type { CallOptions } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import type { KeyRange } from '../../../core/key-range.js';
-import type { ByteRate } from '../byte-rate.js';
+import type { ByteRate } from '../bandwidth-limit.js';
 import type { Backup, BackupPart } from '../format/manifest.js';
 import { beforeNextAttempt } from '../pause.js';
 import type { BackupTarget } from './backup-target.js';

@@ -1,9 +1,9 @@
 /**
- * Takes a backup from a running cluster. The nodes hold a snapshot of each partition open (`cluster-moment.ts`), while
+ * Takes a backup from a running cluster. The nodes hold a snapshot of each partition open (`cluster-snapshot.ts`), while
  * the parts are read one at a time and written to a directory or a pipe (`backup-target.ts`).
  *
  * A part that breaks off is dropped and read again. The manifest comes last, so a failure leaves nothing that looks
- * like a backup. `regular-backups.ts` repeats this on a schedule.
+ * like a backup. `scheduled-backups.ts` repeats this on a schedule.
  */
 
 import { randomUUID } from 'node:crypto';

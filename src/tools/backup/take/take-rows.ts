@@ -7,7 +7,7 @@ import { printable } from '../../../lib/printable.js';
 import { type BackupPart, type Manifest, ROW_FORMAT } from '../format/manifest.js';
 import { PartWriter } from '../format/part-writer.js';
 import { type BackupRun, earlierPart, eventsIn, prepareNextAttempt } from './backup-run.js';
-import { ClusterMoment } from './cluster-moment.js';
+import { ClusterMoment } from './cluster-snapshot.js';
 
 type RowContents = Pick<Manifest, 'foundedPartitionCount' | 'model' | 'accounts' | 'origins' | 'parts'>;
 

@@ -9,7 +9,7 @@ import {
 import { type Digests, sumDigests } from '../../../partition/backup/row-digest.js';
 import { startProgress } from '../../terminal/progress.js';
 import type { Session } from '../../terminal/session.js';
-import { ByteRate } from '../byte-rate.js';
+import { ByteRate } from '../bandwidth-limit.js';
 import { type Backup, ROW_FORMAT } from '../format/manifest.js';
 import { readCheckpoints } from '../format/read-part.js';
 import { damaged } from '../format/records.js';
@@ -18,7 +18,7 @@ import { loadRows } from '../restore/load-rows.js';
 import { CheckpointsRestore } from '../restore/restore-checkpoints.js';
 import { restoreHistories } from '../restore/restore-histories.js';
 import { RestoreProgress } from '../restore/restore-progress.js';
-import { ClusterMoment } from '../take/cluster-moment.js';
+import { ClusterMoment } from '../take/cluster-snapshot.js';
 import { checkDigests } from './verify-backup.js';
 
 const SPLIT_POLL_MS = 20;

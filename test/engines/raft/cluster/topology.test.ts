@@ -2,9 +2,9 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { decodePeerFrame } from '../../../../src/codec/peer-frame.js';
 import type { LeaderUpdate, PeerFrame } from '../../../../src/core/raft/frame.js';
 import { FRAME_SIZE_BYTES_MAX, OutgoingFrames } from '../../../../src/engines/raft/commit/outgoing-frames.js';
+import { TopologySpread } from '../../../../src/engines/raft/replica/leader-announcements.js';
 import { PartitionTable } from '../../../../src/engines/raft/replica/partition-table.js';
 import { RaftTiming } from '../../../../src/engines/raft/replica/raft-timing.js';
-import { TopologySpread } from '../../../../src/engines/raft/replica/topology-spread.js';
 import { ManualClock } from '../../../support/manual-clock.js';
 import { nobody } from '../../../support/nobody.js';
 

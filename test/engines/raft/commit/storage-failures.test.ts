@@ -1,7 +1,10 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../../src/core/errors.js';
 import { BackgroundWriter } from '../../../../src/engines/raft/commit/background-writer.js';
-import { READ_AGAIN_MS, READ_TRIES_MAX } from '../../../../src/engines/raft/replica/failed-reads.js';
+import {
+  READ_AGAIN_MS,
+  READ_TRIES_MAX,
+} from '../../../../src/engines/raft/replica/reopen-after-failed-read.js';
 import { SLOTS_KEY } from '../../../../src/partition/rows/keys.js';
 import type { Storage } from '../../../../src/ports/storage.js';
 import type { RingfoldNode } from '../../../../src/service/node.js';

@@ -2,8 +2,8 @@ import { cp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/prom
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { layoutOf } from '../../../../src/adapters/data-directory/layout.js';
+import { finishTakeOver, timestampText } from '../../../../src/adapters/data-directory/replace-store.js';
 import { SalvageFile } from '../../../../src/adapters/data-directory/salvage-file.js';
-import { finishTakeOver, timestampText } from '../../../../src/adapters/data-directory/take-over.js';
 import { LevelDbStore } from '../../../../src/adapters/leveldb/leveldb-store.js';
 import { startNode } from '../../../../src/embedded.js';
 import { recover } from '../../../../src/recovery.js';

@@ -9,7 +9,7 @@ import {
 } from '../../../../src/codec/rows.js';
 import { INDEXES_SKIPPED } from '../../../../src/core/stream/history-marks.js';
 import { indexAfterJump } from '../../../../src/engines/raft/recovery/partition-recovery.js';
-import { RecoveryLog } from '../../../../src/engines/raft/recovery/recovery-log.js';
+import { RecoveryLog } from '../../../../src/engines/raft/recovery/recovery-findings.js';
 import { FOUNDING_KEY } from '../../../../src/partition/rows/keys.js';
 import { HurtStore, keysOf, verdictOf } from '../../../support/hurt-store.js';
 import { anyCall, testSettings } from '../../../support/open-node.js';

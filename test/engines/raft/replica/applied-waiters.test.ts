@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../../src/core/errors.js';
-import { AppliedWaiters, WAITERS_MAX } from '../../../../src/engines/applied-waiters.js';
+import { AppliedWaiters, WAITERS_MAX } from '../../../../src/engines/applied-index-waiters.js';
 
 const turn = () => new Promise<void>((resolve) => setImmediate(resolve));
 const unavailable = new RingfoldError('UNAVAILABLE', 'for a test');

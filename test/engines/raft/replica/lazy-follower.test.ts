@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { BACKLOG_MAX, LAZY_MS_MAX } from '../../../../src/engines/raft/replica/laziness.js';
+import { BACKLOG_MAX, LAZY_MS_MAX } from '../../../../src/engines/raft/replica/lazy-apply-timer.js';
 import type { AnyLog } from '../../../../src/engines/raft/replica/replicated-log.js';
 import { ReplicasAlone, type Words } from '../replicas-alone.js';
 

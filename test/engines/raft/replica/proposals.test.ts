@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../../src/core/errors.js';
-import { Bandwidth } from '../../../../src/engines/raft/replica/bandwidth.js';
+import { Bandwidth } from '../../../../src/engines/raft/replica/bandwidth-limit.js';
 import { Command, type CommandCodec } from '../../../../src/engines/raft/replica/command.js';
 import {
   confirmSpans,

@@ -3,7 +3,10 @@ import { encodeRange, encodeSplitCopy } from '../../../../src/codec/replica-rows
 import { RingfoldError } from '../../../../src/core/errors.js';
 import type { Configuration, Message } from '../../../../src/core/raft/types.js';
 import { groupOf } from '../../../../src/engines/raft/groups.js';
-import { READ_AGAIN_MS, READ_TRIES_MAX } from '../../../../src/engines/raft/replica/failed-reads.js';
+import {
+  READ_AGAIN_MS,
+  READ_TRIES_MAX,
+} from '../../../../src/engines/raft/replica/reopen-after-failed-read.js';
 import { replicaKey, SlotKeys } from '../../../../src/partition/rows/keys.js';
 import { waitUntil } from '../../../support/wait-until.js';
 import { GROUP, ReplicasAlone } from '../replicas-alone.js';

@@ -1,0 +1,169 @@
+import type { GroupView } from '../../../core/cluster/group-view.js';
+import {
+  nextStep,
+  preferredLeader,
+  type Step,
+  successorOf,
+} from '../../../core/cluster/plan-replica-moves.js';
+import type { MemberHealth } from '../../../core/cluster-admin.js';
+import type { ReplicaId } from '../../../core/raft/types.js';
+import type { Clock } from '../../../ports/clock.js';
+import type { Logger } from '../../../ports/logger.js';
+import type { Membership } from '../../../ports/membership.js';
+import { CLUSTER_GROUP } from '../groups.js';
+import type { GroupRuntime } from '../replica/group-runtime.js';
+import type { Replica } from '../replica/replica.js';
+import type { PlacementInForce } from './current-placement.js';
+
+export interface ReconcilerOptions {
+  clock: Clock;
+  logger: Logger;
+  groups: Pick<GroupRuntime, 'replicas' | 'isQuarantined'>;
+  placement: Pick<PlacementInForce, 'wantedOf'>;
+  membership: Pick<Membership, 'members'>;
+  /** Groups led by this node that can have a replica catching up at the same time. */
+  concurrentMovesMax: number;
+}
+
+/** Time alone can make a step due, when a preferred leader has settled or a quarantine report has expired. */
+const POLL_INTERVAL_MS = 1000;
+
+/**
+ * Moves each group that this node leads towards the placement, one safe step per poll. It polls when something has
+ * changed, and on every tick while replicas are catching up.
+ */
+export class Reconciler {
+  private readonly options: ReconcilerOptions;
+  /** The replica that should lead each group, and since when. */
+  private readonly preferred = new Map<number, { replica: ReplicaId; sinceMs: number }>();
+  /** Groups led here with a replica that is catching up. */
+  movesInProgress = 0;
+  private isDue = true;
+  private polledAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: ReconcilerOptions) {
+    this.options = options;
+    options.groups.replicas.follow(() => this.markChanged());
+  }
+
+  /** Reports a change of a group, of the placement, or of a member's health. */
+  markChanged(): void {
+    this.isDue = true;
+  }
+
+  tick(): void {
+    const sincePollMs = this.options.clock.monotonicMs() - this.polledAtMs;
+    if (this.isDue || this.movesInProgress > 0 || sincePollMs >= POLL_INTERVAL_MS) this.poll();
+  }
+
+  private poll(): void {
+    const { groups, concurrentMovesMax, clock } = this.options;
+    this.isDue = false;
+    this.polledAtMs = clock.monotonicMs();
+    const health = this.health();
+    const led = [...groups.replicas.all()].filter(isLed);
+    let moves = led.filter((replica) => isMoving(replica, health)).length;
+    for (const replica of led) {
+      // A node cannot open partitions without the record, so the cluster group never waits for other moves.
+      const isAllowed = replica.group === CLUSTER_GROUP || moves < concurrentMovesMax;
+      const step = this.stepFor(replica, health, isAllowed);
+      if (step === undefined) continue;
+      if (step.kind === 'add_learner') moves++;
+      this.take(replica, step);
+    }
+    this.movesInProgress = moves;
+  }
+
+  /**
+   * Starts a transfer for each group that another node could lead now. Call it until it returns 0.
+   * @returns the number of groups that are still being handed over or have no leader
+   */
+  handOver(): number {
+    const health = this.health();
+    let count = 0;
+    for (const replica of this.options.groups.replicas.all()) {
+      if (replica.log?.stopped === undefined && replica.log?.raft.leader === 0) count++;
+      const view = isLed(replica) ? this.viewOf(replica, health) : undefined;
+      const successor = view && successorOf(view);
+      if (successor === undefined) continue;
+      count++;
+      if (!replica.log!.raft.isTransferring) replica.log!.transferLeadership(successor);
+    }
+    return count;
+  }
+
+  private health(): GroupView['health'] {
+    return new Map(this.options.membership.members().map(({ nodeId, health }) => [nodeId, health]));
+  }
+
+  private stepFor(replica: Replica, health: GroupView['health'], movesAllowed: boolean): Step | undefined {
+    const view = this.viewOf(replica, health);
+    if (view === undefined) return undefined;
+    const preferredSinceMs = this.preferredSince(replica.group, view, view.nowMs);
+    return nextStep({ ...view, movesAllowed, preferredSinceMs });
+  }
+
+  private viewOf({ group, log }: Replica, health: GroupView['health']): GroupView | undefined {
+    const { clock, placement, groups } = this.options;
+    const { raft } = log!;
+    const wanted = placement.wantedOf(group);
+    if (wanted === undefined) return undefined;
+    const { configuration } = raft;
+    const quarantined = configuration.replicas
+      .filter(({ id }) => groups.isQuarantined(group, id))
+      .map(({ id }) => id);
+    return {
+      configuration,
+      leader: raft.replicaId,
+      progress: raft.progress(),
+      commitIndex: raft.commit,
+      wanted,
+      health,
+      quarantined: new Set(quarantined),
+      isChangePending: raft.isConfigurationPending || raft.isTransferring,
+      hasCommittedInTerm: raft.hasCommittedInTerm,
+      movesAllowed: false,
+      nowMs: clock.monotonicMs(),
+      preferredSinceMs: undefined,
+    };
+  }
+
+  private preferredSince(group: number, view: GroupView, nowMs: number): number | undefined {
+    const replica = preferredLeader(view);
+    const known = this.preferred.get(group);
+    if (replica === undefined) {
+      this.preferred.delete(group);
+      return undefined;
+    }
+    if (known?.replica === replica) return known.sinceMs;
+    this.preferred.set(group, { replica, sinceMs: nowMs });
+    return nowMs;
+  }
+
+  private take({ group, log }: Replica, step: Step): void {
+    const { logger } = this.options;
+    if (step.kind === 'transfer_leadership') {
+      logger.debug({ group, to: step.to }, 'leadership is handed over');
+      log!.transferLeadership(step.to);
+      return;
+    }
+    const result = log!.proposeChange(step);
+    if (typeof result === 'string') logger.debug({ group, reason: result }, `${step.kind} was not possible`);
+    else logger.debug({ group, ...step }, 'a step toward the placement');
+  }
+}
+
+function isLed({ log }: Replica): boolean {
+  return log !== undefined && log.stopped === undefined && log.raft.role === 'leader';
+}
+
+/** Whether a learner is catching up. A learner on a failed node does not count, or it would block other moves. */
+function isMoving({ log }: Replica, health: GroupView['health']): boolean {
+  const { raft } = log!;
+  return raft.progress().some(({ replica, state, matchIndex }) => {
+    const isBehind = replica.role === 'learner' && (state !== 'replicating' || matchIndex === 0);
+    return isBehind && !GONE.has(health.get(replica.nodeId) ?? 'unknown');
+  });
+}
+
+const GONE: ReadonlySet<MemberHealth> = new Set(['failed', 'left']);

@@ -1,0 +1,92 @@
+import { type ConsumedStream, isForgettable } from '../../core/stream/consumed-stream.js';
+import type { Cursor } from '../../core/stream/cursor.js';
+import { Queue } from '../../lib/queue.js';
+import type { PartitionScope } from '../scope.js';
+import type { Place } from './delivery-window.js';
+import type { Pacer } from './pacer.js';
+import type { HeldStreams } from './prefetched-streams.js';
+import type { StreamName } from './stream-reads.js';
+import { TRACKED_STREAMS_MAX, TrackedStreams } from './stream-schedule.js';
+import type { ConsumedStreams, OnDecided } from './stream-state-rows.js';
+
+/** Rows beyond this number stay until their stream changes again or another replica leads. */
+const SPENT_ROWS_MAX = 100_000;
+
+/** A row that only says which events are finished. */
+interface SpentRow {
+  readonly name: StreamName;
+  readonly nextRevision: number;
+}
+
+/** Changes a consumer's rows, tracks what falls due, and deletes rows that the position has made needless. */
+export class ProgressTracker {
+  readonly tracked = new TrackedStreams(TRACKED_STREAMS_MAX);
+  private readonly streams: ConsumedStreams;
+  private readonly scope: PartitionScope;
+  private readonly pacer: Pacer;
+  private readonly spentAtPlace = new Queue<SpentRow & { place: Place }>(SPENT_ROWS_MAX);
+  private readonly spentAtIndex = new Queue<SpentRow & { index: number }>(SPENT_ROWS_MAX);
+
+  constructor(scope: PartitionScope, streams: ConsumedStreams, pacer: Pacer) {
+    this.streams = streams;
+    this.scope = scope;
+    this.pacer = pacer;
+  }
+
+  get held(): HeldStreams {
+    return this.streams.held;
+  }
+
+  get(name: StreamName): ConsumedStream {
+    return this.streams.get(name);
+  }
+
+  /** Takes effect for `get` at once. @param cause the event that caused the change */
+  change(
+    name: StreamName,
+    stream: ConsumedStream | undefined,
+    onDecided?: OnDecided,
+    cause = this.causeOf(stream),
+  ): void {
+    this.streams.set(name, stream, cause, onDecided);
+    if (stream === undefined) this.tracked.forget(name);
+    else this.tracked.update(name, stream);
+    this.pacer.wake();
+  }
+
+  /**
+   * If the stream's row holds nothing else, it is deleted once the position has passed the events that it covers.
+   * @param place the place of the last such event. Events that were read from their stream have none, and may be ahead of the feed.
+   */
+  forgetLater(name: StreamName, place?: Place): void {
+    const stream = this.get(name);
+    if (!isForgettable(stream)) return;
+    const { nextRevision } = stream;
+    if (place !== undefined) this.spentAtPlace.push({ name, nextRevision, place });
+    else this.spentAtIndex.push({ name, nextRevision, index: this.scope.appliedIndex });
+  }
+
+  forgetPassed({ fromIndex }: Cursor): void {
+    const { spentAtPlace, spentAtIndex } = this;
+    while (spentAtPlace.first?.place.isPassed) this.forget(spentAtPlace.shift()!);
+    while (spentAtIndex.size > 0 && spentAtIndex.first!.index <= fromIndex)
+      this.forget(spentAtIndex.shift()!);
+  }
+
+  private forget({ name, nextRevision }: SpentRow): void {
+    const forget = () => {
+      const stream = this.get(name);
+      // By now the row may cover a later event, which the position has not passed.
+      if (stream.nextRevision === nextRevision && isForgettable(stream)) this.change(name, undefined);
+    };
+    this.held.during(name, forget).catch(this.pacer.fail);
+  }
+
+  private causeOf(stream: ConsumedStream | undefined): { revision: number; derivedAtIndex: number } {
+    const next = stream?.nextRevision ?? 0;
+    return {
+      revision: stream?.waiting === undefined ? next - 1 : next,
+      derivedAtIndex: this.scope.appliedIndex,
+    };
+  }
+}

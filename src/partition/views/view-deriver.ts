@@ -1,0 +1,316 @@
+import { decodeCursor } from '../../codec/checkpoint.js';
+import { RingfoldError } from '../../core/errors.js';
+import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
+import type { Projection } from '../../core/model/derived.js';
+import { viewsOf } from '../../core/model/rollout.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import type { Cursor } from '../../core/stream/cursor.js';
+import { latin1Text } from '../../lib/bytes.js';
+import type { Lookups } from '../read/lookup.js';
+import type { PartitionScope } from '../scope.js';
+import { type DeriveContext, type Derived, idOf, type ViewEnvironment } from './derive-step.js';
+import { compactedTotals, expiredTotals, type KeyLifetime, movedCustomers } from './stale-rows.js';
+import { ViewSources } from './view-sources.js';
+import { isEarlierVersion, Track } from './view-track.js';
+
+/** Steps in one round. Then the node's other work gets its turn. */
+const STEPS_MAX = 16;
+/** This many appends fill a step, so waiting for more gains nothing. */
+const BACKLOG_APPENDS = 256;
+const SWEEP_INTERVAL_MS_MIN = 60_000;
+const SWEEPS_IN_A_LIFE = 10;
+const RETRY_BEHIND_MS = 500;
+const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
+
+/**
+ * Counts a partition's events for its views, within one scope. The results become entries of the partition's log, so
+ * all replicas hold the same rows and the next leader goes on from there. The job and waiting queries share its steps.
+ */
+export class Deriver {
+  /** Some view was loaded, so there may be progress to save. */
+  hasBegun = false;
+  private readonly environment: ViewEnvironment;
+  private readonly sources: ViewSources;
+  private readonly scope: PartitionScope;
+  /** Undefined: the next step loads them from the checkpoints. */
+  private tracks: Track[] | undefined;
+  private underWay: Promise<boolean> | undefined;
+  /** A built-in view is counted only after the first query for it. */
+  private readonly queried = new Set<Derived>();
+  private isSettling = false;
+  private isClosed = false;
+
+  constructor(scope: PartitionScope, lookups: Lookups, environment: ViewEnvironment) {
+    this.environment = environment;
+    this.sources = new ViewSources(scope, lookups, environment);
+    this.scope = scope;
+    this.scope.signal.addEventListener('abort', this.close);
+  }
+
+  get isOpen(): boolean {
+    return !this.isClosed && !this.scope.signal.aborted;
+  }
+
+  /** Whether a full step waits for some view, or its events have left the tail. */
+  get hasBacklog(): boolean {
+    const { tail } = this.scope;
+    return (this.tracks ?? []).some(
+      ({ countedIndex }) => (tail.countAfter(countedIndex) ?? BACKLOG_APPENDS) >= BACKLOG_APPENDS,
+    );
+  }
+
+  /** The share of the partition's past that each loaded view has counted, from 0 to 1. */
+  progress(): Map<Derived, number> {
+    const progress = new Map<Derived, number>();
+    for (const view of viewsOf(this.environment.model)) {
+      const track = this.trackOf(view);
+      if (track !== undefined) progress.set(view, track.progress);
+    }
+    return progress;
+  }
+
+  /** One round of counting what is applied now. Returns false if more of it is left. */
+  async count(): Promise<boolean> {
+    const index = this.scope.appliedIndex;
+    for (let steps = 0; steps < STEPS_MAX; steps++) if (!(await this.step(index))) return true;
+    return false;
+  }
+
+  /** As `count`, and saves the checkpoints at once, so that no event is read again after a restart. */
+  async settle(): Promise<void> {
+    this.isSettling = true;
+    await this.count();
+  }
+
+  /** The checkpoint of a view, if the view has counted all events up to `index`. */
+  counted(view: Derived, index: number): CheckpointRecord | undefined {
+    const track = this.trackOf(view);
+    const record = track?.views.get(this.definitionOf(view));
+    return record !== undefined && track!.countedIndex >= index && this.isStored(record) ? record : undefined;
+  }
+
+  /** Whether the view may still have rows of customers that a split has moved away. */
+  mayHaveMoved(view: Derived): boolean {
+    return this.trackOf(view)?.mayHaveMoved !== false;
+  }
+
+  /**
+   * Counts until the view has passed all events up to `index`, which must be applied here.
+   * @param untilMs on the monotonic clock
+   * @throws UNAVAILABLE when the view is still behind at `untilMs`; MODEL_OUTDATED
+   */
+  async reach(view: Derived, index: number, untilMs: number): Promise<CheckpointRecord> {
+    if (!this.queried.has(view)) {
+      this.queried.add(view);
+      // A step in progress may load the tracks without this view.
+      await this.underWay?.catch(() => undefined);
+      if (this.trackOf(view) === undefined) this.unload();
+    }
+    for (;;) {
+      const counted = this.counted(view, index);
+      if (counted !== undefined) return counted;
+      if (!this.isInUse(view)) throw replacedByUpgrade(view);
+      const outdated = this.sources.failureOf(view);
+      if (outdated !== undefined) throw outdated;
+      // A leader with a newer model has dropped the view meanwhile, so it is counted again.
+      const record = this.trackOf(view)?.views.get(this.definitionOf(view));
+      if (record !== undefined && !this.isStored(record)) this.unload();
+      if (this.scope.clock.monotonicMs() >= untilMs)
+        throw beingBuilt(view, this.trackOf(view)?.progress ?? 0);
+      await this.step(index);
+    }
+  }
+
+  /**
+   * Deletes the expired runs of these keys, and joins the runs that count together. No event is counted meanwhile.
+   * @param lifetimes in the order of their keys; at least one
+   */
+  async compactTotals(projection: Projection, lifetimes: readonly KeyLifetime[]): Promise<void> {
+    while (this.underWay !== undefined) await this.underWay.catch(() => undefined);
+    await this.exclusively(async () => {
+      await this.trackOf(projection)?.amend(async (view, { number }) =>
+        view.kind === 'projection' && view === this.definitionOf(projection)
+          ? { totals: await compactedTotals(this.scope, number, view, lifetimes) }
+          : {},
+      );
+      return true;
+    });
+  }
+
+  /** Queries that still wait for this deriver fail with UNAVAILABLE, and are repeated. */
+  readonly close = (): void => {
+    this.isClosed = true;
+    this.scope.signal.removeEventListener('abort', this.close);
+    this.unload();
+  };
+
+  /** Takes one step towards `index`, or joins the step in progress. Returns false if there was nothing to do. */
+  private step(index: number): Promise<boolean> {
+    return this.underWay ?? this.exclusively(() => this.stepOnce(index));
+  }
+
+  private exclusively(work: () => Promise<boolean>): Promise<boolean> {
+    this.underWay = work()
+      .catch((thrown: unknown) => {
+        // A feed may have passed events whose changes were not saved.
+        this.unload();
+        throw thrown;
+      })
+      .finally(() => {
+        if (this.isClosed || this.tracks?.some(({ isOvertaken }) => isOvertaken)) this.unload();
+        this.underWay = undefined;
+      });
+    return this.underWay;
+  }
+
+  private async stepOnce(index: number): Promise<boolean> {
+    this.scope.check();
+    if (this.isClosed) throw new RingfoldError('UNAVAILABLE', 'the views are being loaded again; try again');
+    if (this.tracks?.some(({ views }) => [...views.keys()].some((view) => !this.isInUse(view))))
+      this.unload();
+    this.tracks ??= await this.load();
+    const { tracks } = this;
+    const track = this.nextTrack(tracks, index);
+    if (track !== undefined) {
+      await (track.needsScan ? this.advanceInTurn(track) : this.advance(track));
+      return true;
+    }
+    if (await this.deleteMoved(tracks)) return true;
+    // A query for another view may have unloaded the tracks meanwhile.
+    return this.tracks !== tracks || (await this.deleteExpired(tracks));
+  }
+
+  private advanceInTurn(track: Track): Promise<void> {
+    return this.environment.scanSteps.run(async () => {
+      // The track may have been closed while it waited.
+      if (this.tracks?.includes(track)) await this.advance(track);
+    });
+  }
+
+  private async advance(track: Track): Promise<void> {
+    try {
+      await track.advance();
+    } catch (thrown) {
+      if (track.unknownEvent === undefined) throw thrown;
+      // The views of other aggregates go on.
+      const { aggregateType, error } = track.unknownEvent;
+      this.sources.recordOutdated(track.context, aggregateType, error);
+      // The previous model is expected to stop once a node has taken the second step.
+      if (track.isPrevious) return this.unload();
+      for (const view of track.views.keys())
+        if (view.aggregateType === aggregateType) this.environment.viewProblems.recordFailure(view, error);
+      return this.unload();
+    }
+    if (track.isOvertaken) this.unload();
+    else this.joinTracks(track.context);
+  }
+
+  private async load(): Promise<Track[]> {
+    await this.scope.readIndex();
+    const { model, viewProblems } = this.environment;
+    const records = new Map(this.scope.checkpoints().keepers.map((record) => [record.id, record]));
+    const places = new Map<string, { context: DeriveContext; cursor: Cursor; views: Track['views'] }>();
+    for (const view of viewsOf(model)) {
+      if (this.sources.failureOf(view) !== undefined || !this.isInUse(view)) continue;
+      const record = records.get(idOf(view));
+      const isBuiltIn = view.version >= BUILT_IN_STATE_VERSIONS_FROM;
+      if (record === undefined && isBuiltIn && !this.isWanted(view, records.keys())) continue;
+      if (record !== undefined && !isBuiltIn && record.fingerprint !== view.fingerprint)
+        viewProblems.recordChanged(view);
+      const { definition, context } = this.sources.of(view);
+      const name = `${context.model === model} ${record === undefined ? '' : latin1Text(record.cursor)}`;
+      const cursor = record === undefined ? BEGINNING : decodeCursor(record.cursor);
+      const place = places.get(name) ?? { context, cursor, views: new Map() };
+      place.views.set(definition, record);
+      places.set(name, place);
+    }
+    this.hasBegun ||= places.size > 0;
+    return [...places.values()].map(({ context, cursor, views }) => new Track(context, views, cursor));
+  }
+
+  private unload(): void {
+    for (const track of this.tracks ?? []) track.close();
+    this.tracks = undefined;
+  }
+
+  /** A built-in view begins with the first query, or by itself if an earlier version of it is stored. */
+  private isWanted(view: Derived, storedIds: Iterable<string>): boolean {
+    return this.queried.has(view) || [...storedIds].some((id) => isEarlierVersion(id, view));
+  }
+
+  private isInUse(view: Derived): boolean {
+    return isInUse(view, this.environment.featureLevel());
+  }
+
+  private isStored({ number }: CheckpointRecord): boolean {
+    return this.scope.checkpoints().keepers.some((record) => record.number === number);
+  }
+
+  private trackOf(view: Derived): Track | undefined {
+    const definition = this.definitionOf(view);
+    return this.tracks?.find(({ views }) => views.has(definition));
+  }
+
+  private definitionOf(view: Derived): Derived {
+    return this.sources.of(view).definition;
+  }
+
+  private nextTrack(tracks: readonly Track[], index: number): Track | undefined {
+    const behind = tracks.filter((track) => track.isBehind(index));
+    // The track that is furthest ahead goes first, so that a new view does not delay the others.
+    if (behind.length > 0)
+      return behind.reduce((one, other) => (other.readIndex > one.readIndex ? other : one));
+    return tracks.find((track) => track.isUnsaved && (this.isSettling || track.isIdle));
+  }
+
+  private joinTracks(context: DeriveContext): void {
+    const tracks = this.tracks ?? [];
+    const [first, ...others] = tracks.filter((track) => track.isCaughtUp && track.context === context);
+    for (const other of others) {
+      if (other.readIndex !== first!.readIndex) continue;
+      first!.absorb(other);
+      tracks.splice(tracks.indexOf(other), 1);
+    }
+  }
+
+  /** Deletes some rows of customers that a split has moved away. Returns false if there are none. */
+  private async deleteMoved(tracks: readonly Track[]): Promise<boolean> {
+    for (const track of tracks) {
+      if (!track.mayHaveMoved) continue;
+      if (await track.amend((_, record) => movedCustomers(this.scope, record))) return true;
+      track.mayHaveMoved = false;
+    }
+    return false;
+  }
+
+  /** Deletes some expired totals, if a sweep is due. Returns false if there are none. */
+  private async deleteExpired(tracks: readonly Track[]): Promise<boolean> {
+    const nowMs = this.scope.clock.monotonicMs();
+    for (const track of tracks) {
+      const livesMs = [...track.views.keys()].flatMap((view) =>
+        view.kind === 'projection' && view.expiresAfterMs !== undefined ? [view.expiresAfterMs] : [],
+      );
+      const intervalMs = Math.max(SWEEP_INTERVAL_MS_MIN, Math.min(...livesMs) / SWEEPS_IN_A_LIFE);
+      if (livesMs.length === 0 || nowMs - track.sweptAtMs < intervalMs) continue;
+      if (await track.amend((_, { number }) => expiredTotals(this.scope, number))) return true;
+      track.sweptAtMs = nowMs;
+      return false;
+    }
+    return false;
+  }
+}
+
+function beingBuilt({ kind, name }: Derived, progress: number): RingfoldError {
+  return new RingfoldError(
+    'UNAVAILABLE',
+    `${kind} '${name}' is still being built (${Math.floor(progress * 100)} % of a partition's events are counted); try again`,
+    { retryAfterMs: RETRY_BEHIND_MS, details: { isBeingBuilt: true } },
+  );
+}
+
+function replacedByUpgrade({ kind, name }: Derived): RingfoldError {
+  return new RingfoldError(
+    'UNAVAILABLE',
+    `the cluster's upgrade has just replaced ${kind} '${name}'; try again`,
+  );
+}

@@ -1,0 +1,204 @@
+/**
+ * The list that `ringfold removals` writes: lines of an export and suppressions, in the order of their hashes. The first
+ * line also has a field `begin` and the last one a field `end`, so that a program that reads removals line by line meets no
+ * other line unless the list is empty. Lists from before format 7 have neither field.
+ */
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { z } from 'zod';
+import type { AdminClient } from '../../../client/admin-types.js';
+import { decodeHistories } from '../../../client/calls/encoded-histories.js';
+import type { CallOptions } from '../../../client/types.js';
+import type { CustomerHistory } from '../../../core/customer-store.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { HASH_SPACE_SIZE } from '../../../core/hash.js';
+import { linesOf, parseHistoryLine } from '../../histories/history-lines.js';
+import { LineReader, type Line as TextLine } from '../../input/line-reader.js';
+import { fileError } from '../../input/text-file.js';
+import { beforeNextAttempt } from '../pause.js';
+import { parseSuppressionLine, suppressionLines, suppressionsInLines } from './listed-suppressions.js';
+import { LINE_BYTES_MAX, type RemovedCustomers } from './removal.js';
+import type { SpillStore } from './spill-store.js';
+
+/** A partition may be split or lose its node meanwhile. */
+const ATTEMPTS_MAX = 5;
+
+const LINE = z.strictObject({
+  removed: z.unknown().optional(),
+  begin: z.object({ clusterId: z.string() }).optional(),
+  end: z
+    .object({ count: z.int().min(0), checksum: z.string(), hasSuppressions: z.boolean().optional() })
+    .optional(),
+});
+
+type Line = z.infer<typeof LINE>;
+
+/** The list of a cluster's removals. It gets its end mark only if all of it was read from the same cluster. */
+export async function* removalLines(
+  admin: AdminClient,
+  callOptions: CallOptions,
+  onWarning?: (message: string) => Promise<void>,
+): AsyncGenerator<string> {
+  const { clusterId } = await admin.listPartitions(callOptions);
+  const checksum = createHash('sha256');
+  let count = 0;
+  let line: Line = { begin: { clusterId } };
+  let hasSuppressions = true;
+  const onEarlierNode = () => {
+    hasSuppressions = false;
+  };
+  for await (const text of unmarkedLines(admin, clusterId, callOptions, onEarlierNode)) {
+    if (count++ > 0) {
+      yield JSON.stringify(line);
+      line = {};
+    }
+    line = { ...JSON.parse(text), ...line };
+    checksum.update(JSON.stringify(line.removed));
+  }
+  yield JSON.stringify({ ...line, end: { count, checksum: checksum.digest('hex'), hasSuppressions } });
+  if (!hasSuppressions)
+    await onWarning?.(
+      'Warning: this list lacks suppressions, because a node runs an earlier release. After a restore with it, imports, ' +
+        'webhooks and tracking can bring removed persons back. Write it again when all nodes run this version.',
+    );
+}
+
+/** After an interrupted answer, some lines may be repeated. */
+async function* unmarkedLines(
+  admin: AdminClient,
+  clusterId: string,
+  callOptions: CallOptions,
+  onEarlierNode: () => void,
+): AsyncGenerator<string> {
+  let reached = 0;
+  for (let [start, attempt] = [0, 1]; ; ) {
+    try {
+      const { partitions, clusterId: now } = await admin.listPartitions(callOptions);
+      if (now !== clusterId)
+        throw new RingfoldError(
+          'INVALID_ARGUMENT',
+          'another cluster answers at this address now, so the list is incomplete. Check the address',
+        );
+      if (start === HASH_SPACE_SIZE) return;
+      const { partition } = partitions.find((row) => row.start <= start && start < row.end)!;
+      let end = start;
+      for await (const { moment, hasSuppressions, histories } of admin.snapshot({
+        ...callOptions,
+        partition,
+        removalsOnly: true,
+        withSuppressions: true,
+      })) {
+        // A partition that was split since ends earlier.
+        if (moment !== undefined) end = moment.end;
+        if (moment !== undefined && !hasSuppressions) onEarlierNode();
+        for (const history of decodeHistories(histories)) {
+          if (history.customerHash < reached) continue;
+          reached = history.customerHash;
+          // The events themselves stay out of the list, because some name an identifier.
+          yield* history.events.length === 0 ? linesOf(history) : suppressionLines(history);
+        }
+      }
+      [start, attempt] = [end, 1];
+    } catch (error) {
+      if (!RingfoldError.from(error).retryable || attempt++ === ATTEMPTS_MAX) throw error;
+      await beforeNextAttempt(callOptions);
+    }
+  }
+}
+
+export interface RemovalsFile {
+  /** Undefined for a list of an earlier release, which has no marks. */
+  readonly clusterId: string | undefined;
+  readonly checksum: string;
+  /** False if a command or a node of an earlier release has taken part in writing it. */
+  readonly hasSuppressions: boolean;
+  /** Reads a copy, so the file may change meanwhile. */
+  read(): AsyncGenerator<CustomerHistory>;
+  suppressions(): RemovedCustomers;
+}
+
+/** @throws INVALID_ARGUMENT if the file is empty, truncated, changed, or not a list of removals */
+export async function openRemovalsFile(path: string, spill: SpillStore): Promise<RemovalsFile> {
+  const check = new ListCheck(path);
+  const checked = async function* () {
+    for await (const lines of new LineReader(createReadStream(path), LINE_BYTES_MAX))
+      yield* lines.flatMap((line) => check.add(line) ?? []);
+  };
+  const lines = await spill.keep(checked()).catch((thrown: unknown) => {
+    throw fileError(path, thrown);
+  });
+  return {
+    ...check.finish(),
+    async *read() {
+      for await (const line of lines) {
+        const removal = parseHistoryLine(line);
+        if (removal !== undefined) yield removal;
+      }
+    },
+    suppressions: () => suppressionsInLines(lines),
+  };
+}
+
+class ListCheck {
+  readonly #path: string;
+  readonly #checksum = createHash('sha256');
+  #count = 0;
+  #lastHash = 0;
+  #begin: Line['begin'];
+  #end: Line['end'];
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** Returns the line's removal without the marks, if it has one. */
+  add({ text, number, terminated }: TextLine): string | undefined {
+    if (text.trim() === '') return undefined;
+    const invalid = (reason = 'it is no removal as `ringfold removals` writes them') =>
+      new RingfoldError('INVALID_ARGUMENT', `${this.#path}, line ${number}: ${reason}`);
+    const disorder = () => invalid('it is not in order; use the file as `ringfold removals` wrote it');
+    const line = parseLine(text);
+    if (line === undefined && !terminated && text.startsWith('{'))
+      throw this.#incomplete(`was cut short in line ${number}`);
+    if (line === undefined || Object.keys(line).length === 0) throw invalid();
+    const hasBegun = this.#begin !== undefined || this.#count > 0;
+    if (this.#end !== undefined || (line.begin !== undefined && hasBegun)) throw disorder();
+    this.#begin ??= line.begin;
+    this.#end = line.end;
+    if (line.removed === undefined) return undefined;
+    const unmarked = JSON.stringify({ removed: line.removed });
+    const hash = parseSuppressionLine(unmarked)?.hash ?? parseHistoryLine(unmarked)?.customerHash;
+    if (hash === undefined) throw invalid();
+    if (hash < this.#lastHash) throw disorder();
+    this.#lastHash = hash;
+    this.#checksum.update(JSON.stringify(line.removed));
+    this.#count++;
+    return unmarked;
+  }
+
+  finish(): Omit<RemovalsFile, 'read' | 'suppressions'> {
+    const [begin, end, checksum] = [this.#begin, this.#end, this.#checksum.digest('hex')];
+    if (begin === undefined && this.#count === 0)
+      throw this.#incomplete('is empty, as it is after `ringfold removals` has failed');
+    if (begin !== undefined && end === undefined) throw this.#incomplete('was cut short: it has no end mark');
+    if (end !== undefined && (begin === undefined || end.count !== this.#count || end.checksum !== checksum))
+      throw this.#incomplete('was changed: its lines do not match its end mark');
+    return { clusterId: begin?.clusterId, checksum, hasSuppressions: end?.hasSuppressions ?? false };
+  }
+
+  #incomplete(what: string): RingfoldError {
+    return new RingfoldError(
+      'INVALID_ARGUMENT',
+      `${this.#path} ${what}. Removed customers would come back. Use a complete list, or leave out --removals to apply ` +
+        'only the removals that the backups know',
+    );
+  }
+}
+
+function parseLine(text: string): Line | undefined {
+  try {
+    return LINE.parse(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,21 @@
+import type { CallOptions, Client } from '../../client/types.js';
+import type { Selection } from './event-selection.js';
+import type { ForwardLog } from './forward-log.js';
+import type { Sender } from './sender.js';
+
+export interface ForwardSettings extends Selection {
+  readonly name: string;
+  readonly from: 'now' | 'beginning';
+  readonly imported: boolean;
+  readonly concurrency: number | undefined;
+  readonly retries: number;
+}
+
+/** The collaborators that events and removals share. */
+export interface ForwardParts {
+  readonly client: Client;
+  readonly sender: Sender;
+  readonly log: ForwardLog;
+  /** Its signal stops the forwarder. */
+  readonly callOptions: CallOptions & { readonly signal: AbortSignal };
+}

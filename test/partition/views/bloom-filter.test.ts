@@ -1,0 +1,36 @@
+import { describe, expect, it } from 'vitest';
+import { KeyFilter } from '../../../src/partition/views/bloom-filter.js';
+
+const scratch = new Uint32Array(1);
+const scratchBytes = new Uint8Array(scratch.buffer);
+
+function keyOf(number: number): Uint8Array {
+  scratch[0] = number;
+  return scratchBytes;
+}
+
+function filterOf(count: number): KeyFilter {
+  const filter = new KeyFilter();
+  for (let number = 0; number < count; number++) filter.add(keyOf(number));
+  return filter;
+}
+
+function countPassed(filter: KeyFilter, from: number, to: number): number {
+  let passed = 0;
+  for (let number = from; number < to; number++) if (filter.mayHave(keyOf(number))) passed++;
+  return passed;
+}
+
+describe('a key filter', () => {
+  it.each([0, 100, 5000, 100_000])('passes all of its %i keys, and few others', (count) => {
+    const filter = filterOf(count);
+    expect(countPassed(filter, 0, count)).toBe(count);
+    expect(countPassed(filter, count, count + 10_000)).toBeLessThan(500);
+  });
+
+  it('passes every key once it is overfull', () => {
+    const filter = filterOf(1_600_000);
+    expect(filter.isOverfull).toBe(true);
+    expect(countPassed(filter, 2_000_000, 2_001_000)).toBe(1000);
+  });
+});
