@@ -6,7 +6,12 @@ import { directoryError } from './adapters/data-directory/directory-error.js';
 import { lockDirectory } from './adapters/data-directory/directory-lock.js';
 import { readOrUndefined, requireIdentity } from './adapters/data-directory/identity-file.js';
 import { type DataDirectoryLayout, layoutOf } from './adapters/data-directory/layout.js';
-import { exists, finishTakeOver, takeOver, timestampText } from './adapters/data-directory/replace-store.js';
+import {
+  exists,
+  finishStoreReplacement,
+  replaceStore,
+  timestampText,
+} from './adapters/data-directory/replace-store.js';
 import { SalvageFile } from './adapters/data-directory/salvage-file.js';
 import { segmentFileName } from './adapters/data-directory/segment-files.js';
 import { LevelDbStore } from './adapters/leveldb/leveldb-store.js';
@@ -22,7 +27,7 @@ import { systemRandom } from './adapters/system-random.js';
 import { RingfoldError } from './core/errors.js';
 import type { RecoverOptions, RecoveryReport } from './core/recovery-report.js';
 import { recoverStore } from './engines/raft/recovery/recover-store.js';
-import { RecoveryLog } from './engines/raft/recovery/recovery-findings.js';
+import { RecoveryFindings } from './engines/raft/recovery/recovery-findings.js';
 import { ALL_ROWS } from './engines/raft/recovery/store-under-recovery.js';
 import type { Segment } from './ports/log-files.js';
 import type { Logger } from './ports/logger.js';
@@ -60,7 +65,7 @@ async function recoverLocked(options: Options): Promise<RecoveryReport> {
   await requireIdentity(layout);
   const release = await lockDirectory(layout.lock, layout.root);
   try {
-    await finishTakeOver(layout, systemClock.nowMs());
+    await finishStoreReplacement(layout, systemClock.nowMs());
     return await new DirectoryRecovery(layout, options).run();
   } finally {
     await release();
@@ -71,7 +76,7 @@ async function recoverLocked(options: Options): Promise<RecoveryReport> {
 class DirectoryRecovery {
   private readonly layout: DataDirectoryLayout;
   private readonly options: Options;
-  private readonly log = new RecoveryLog();
+  private readonly log = new RecoveryFindings();
   private readonly startedAtMs = systemClock.nowMs();
   private readonly salvage: SalvageFile;
   /** Once set, the recovered copy may have replaced the store, so the salvage file must be kept. */
@@ -148,7 +153,7 @@ class DirectoryRecovery {
     await this.salvage.finish();
     await this.verifyCopy();
     this.isTakingOver = true;
-    const damagedStore = await takeOver(this.layout, this.startedAtMs);
+    const damagedStore = await replaceStore(this.layout, this.startedAtMs);
     this.log.note(damagedStore, 'the damaged store is kept here; delete it when you are sure not to need it');
     const { path, lineCount } = this.salvage;
     const salvaged = lineCount === 0 ? {} : { salvageFile: path };

@@ -6,7 +6,7 @@ import { EXIT, type ExitCode } from '../tools/terminal/exit-codes.js';
 import { LineWriter } from '../tools/terminal/line-writer.js';
 import type { Session } from '../tools/terminal/session.js';
 import { findPerson } from './find-person.js';
-import { nameDoubtful } from './warn-of-related-customers.js';
+import { warnOfRelatedCustomers } from './warn-of-related-customers.js';
 
 /** Runs `export --format html`. */
 export async function exportReport(
@@ -27,7 +27,7 @@ export async function exportReport(
     });
     return {
       report: person && (await client.persons.accessReport(person.id, session.callOptions)),
-      doubtful: await nameDoubtful(session, client, { who, person }, 'export'),
+      doubtful: await warnOfRelatedCustomers(session, client, { who, person }, 'export'),
     };
   });
   if (report === undefined) return EXIT.notFound;

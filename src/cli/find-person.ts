@@ -5,7 +5,7 @@ import { RingfoldError } from '../core/errors.js';
 import type { Identifier } from '../core/people.js';
 import { printable } from '../lib/printable.js';
 import type { Session } from '../tools/terminal/session.js';
-import { ringfoldWords } from './output/command-prefix.js';
+import { commandPrefix } from './output/command-prefix.js';
 import { shellWord } from './output/shell-command.js';
 
 /** Advice must not hold up the answer for long. */
@@ -75,7 +75,7 @@ async function nobodyText(session: Session, client: Client, who: string): Promis
       return `${nobody} To look up an address, write ${identifier}`;
     const found = await client.find(kind, value, { ...options, limit: NAMED_CUSTOMERS_MAX + 1 }).toArray();
     const ids = found.map(({ customerId }) => customerId);
-    return `${nobody} ${profilesText(ringfoldWords(session.terminal), ids, identifier)}`;
+    return `${nobody} ${profilesText(commandPrefix(session.terminal), ids, identifier)}`;
   } catch (thrown) {
     if (RingfoldError.from(thrown).code === 'CANCELLED') throw thrown;
     // The account may not search, or the index is not ready.

@@ -21,7 +21,7 @@ const RELATED_DEADLINE_MS = 60_000;
  * Names the customers that an export or a removal leaves out, although they may have the person's data.
  * @throws REVISION_CONFLICT if `who` names two people
  */
-export async function nameDoubtful(
+export async function warnOfRelatedCustomers(
   session: Session,
   client: Client,
   { who, person }: { who: string; person: Person | undefined },

@@ -6,7 +6,7 @@ import { equalKeyRanges, type KeyRange } from '../../src/core/key-range.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
-import { stampRow } from '../../src/partition/backup/stamp-row.js';
+import { reindexRow } from '../../src/partition/backup/stamp-row.js';
 import type { Feed } from '../../src/partition/feed/feed.js';
 import { Tail } from '../../src/partition/feed/tail.js';
 import { customerAddress, SlotKeys } from '../../src/partition/rows/keys.js';
@@ -55,7 +55,7 @@ export class FakeRestoredCluster {
       return { range, restoredAtIndex: index, index, tail: new Tail(tailBytes, index) };
     });
     for (const row of source?.rows.values() ?? [])
-      this.put({ ...row, value: stampRow(row, this.logOf(row.hash).index, source!.indexBase) });
+      this.put({ ...row, value: reindexRow(row, this.logOf(row.hash).index, source!.indexBase) });
   }
 
   /** One entry for all the aggregates. */
@@ -86,7 +86,7 @@ export class FakeRestoredCluster {
     const removed = { aggregateType: REMOVABLE, lastRevision: stream.end - 1, lastRecordedAtMs: 1 };
     const value = encodeTombstone({ streams: [{ ...removed, index }] });
     const row = { kind: 'tombstone', hash, key: KEYS.tombstone(hash, customerDigest), value } as const;
-    this.put(isFromLedger ? { ...row, value: stampRow(row, log.restoredAtIndex, 0) } : row);
+    this.put(isFromLedger ? { ...row, value: reindexRow(row, log.restoredAtIndex, 0) } : row);
     const removal = { ...removed, customerId, customerHash: hash, customerDigest };
     if (!isFromLedger) log.tail.remove({ index, removals: [removal] });
   }

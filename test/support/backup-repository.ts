@@ -5,7 +5,7 @@ import { join, list, nameOf, stopRequestsOn, writeText } from '../../src/tools/b
 import { isLockFile } from '../../src/tools/backup/files/lock.js';
 import { MANIFEST_FILE, manifestText } from '../../src/tools/backup/format/manifest.js';
 import { openBackup, readRepository } from '../../src/tools/backup/repository/repository.js';
-import { regularName } from '../../src/tools/backup/repository/scheduled-backup-name.js';
+import { scheduledBackupName } from '../../src/tools/backup/repository/scheduled-backup-name.js';
 import type { CommandLineOptions, CommandLineResult } from './command-line.js';
 import { runAt } from './real-node.js';
 import { waitUntil } from './wait-until.js';
@@ -29,7 +29,7 @@ export async function backUpDaysAgo(
   since?: string,
 ): Promise<string> {
   const startedAtMs = Date.now() - days * DAY_MS;
-  const directory = join(repository, regularName(startedAtMs));
+  const directory = join(repository, scheduledBackupName(startedAtMs));
   const result = await runOn(node, ['backup', directory, ...(since === undefined ? [] : ['--since', since])]);
   expect(result.exitCode, result.stderr).toBe(0);
   const { manifest } = await openBackup(directory);

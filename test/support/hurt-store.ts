@@ -8,7 +8,7 @@ import { equalKeyRanges, findKeyRange } from '../../src/core/key-range.js';
 import type { Model } from '../../src/core/model/model.js';
 import type { RecoveryReport } from '../../src/core/recovery-report.js';
 import { recoverStore } from '../../src/engines/raft/recovery/recover-store.js';
-import { RecoveryLog } from '../../src/engines/raft/recovery/recovery-findings.js';
+import { RecoveryFindings } from '../../src/engines/raft/recovery/recovery-findings.js';
 import { type CustomerAddress, customerAddress, SlotKeys } from '../../src/partition/rows/keys.js';
 import type { KeyValueStore, Row } from '../../src/ports/key-value-store.js';
 import type { RingfoldNode } from '../../src/service/node.js';
@@ -164,7 +164,7 @@ export class HurtStore {
         isNewCluster: this.isNewCluster,
         salvage: { line: async (text) => void lines.push(text) },
         damagedFiles: this.damagedFiles,
-        log: new RecoveryLog(),
+        log: new RecoveryFindings(),
         clock: systemClock,
         random: seededRandom,
         digest: sha256Digest,

@@ -22,7 +22,7 @@ import { directoryError } from './directory-error.js';
 import { lockDirectory } from './directory-lock.js';
 import { ensureIdentity, raiseFormat, readOrUndefined, writeDurably } from './identity-file.js';
 import { type DataDirectoryLayout, layoutOf } from './layout.js';
-import { finishTakeOver } from './replace-store.js';
+import { finishStoreReplacement } from './replace-store.js';
 import { SegmentFiles, segmentFileName } from './segment-files.js';
 
 export interface OpenDataDirectory {
@@ -71,7 +71,7 @@ async function open(root: string, storeCacheBytes: number): Promise<OpenDataDire
   await ensureIdentity(layout);
   const release = await lockDirectory(layout.lock, root);
   try {
-    await finishTakeOver(layout, Date.now());
+    await finishStoreReplacement(layout, Date.now());
     await refuseSuspect(layout);
     const [damage] = await verifyFiles(layout.store);
     // Any damage prevents the open. An open LevelDB merges tables by itself, and a damaged block makes it abort the

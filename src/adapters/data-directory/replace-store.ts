@@ -5,24 +5,24 @@ import type { DataDirectoryLayout } from './layout.js';
 
 /**
  * Replaces the store with the recovered copy. The first rename is the commit point: after a crash, the next
- * `finishTakeOver` does the rest.
+ * `finishStoreReplacement` does the rest.
  *
  * @returns the path of the damaged store
  */
-export async function takeOver(layout: DataDirectoryLayout, nowMs: number): Promise<string> {
+export async function replaceStore(layout: DataDirectoryLayout, nowMs: number): Promise<string> {
   await syncDirectory(layout.recovering);
   await rename(layout.recovering, layout.recovered);
   await syncDirectory(layout.root);
-  return await finishTakeOver(layout, nowMs);
+  return await finishStoreReplacement(layout, nowMs);
 }
 
 /**
- * Completes a take-over that a crash interrupted, if there is one. Call it after locking the data directory, before
- * reading anything. Each step can be repeated.
+ * Completes a replacement of the store that a crash interrupted, if there is one. Call it after locking the data
+ * directory, before reading anything. Each step can be repeated.
  *
  * @returns the path of the damaged store, if this call has moved it
  */
-export async function finishTakeOver(layout: DataDirectoryLayout, nowMs: number): Promise<string> {
+export async function finishStoreReplacement(layout: DataDirectoryLayout, nowMs: number): Promise<string> {
   const damagedStore = join(layout.root, `store-damaged-${timestampText(nowMs)}`);
   if (!(await exists(layout.recovered))) return damagedStore;
   if (await exists(layout.store)) await rename(layout.store, damagedStore);

@@ -1,20 +1,20 @@
 import { RingfoldError } from '../../core/errors.js';
 import { parseHostPort } from '../../lib/host-port.js';
 import type { LinkEnvironment } from './link-environment.js';
-import { LinkSlot } from './reconnecting-link.js';
+import { ReconnectingLink } from './reconnecting-link.js';
 
 /** Links to addresses whose node id is unknown, such as the seeds of a joining node. */
 export class AddressLinks {
   private readonly environment: LinkEnvironment;
   /** The least recently used first. */
-  private readonly slots = new Map<string, LinkSlot>();
+  private readonly slots = new Map<string, ReconnectingLink>();
 
   constructor(environment: LinkEnvironment) {
     this.environment = environment;
   }
 
   /** @throws INVALID_ARGUMENT, RESOURCE_EXHAUSTED */
-  slotFor(address: string, isBulk: boolean): LinkSlot {
+  slotFor(address: string, isBulk: boolean): ReconnectingLink {
     const name = isBulk ? `${address} bulk` : address;
     const slot = this.slots.get(name) ?? this.newSlot(address);
     this.slots.delete(name);
@@ -27,7 +27,7 @@ export class AddressLinks {
     this.slots.clear();
   }
 
-  private newSlot(address: string): LinkSlot {
+  private newSlot(address: string): ReconnectingLink {
     if (parseHostPort(address) === undefined) {
       throw new RingfoldError(
         'INVALID_ARGUMENT',
@@ -35,7 +35,7 @@ export class AddressLinks {
       );
     }
     if (this.slots.size >= this.environment.bounds.addressLinksMax) this.removeOneIdle();
-    return new LinkSlot({ nodeId: '', address, carriesFrames: false }, this.environment);
+    return new ReconnectingLink({ nodeId: '', address, carriesFrames: false }, this.environment);
   }
 
   private removeOneIdle(): void {

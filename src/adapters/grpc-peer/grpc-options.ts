@@ -27,7 +27,7 @@ export const PEER_CHANNEL_OPTIONS: ChannelOptions = {
   ...SHARED_OPTIONS,
   // Otherwise all links to a node would share one connection, and heartbeats would queue behind snapshots.
   'grpc.use_local_subchannel_pool': 1,
-  // A link is never retried on its channel: each attempt has a channel of its own, see LinkSlot.
+  // A link is never retried on its channel: each attempt has a channel of its own, see ReconnectingLink.
   'grpc.initial_reconnect_backoff_ms': 50,
   'grpc.max_reconnect_backoff_ms': 500,
   'grpc.enable_retries': 0,

@@ -29,8 +29,8 @@ import type { LinkEnvironment, ProtocolMismatch } from './link-environment.js';
 import { PEER_BOUNDS, type PeerBounds } from './link-limits.js';
 import { LinkListener } from './link-listener.js';
 import { PeerLinks } from './peer-links.js';
-import type { LinkSlot } from './reconnecting-link.js';
-import { RepeatedWarnings } from './throttled-warnings.js';
+import type { ReconnectingLink } from './reconnecting-link.js';
+import { ThrottledWarnings } from './throttled-warnings.js';
 
 export interface GrpcPeerTransportOptions {
   /** `host:port`; port 0 lets the system choose. */
@@ -127,7 +127,7 @@ class GrpcPeerTransport implements PeerTransport {
   }
 
   /** @throws UNAVAILABLE, RESOURCE_EXHAUSTED */
-  private slotOf(target: PeerTarget, options: PeerCallOptions): LinkSlot {
+  private slotOf(target: PeerTarget, options: PeerCallOptions): ReconnectingLink {
     if (this.closing !== undefined) {
       throw new RingfoldError('UNAVAILABLE', 'this node is stopping and calls no other any more');
     }
@@ -150,7 +150,7 @@ function environmentOf(options: GrpcPeerTransportOptions): LinkEnvironment {
     bounds: { ...PEER_BOUNDS, ...options.bounds },
     clock,
     logger,
-    warnings: new RepeatedWarnings(logger, clock),
+    warnings: new ThrottledWarnings(logger, clock),
     ...linkCredentials(tls),
     onProtocolMismatch: onProtocolMismatch ?? (() => {}),
     traffic: { framesSent: 0, framesReceived: 0, framesDropped: 0, sentBytes: 0, receivedBytes: 0 },

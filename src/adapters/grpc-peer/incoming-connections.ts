@@ -5,7 +5,7 @@ import type { Cancel, Clock } from '../../ports/clock.js';
  * Incoming connections, by the `host:port` of their socket. A connection is closed if no link on it authenticates in
  * time. If too many are waiting, the oldest is closed.
  */
-export class Connections {
+export class IncomingConnections {
   private readonly clock: Clock;
   private readonly strangersMax: number;
   private readonly patienceMs: number;

@@ -5,7 +5,7 @@ import type { PeerTraffic } from '../../ports/peer-transport.js';
 import type { LinkIdentity } from './handshake/identity.js';
 import type { ProtocolRange } from './handshake/refusal.js';
 import type { PeerBounds } from './link-limits.js';
-import type { RepeatedWarnings } from './throttled-warnings.js';
+import type { ThrottledWarnings } from './throttled-warnings.js';
 
 /** What all links of a node share. */
 export interface LinkEnvironment {
@@ -13,7 +13,7 @@ export interface LinkEnvironment {
   readonly bounds: PeerBounds;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly warnings: RepeatedWarnings;
+  readonly warnings: ThrottledWarnings;
   readonly channelCredentials: ChannelCredentials;
   readonly serverCredentials: ServerCredentials;
   readonly onProtocolMismatch: (mismatch: ProtocolMismatch) => void;

@@ -8,7 +8,7 @@ import type { PeerHandlers } from '../../ports/peer-transport.js';
 import { AcceptedLink } from './accepted-link.js';
 import { PEER_SERVER_OPTIONS, PEER_SERVICE } from './grpc-options.js';
 import type { Established } from './handshake/identity.js';
-import { Connections } from './incoming-connections.js';
+import { IncomingConnections } from './incoming-connections.js';
 import type { LinkEnvironment } from './link-environment.js';
 
 /** The node's own port for other nodes, and the links that they have opened here. */
@@ -16,7 +16,7 @@ export class LinkListener {
   private readonly environment: LinkEnvironment;
   private readonly handlers: PeerHandlers;
   private readonly server: Server;
-  private readonly connections: Connections;
+  private readonly connections: IncomingConnections;
   private readonly links = new Set<AcceptedLink>();
   /** The authenticated links of each node, oldest first. */
   private readonly linksByNode = new Map<string, AcceptedLink[]>();
@@ -27,7 +27,7 @@ export class LinkListener {
     this.environment = environment;
     this.handlers = handlers;
     const { clock, bounds } = environment;
-    this.connections = new Connections(clock, bounds.strangersMax, bounds.handshakeMs);
+    this.connections = new IncomingConnections(clock, bounds.strangersMax, bounds.handshakeMs);
     this.server = new Server(PEER_SERVER_OPTIONS);
     this.server.addService(PEER_SERVICE, {
       link: (stream: ServerDuplexStream<Buffer, Buffer>) => this.accept(stream),

@@ -1,17 +1,17 @@
 import { decodeLinkMessage } from '../../codec/peer-link.js';
 import { receivedRefusal } from './handshake/opener-handshake.js';
 import type { PeerMessage } from './message.js';
-import { Inbox, LinkViolation } from './message-assembler.js';
+import { LinkViolation, MessageAssembler } from './message-assembler.js';
 import type { Seals } from './packet-authentication.js';
 
 /** Decodes the data of an established link: it checks the seal, and turns packets into whole messages. */
 export class LinkReader {
   private readonly seals: Seals | undefined;
-  private readonly inbox: Inbox;
+  private readonly inbox: MessageAssembler;
 
   constructor(seals: Seals | undefined, messageBytesMax: number) {
     this.seals = seals;
-    this.inbox = new Inbox(messageBytesMax);
+    this.inbox = new MessageAssembler(messageBytesMax);
   }
 
   /**

@@ -9,7 +9,7 @@ export class LinkViolation extends Error {
 }
 
 /** Reassembles messages from their parts. Each lane has at most one unfinished message. */
-export class Inbox {
+export class MessageAssembler {
   private readonly messageBytesMax: number;
   private readonly frames = new Assembly();
   private readonly calls = new Assembly();

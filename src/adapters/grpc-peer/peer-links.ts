@@ -1,11 +1,11 @@
 import { RingfoldError } from '../../core/errors.js';
 import type { LinkEnvironment } from './link-environment.js';
-import { LinkSlot } from './reconnecting-link.js';
+import { ReconnectingLink } from './reconnecting-link.js';
 
 interface Peer {
   readonly address: string;
-  readonly ordinary: LinkSlot;
-  readonly bulk: LinkSlot;
+  readonly ordinary: ReconnectingLink;
+  readonly bulk: ReconnectingLink;
 }
 
 /** The other nodes by their ids, each with the links that this one opens to it. */
@@ -41,7 +41,7 @@ export class PeerLinks {
   }
 
   /** @throws UNAVAILABLE */
-  slotFor(nodeId: string, isBulk: boolean): LinkSlot {
+  slotFor(nodeId: string, isBulk: boolean): ReconnectingLink {
     const peer = this.peers.get(nodeId);
     if (peer === undefined) {
       throw new RingfoldError('UNAVAILABLE', `node ${nodeId} is unknown here, or has no known address`);
@@ -55,7 +55,7 @@ export class PeerLinks {
 
   private add(nodeId: string, address: string): void {
     const slot = (carriesFrames: boolean) =>
-      new LinkSlot({ nodeId, address, carriesFrames }, this.environment);
+      new ReconnectingLink({ nodeId, address, carriesFrames }, this.environment);
     this.peers.set(nodeId, { address, ordinary: slot(true), bulk: slot(false) });
   }
 

@@ -6,7 +6,7 @@ import type { PeerBounds } from './link-limits.js';
 import { describeTarget, type LinkOutcome, type LinkTarget, OutgoingLink } from './outgoing-link.js';
 
 /** Holds the link to one target. It opens the link on demand, and reopens it after a break and a pause. */
-export class LinkSlot {
+export class ReconnectingLink {
   readonly target: LinkTarget;
   private readonly environment: LinkEnvironment;
   private link: OutgoingLink | undefined;

@@ -5,7 +5,7 @@ const SILENCE_MS = 30_000;
 const TOPICS_MAX = 256;
 
 /** Limits the rate of each warning, so that a caller who retries in a loop cannot fill the log. */
-export class RepeatedWarnings {
+export class ThrottledWarnings {
   private readonly logger: Logger;
   private readonly clock: Clock;
   private readonly saidAtMs = new Map<string, number>();

@@ -3,7 +3,7 @@ import { type LogFiles, type Segment, SPARE_BYTES } from '../../ports/log-files.
 import type { FlushMark } from './flush.js';
 import { declaredSizeAt, LOG_ID_OFFSET, type LogRecord, readChanges, recordAt } from './log-record.js';
 import { RowTable } from './row-table.js';
-import { KeptEntries } from './unreleased-entries.js';
+import { UnreleasedEntries } from './unreleased-entries.js';
 
 /** The contents of both segments. */
 export type Segments = readonly [Buffer, Buffer];
@@ -18,7 +18,7 @@ export interface ReplayedLog {
   readonly table: RowTable;
   /** The rows of the generation before, if the store does not have all of them. */
   readonly unflushed: RowTable | undefined;
-  readonly entries: KeptEntries;
+  readonly entries: UnreleasedEntries;
   /** For each segment, the size beyond which it has only zeros. */
   readonly usedSizeBytes: [number, number];
 }
@@ -61,7 +61,7 @@ function replay(segments: Segments, { logId, generation: flushed }: FlushMark): 
   if (truncated !== undefined)
     return `segment ${truncated} of the write-ahead log is truncated after record ${last.sequence}`;
 
-  const entries = new KeptEntries();
+  const entries = new UnreleasedEntries();
   // A flushed generation may be partly overwritten. Its remains could hold entries that its lost end has replaced.
   for (const record of isBeforeWhole ? [...before, ...latest] : latest) {
     for (const change of readChanges(record.changes)) entries.replay(change);

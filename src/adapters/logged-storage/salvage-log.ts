@@ -5,7 +5,7 @@ import type { Storage } from '../../ports/storage.js';
 import { decodeFlushMark, FLUSH_MARK_KEY, type FlushMark, flush } from './flush.js';
 import { type LogRecord, readChanges, recordAt } from './log-record.js';
 import { findLog, isAbandoned, recordsIn, type Segments, tableOf } from './replay.js';
-import { KeptEntries } from './unreleased-entries.js';
+import { UnreleasedEntries } from './unreleased-entries.js';
 
 /** Writes what is left of a log into a copy of its store. The copy then has no log. */
 export async function salvageLog(segments: Segments, store: Storage): Promise<SalvagedLog> {
@@ -14,7 +14,7 @@ export async function salvageLog(segments: Segments, store: Storage): Promise<Sa
   if (found === undefined) return { damage: undefined, lostBatchCount: 0, entries: new Map() };
   const records = unflushedRecords(segments, mark);
   await flush(tableOf(records), store, undefined);
-  const kept = new KeptEntries();
+  const kept = new UnreleasedEntries();
   for (const record of records) for (const change of readChanges(record.changes)) kept.apply(change);
   const entries = new Map<number, readonly LoggedEntry[]>(
     [...kept.slots].map((slot) => [slot, kept.of(slot)]),

@@ -8,7 +8,7 @@ interface SlotEntries {
 }
 
 /** The entries of each slot that the log must not lose when it reuses a segment. */
-export class KeptEntries {
+export class UnreleasedEntries {
   readonly #slots = new Map<number, SlotEntries>();
 
   get slots(): Iterable<number> {

@@ -5,7 +5,7 @@ import { LogBatch } from './log-batch.js';
 import { HEADER_BYTES } from './log-record.js';
 import { type ReplayedLog, segmentOf } from './replay.js';
 import { RowTable } from './row-table.js';
-import { KeptEntries } from './unreleased-entries.js';
+import { UnreleasedEntries } from './unreleased-entries.js';
 
 export interface WriteAheadLogOptions {
   store: Storage;
@@ -23,7 +23,7 @@ export interface WriteAheadLogOptions {
  * The caller makes one call at a time, and none after a failure.
  */
 export class WriteAheadLog {
-  readonly entries: KeptEntries;
+  readonly entries: UnreleasedEntries;
   /** The rows of this generation. */
   table: RowTable;
   /** The rows of the generation before, until they are flushed. */
@@ -68,7 +68,7 @@ export class WriteAheadLog {
       usedSizeBytes: [0, 0],
       table: new RowTable(),
       unflushed: undefined,
-      entries: new KeptEntries(),
+      entries: new UnreleasedEntries(),
     });
     await log.nextGeneration();
     await log.whenSpareIsFree();

@@ -3,7 +3,7 @@ import type { SwimOptions } from './gossip-limits.js';
 import { GOSSIP_BOUNDS } from './gossip-limits.js';
 import type { HostTable } from './host-table.js';
 
-export interface DuplicateWatchOptions {
+export interface DuplicateNodeDetectorOptions {
   logger: Logger;
   options: SwimOptions;
   /** This node's id. */
@@ -13,11 +13,11 @@ export interface DuplicateWatchOptions {
 }
 
 /** Detects two processes that claim the same node id, as happens with a copied data directory. */
-export class DuplicateWatch {
-  private readonly options: DuplicateWatchOptions;
+export class DuplicateNodeDetector {
+  private readonly options: DuplicateNodeDetectorOptions;
   private readonly warned = new Set<string>();
 
-  constructor(options: DuplicateWatchOptions) {
+  constructor(options: DuplicateNodeDetectorOptions) {
     this.options = options;
   }
 

@@ -3,7 +3,7 @@ import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { GossipMember, GossipProfile } from '../../ports/membership.js';
 import type { Random } from '../../ports/random.js';
-import { DuplicateWatch } from './duplicate-node-detector.js';
+import { DuplicateNodeDetector } from './duplicate-node-detector.js';
 import type { DropLog } from './gossip-counters.js';
 import type { SwimOptions } from './gossip-limits.js';
 import type { GossipMessage, HostState } from './gossip-message.js';
@@ -42,7 +42,7 @@ export class RunningGossip {
   private readonly swim: SwimNode;
   private readonly admission: Admission;
   private readonly reconnector: Reconnector;
-  private readonly duplicates: DuplicateWatch;
+  private readonly duplicates: DuplicateNodeDetector;
   private cancelRound: Cancel = () => {};
   private isStopped = false;
 
@@ -60,7 +60,7 @@ export class RunningGossip {
     const { warnIntervalMs } = options;
     this.reconnector = new Reconnector({ ...wiring, prng, table, resolve, contact, warnIntervalMs });
     const nodeId = profile.nodeId;
-    this.duplicates = new DuplicateWatch({
+    this.duplicates = new DuplicateNodeDetector({
       logger,
       options,
       ownHost,

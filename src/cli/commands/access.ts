@@ -25,7 +25,7 @@ import { printable } from '../../lib/printable.js';
 import { EXIT } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
-import { visibleIdsWarning } from '../output/email-id-warning.js';
+import { emailIdWarning } from '../output/email-id-warning.js';
 import { renderTable } from '../output/table.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
@@ -63,7 +63,7 @@ export function addAccessCommand(program: Command, parts: ProgramParts): void {
     setAction<AccessOptions, [string]>(command, parts, async (session, options, accountName) => {
       await withAdmin(session, parts, options, (admin) =>
         work(session, admin.access, options, accountName, () =>
-          visibleIdsWarning(session, admin, parts.connect),
+          emailIdWarning(session, admin, parts.connect),
         ),
       );
       return EXIT.ok;

@@ -126,20 +126,20 @@ async function backUp(
   const isPipe = directory === '-';
   if (once && every !== undefined)
     throw new RingfoldError('INVALID_ARGUMENT', '--once exits and --every keeps running: use one of them');
-  const isRegular = once || every !== undefined;
+  const isScheduled = once || every !== undefined;
   const regularFlag = once ? '--once' : '--every';
-  if (isPipe && (isRegular || since !== undefined))
+  if (isPipe && (isScheduled || since !== undefined))
     throw new RingfoldError('INVALID_ARGUMENT', `--since and ${regularFlag} need a directory to write to`);
-  if (isRegular && since !== undefined)
+  if (isScheduled && since !== undefined)
     throw new RingfoldError(
       'INVALID_ARGUMENT',
       `${regularFlag} finds the earlier backups itself: leave out --since`,
     );
-  if (keep !== undefined && !isRegular)
+  if (keep !== undefined && !isScheduled)
     throw new RingfoldError('INVALID_ARGUMENT', '--keep needs --every or --once');
-  if (successorOf !== undefined && !isRegular)
+  if (successorOf !== undefined && !isScheduled)
     throw new RingfoldError('INVALID_ARGUMENT', '--successor-of needs --every or --once');
-  if (scrubAfter !== undefined && !isRegular)
+  if (scrubAfter !== undefined && !isScheduled)
     throw new RingfoldError(
       'INVALID_ARGUMENT',
       '--scrub-after needs --every or --once. To scrub without a backup, run `ringfold backup scrub`',
@@ -152,9 +152,9 @@ async function backUp(
   // Loaded lazily, because other commands do not need the backup code.
   const { ByteRate } = await import('../../tools/backup/bandwidth-limit.js');
   const rate = new ByteRate(bytesPerSecond);
-  if (isRegular) {
-    const { backUpRegularly } = await import('../../tools/backup/take/scheduled-backups.js');
-    return await backUpRegularly({
+  if (isScheduled) {
+    const { backUpOnSchedule } = await import('../../tools/backup/take/scheduled-backups.js');
+    return await backUpOnSchedule({
       session,
       admin,
       directory,

@@ -6,10 +6,10 @@ import { formatHostPort, type HostPort, parseHostPort, portAfter } from '../../l
 import { printable } from '../../lib/printable.js';
 import { ANA } from '../../tools/demo/history.js';
 import { PROJECTIONS } from '../../tools/demo/shop.js';
-import { type OpenShop, openShop } from '../../tools/demo/start-demo-shop.js';
+import { type OpenShop, startDemoShop } from '../../tools/demo/start-demo-shop.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
-import { ringfoldWords } from '../output/command-prefix.js';
+import { commandPrefix } from '../output/command-prefix.js';
 import { nodeJson } from '../output/node-banner.js';
 import { shellCommand } from '../output/shell-command.js';
 import type { ProgramParts, RunningNode } from '../program-parts.js';
@@ -47,7 +47,7 @@ async function runDemo(session: Session, parts: ProgramParts): Promise<ExitCode>
   const ended = new AbortController();
   try {
     const trackingUrl = node.trackingUrl!;
-    const shop = await openShop({ client, admin, trackingUrl }, PERSON_COUNT, { signal: stopped });
+    const shop = await startDemoShop({ client, admin, trackingUrl }, PERSON_COUNT, { signal: stopped });
     await out.line(settings.json ? nodeJson(node) : welcome(session, node));
     void visit(session, shop, AbortSignal.any([stopped, ended.signal]));
     await Promise.race([node.stopped, stopped.aborted || once(stopped, 'abort')]);
@@ -105,7 +105,7 @@ function welcome({ colours, terminal, settings }: Session, node: RunningNode): s
   const address = isUsual ? [] : ['--address', node.address];
   const commands = SUGGESTIONS.flatMap(([purpose, words]) => [
     dim(`  # ${purpose}`),
-    `  ${shellCommand(ringfoldWords(terminal), [...words, ...address])}`,
+    `  ${shellCommand(commandPrefix(terminal), [...words, ...address])}`,
   ]);
   return [
     `${bold('The demo is ready.')} A tea shop has ${PERSON_COUNT.toLocaleString('en')} persons, and new visits keep coming.`,

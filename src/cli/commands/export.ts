@@ -14,7 +14,7 @@ import { exportReport } from '../export-access-report.js';
 import { findPerson } from '../find-person.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
-import { nameDoubtful } from '../warn-of-related-customers.js';
+import { warnOfRelatedCustomers } from '../warn-of-related-customers.js';
 
 /** Lines are written together, because each write to a pipe or file is a system call. */
 const WRITE_LENGTH_MIN = 32 * 1024;
@@ -158,7 +158,7 @@ async function chooseCustomers(
 ) {
   if (who === undefined) return { customerIds: [customer], doubtful: {} };
   const person = await findPerson(session, client, who);
-  const doubtful = await nameDoubtful(session, client, { who, person }, 'export');
+  const doubtful = await warnOfRelatedCustomers(session, client, { who, person }, 'export');
   if (person === undefined) throw new NoSuchPerson();
   return { customerIds: person.customers.map(({ customerId }) => customerId), doubtful };
 }

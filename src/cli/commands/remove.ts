@@ -14,7 +14,7 @@ import { awaitReceipt, receiptText } from '../output/erasure-receipt.js';
 import { customersTable } from '../output/person-text.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
-import { nameDoubtful } from '../warn-of-related-customers.js';
+import { warnOfRelatedCustomers } from '../warn-of-related-customers.js';
 
 interface RemoveCommandOptions {
   aggregate?: string;
@@ -109,7 +109,7 @@ async function removePerson(
 ): Promise<ExitCode> {
   const person = await personToRemove((aggregate) => findPerson(session, client, who, aggregate));
   if (person === undefined) {
-    const doubtful = await nameDoubtful(session, client, { who, person }, 'remove');
+    const doubtful = await warnOfRelatedCustomers(session, client, { who, person }, 'remove');
     // This may be a repeat. Nothing says which customers the person had, so the receipt covers every removal so far.
     const result = { customerIds: [], removedStreams: 0, removedValues: 0, ...doubtful };
     const lines = options.receipt ? ['nothing to remove; this receipt covers all earlier removals'] : [];
@@ -118,7 +118,7 @@ async function removePerson(
   const customers = counted(person.customers.length, 'customer');
   // The list names the person, so it stays out of the receipt on stdout.
   if (!session.settings.json || !options.yes) await session.notes.line(customersTable(session, person));
-  const doubtful = await nameDoubtful(session, client, { who, person }, 'remove');
+  const doubtful = await warnOfRelatedCustomers(session, client, { who, person }, 'remove');
   if (!options.yes && person.conflicts.length === 0)
     await confirm(session, `${customers} with their identifiers`);
   const { otherIds, ...result } = await client.persons

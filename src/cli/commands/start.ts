@@ -14,7 +14,7 @@ import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import type { InputStream } from '../../tools/terminal/terminal.js';
 import { DEFAULT_CONTROL } from '../control-session.js';
-import { ringfoldWords } from '../output/command-prefix.js';
+import { commandPrefix } from '../output/command-prefix.js';
 import { printReload } from '../output/model-reload.js';
 import { nodeJson, nodeText, placeForAnother } from '../output/node-banner.js';
 import type { ProgramParts, RunningNode } from '../program-parts.js';
@@ -179,6 +179,6 @@ async function reportPendingUpgrade({ notes, terminal }: Session, node: RunningN
   const control = node.controlAddress === DEFAULT_CONTROL ? '' : ` --control ${node.controlAddress}`;
   await notes.prose(
     'An older version of Ringfold made this data and can still open it. If you do not want to go\n' +
-      `back to that version, run \`${ringfoldWords(terminal)} upgrade${control}\` to use all that this one can do.`,
+      `back to that version, run \`${commandPrefix(terminal)} upgrade${control}\` to use all that this one can do.`,
   );
 }

@@ -1,5 +1,5 @@
 import type { Session } from '../../tools/terminal/session.js';
-import { ringfoldWords } from '../output/command-prefix.js';
+import { commandPrefix } from '../output/command-prefix.js';
 import { isDegraded } from '../status/findings.js';
 import type { ClusterReport } from './cluster-report.js';
 import type { LocalNode } from './local-cluster.js';
@@ -21,7 +21,7 @@ export class ClusterDisplay {
   constructor(session: Session) {
     this.session = session;
     this.isScreen = session.columnsMax !== undefined && !session.settings.json;
-    this.ringfold = ringfoldWords(session.terminal);
+    this.ringfold = commandPrefix(session.terminal);
   }
 
   /** Reports a node that has started to serve, or has exited. */

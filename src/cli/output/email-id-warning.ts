@@ -11,7 +11,7 @@ const EMAIL = /[^\s@]@[^\s@]+\.[^\s@]/;
 const ADVICE = 'See docs/guides/choose-customer-ids.md.';
 
 /** Warns a user who grants a masked account that it will see email addresses. Undefined if no id in a sample is one. */
-export async function visibleIdsWarning(
+export async function emailIdWarning(
   session: Session,
   admin: AdminClient,
   connect: Connect,

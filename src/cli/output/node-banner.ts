@@ -5,7 +5,7 @@ import type { Session } from '../../tools/terminal/session.js';
 import { DEFAULT_CONTROL } from '../control-session.js';
 import type { ProgramParts, RunningNode } from '../program-parts.js';
 import { DEFAULT_ADDRESS } from '../settings.js';
-import { ringfoldWords } from './command-prefix.js';
+import { commandPrefix } from './command-prefix.js';
 import { shellCommand, shellWord } from './shell-command.js';
 
 /** The distance between the client ports of two nodes on one machine. Each node uses seven ports in a row. */
@@ -93,7 +93,7 @@ function suggestions(
   const at = (node.address === DEFAULT_ADDRESS ? '' : ` --address ${shellWord(node.address)}`) + tls;
   const control =
     (node.controlAddress === DEFAULT_CONTROL ? '' : ` --control ${shellWord(node.controlAddress)}`) + tls;
-  const ringfold = ringfoldWords(terminal);
+  const ringfold = commandPrefix(terminal);
   // Until it has joined, a node serves nobody, and others cannot join through it.
   if (node.clusterId === '') return `To see when it has joined:\n  ${ringfold} status${control}`;
   const lines = [

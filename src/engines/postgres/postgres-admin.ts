@@ -16,7 +16,7 @@ import type { Members } from './members.js';
 import type { OwnedPartition } from './owned-partitions.js';
 import type { PostgresCatalog } from './postgres-catalog.js';
 import type { PostgresOwnership } from './postgres-ownership.js';
-import { SnapshotHolders } from './vacuum-blockers.js';
+import { VacuumBlockers } from './vacuum-blockers.js';
 
 export interface PostgresAdminOptions {
   database: SqlDatabase;
@@ -37,7 +37,7 @@ export class PostgresAdmin implements EngineAdmin {
   readonly movesInProgress = 0;
   readonly hasUnservedRows = false;
   private readonly options: PostgresAdminOptions;
-  private readonly snapshotHolders = new SnapshotHolders();
+  private readonly snapshotHolders = new VacuumBlockers();
   private isReadingHealth = false;
   private health: DatabaseHealth = { warnings: [], sizeBytes: 0 };
 

@@ -5,7 +5,7 @@ const AGE_TRANSACTIONS_MIN = 500;
 const NAMED_HOLDERS_MAX = 3;
 
 /** Finds what keeps PostgreSQL from removing old versions of rows, of which each batch and each renewal leaves some. */
-export class SnapshotHolders {
+export class VacuumBlockers {
   /** The warnings omit the age, so that all nodes report the same text. */
   warnings: readonly string[] = [];
   #seen = new Set<string>();

@@ -24,9 +24,9 @@ import { commitMeter } from '../engine-metrics.js';
 import { ClusterMembership } from './cluster/cluster-membership.js';
 import { ClusterProposals } from './cluster/cluster-proposals.js';
 import { ClusterState } from './cluster/cluster-state-machine.js';
-import { PlacementInForce } from './cluster/current-placement.js';
+import { CurrentPlacement } from './cluster/current-placement.js';
 import { KnownCluster } from './cluster/known-cluster.js';
-import { ClusterWatch } from './cluster/member-health-monitor.js';
+import { MemberHealthMonitor } from './cluster/member-health-monitor.js';
 import { identityAtStart } from './cluster/node-identity.js';
 import { PartitionCommands } from './cluster/partition-commands.js';
 import { Reconciler } from './cluster/placement-reconciler.js';
@@ -47,10 +47,10 @@ import { EraseSchedule } from './replica/erase-schedule.js';
 import { GroupRuntime } from './replica/group-runtime.js';
 import { PartitionMachine } from './replica/partition-state-machine.js';
 import type { Replica } from './replica/replica.js';
-import { OpeningReplicas } from './replica/replica-opener.js';
+import { ReplicaOpener } from './replica/replica-opener.js';
 import { SlotRegistry } from './replica/slot-registry.js';
 import { type RaftNumbers, reportRaft } from './report-raft.js';
-import { PartitionGrowth, pollIntervalMs } from './split/automatic-splits.js';
+import { AutomaticSplits, pollIntervalMs } from './split/automatic-splits.js';
 import { COPY_QUESTION, PartitionSplitter } from './split/partition-splitter.js';
 
 const WATCH_INTERVAL_MS = 500;
@@ -68,13 +68,13 @@ export class RaftEngine implements Engine<LocalPartitions> {
   readonly writes: BackgroundWriter;
   readonly admin: RaftAdmin;
   readonly groups: GroupRuntime;
-  readonly placement: PlacementInForce;
+  readonly placement: CurrentPlacement;
   private readonly parts: RaftParts;
   private readonly settings: RaftSettings;
   private readonly cluster: KnownCluster;
   private readonly groupCommit: GroupCommit;
   private readonly slots: SlotRegistry;
-  private readonly opening: OpeningReplicas;
+  private readonly opening: ReplicaOpener;
   private readonly eraseSchedule: EraseSchedule;
   private readonly transport: PeerTransport;
   private readonly membership: Membership;
@@ -82,7 +82,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
   private readonly reconciler: Reconciler;
   private readonly splitter: PartitionSplitter;
   private readonly member: ClusterMembership;
-  private readonly watch: ClusterWatch;
+  private readonly watch: MemberHealthMonitor;
   private readonly tickers: readonly Ticker[];
   private readonly stopping = new AbortController();
   private readonly readiness: RaftReadiness;
@@ -138,12 +138,12 @@ export class RaftEngine implements Engine<LocalPartitions> {
       hasMissedSplit: (group) => this.splitter.hasMissed(group),
     });
     const { replicas, snapshots } = groups;
-    const opening = new OpeningReplicas({ replicas, clock, onFatal: parts.onFatal });
+    const opening = new ReplicaOpener({ replicas, clock, onFatal: parts.onFatal });
     this.groups = groups;
     this.opening = opening;
 
     // The cluster.
-    const placement = new PlacementInForce(cluster, parts.makeRing);
+    const placement = new CurrentPlacement(cluster, parts.makeRing);
     const ownership = new RaftOwnership({ nodeId, groups, gossip: membership, placement });
     const proposals = new ClusterProposals(common);
     const catalog = new RaftCatalog({ ...common, proposals });
@@ -158,7 +158,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     this.catalog = catalog;
     this.member = member;
     this.reconciler = reconciler;
-    this.watch = new ClusterWatch({ ...common, groups, ownership, proposals, replaceAfterMs });
+    this.watch = new MemberHealthMonitor({ ...common, groups, ownership, proposals, replaceAfterMs });
     this.readiness = new RaftReadiness({ ...common, groups, ownership, isNew: identity.clusterId === '' });
     this.admin = new RaftAdmin({
       nodeId,
@@ -176,7 +176,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     });
 
     // Splits.
-    const growth = new PartitionGrowth({ ...common, groups, placement, commands, splitSizeBytes });
+    const growth = new AutomaticSplits({ ...common, groups, placement, commands, splitSizeBytes });
     this.splitter = new PartitionSplitter({
       ...common,
       replicas,

@@ -22,7 +22,7 @@ import { customerAddress, parseDerivedKey, parseTruncationVersionKey, type SlotK
 import type { KindsWhere, RowKind } from '../rows/row-kinds.js';
 import { customerOfTotal, customersNamedBy, withoutCustomers } from './scrub-checkpoints.js';
 
-export interface CheckpointsMomentOptions {
+export interface CheckpointsSnapshotOptions {
   storage: PartitionStorage;
   keys: SlotKeys;
   /** The partition's range at the moment. */
@@ -41,7 +41,7 @@ const HASH_BYTES = 4;
  * The backup holds the rows of consumers, totals that are not by customer, and all views of an aggregate with truncated
  * streams. It only lists other views, since a restore rebuilds them from the events.
  */
-export class CheckpointsMoment {
+export class CheckpointsSnapshot {
   private readonly range: KeyRange;
   /** By the number in the keys of their rows. */
   private readonly checkpoints: ReadonlyMap<number, Omit<BackedUpCheckpoint, 'hasRows'>>;
@@ -50,7 +50,7 @@ export class CheckpointsMoment {
     | undefined;
   private closed: Promise<unknown> | undefined;
 
-  constructor(options: CheckpointsMomentOptions) {
+  constructor(options: CheckpointsSnapshotOptions) {
     const { storage, keys, range } = options;
     const row = storage.getSync(keys.checkpoints());
     const records = row === undefined ? [] : decodeCheckpoints(row).keepers;
@@ -114,7 +114,7 @@ export class CheckpointsMoment {
   }
 }
 
-/** Adds the customers that a `CheckpointsMoment` of these checkpoints reads. */
+/** Adds the customers that a `CheckpointsSnapshot` of these checkpoints reads. */
 export function expectNamedCustomers(keys: SlotKeys, { keepers }: Checkpoints, hold: RowHold): void {
   for (const record of keepers) {
     const cursor = decodeCursor(record.cursor);
@@ -130,7 +130,7 @@ function customerKey(keys: SlotKeys, customerId: string): Buffer {
 /** Replaces the indexes of this partition's log, which mean nothing in another cluster. */
 function portable(
   record: CheckpointRecord,
-  options: CheckpointsMomentOptions,
+  options: CheckpointsSnapshotOptions,
 ): Omit<BackedUpCheckpoint, 'hasRows'> {
   const { storage, keys, range, isQuietAfter } = options;
   const { restoredAtIndex, indexBase } = options.restoration;

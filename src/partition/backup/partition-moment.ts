@@ -16,9 +16,9 @@ import { NEVER_RESTORED } from '../../core/stream/restoration.js';
 import { notOfThisHistory } from '../history/snapshot-history.js';
 import type { Partition } from '../partition.js';
 import { highestVersion } from '../values/value-versions.js';
-import { CheckpointsMoment } from './checkpoints-moment.js';
+import { CheckpointsSnapshot } from './checkpoints-moment.js';
 import { PartRows } from './select-backup-rows.js';
-import { MomentRows } from './snapshot-rows.js';
+import { SnapshotRows } from './snapshot-rows.js';
 
 /**
  * A partition's share of a backup, as it is stored when this is constructed. Construct it between two batches. It reads
@@ -30,8 +30,8 @@ export class PartitionMoment {
   private readonly partition: Partition;
   private readonly marks: HistoryMarks;
   private readonly counters: Pick<PartSummary, 'restoredAtIndex' | 'indexBase' | 'versionsUntil'>;
-  private readonly rows: MomentRows;
-  private readonly checkpoints: CheckpointsMoment;
+  private readonly rows: SnapshotRows;
+  private readonly checkpoints: CheckpointsSnapshot;
   private isClosed = false;
 
   constructor(partition: Partition) {
@@ -49,14 +49,14 @@ export class PartitionMoment {
     this.marks = new HistoryMarks(partition.marks.all.filter(({ firstIndex }) => firstIndex <= index));
     const isQuietAfter = (from: number) =>
       partition.appliedIndex >= index && partition.copy.tail.countAfter(from) === 0;
-    this.checkpoints = new CheckpointsMoment({
+    this.checkpoints = new CheckpointsSnapshot({
       storage,
       keys,
       range: { start, end },
       restoration,
       isQuietAfter,
     });
-    this.rows = new MomentRows(storage, keys, { start, end });
+    this.rows = new SnapshotRows(storage, keys, { start, end });
     const { hasConsumers } = this.checkpoints;
     this.position = { start, end, index, mark: this.marks.at(index), takenAtMs: clock.nowMs(), hasConsumers };
   }

@@ -8,7 +8,7 @@ import type { BackupRow } from './backup-rows.js';
 const ROWS_PER_PAGE = 256;
 
 /** The customers' rows of a range as they are when this is constructed, merged into backup order. */
-export class MomentRows {
+export class SnapshotRows {
   private readonly scans: KindScan[] = [];
 
   constructor(storage: PartitionStorage, keys: SlotKeys, range: KeyRange) {

@@ -12,12 +12,12 @@ import {
 import { type RemovedStream, removedValueVersion, valueVersionOf } from '../../core/stream/records.js';
 import type { BackupRow, BackupRowKind } from './backup-rows.js';
 
-type Stamp = (value: Uint8Array, index: number, sourceIndexBase: number) => Uint8Array;
+type Reindex = (value: Uint8Array, index: number, sourceIndexBase: number) => Uint8Array;
 
-const STAMPS: Record<BackupRowKind, Stamp> = {
+const REINDEXERS: Record<BackupRowKind, Reindex> = {
   // Index 0 marks a removal from the removal log. It gets no origin index, so that every subscriber receives it.
   tombstone: (value, index, sourceIndexBase) =>
-    stampTombstone(
+    reindexTombstone(
       value,
       index,
       (stream) => stream.originIndex ?? (stream.index > 0 ? stream.index + sourceIndexBase : undefined),
@@ -48,21 +48,21 @@ const STAMPS: Record<BackupRowKind, Stamp> = {
  *
  * @throws for a value that does not decode
  */
-export function stampRow(
+export function reindexRow(
   { kind, value }: BackupRow,
   restoredAtIndex: number,
   sourceIndexBase: number,
 ): Uint8Array {
-  return STAMPS[kind](value, restoredAtIndex, sourceIndexBase);
+  return REINDEXERS[kind](value, restoredAtIndex, sourceIndexBase);
 }
 
 /** Returns what a restore leaves unchanged of a row. */
 export function contentOfRow({ kind, value }: BackupRow): Uint8Array {
   if (kind === 'commit') return outlineOfCommit(value).content;
-  return kind === 'tombstone' ? stampTombstone(value, 1, () => undefined) : STAMPS[kind](value, 1, 0);
+  return kind === 'tombstone' ? reindexTombstone(value, 1, () => undefined) : REINDEXERS[kind](value, 1, 0);
 }
 
-function stampTombstone(
+function reindexTombstone(
   value: Uint8Array,
   index: number,
   originIndexOf: (removal: Pick<RemovedStream, 'index' | 'originIndex'>) => number | undefined,

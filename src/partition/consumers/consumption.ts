@@ -18,7 +18,7 @@ import type { Cursor } from '../../core/stream/cursor.js';
 import { RowNotLoaded } from '../../ports/remote-rows.js';
 import { messageSizeBytes } from '../read/message-size.js';
 import type { ConsumerContext } from './consumer-context.js';
-import { type Place, Window } from './delivery-window.js';
+import { DeliveryWindow, type Place } from './delivery-window.js';
 import { Dispatcher, type OnFinished, type Task } from './dispatcher.js';
 import { EventReader } from './event-reader.js';
 import { FailedEvents } from './failed-events.js';
@@ -26,7 +26,7 @@ import { Outbox } from './outbox.js';
 import { ProgressTracker } from './progress-tracker.js';
 import { SavedPosition } from './saved-position.js';
 import { isGone, type StreamName } from './stream-reads.js';
-import { ConsumedStreams, storedStreams } from './stream-state-rows.js';
+import { StreamStateRows, storedStreams } from './stream-state-rows.js';
 
 /** The approximate size of the rows that one log entry saves. */
 const ENTRY_BYTES_MAX = 512 * 1024;
@@ -48,10 +48,10 @@ export class Consumption {
   isResumed = false;
   private readonly context: ConsumerContext;
   private readonly saved: SavedPosition;
-  private readonly streams: ConsumedStreams;
+  private readonly streams: StreamStateRows;
   private readonly progress: ProgressTracker;
   private readonly outbox: Outbox;
-  private window = new Window(BEGINNING);
+  private window = new DeliveryWindow(BEGINNING);
   /** Both are undefined until the saved position is loaded. */
   private reader: EventReader | undefined;
   private dispatcher: Dispatcher | undefined;
@@ -65,7 +65,7 @@ export class Consumption {
     const { scope, pacer } = context;
     this.context = context;
     this.saved = new SavedPosition(context, settings);
-    this.streams = new ConsumedStreams(scope, this.saved);
+    this.streams = new StreamStateRows(scope, this.saved);
     this.progress = new ProgressTracker(scope, this.streams, pacer);
     this.failures = new FailedEvents(scope, this.progress);
     this.outbox = new Outbox(context, this.progress, this.failures);
@@ -79,7 +79,7 @@ export class Consumption {
     try {
       this.position = await saved.load();
       if (scope.remote !== undefined) await this.streams.held.followRecords();
-      this.window = new Window(this.position);
+      this.window = new DeliveryWindow(this.position);
       const reader = new EventReader(this.context, saved.filter, this.position);
       const dispatcher = new Dispatcher(this.context, { saved, progress, failures, outbox, reader });
       this.reader = reader;

@@ -22,7 +22,7 @@ export interface Place {
  * The events that a consumer has read and the position has not passed, in feed order. They are finished in any
  * order, but the position passes one only after all before it.
  */
-export class Window {
+export class DeliveryWindow {
   private readonly places = new Queue<Place>();
   private reached: Cursor;
   private sizeBytes = 0;

@@ -12,7 +12,7 @@ export type HeldStream = Pick<RowHold, 'loaded' | 'release'>;
  * A consumer decides synchronously, at many points. With a remote store, it keeps the rows of the streams that it is
  * working on in memory. A local store needs none of this.
  */
-export class HeldStreams {
+export class PrefetchedStreams {
   private readonly scope: PartitionScope;
   private readonly saved: SavedPosition;
   private readonly holds = new Map<RowHold, StreamName>();

@@ -4,10 +4,10 @@ import { Queue } from '../../lib/queue.js';
 import type { PartitionScope } from '../scope.js';
 import type { Place } from './delivery-window.js';
 import type { Pacer } from './pacer.js';
-import type { HeldStreams } from './prefetched-streams.js';
+import type { PrefetchedStreams } from './prefetched-streams.js';
 import type { StreamName } from './stream-reads.js';
-import { TRACKED_STREAMS_MAX, TrackedStreams } from './stream-schedule.js';
-import type { ConsumedStreams, OnDecided } from './stream-state-rows.js';
+import { StreamSchedule, TRACKED_STREAMS_MAX } from './stream-schedule.js';
+import type { OnDecided, StreamStateRows } from './stream-state-rows.js';
 
 /** Rows beyond this number stay until their stream changes again or another replica leads. */
 const SPENT_ROWS_MAX = 100_000;
@@ -20,20 +20,20 @@ interface SpentRow {
 
 /** Changes a consumer's rows, tracks what falls due, and deletes rows that the position has made needless. */
 export class ProgressTracker {
-  readonly tracked = new TrackedStreams(TRACKED_STREAMS_MAX);
-  private readonly streams: ConsumedStreams;
+  readonly tracked = new StreamSchedule(TRACKED_STREAMS_MAX);
+  private readonly streams: StreamStateRows;
   private readonly scope: PartitionScope;
   private readonly pacer: Pacer;
   private readonly spentAtPlace = new Queue<SpentRow & { place: Place }>(SPENT_ROWS_MAX);
   private readonly spentAtIndex = new Queue<SpentRow & { index: number }>(SPENT_ROWS_MAX);
 
-  constructor(scope: PartitionScope, streams: ConsumedStreams, pacer: Pacer) {
+  constructor(scope: PartitionScope, streams: StreamStateRows, pacer: Pacer) {
     this.streams = streams;
     this.scope = scope;
     this.pacer = pacer;
   }
 
-  get held(): HeldStreams {
+  get held(): PrefetchedStreams {
     return this.streams.held;
   }
 

@@ -15,7 +15,7 @@ export interface FailureCounts {
 }
 
 /** The streams with pending timers or failed events. */
-export class TrackedStreams {
+export class StreamSchedule {
   private readonly streams = new Map<string, StreamName & FailureCounts>();
   private readonly due = new DueQueue<string>();
   private readonly counts: FailureCounts = { waitingCount: 0, parkedCount: 0 };

@@ -8,7 +8,7 @@ import type { TotalChange } from '../../core/stream/log-entry.js';
 import { asBuffer } from '../../lib/bytes.js';
 import { parseDerivedKey } from '../rows/keys.js';
 import type { PartitionScope, Row } from '../scope.js';
-import { type HeldStream, HeldStreams } from './prefetched-streams.js';
+import { type HeldStream, PrefetchedStreams } from './prefetched-streams.js';
 import type { SavedPosition } from './saved-position.js';
 import { idOf, isGone, removedAtIndex, type StreamName } from './stream-reads.js';
 
@@ -33,9 +33,9 @@ export type OnDecided = (fate: ChangeFate) => void;
 const CHANGE_OVERHEAD_BYTES = 64;
 
 /** A consumer's row for each stream of a partition, including changes that are not durable yet. */
-export class ConsumedStreams {
+export class StreamStateRows {
   /** A stream must be held while it is read or changed. */
-  readonly held: HeldStreams;
+  readonly held: PrefetchedStreams;
   private readonly scope: PartitionScope;
   private readonly changed = new Map<string, StreamChange>();
   private isClosed = false;
@@ -43,7 +43,7 @@ export class ConsumedStreams {
 
   constructor(scope: PartitionScope, saved: SavedPosition) {
     this.scope = scope;
-    this.held = new HeldStreams(scope, saved);
+    this.held = new PrefetchedStreams(scope, saved);
   }
 
   get hasChanges(): boolean {

@@ -15,7 +15,7 @@ import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { PartitionScope } from '../scope.js';
 import { clearDroppedViews } from './dropped-views.js';
 import { ERASURES_PER_RUN, type Eraser } from './eraser.js';
-import { Leftovers } from './split-leftovers.js';
+import { SplitLeftovers } from './split-leftovers.js';
 
 /** Work that waits for scans to end is tried again after this time. */
 export const SCANS_INTERVAL_MS = 1000;
@@ -51,7 +51,7 @@ export class ErasureJob implements Job {
   readonly on = 'replica';
   readonly retryMs: number;
   readonly eraser: Eraser;
-  readonly leftovers = new Leftovers();
+  readonly leftovers = new SplitLeftovers();
   private readonly checkpoints: CheckpointRows;
   private readonly rounds: ErasureRounds;
   private readonly logger: Logger;

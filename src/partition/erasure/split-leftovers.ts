@@ -6,7 +6,7 @@ import { deleteRows } from './delete-rows.js';
 import { FileClearing } from './file-clearing.js';
 
 /** Clears what is left of customers that a split has moved to another partition, from the log and the files too. */
-export class Leftovers {
+export class SplitLeftovers {
   /** The pending clearing. A new request replaces it, because the work must then start over. */
   private pending: { files?: FileClearing } | undefined;
   private hasForgotten = false;

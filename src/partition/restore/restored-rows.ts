@@ -16,7 +16,7 @@ import type { RestoredRow } from '../../core/stream/log-entry.js';
 import { type RemovedStream, removedValueVersion, UNKNOWN_TYPE } from '../../core/stream/records.js';
 import { NO_BYTES, parseJsonBytes } from '../../lib/bytes.js';
 import { type BackupRow, type BackupRowKind, storeKeyOf, unpackRows } from '../backup/backup-rows.js';
-import { stampRow } from '../backup/stamp-row.js';
+import { reindexRow } from '../backup/stamp-row.js';
 import {
   type CustomerAddress,
   customerAddress,
@@ -86,7 +86,7 @@ export function checkTruncationVersion(
   );
 }
 
-/** Checks rows, and adds the rows that are rebuilt from them. Stamping decodes each value once more. */
+/** Checks rows, and adds the rows that are rebuilt from them. Reindexing decodes each value once more. */
 class RowBuilder implements Record<BackupRowKind, (key: Buffer, value: Uint8Array) => void> {
   readonly rows: RestoredRow[] = [];
   private readonly options: RestoredRowsOptions;
@@ -101,7 +101,7 @@ class RowBuilder implements Record<BackupRowKind, (key: Buffer, value: Uint8Arra
     const { keys, restoredAtIndex, sourceIndexBase } = this.options;
     check(keys.has(row.hash), 'a row belongs to another partition');
     const key = storeKeyOf(row, keys);
-    const value = stampRow(row, restoredAtIndex, sourceIndexBase);
+    const value = reindexRow(row, restoredAtIndex, sourceIndexBase);
     this[row.kind](key, value);
     this.rows.push({ key, value });
   }

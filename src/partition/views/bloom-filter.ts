@@ -16,7 +16,7 @@ const KEYS_PER_WORD = 2;
  * taken out. A key's bits all lie in one word (Putze, Sanders and Singler, "Cache-, Hash- and Space-Efficient Bloom
  * Filters").
  */
-export class KeyFilter {
+export class BloomFilter {
   private layers = [new Int32Array(FIRST_LAYER_KEYS / KEYS_PER_WORD)];
   private capacity = FIRST_LAYER_KEYS;
   private count = 0;

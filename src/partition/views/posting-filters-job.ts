@@ -3,7 +3,7 @@ import type { Cancel } from '../../ports/clock.js';
 import type { Job } from '../jobs.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { PartitionScope, Row } from '../scope.js';
-import { KeyFilter } from './bloom-filter.js';
+import { BloomFilter } from './bloom-filter.js';
 
 /** The scan that fills a filter reads this many rows for each search that found nothing. */
 const PAGE_ROWS = 256;
@@ -68,7 +68,7 @@ export class PostingFiltersJob implements Job {
 
 /** The keys of one index's posting rows. A scan finds the stored rows, and later rows are added before they are stored. */
 class PostingFilter {
-  readonly keys = new KeyFilter();
+  readonly keys = new BloomFilter();
   readonly close: Cancel;
   /** The scan has passed all rows. */
   isComplete = false;

@@ -27,7 +27,7 @@ const SEED = 1;
 const PERSONS_AT_ONCE = 100;
 
 /** Fills an empty node with the shop's history and segments. The node's model needs the shop's `PROJECTIONS`. */
-export async function openShop(
+export async function startDemoShop(
   { client, admin, trackingUrl }: DemoNode,
   personCount: number,
   options: CallOptions,

@@ -3,8 +3,8 @@ import { type CustomerEvent, type CustomerLife, giveConsent, pay, refund } from 
 import { fullName, inventAddress, inventEmail, inventPhone } from './person.js';
 
 /** One thing that can happen to a customer. Its events are appended together. */
-interface Happening {
-  /** The frequency, relative to the other possible happenings. */
+interface CustomerAction {
+  /** The frequency, relative to the other possible actions. */
   readonly weight: number;
   readonly possible?: (life: CustomerLife) => boolean;
   readonly happen: (life: CustomerLife) => CustomerEvent[];
@@ -23,7 +23,7 @@ const NOTES = [
 ];
 const AUTHORS = ['service-anna', 'service-tom', 'service-bot'];
 
-const HAPPENINGS: readonly Happening[] = [
+const ACTIONS: readonly CustomerAction[] = [
   { weight: 40, possible: (life) => life.unpaid.length < UNPAID_ORDERS_MAX, happen: placeOrder },
   { weight: 30, possible: hasUnpaid, happen: (life) => pay(life, life.unpaid.shift()!) },
   { weight: 3, possible: hasUnpaid, happen: cancelUnpaid },
@@ -49,8 +49,8 @@ const HAPPENINGS: readonly Happening[] = [
   { weight: 3, happen: addNote },
 ];
 
-export function nextHappening(life: CustomerLife): CustomerEvent[] {
-  const possible = HAPPENINGS.filter((happening) => happening.possible?.(life) ?? true);
+export function nextAction(life: CustomerLife): CustomerEvent[] {
+  const possible = ACTIONS.filter((action) => action.possible?.(life) ?? true);
   return life.prng.weighted(possible, ({ weight }) => weight).happen(life);
 }
 

@@ -10,7 +10,7 @@ import type { NewEvent } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { Prng } from '../../lib/prng.js';
 import { uuidText } from '../../lib/uuid.js';
-import { nextHappening } from './customer-actions.js';
+import { nextAction } from './customer-actions.js';
 import { beginLife, type CustomerEvent, type CustomerLife, register } from './customer-state.js';
 
 export interface ShopPlan {
@@ -59,9 +59,9 @@ export function shopCustomerId(index: number): string {
 function* customerAppends(plan: ShopPlan, index: number): Generator<ShopAppend, void, undefined> {
   const prng = Prng.seeded(plan.seed, index);
   const life = beginLife(prng, shopCustomerId(index));
-  const happenings = liveThrough(life, plan.eventsPerCustomer, index);
-  const times = occurrenceTimes(prng, happenings.length, plan);
-  for (const [step, events] of happenings.entries()) {
+  const actions = liveThrough(life, plan.eventsPerCustomer, index);
+  const times = occurrenceTimes(prng, actions.length, plan);
+  for (const [step, events] of actions.entries()) {
     yield {
       customerId: life.customerId,
       appendId: uuidText(Prng.seeded(plan.seed, index, step).uuid()),
@@ -75,21 +75,21 @@ function liveThrough(
   eventsExactly: number | undefined,
   index: number,
 ): CustomerEvent[][] {
-  const happenings = [register(life)];
+  const actions = [register(life)];
   const eventsWanted = eventsExactly ?? inventEventCount(life.prng);
-  let eventCount = happenings[0]!.length;
+  let eventCount = actions[0]!.length;
   while (eventCount < eventsWanted) {
-    const events = nextHappening(life);
-    happenings.push(events);
+    const events = nextAction(life);
+    actions.push(events);
     eventCount += events.length;
   }
   if (eventsExactly === undefined) {
-    happenings.push(...inventEnd(life.prng, index));
+    actions.push(...inventEnd(life.prng, index));
   } else if (eventCount > eventsExactly) {
-    const last = happenings.pop()!;
-    happenings.push(last.slice(0, last.length - (eventCount - eventsExactly)));
+    const last = actions.pop()!;
+    actions.push(last.slice(0, last.length - (eventCount - eventsExactly)));
   }
-  return happenings;
+  return actions;
 }
 
 const EVENTS_MIN = 2;

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { PEER_BOUNDS, WIRE_MESSAGE_BYTES_MAX } from '../../../src/adapters/grpc-peer/link-limits.js';
 import { LinkReader } from '../../../src/adapters/grpc-peer/link-reader.js';
 import type { PeerMessage } from '../../../src/adapters/grpc-peer/message.js';
-import { Inbox, LinkViolation } from '../../../src/adapters/grpc-peer/message-assembler.js';
+import { LinkViolation, MessageAssembler } from '../../../src/adapters/grpc-peer/message-assembler.js';
 import { Seals } from '../../../src/adapters/grpc-peer/packet-authentication.js';
 import { PacketQueue } from '../../../src/adapters/grpc-peer/packet-queue.js';
 import { reconnectDelayMs } from '../../../src/adapters/grpc-peer/reconnecting-link.js';
@@ -26,7 +26,7 @@ function call(id: number, body: Uint8Array): PeerMessage {
 /** Everything that waits, over the wire's bytes. */
 function carry(
   queue: PacketQueue,
-  inbox: Inbox,
+  inbox: MessageAssembler,
   onPacket: (bytes: Buffer) => void = () => {},
 ): PeerMessage[] {
   const arrived: PeerMessage[] = [];
@@ -47,7 +47,7 @@ describe('a queue and an inbox', () => {
   test('carry every message whole, in the order of its lane, in packets of bounded size', () => {
     const prng = seededPrng(5);
     const queue = new PacketQueue(PEER_BOUNDS);
-    const inbox = new Inbox(PEER_BOUNDS.messageBytesMax);
+    const inbox = new MessageAssembler(PEER_BOUNDS.messageBytesMax);
     const frames: Uint8Array[] = [];
     const calls: PeerMessage[] = [];
     for (let count = 0; count < 3_000; count++) {
@@ -140,14 +140,14 @@ describe('an inbox refuses', () => {
     ['another kind in the middle of a message', [piece({ isContinued: true }), piece({ kind: PART.end })]],
     ['pieces with nothing in them', [piece({ isContinued: true, body: Buffer.alloc(0) })]],
   ])('%s', (_what, parts) => {
-    const inbox = new Inbox(100);
+    const inbox = new MessageAssembler(100);
     expect(() => {
       for (const part of parts) inbox.add(part);
     }).toThrow(LinkViolation);
   });
 
   test('nothing that is just within the bound', () => {
-    const inbox = new Inbox(100);
+    const inbox = new MessageAssembler(100);
     expect(inbox.add(piece({ isContinued: true, body: Buffer.alloc(99) }))).toBeUndefined();
     expect(inbox.add({ ...NO_FRAME, kind: PART.frame, body: Buffer.alloc(100) })?.body.length).toBe(100);
     expect(inbox.add(piece({ body: Buffer.alloc(1) }))?.body.length).toBe(100);

@@ -12,7 +12,7 @@ import { OutgoingFrames } from '../../../src/engines/raft/commit/outgoing-frames
 import { ReadRounds } from '../../../src/engines/raft/commit/read-index-rounds.js';
 import type { Command, CommandCodec } from '../../../src/engines/raft/replica/command.js';
 import { RaftTiming } from '../../../src/engines/raft/replica/raft-timing.js';
-import { ReplicaBelonging } from '../../../src/engines/raft/replica/removed-replica-detector.js';
+import { RemovedReplicaDetector } from '../../../src/engines/raft/replica/removed-replica-detector.js';
 import type { Replica, ReplicatedMachine } from '../../../src/engines/raft/replica/replica.js';
 import { ReplicaMessages } from '../../../src/engines/raft/replica/replica-messages.js';
 import { Replicas } from '../../../src/engines/raft/replica/replicas.js';
@@ -87,7 +87,7 @@ export class ReplicasAlone {
   readonly cluster = knownCluster('self');
   readonly replicas: Replicas;
   readonly messages: ReplicaMessages;
-  readonly belonging: ReplicaBelonging;
+  readonly belonging: RemovedReplicaDetector;
   readonly sent: { nodeId: string; message: Message<Command<unknown>> }[] = [];
   readonly troubles: { nodeId: string; trouble: ReplicaFailure }[] = [];
   readonly clock = new ManualClock();
@@ -162,7 +162,7 @@ export class ReplicasAlone {
       snapshots,
       hasMissedSplit: () => true,
     });
-    this.belonging = new ReplicaBelonging(cluster, replicas, frames);
+    this.belonging = new RemovedReplicaDetector(cluster, replicas, frames);
   }
 
   /** Records what would be sent, as soon as it is handed over. */

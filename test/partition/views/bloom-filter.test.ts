@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { KeyFilter } from '../../../src/partition/views/bloom-filter.js';
+import { BloomFilter } from '../../../src/partition/views/bloom-filter.js';
 
 const scratch = new Uint32Array(1);
 const scratchBytes = new Uint8Array(scratch.buffer);
@@ -9,13 +9,13 @@ function keyOf(number: number): Uint8Array {
   return scratchBytes;
 }
 
-function filterOf(count: number): KeyFilter {
-  const filter = new KeyFilter();
+function filterOf(count: number): BloomFilter {
+  const filter = new BloomFilter();
   for (let number = 0; number < count; number++) filter.add(keyOf(number));
   return filter;
 }
 
-function countPassed(filter: KeyFilter, from: number, to: number): number {
+function countPassed(filter: BloomFilter, from: number, to: number): number {
   let passed = 0;
   for (let number = from; number < to; number++) if (filter.mayHave(keyOf(number))) passed++;
   return passed;

@@ -15,7 +15,7 @@ import { headOf } from '../../../src/core/stream/records.js';
 import { timedUuid } from '../../../src/lib/uuid.js';
 import { PartitionCopy } from '../../../src/partition/copy.js';
 import { Eraser } from '../../../src/partition/erasure/eraser.js';
-import { Leftovers } from '../../../src/partition/erasure/split-leftovers.js';
+import { SplitLeftovers } from '../../../src/partition/erasure/split-leftovers.js';
 import { FoldCache } from '../../../src/partition/read/fold-cache.js';
 import { Interests } from '../../../src/partition/read/interests.js';
 import { ByteBoundedCache } from '../../../src/partition/rows/byte-bounded-cache.js';
@@ -341,7 +341,7 @@ async function replicaOf(
     foldCache: new FoldCache(1000).of(1),
     expiry: new ExpiryJob(),
     retention: { hasLimit: () => false, isTooLong: () => false, queue: () => undefined },
-    erasure: { eraser: new Eraser(sha256Digest, splitting, 0), leftovers: new Leftovers() },
+    erasure: { eraser: new Eraser(sha256Digest, splitting, 0), leftovers: new SplitLeftovers() },
   });
   machine.startAt(0, knowsAppendIds ? 0 : undefined);
   const outcomes: Outcome[] = [];

@@ -22,7 +22,7 @@ import {
   type Repository,
   readRepository,
 } from '../../../src/tools/backup/repository/repository.js';
-import { regularName } from '../../../src/tools/backup/repository/scheduled-backup-name.js';
+import { scheduledBackupName } from '../../../src/tools/backup/repository/scheduled-backup-name.js';
 import { writeSuccession } from '../../../src/tools/backup/repository/succession-file.js';
 import { collect } from '../../support/collect.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -88,8 +88,8 @@ describe('the deletion of old backups', () => {
 
   it('keeps unfinished directories that are recent, in use, or named by the user', async () => {
     const location = await temporaryDirectory();
-    const kept = [regularName(1), regularName(Date.now()), 'mine'];
-    for (const name of [regularName(0), ...kept]) await mkdir(join(location, name));
+    const kept = [scheduledBackupName(1), scheduledBackupName(Date.now()), 'mine'];
+    for (const name of [scheduledBackupName(0), ...kept]) await mkdir(join(location, name));
     await writeFile(join(location, kept[0]!, 'just-copied'), '');
     await cleanUp(await readRepository(location));
     expect((await readdir(location)).sort()).toEqual(kept);
@@ -97,12 +97,12 @@ describe('the deletion of old backups', () => {
 
   it('ends when it is stopped, or when the store fails', async () => {
     const location = await temporaryDirectory();
-    await mkdir(join(location, regularName(0)));
+    await mkdir(join(location, scheduledBackupName(0)));
     const repository = await readRepository(location);
     await expect(cleanUp(repository, STOPPED)).rejects.toMatchObject({ code: 'CANCELLED' });
     failDisk('create', '.lock-write', 'STORAGE_FAILED');
     await expect(cleanUp(repository)).rejects.toThrow('create has failed');
-    expect(await readdir(location)).toEqual([regularName(0)]);
+    expect(await readdir(location)).toEqual([scheduledBackupName(0)]);
   });
 });
 

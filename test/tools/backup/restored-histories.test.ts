@@ -4,7 +4,7 @@ import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { customerHash } from '../../../src/core/hash.js';
 import { NO_BYTES, utf8Text } from '../../../src/lib/bytes.js';
-import { CustomerInRows } from '../../../src/tools/backup/merge/single-customer-reader.js';
+import { SingleCustomerReader } from '../../../src/tools/backup/merge/single-customer-reader.js';
 import { checkUntil } from '../../../src/tools/backup/restore/check-until.js';
 import { HistoryWriter, noTotals } from '../../../src/tools/backup/restore/history-writer.js';
 import { restoreTarget } from '../../../src/tools/backup/restore/restore-target.js';
@@ -21,7 +21,7 @@ describe('a customer in a backup', () => {
     for (let at = 0; at < 30; at++)
       await node.store.append(anAppend('ana', [anEvent('seen', {})], { aggregateType: 'visits' }), anyCall);
     for (const partition of node.partitions) await retain(partition);
-    const [first] = await collect(new CustomerInRows([await backUp()], 'ana', undefined).histories());
+    const [first] = await collect(new SingleCustomerReader([await backUp()], 'ana', undefined).histories());
     const { revision, stateBefore } = first!.events[0]!;
     expect(JSON.parse(utf8Text(stateBefore!.state))).toEqual({ count: revision });
   });
@@ -39,7 +39,9 @@ describe('a customer in a backup', () => {
     );
     const chain = [base, await backUp(base)];
     const dataOf = async (id: string) =>
-      utf8Text((await collect(new CustomerInRows(chain, id, undefined).histories()))[0]!.events[0]!.data);
+      utf8Text(
+        (await collect(new SingleCustomerReader(chain, id, undefined).histories()))[0]!.events[0]!.data,
+      );
     expect(await dataOf(ids[0])).not.toContain('Ana');
     expect(await dataOf(ids[1])).toContain('Ana');
   });
@@ -51,7 +53,9 @@ describe('a customer in a backup', () => {
         aWrite('ana', [{ name: 'cart', value }], { appendId: appendIdOf(at + 1) }),
         anyCall,
       );
-    const histories = await collect(new CustomerInRows([await backUp()], 'ana', clock.nowMs()).appendIds());
+    const histories = await collect(
+      new SingleCustomerReader([await backUp()], 'ana', clock.nowMs()).appendIds(),
+    );
     expect(histories.flatMap(({ knownAppends = [] }) => knownAppends)).toHaveLength(2);
   });
 });

@@ -9,7 +9,7 @@ import { type Backup, HISTORY_FORMAT, MANIFEST_FILE } from '../../../src/tools/b
 import { readPart } from '../../../src/tools/backup/format/read-part.js';
 import { openBackup } from '../../../src/tools/backup/repository/repository.js';
 import {
-  deleteLeftovers,
+  deleteOrphanedFiles,
   deleteUnfinished,
   type WithWriteLock,
 } from '../../../src/tools/backup/scrub/orphaned-files.js';
@@ -120,7 +120,7 @@ describe('a directory without a manifest stays', () => {
     const { directory } = backup;
     await rm(join(directory, MANIFEST_FILE));
     expect(await deleteUnfinished(directory, 0, withWriteLock)).toBe('recent');
-    await withWriteLock(directory, (lock) => deleteLeftovers(directory, lock));
+    await withWriteLock(directory, (lock) => deleteOrphanedFiles(directory, lock));
     expect(existsSync(fileOf(backup))).toBe(true);
   });
 

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { writeText } from '../../../src/tools/backup/files/files.js';
 import { MANIFEST_FILE, manifestText } from '../../../src/tools/backup/format/manifest.js';
 import { readRepository, startOf } from '../../../src/tools/backup/repository/repository.js';
-import { regularName } from '../../../src/tools/backup/repository/scheduled-backup-name.js';
+import { scheduledBackupName } from '../../../src/tools/backup/repository/scheduled-backup-name.js';
 import { BackedUpNode } from '../../support/backed-up-node.js';
 import { backupsIn } from '../../support/backup-repository.js';
 import { collect } from '../../support/collect.js';
@@ -86,7 +86,7 @@ class World implements AsyncDisposable {
         return await this.#afterScrub();
       case 'full': {
         // Only a new chain makes the older ones unneeded.
-        const directory = join(this.#repository, regularName(Date.now()));
+        const directory = join(this.#repository, scheduledBackupName(Date.now()));
         await node.must('backup', directory);
         if (this.#successor !== side) this.#successor = undefined;
         return await this.#record(directory, side);

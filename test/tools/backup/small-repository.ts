@@ -15,7 +15,7 @@ import {
 } from '../../../src/tools/backup/format/manifest.js';
 import { CHUNK_HEADER_BYTES, encodeRecord, HEADER_BYTES } from '../../../src/tools/backup/format/records.js';
 import { openBackup } from '../../../src/tools/backup/repository/repository.js';
-import { regularName } from '../../../src/tools/backup/repository/scheduled-backup-name.js';
+import { scheduledBackupName } from '../../../src/tools/backup/repository/scheduled-backup-name.js';
 import { scrubRepository } from '../../../src/tools/backup/scrub/scrub-repository.js';
 import { run } from '../../support/command-line.js';
 import { ManualClock } from '../../support/manual-clock.js';
@@ -58,7 +58,7 @@ export async function smallRepository(format = ROW_FORMAT, partitions = 1) {
     /** Names the backup as `--every` does. */
     async backUp(base?: Backup): Promise<Backup> {
       await clock.advance(10);
-      const directory = join(location, regularName(clock.nowMs()));
+      const directory = join(location, scheduledBackupName(clock.nowMs()));
       const since = base === undefined ? [] : ['--since', base.directory];
       const { exitCode, stderr } = await run(['backup', directory, ...since], { adminAt: () => admin });
       expect(exitCode, stderr).toBe(0);

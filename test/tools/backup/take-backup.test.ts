@@ -5,7 +5,7 @@ import { ByteRate } from '../../../src/tools/backup/bandwidth-limit.js';
 import { HISTORY_FORMAT, ROW_FORMAT } from '../../../src/tools/backup/format/manifest.js';
 import { readRepository } from '../../../src/tools/backup/repository/repository.js';
 import { DirectoryTarget } from '../../../src/tools/backup/take/backup-target.js';
-import { ClusterMoment } from '../../../src/tools/backup/take/cluster-snapshot.js';
+import { ClusterSnapshot } from '../../../src/tools/backup/take/cluster-snapshot.js';
 import { takeBackup } from '../../../src/tools/backup/take/take-backup.js';
 import { run } from '../../support/command-line.js';
 import { runBackup } from '../../support/node-backups.js';
@@ -60,7 +60,7 @@ it('a moment is kept open during a pause, but not while the backup is stuck', as
   const keep = vi.spyOn(admin.backups, 'keep');
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   onTestFinished(() => void vi.useRealTimers());
-  const moment = await ClusterMoment.open(admin.backups, { clusterId, fromHash: 0 }, {});
+  const moment = await ClusterSnapshot.open(admin.backups, { clusterId, fromHash: 0 }, {});
   vi.advanceTimersByTime(60_000);
   expect(keep).toHaveBeenCalledTimes(1);
   await moment.keepDuring(Promise.resolve().then(() => void vi.advanceTimersByTime(60_000)));

@@ -4,7 +4,7 @@ import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { PeerCallOptions } from '../../../ports/peer-transport.js';
 
 /** Ends a call at its deadline or when its signal is aborted, whichever comes first. */
-export class CallEnds {
+export class CallCancellation {
   private readonly clock: Clock;
   private readonly options: PeerCallOptions;
   private readonly other: string;

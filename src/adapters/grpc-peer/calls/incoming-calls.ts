@@ -11,7 +11,7 @@ import type { PeerBounds } from '../link-limits.js';
 import type { PeerMessage, PostMessage } from '../message.js';
 import { LinkViolation } from '../message-assembler.js';
 import { RETRY_AFTER_MS } from './outgoing-calls.js';
-import { OutgoingItems } from './stream-sender.js';
+import { StreamSender } from './stream-sender.js';
 
 export interface IncomingCallsOptions {
   readonly fromNodeId: string;
@@ -29,7 +29,7 @@ class UnderWay extends Cancellation implements PeerCallContext {
   readonly id: number;
   readonly fromNodeId: string;
   readonly deadlineMs: number;
-  items: OutgoingItems | undefined;
+  items: StreamSender | undefined;
 
   constructor({ id, amount }: PeerMessage, { fromNodeId, clock }: IncomingCallsOptions) {
     super();
@@ -102,7 +102,7 @@ export class IncomingCalls {
   private async answerMany(message: PeerMessage, call: UnderWay): Promise<void> {
     const { id } = message;
     const items = this.options.handlers.onStream(message.body, call);
-    call.items = new OutgoingItems(items, (item) => {
+    call.items = new StreamSender(items, (item) => {
       this.checkSize(item);
       this.options.post({ kind: PART.item, id, body: item, amount: 0 });
     });

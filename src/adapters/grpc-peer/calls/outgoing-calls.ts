@@ -17,8 +17,8 @@ import type { PeerCallOptions } from '../../../ports/peer-transport.js';
 import type { PeerBounds } from '../link-limits.js';
 import type { PeerMessage, PostMessage } from '../message.js';
 import { LinkViolation } from '../message-assembler.js';
-import { CallEnds } from './call-cancellation.js';
-import { IncomingItems } from './stream-receiver.js';
+import { CallCancellation } from './call-cancellation.js';
+import { StreamReceiver } from './stream-receiver.js';
 
 export interface OutgoingCallsOptions {
   /** `node n2 at 10.0.0.2:7402`, for messages. */
@@ -67,7 +67,7 @@ export class OutgoingCalls {
         settle();
         reject(error);
       };
-      const ends = new CallEnds(this.options.clock, options, this.options.other, (error) => {
+      const ends = new CallCancellation(this.options.clock, options, this.options.other, (error) => {
         fail(error);
         this.say(PART.cancel, id, 0);
       });
@@ -85,17 +85,17 @@ export class OutgoingCalls {
   }
 
   /** The call is made at once. @throws RingfoldError */
-  stream(request: Uint8Array, options: PeerCallOptions): IncomingItems {
+  stream(request: Uint8Array, options: PeerCallOptions): StreamReceiver {
     const id = this.begin(PART.streamRequest, request, options);
     const { bounds, clock, other } = this.options;
-    const items = new IncomingItems(bounds, {
+    const items = new StreamReceiver(bounds, {
       credit: (sizeBytes) => this.say(PART.credit, id, sizeBytes),
       over: (isCancelled) => {
         ends.release();
         if (this.awaiting.delete(id) && isCancelled) this.say(PART.cancel, id, 0);
       },
     });
-    const ends = new CallEnds(clock, options, other, (error) => items.fail(error, true));
+    const ends = new CallCancellation(clock, options, other, (error) => items.fail(error, true));
     this.awaiting.set(id, {
       fail: (error) => items.fail(error, false),
       receive: (message) => {
@@ -129,7 +129,7 @@ export class OutgoingCalls {
     options: PeerCallOptions,
   ) {
     const { bounds, other, post, isFull, clock } = this.options;
-    CallEnds.throwIfOver(clock, options, other);
+    CallCancellation.throwIfOver(clock, options, other);
     if (body.length > bounds.messageBytesMax) {
       throw new RingfoldError(
         'REQUEST_TOO_LARGE',
@@ -144,7 +144,7 @@ export class OutgoingCalls {
       );
     }
     const id = ++this.lastId;
-    post({ kind, id, body, amount: CallEnds.remainingMs(clock, options) });
+    post({ kind, id, body, amount: CallCancellation.remainingMs(clock, options) });
     return id;
   }
 

@@ -24,7 +24,7 @@ export function itemCost(item: Uint8Array): number {
 }
 
 /** The reading end of a stream. It buffers items, and taking them gives the sender credit for more. */
-export class IncomingItems implements AsyncIterator<Uint8Array, undefined> {
+export class StreamReceiver implements AsyncIterator<Uint8Array, undefined> {
   private readonly bounds: PeerBounds;
   private readonly source: ItemsSource;
   private items: Uint8Array[] = [];

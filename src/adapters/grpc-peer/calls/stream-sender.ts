@@ -2,7 +2,7 @@ import { WakeUp } from '../../../lib/wake-up.js';
 import { itemCost } from './stream-receiver.js';
 
 /** The sending end of a stream. It pulls the next item only when the other side has room for it. */
-export class OutgoingItems {
+export class StreamSender {
   private readonly iterator: AsyncIterator<Uint8Array>;
   private readonly send: (item: Uint8Array) => void;
   private readonly hasRoom = new WakeUp();

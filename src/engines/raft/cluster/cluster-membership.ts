@@ -14,7 +14,7 @@ import type { ServiceAddresses } from '../../../ports/engine.js';
 import type { Storage } from '../../../ports/storage.js';
 import type { GroupCommit } from '../commit/group-commit.js';
 import type { RaftParts, RaftSettings } from '../raft-dependencies.js';
-import type { OpeningReplicas } from '../replica/replica-opener.js';
+import type { ReplicaOpener } from '../replica/replica-opener.js';
 import type { SlotRegistry } from '../replica/slot-registry.js';
 import type { ClusterProposals } from './cluster-proposals.js';
 import { type Enrollment, Joining } from './joining.js';
@@ -30,7 +30,7 @@ export interface ClusterMembershipOptions extends IntroductionsOptions {
   writes: BackgroundWrites;
   groupCommit: Pick<GroupCommit, 'useEntryLog'>;
   slots: SlotRegistry;
-  opening: OpeningReplicas;
+  opening: ReplicaOpener;
   proposals: ClusterProposals;
 }
 

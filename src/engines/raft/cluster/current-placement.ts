@@ -17,7 +17,7 @@ interface Placed {
 }
 
 /** The placement that the current record implies, computed once per record. */
-export class PlacementInForce {
+export class CurrentPlacement {
   private readonly cluster: KnownCluster;
   private readonly makeRing: MakeRing;
   private placed: Placed | undefined;

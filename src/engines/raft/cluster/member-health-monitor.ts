@@ -10,7 +10,7 @@ import type { GroupRuntime } from '../replica/group-runtime.js';
 import type { ClusterProposals } from './cluster-proposals.js';
 import type { KnownCluster } from './known-cluster.js';
 
-export interface ClusterWatchOptions {
+export interface MemberHealthMonitorOptions {
   clock: Clock;
   logger: Logger;
   cluster: KnownCluster;
@@ -26,13 +26,13 @@ export interface ClusterWatchOptions {
  * one that returns becomes active, and a draining one without replicas is removed. Gossip only hints: the record
  * decides.
  */
-export class ClusterWatch {
-  private readonly options: ClusterWatchOptions;
+export class MemberHealthMonitor {
+  private readonly options: MemberHealthMonitorOptions;
   private leadingSinceMs: number | undefined;
   private readonly proposed = new Set<string>();
   private readonly emptySinceMs = new Map<string, number>();
 
-  constructor(options: ClusterWatchOptions) {
+  constructor(options: MemberHealthMonitorOptions) {
     this.options = options;
   }
 

@@ -13,13 +13,13 @@ import type { Membership } from '../../../ports/membership.js';
 import { CLUSTER_GROUP } from '../groups.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import type { Replica } from '../replica/replica.js';
-import type { PlacementInForce } from './current-placement.js';
+import type { CurrentPlacement } from './current-placement.js';
 
 export interface ReconcilerOptions {
   clock: Clock;
   logger: Logger;
   groups: Pick<GroupRuntime, 'replicas' | 'isQuarantined'>;
-  placement: Pick<PlacementInForce, 'wantedOf'>;
+  placement: Pick<CurrentPlacement, 'wantedOf'>;
   membership: Pick<Membership, 'members'>;
   /** Groups led by this node that can have a replica catching up at the same time. */
   concurrentMovesMax: number;

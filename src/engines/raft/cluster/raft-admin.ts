@@ -22,11 +22,11 @@ import type { GroupRuntime } from '../replica/group-runtime.js';
 import { PartitionMachine } from '../replica/partition-state-machine.js';
 import type { Replica } from '../replica/replica.js';
 import type { SlotRegistry } from '../replica/slot-registry.js';
-import type { PlacementInForce } from './current-placement.js';
+import type { CurrentPlacement } from './current-placement.js';
 import type { PartitionCommands } from './partition-commands.js';
 import type { Reconciler } from './placement-reconciler.js';
 import type { RaftCatalog } from './raft-catalog.js';
-import { softwareLevels } from './supported-levels.js';
+import { supportedLevels } from './supported-levels.js';
 
 export interface RaftAdminOptions {
   nodeId: string;
@@ -36,7 +36,7 @@ export interface RaftAdminOptions {
   groups: GroupRuntime;
   gossip: Membership;
   transport: PeerTransport;
-  placement: PlacementInForce;
+  placement: CurrentPlacement;
   reconciler: Reconciler;
   commands: PartitionCommands;
   slots: Pick<SlotRegistry, 'hasDiscarded'>;
@@ -153,7 +153,7 @@ export class RaftAdmin implements EngineAdmin {
     const { catalog, nodeId: ownNodeId, clock, transport } = this.options;
     const { featureLevel, members } = catalog.record!;
     const present = members.filter(({ status }) => status === 'active' || status === 'draining');
-    const levels = await softwareLevels(present, { ownNodeId, clock, peers: transport }, context);
+    const levels = await supportedLevels(present, { ownNodeId, clock, peers: transport }, context);
     const inTheWay = this.members().flatMap((member) => {
       const featureLevelMax = levels.get(member.nodeId) ?? FEATURE_LEVEL;
       return featureLevelMax < FEATURE_LEVEL ? [{ ...member, featureLevelMax }] : [];

@@ -8,13 +8,13 @@ import type { Membership } from '../../../ports/membership.js';
 import { groupOf } from '../groups.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import type { Replica } from '../replica/replica.js';
-import type { PlacementInForce } from './current-placement.js';
+import type { CurrentPlacement } from './current-placement.js';
 
 export interface RaftOwnershipOptions {
   nodeId: string;
   groups: GroupRuntime;
   gossip: Membership;
-  placement: PlacementInForce;
+  placement: CurrentPlacement;
 }
 
 /** The owner of a partition is the leader of its Raft group. */

@@ -30,7 +30,7 @@ export interface SoftwareLevelsOptions {
  * Asks each member for the highest feature level that its software supports. The record can be wrong, because level 1
  * software does not report that it has replaced newer software. For a member that does not answer, the record is used.
  */
-export async function softwareLevels(
+export async function supportedLevels(
   members: readonly Member[],
   options: SoftwareLevelsOptions,
   context: CallContext,

@@ -20,7 +20,7 @@ import { CheckpointRecovery } from './checkpoint-recovery.js';
 import { countEvents, diagnoseCustomer } from './diagnose-customer.js';
 import { type CustomerEvidence, customersOf } from './intact-customer-rows.js';
 import { repairCustomer } from './repair-customer.js';
-import { describeCustomer } from './report-customer-damage.js';
+import { reportCustomerDamage } from './report-customer-damage.js';
 import type { FoundReplica } from './store-layout.js';
 import { decodeIntact, type Recovery } from './store-under-recovery.js';
 
@@ -163,7 +163,7 @@ export class PartitionRecovery {
     this.recordIndexes(evidence);
     this.recordVersions(evidence);
     const diagnosis = diagnoseCustomer(evidence);
-    describeCustomer(diagnosis, this.number, recovery.log);
+    reportCustomerDamage(diagnosis, this.number, recovery.log);
     const events = diagnosis.streams.reduce((sum, { kept }) => sum + countEvents(kept), 0);
     recovery.events += events;
     if (events > 0) recovery.customers++;

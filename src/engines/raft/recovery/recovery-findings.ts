@@ -4,7 +4,7 @@ import type { Finding, Losses, Severity } from '../../../core/recovery-report.js
 const FINDINGS_MAX = 1000;
 
 /** Collects the findings for the report, in bounded memory. */
-export class RecoveryLog {
+export class RecoveryFindings {
   /** What is permanently lost. */
   readonly lost: Partial<Losses> = {};
   private readonly kept: Finding[] = [];

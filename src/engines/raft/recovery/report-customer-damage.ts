@@ -2,14 +2,18 @@ import { hexText } from '../../../lib/bytes.js';
 import { shorten } from '../../../lib/shorten.js';
 import { type CustomerDiagnosis, countEvents, type StreamDiagnosis } from './diagnose-customer.js';
 import type { CustomerEvidence } from './intact-customer-rows.js';
-import type { RecoveryLog } from './recovery-findings.js';
+import type { RecoveryFindings } from './recovery-findings.js';
 
 const SHOWN_ID_LENGTH_MAX = 100;
 /** Gaps listed per stream. */
 const SHOWN_SPANS_MAX = 5;
 
 /** Reports what is wrong with a customer and counts the losses. Reports nothing for a healthy customer. */
-export function describeCustomer(diagnosis: CustomerDiagnosis, partition: number, log: RecoveryLog): void {
+export function reportCustomerDamage(
+  diagnosis: CustomerDiagnosis,
+  partition: number,
+  log: RecoveryFindings,
+): void {
   const { streams, tombstoneWas, lostAppends, appendsToRebuild, lostEvents, lostValues } = diagnosis;
   const where = `partition ${partition}, ${nameOf(diagnosis.evidence)}`;
   const problemsBefore = log.problems;
@@ -43,7 +47,7 @@ export function describeCustomer(diagnosis: CustomerDiagnosis, partition: number
     log.warning(where, 'the customer row is lost or older than the events; they tell what it said');
 }
 
-function describeStream(stream: StreamDiagnosis, where: string, log: RecoveryLog): void {
+function describeStream(stream: StreamDiagnosis, where: string, log: RecoveryFindings): void {
   const { lost, stranded, strandedBy, resurfaced } = stream;
   const name = `the ${stream.aggregateType} stream`;
   if (lost.length > 0) {

@@ -4,7 +4,7 @@ import type { Digest } from '../../../ports/digest.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { FoundRow, RecoverableStorage } from '../../../ports/recoverable-storage.js';
 import type { ByteRange, RowBatch, ScanOptions } from '../../../ports/storage.js';
-import type { RecoveryLog } from './recovery-findings.js';
+import type { RecoveryFindings } from './recovery-findings.js';
 
 const ROWS_PER_PAGE = 512;
 const BATCH_SIZE_BYTES_MAX = 1024 * 1024;
@@ -15,7 +15,7 @@ export const ALL_ROWS: ByteRange = { start: new Uint8Array(0), end: Buffer.alloc
 export interface RecoveryParts {
   storage: RecoverableStorage;
   digest: Digest;
-  log: RecoveryLog;
+  log: RecoveryFindings;
   /** Receives readable events that can no longer be served, as one line of JSON each, without a line break. */
   salvage: { line(text: string): Promise<void> };
   /** If true, the store will be served afterwards. If false, only the report is wanted. */
@@ -39,7 +39,7 @@ export interface Reading<Value> {
  */
 export class Recovery {
   readonly parts: RecoveryParts;
-  readonly log: RecoveryLog;
+  readonly log: RecoveryFindings;
   /** The customers and events found so far that can be served. */
   customers = 0;
   events = 0;

@@ -5,7 +5,7 @@ import type { RowBatch } from '../../../ports/storage.js';
 const REUSED_BUFFER_BYTES_MAX = 128 * 1024;
 
 /** Buffers the rows of applied entries, in order, until a batch takes them. */
-export class WaitingRows {
+export class AppliedRowBuffer {
   rows = new PackedRows();
 
   moveTo(batch: RowBatch): void {

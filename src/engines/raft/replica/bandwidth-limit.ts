@@ -4,7 +4,7 @@ import type { Clock } from '../../../ports/clock.js';
 const BURST_MS = 100;
 
 /** A limit on bytes per second, shared by all callers. */
-export class Bandwidth {
+export class BandwidthLimit {
   private readonly clock: Clock;
   private readonly bytesPerSecond: number;
   private freeAtMs = 0;

@@ -4,10 +4,10 @@ import type { LeaderUpdate } from '../../../core/raft/frame.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
 import type { OutgoingFrames } from '../commit/outgoing-frames.js';
 import { ReadRounds } from '../commit/read-index-rounds.js';
-import { TopologySpread } from './leader-announcements.js';
+import { LeaderAnnouncements } from './leader-announcements.js';
 import type { PartitionTable } from './partition-table.js';
 import { type MessageBounds, RaftTiming } from './raft-timing.js';
-import { ReplicaBelonging } from './removed-replica-detector.js';
+import { RemovedReplicaDetector } from './removed-replica-detector.js';
 import type { Replica } from './replica.js';
 import { ReplicaMessages, type ReplicaMessagesOptions } from './replica-messages.js';
 import { Replicas, type ReplicasOptions } from './replicas.js';
@@ -47,12 +47,12 @@ export class GroupRuntime {
   readonly replicas: Replicas;
   readonly snapshots: Snapshots;
   readonly frames: OutgoingFrames;
-  readonly spread: TopologySpread;
+  readonly spread: LeaderAnnouncements;
   readonly timing: RaftTiming;
   private readonly options: GroupRuntimeOptions;
   private readonly rounds: ReadRounds;
   private readonly messages: ReplicaMessages;
-  private readonly belonging: ReplicaBelonging;
+  private readonly belonging: RemovedReplicaDetector;
   /** The replicas last passed to `onReplica`. */
   private readonly reported = new Map<number, Replica>();
   private readonly heardMs = new Map<string, number>();
@@ -75,7 +75,7 @@ export class GroupRuntime {
     this.frames = frames;
     this.ticksPerQuestion = Math.ceil(ASK_AGAIN_MS / tickMs);
     this.timing = new RaftTiming({ tickMs, heartbeatMs, electionTimeoutMs, seed, messageBounds });
-    this.spread = new TopologySpread({ clock, cluster, frames, replicas: open });
+    this.spread = new LeaderAnnouncements({ clock, cluster, frames, replicas: open });
     this.rounds = new ReadRounds({
       clock,
       frames,
@@ -89,7 +89,7 @@ export class GroupRuntime {
     this.replicas = replicas;
     this.snapshots = new Snapshots({ ...options, replicas, bytesPerSecond: options.snapshotBytesPerSecond });
     this.messages = new ReplicaMessages({ ...options, replicas, snapshots: this.snapshots });
-    this.belonging = new ReplicaBelonging(cluster, replicas, frames);
+    this.belonging = new RemovedReplicaDetector(cluster, replicas, frames);
     replicas.follow((group) => this.handleChange(group));
     frames.followUnsent(({ group, message }) => open.get(group)?.log?.raft.reportUnreachable(message.to));
   }

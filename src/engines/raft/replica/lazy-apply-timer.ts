@@ -12,7 +12,7 @@ type LazyRaft = Pick<Raft<unknown>, 'isLazy' | 'backlog' | 'hasCommitToSend'>;
  * Bounds how long a replica postpones the work that no proposer waits for. Under load, a commit index then travels with
  * the next entries instead of in a frame of its own, and followers apply many runs at once.
  */
-export class Laziness {
+export class LazyApplyTimer {
   private readonly raft: LazyRaft;
   private readonly clock: Clock;
   private readonly onDue: () => void;

@@ -4,7 +4,7 @@ import type { KnownCluster } from '../cluster/known-cluster.js';
 import type { OutgoingFrames } from '../commit/outgoing-frames.js';
 import type { Replica } from './replica.js';
 
-export interface TopologySpreadOptions {
+export interface LeaderAnnouncementsOptions {
   clock: Clock;
   cluster: Pick<KnownCluster, 'otherNodeIds'>;
   frames: Pick<OutgoingFrames, 'leaders'>;
@@ -18,14 +18,14 @@ const ANTI_ENTROPY_INTERVAL_MS = 1000;
  * each interval. A node that missed a change cannot forward requests, so it must hear again within two intervals, however
  * large the cluster is.
  */
-export class TopologySpread {
-  private readonly options: TopologySpreadOptions;
+export class LeaderAnnouncements {
+  private readonly options: LeaderAnnouncementsOptions;
   private readonly changed = new Map<number, LeaderUpdate>();
   private cancel: Cancel | undefined;
   private isScheduled = false;
   private intervals = 0;
 
-  constructor(options: TopologySpreadOptions) {
+  constructor(options: LeaderAnnouncementsOptions) {
     this.options = options;
   }
 

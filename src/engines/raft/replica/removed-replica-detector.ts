@@ -11,7 +11,7 @@ import type { Replicas, StoredReplica } from './replicas.js';
  * it. A voter finds out when it campaigns, but a learner or an unopened replica never campaigns. Such a replica sends a
  * pre-vote as a question, and a replica that knows of the removal reports it.
  */
-export class ReplicaBelonging {
+export class RemovedReplicaDetector {
   private readonly cluster: KnownCluster;
   private readonly replicas: Replicas;
   private readonly frames: OutgoingFrames;

@@ -4,7 +4,7 @@ import { CLUSTER_GROUP } from '../groups.js';
 import { READ_AGAIN_MS, READ_TRIES_MAX } from './reopen-after-failed-read.js';
 import type { Replicas } from './replicas.js';
 
-export interface OpeningReplicasOptions {
+export interface ReplicaOpenerOptions {
   replicas: Replicas;
   clock: Clock;
   /** Called when the node cannot continue. */
@@ -12,14 +12,14 @@ export interface OpeningReplicasOptions {
 }
 
 /** Opens a node's replicas at the right moments, and decides whether a failure is fatal. */
-export class OpeningReplicas {
-  private readonly options: OpeningReplicasOptions;
+export class ReplicaOpener {
+  private readonly options: ReplicaOpenerOptions;
   /** Counts the times that the store was reopened after a failure. */
   private storeOpenings = 0;
   private again: Cancel | undefined;
   private isClosed = false;
 
-  constructor(options: OpeningReplicasOptions) {
+  constructor(options: ReplicaOpenerOptions) {
     this.options = options;
   }
 

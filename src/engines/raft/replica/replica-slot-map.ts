@@ -8,7 +8,7 @@ const NOWHERE: ReplicaPlace = { slot: 0, replicaId: 0, removedReplicaId: 0 };
 const PAGE_ROWS = 256;
 
 /** The slot of each group's replica on this node. Slot 0 means that there is none. */
-export class ReplicaPlaces {
+export class ReplicaSlotMap {
   private readonly storage: Storage;
   private readonly writes: BackgroundWrites;
   private readonly places = new Map<number, ReplicaPlace>();

@@ -20,7 +20,7 @@ import { LogHost, type LogHostOptions } from './log-host.js';
 import { FailedReads } from './reopen-after-failed-read.js';
 import { type AnyMachine, Replica, type ReplicaHost } from './replica.js';
 import { ReplicaRows } from './replica-rows.js';
-import { ReplicaPlaces } from './replica-slot-map.js';
+import { ReplicaSlotMap } from './replica-slot-map.js';
 import type { SlotRegistry } from './slot-registry.js';
 import { findUnnamedCopies, holdsNoReplica, putMissedSplit } from './split-off-replica.js';
 
@@ -40,7 +40,7 @@ export type StoredReplica = Pick<Replica, 'group' | 'replicaId' | 'log'>;
 
 /** Opens, creates, replaces and removes the replicas of this node. */
 export class Replicas {
-  readonly places: ReplicaPlaces;
+  readonly places: ReplicaSlotMap;
   readonly failedReads: FailedReads;
   readonly logs: LogHost;
   private readonly options: ReplicasOptions;
@@ -56,7 +56,7 @@ export class Replicas {
   constructor(options: ReplicasOptions) {
     this.options = options;
     this.replicas = options.open;
-    this.places = new ReplicaPlaces(options.storage, options.writes);
+    this.places = new ReplicaSlotMap(options.storage, options.writes);
     this.failedReads = new FailedReads(
       options.clock,
       (group) => this.openStopped(group),

@@ -18,9 +18,9 @@ import { AppliedWaiters, type Waited } from '../../applied-index-waiters.js';
 import { notReached } from '../../log-errors.js';
 import type { BatchSource, GroupCommit } from '../commit/group-commit.js';
 import type { Raft } from '../consensus/raft.js';
-import { WaitingRows } from './applied-row-buffer.js';
+import { AppliedRowBuffer } from './applied-row-buffer.js';
 import { Command, type CommandCodec } from './command.js';
-import { Laziness } from './lazy-apply-timer.js';
+import { LazyApplyTimer } from './lazy-apply-timer.js';
 import type { LogHost } from './log-host.js';
 import { LogTail } from './log-tail.js';
 import { confirmSpans, Proposals, type Results, Run, rejectSpans, type Span } from './proposals.js';
@@ -92,13 +92,13 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   private readonly proposals: Proposals<Value, Outcome>;
   private readonly applied: AppliedWaiters;
   private readonly tail: LogTail;
-  private readonly laziness: Laziness;
+  private readonly laziness: LazyApplyTimer;
   private readonly listeners = new Set<() => void>();
   private rows: ReplicaRows;
   private state: DrivenState<Value, Outcome>;
   private isPaused = false;
   /** The rows of applied entries, for the next batch. */
-  private readonly waitingRows = new WaitingRows();
+  private readonly waitingRows = new AppliedRowBuffer();
   /** Entries to report to the observer after that batch. */
   private appliedNow: Applied<Value, Outcome>[] = [];
   /** The configuration at the entry being applied. */
@@ -117,7 +117,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.rows = options.rows;
     this.configuration = options.configuration;
     this.state = options.state;
-    this.laziness = new Laziness(this.raft, options.clock, () => this.pump());
+    this.laziness = new LazyApplyTimer(this.raft, options.clock, () => this.pump());
     this.proposals = new Proposals(options.clock, options.waitingMax);
     this.applied = new AppliedWaiters(this.raft.applied);
     this.tail = new LogTail(options.tailSizeBytesMax);

@@ -11,7 +11,7 @@ import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
 import type { RowScan, Storage } from '../../../ports/storage.js';
-import { Bandwidth } from './bandwidth-limit.js';
+import { BandwidthLimit } from './bandwidth-limit.js';
 import type { Replica } from './replica.js';
 import type { Replicas } from './replicas.js';
 import type { SlotRegistry } from './slot-registry.js';
@@ -50,7 +50,7 @@ interface Sending {
 /** Sends and fetches snapshots, bounded in number and bandwidth. */
 export class Snapshots {
   private readonly options: SnapshotsOptions;
-  private readonly bandwidth: Bandwidth;
+  private readonly bandwidth: BandwidthLimit;
   private readonly fetching = new Set<number>();
   private readonly stopping = new AbortController();
   private sending = 0;
@@ -64,7 +64,7 @@ export class Snapshots {
 
   constructor(options: SnapshotsOptions) {
     this.options = options;
-    this.bandwidth = new Bandwidth(options.clock, options.bytesPerSecond);
+    this.bandwidth = new BandwidthLimit(options.clock, options.bytesPerSecond);
   }
 
   /** Fetches a snapshot that a leader has offered. If that fails, the leader offers it again. */

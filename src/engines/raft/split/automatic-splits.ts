@@ -9,19 +9,19 @@ import { kindsWhere } from '../../../partition/rows/row-kinds.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { Membership } from '../../../ports/membership.js';
 import type { Storage } from '../../../ports/storage.js';
-import type { PlacementInForce } from '../cluster/current-placement.js';
+import type { CurrentPlacement } from '../cluster/current-placement.js';
 import type { KnownCluster } from '../cluster/known-cluster.js';
 import type { PartitionCommands } from '../cluster/partition-commands.js';
 import { groupOf } from '../groups.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 
-export interface PartitionGrowthOptions {
+export interface AutomaticSplitsOptions {
   storage: Storage;
   logger: Logger;
   cluster: KnownCluster;
   groups: Pick<GroupRuntime, 'leads'>;
   membership: Pick<Membership, 'members'>;
-  placement: Pick<PlacementInForce, 'wantedOf'>;
+  placement: Pick<CurrentPlacement, 'wantedOf'>;
   commands: Pick<PartitionCommands, 'split'>;
   /** A larger partition is split. 0 turns automatic splits off. */
   splitSizeBytes: number;
@@ -49,11 +49,11 @@ export function pollIntervalMs(nodeId: string): number {
  * Measures this node's partitions, and splits a partition that it leads once that is too large. The cluster runs one
  * automatic split at a time.
  */
-export class PartitionGrowth {
-  private readonly options: PartitionGrowthOptions;
+export class AutomaticSplits {
+  private readonly options: AutomaticSplitsOptions;
   private isPolling = false;
 
-  constructor(options: PartitionGrowthOptions) {
+  constructor(options: AutomaticSplitsOptions) {
     this.options = options;
   }
 

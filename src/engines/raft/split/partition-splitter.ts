@@ -25,7 +25,7 @@ import type { ClusterProposals } from '../cluster/cluster-proposals.js';
 import type { KnownCluster } from '../cluster/known-cluster.js';
 import type { RaftOwnership } from '../cluster/raft-ownership.js';
 import { groupOf, partitionOf } from '../groups.js';
-import { Bandwidth } from '../replica/bandwidth-limit.js';
+import { BandwidthLimit } from '../replica/bandwidth-limit.js';
 import type { Replica } from '../replica/replica.js';
 import type { Replicas } from '../replica/replicas.js';
 import type { AnyLog } from '../replica/replicated-log.js';
@@ -62,7 +62,7 @@ const SPLIT_DEADLINE_MS = 5000;
 /** Takes the next step of each reserved split. */
 export class PartitionSplitter implements PartitionSplits {
   private readonly options: PartitionSplitterOptions;
-  private readonly bandwidth: Bandwidth;
+  private readonly bandwidth: BandwidthLimit;
   /** New partitions with a proposal in flight, either the split entry or the record change. */
   private readonly proposed = new Set<number>();
   /** New partitions whose replica is not open yet, each with the log that applied the split. */
@@ -71,7 +71,7 @@ export class PartitionSplitter implements PartitionSplits {
 
   constructor(options: PartitionSplitterOptions) {
     this.options = options;
-    this.bandwidth = new Bandwidth(options.clock, options.bytesPerSecond);
+    this.bandwidth = new BandwidthLimit(options.clock, options.bytesPerSecond);
   }
 
   stop(): void {

@@ -30,7 +30,7 @@ import {
   valuesBackupAt,
   within,
 } from './merged-histories.js';
-import { type Generation, RowsUntil } from './point-in-time-rows.js';
+import { type Generation, PointInTimeRows } from './point-in-time-rows.js';
 import { redacting } from './redacted-rows.js';
 
 /** A page ends at about this many rows, or this size. */
@@ -116,7 +116,7 @@ async function* rowsOfHash(
   const until =
     untilMs === undefined
       ? undefined
-      : new RowsUntil(heads, generations, valuesBackupAt(chain, untilMs), untilMs);
+      : new PointInTimeRows(heads, generations, valuesBackupAt(chain, untilMs), untilMs);
   const { rows, live } = encodeHeads(hash, heads);
   if (until === undefined) yield rows;
 

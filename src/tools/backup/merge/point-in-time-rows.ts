@@ -19,7 +19,7 @@ export interface Generation {
 }
 
 /** Rolls the customers with one hash back to `untilMs`. Pass every commit and append id to `keeps`, then take `heads`. */
-export class RowsUntil {
+export class PointInTimeRows {
   readonly #customers = new Map<string, CustomerUntil>();
 
   /**

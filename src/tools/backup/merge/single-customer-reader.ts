@@ -17,7 +17,7 @@ import { digestOfRow } from './customer-heads.js';
 import { mergedRows } from './merged-rows.js';
 
 /** Reads one customer of a chain of format 2 as the histories that `Restore` takes. Each method reads the chain again. */
-export class CustomerInRows {
+export class SingleCustomerReader {
   readonly #chain: readonly Backup[];
   readonly #untilMs: number | undefined;
   readonly #empty: CustomerHistory;

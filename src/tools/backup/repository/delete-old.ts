@@ -8,7 +8,7 @@ import { checkChain, faultOf } from './check-chain.js';
 import { checkOlderFit } from './check-scrubbed-chain.js';
 import { Lineage } from './cluster-lineage.js';
 import { chainIn, type Repository, readBackup, startOf, subdirectoriesOf } from './repository.js';
-import { isRegular, regularTimeMs } from './scheduled-backup-name.js';
+import { isScheduled, scheduledTimeMs } from './scheduled-backup-name.js';
 
 export interface DeletionContext {
   /** Read under the lock. */
@@ -28,13 +28,13 @@ export interface DeletionContext {
 const UNFINISHED_MS_MIN = 24 * 60 * 60 * 1000;
 
 /**
- * Deletes the regular backups from before a time that no other backup needs. Each cluster keeps its newest chain that
+ * Deletes the scheduled backups from before a time that no other backup needs. Each cluster keeps its newest chain that
  * can be restored, and all later backups. Another cluster's backups stay unless the owner is its declared successor.
  */
 export async function deleteOld(context: DeletionContext, beforeMs: number): Promise<void> {
   const { location, backups, unreadable } = context.repository;
   const lineage = await Lineage.read(context.repository, context.note);
-  const regular = backups.filter(({ directory }) => isRegular(directory));
+  const regular = backups.filter(({ directory }) => isScheduled(directory));
   for (const clusterId of new Set(regular.map(({ manifest }) => manifest.clusterId))) {
     const own = regular.filter(({ manifest }) => manifest.clusterId === clusterId);
     const unneededBefore = (kept: Backup) =>
@@ -128,7 +128,7 @@ export async function deleteUnfinished(context: DeletionContext): Promise<void> 
         (entry.modifiedAtMs >= beforeMs && !isLockFile(entry.name)),
     );
   for (const directory of context.repository.others) {
-    if (!isRegular(directory) || regularTimeMs(directory) >= beforeMs || (await isActive(directory)))
+    if (!isScheduled(directory) || scheduledTimeMs(directory) >= beforeMs || (await isActive(directory)))
       continue;
     await deleteUnlessUsed(context, directory, () => isActive(directory));
   }

@@ -4,15 +4,15 @@ import { nameOf } from '../files/files.js';
 
 const REGULAR_NAME = /^(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d\.\d{3}Z)$/;
 
-export function regularName(timeMs: number): string {
+export function scheduledBackupName(timeMs: number): string {
   return momentText(timeMs).replace(/:/g, '-');
 }
 
-export function isRegular(directory: string): boolean {
+export function isScheduled(directory: string): boolean {
   return REGULAR_NAME.test(nameOf(directory));
 }
 
-/** Returns the time in the name of a regular backup. */
-export function regularTimeMs(directory: string): number {
+/** Returns the time in the name of a scheduled backup. */
+export function scheduledTimeMs(directory: string): number {
   return Date.parse(nameOf(directory).replace(REGULAR_NAME, '$1:$2:$3'));
 }

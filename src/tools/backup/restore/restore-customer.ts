@@ -10,7 +10,7 @@ import { uuidBytes, uuidText } from '../../../lib/uuid.js';
 import { followingId } from '../../import/append-ids.js';
 import { type Backup, ROW_FORMAT } from '../format/manifest.js';
 import { mergedHistories } from '../merge/merged-histories.js';
-import { CustomerInRows } from '../merge/single-customer-reader.js';
+import { SingleCustomerReader } from '../merge/single-customer-reader.js';
 import { HistoryWriter, noTotals, type RestoredTotals } from './history-writer.js';
 import type { RestoreTarget } from './restore-target.js';
 
@@ -99,9 +99,9 @@ function withoutDigests(history: CustomerHistory, redactions: readonly Redaction
 }
 
 /** Undefined for a backup of format 1. */
-function rowsOf({ chain, customerId, untilMs }: RestoreCustomerOptions): CustomerInRows | undefined {
+function rowsOf({ chain, customerId, untilMs }: RestoreCustomerOptions): SingleCustomerReader | undefined {
   return chain[0]!.manifest.format === ROW_FORMAT
-    ? new CustomerInRows(chain, customerId, untilMs)
+    ? new SingleCustomerReader(chain, customerId, untilMs)
     : undefined;
 }
 

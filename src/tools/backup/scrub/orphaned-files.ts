@@ -60,7 +60,7 @@ async function beginsLikeBackup(file: string): Promise<boolean> {
 }
 
 /** A killed scrub leaves parts that the manifest does not name yet, or not any more. */
-export async function hasLeftovers({ directory, manifest }: Backup): Promise<boolean> {
+export async function hasOrphanedFiles({ directory, manifest }: Backup): Promise<boolean> {
   const named = new Set(manifest.parts.map(({ file }) => file));
   return (await namesIn(directory)).some(
     (name) =>
@@ -71,7 +71,7 @@ export async function hasLeftovers({ directory, manifest }: Backup): Promise<boo
 }
 
 /** @throws STORAGE_DAMAGED if a part that the manifest names is missing: the other files may then be needed */
-export async function deleteLeftovers(directory: string, lock: Lock): Promise<void> {
+export async function deleteOrphanedFiles(directory: string, lock: Lock): Promise<void> {
   const backup = await readBackup(directory);
   if (backup === undefined) return;
   await checkFiles(backup);

@@ -11,7 +11,7 @@ import {
 import { type PartContent, PartWriter } from '../format/part-writer.js';
 import { checkNotStopped } from '../removals/tombstones.js';
 import { contentsOf } from '../verify/verify-backup.js';
-import { deleteLeftovers } from './orphaned-files.js';
+import { deleteOrphanedFiles } from './orphaned-files.js';
 
 /** The new contents of a part. */
 export interface PartChange {
@@ -48,7 +48,7 @@ export async function rewriteBackup(
 ): Promise<{ rewritten: Backup; erased: Erased }> {
   const { directory, manifest } = backup;
   const parts: BackupPart[] = [];
-  await deleteLeftovers(directory, lock);
+  await deleteOrphanedFiles(directory, lock);
   try {
     for (const part of manifest.parts) {
       const change = changes.parts.get(part);
@@ -56,14 +56,14 @@ export async function rewriteBackup(
     }
   } catch (thrown) {
     // This frees a full disk. If it fails too, the next scrub deletes the new parts.
-    await deleteLeftovers(directory, lock).catch(() => undefined);
+    await deleteOrphanedFiles(directory, lock).catch(() => undefined);
     throw thrown;
   }
   const rewritten = { directory, manifest: { ...manifest, parts } };
   await Promise.all([lock.check(), repositoryLock.check()]);
   // A write that fails may still arrive, so both generations of parts stay then.
   await writeText(join(directory, MANIFEST_FILE), manifestText(rewritten.manifest));
-  await deleteLeftovers(directory, lock);
+  await deleteOrphanedFiles(directory, lock);
   const [before, after] = [contentsOf(backup), contentsOf(rewritten)];
   const [events, values] = [before.events - after.events, before.values - after.values];
   return { rewritten, erased: { customers: changes.customers, events, values } };

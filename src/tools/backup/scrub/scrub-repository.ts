@@ -39,9 +39,9 @@ import {
   startOf,
 } from '../repository/repository.js';
 import {
-  deleteLeftovers,
+  deleteOrphanedFiles,
   deleteUnfinished,
-  hasLeftovers,
+  hasOrphanedFiles,
   streamedBackupsIn,
   type WithWriteLock,
 } from './orphaned-files.js';
@@ -217,8 +217,8 @@ class Scrub {
     for (const backup of chains.inScrubOrder(backups)) {
       const { directory, manifest } = backup;
       try {
-        if (await hasLeftovers(backup))
-          await this.#withWriteLock(directory, (lock) => deleteLeftovers(directory, lock));
+        if (await hasOrphanedFiles(backup))
+          await this.#withWriteLock(directory, (lock) => deleteOrphanedFiles(directory, lock));
         if (!manifest.parts.some(({ takenAt }) => Date.parse(takenAt) < due.lastSeenAtMs)) continue;
         const isDone = removalLog.scrubbed.includes(fingerprintOf(backup, due));
         if (!isDone && blocked.has(manifest.id)) throw blockedBy(blocked.get(manifest.id)!);

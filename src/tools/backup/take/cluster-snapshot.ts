@@ -17,7 +17,7 @@ const KEEP_INTERVAL_MS = 15_000;
 const END_MS_MAX = 1000;
 
 /** One moment of a cluster, kept open on all nodes while its parts are read. The caller closes it. */
-export class ClusterMoment {
+export class ClusterSnapshot {
   readonly description: BackupMoment;
   readonly #calls: BackupCalls;
   readonly #clusterId: string;
@@ -46,8 +46,8 @@ export class ClusterMoment {
     calls: BackupCalls,
     request: BeginBackupRequest,
     options: CallOptions,
-  ): Promise<ClusterMoment> {
-    return new ClusterMoment(calls, request.clusterId, await calls.begin(request, options), options.signal);
+  ): Promise<ClusterSnapshot> {
+    return new ClusterSnapshot(calls, request.clusterId, await calls.begin(request, options), options.signal);
   }
 
   /** Passes the rows of a part to `take`, and returns its summary. */

@@ -13,11 +13,11 @@ import { faultOf } from '../repository/check-chain.js';
 import { declareSuccessor } from '../repository/declare-successor.js';
 import { deleteOld, deleteUnfinished } from '../repository/delete-old.js';
 import { chainIn, type Repository, readRepository, startOf } from '../repository/repository.js';
-import { isRegular, regularName } from '../repository/scheduled-backup-name.js';
+import { isScheduled, scheduledBackupName } from '../repository/scheduled-backup-name.js';
 import { scrubAndReport } from '../scrub/scrub-and-report.js';
 import { backUpOnce } from './back-up-once.js';
 
-export interface RegularBackupOptions {
+export interface ScheduledBackupOptions {
   session: Session;
   admin: AdminClient;
   /** Each backup is a directory in it, named by its time. */
@@ -39,7 +39,7 @@ const CHAIN_LENGTH_MAX = 24;
 /**
  * Takes a backup in each interval until the command is stopped. After a failure it tries again in the next interval.
  */
-export async function backUpRegularly(options: RegularBackupOptions): Promise<ExitCode> {
+export async function backUpOnSchedule(options: ScheduledBackupOptions): Promise<ExitCode> {
   const { session, directory, everyMs } = options;
   await checkLocation(directory);
   const schedule = new Schedule(options);
@@ -75,7 +75,7 @@ class Schedule {
   exitCode: ExitCode = EXIT.ok;
   /** The first error. */
   failure: RingfoldError | undefined;
-  readonly #options: RegularBackupOptions;
+  readonly #options: ScheduledBackupOptions;
   /** The last backup that this process has made or waited for. */
   #previous: Backup | undefined;
   /** Undefined until the cluster has answered. */
@@ -84,7 +84,7 @@ class Schedule {
   /** `--keep` reads more of a chain than the check before a backup does. */
   readonly #unrestorable = new Set<string>();
 
-  constructor(options: RegularBackupOptions) {
+  constructor(options: ScheduledBackupOptions) {
     this.#options = options;
   }
 
@@ -129,10 +129,10 @@ class Schedule {
     // Take the backup even if the declaration is refused.
     await this.#reportingFailure('no succession', () => this.#declare(repository, clusterId));
     for (const { directory, error } of repository.unreadable) {
-      if (isRegular(directory) && !this.#reportedUnreadable.has(directory)) await this.#note(error.message);
+      if (isScheduled(directory) && !this.#reportedUnreadable.has(directory)) await this.#note(error.message);
       this.#reportedUnreadable.add(directory);
     }
-    const regular = repository.backups.filter((backup) => isRegular(backup.directory));
+    const regular = repository.backups.filter((backup) => isScheduled(backup.directory));
     const newest = regular.findLast(({ manifest }) => manifest.clusterId === clusterId);
     const previous = this.#previous ?? newest ?? regular.at(-1);
     if (newest !== undefined && (await this.#isRecent(newest))) return startOf(newest) + everyMs;
@@ -195,7 +195,7 @@ class Schedule {
 
   async #backUp(base: Backup | undefined): Promise<Backup> {
     const { session, admin, rate } = this.#options;
-    const directory = join(this.#options.directory, regularName(Date.now()));
+    const directory = join(this.#options.directory, scheduledBackupName(Date.now()));
     try {
       return await backUpOnce({ session, admin, directory, base, rate, isInRepository: true });
     } catch (thrown) {

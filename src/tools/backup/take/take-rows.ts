@@ -7,7 +7,7 @@ import { printable } from '../../../lib/printable.js';
 import { type BackupPart, type Manifest, ROW_FORMAT } from '../format/manifest.js';
 import { PartWriter } from '../format/part-writer.js';
 import { type BackupRun, earlierPart, eventsIn, prepareNextAttempt } from './backup-run.js';
-import { ClusterMoment } from './cluster-snapshot.js';
+import { ClusterSnapshot } from './cluster-snapshot.js';
 
 type RowContents = Pick<Manifest, 'foundedPartitionCount' | 'model' | 'accounts' | 'origins' | 'parts'>;
 
@@ -20,10 +20,10 @@ export async function takeRows(run: BackupRun): Promise<RowContents> {
   const parts: BackupPart[] = [];
   let hasConsumers = false;
   for (let failures = 0; ; ) {
-    let moment: ClusterMoment | undefined;
+    let moment: ClusterSnapshot | undefined;
     try {
       const fromHash = parts.at(-1)?.end ?? 0;
-      moment = await ClusterMoment.open(admin.backups, { clusterId, fromHash }, callOptions);
+      moment = await ClusterSnapshot.open(admin.backups, { clusterId, fromHash }, callOptions);
       const { description } = moment;
       hasConsumers ||= description.parts.some((part) => part.hasConsumers);
       if (description.parts[0]?.start !== fromHash || (hasConsumers && fromHash > 0)) {
@@ -58,7 +58,7 @@ function contentsOf(moment: BackupMoment, parts: BackupPart[]): RowContents {
 
 async function takePart(
   run: BackupRun,
-  moment: ClusterMoment,
+  moment: ClusterSnapshot,
   part: OpenPart,
   before: readonly BackupPart[],
 ): Promise<BackupPart> {

@@ -18,7 +18,7 @@ import { loadRows } from '../restore/load-rows.js';
 import { CheckpointsRestore } from '../restore/restore-checkpoints.js';
 import { restoreHistories } from '../restore/restore-histories.js';
 import { RestoreProgress } from '../restore/restore-progress.js';
-import { ClusterMoment } from '../take/cluster-snapshot.js';
+import { ClusterSnapshot } from '../take/cluster-snapshot.js';
 import { checkDigests } from './verify-backup.js';
 
 const SPLIT_POLL_MS = 20;
@@ -100,7 +100,7 @@ async function splitAt(admin: AdminClient, atHash: number, signal: AbortSignal):
 
 async function compare(admin: AdminClient, backup: Backup, callOptions: CallOptions): Promise<void> {
   const { clusterId } = await admin.listPartitions(callOptions);
-  const moment = await ClusterMoment.open(
+  const moment = await ClusterSnapshot.open(
     admin.backups,
     { clusterId, fromHash: 0, digestsOnly: true },
     callOptions,

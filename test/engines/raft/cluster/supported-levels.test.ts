@@ -6,7 +6,7 @@ import { FEATURE_LEVEL_MIN } from '../../../../src/engines/raft/cluster/known-cl
 import {
   SOFTWARE_QUESTION,
   softwareAnswer,
-  softwareLevels,
+  supportedLevels,
 } from '../../../../src/engines/raft/cluster/supported-levels.js';
 import type { PeerTransport } from '../../../../src/ports/peer-transport.js';
 import { member } from '../../../support/cluster-records.js';
@@ -29,7 +29,7 @@ it.each([1, 2])(
   async (featureLevelMax) => {
     const members = ['self', 'new', 'old', 'away'].map((nodeId) => member(nodeId, { featureLevelMax }));
     const options = { ownNodeId: 'self', clock: new ManualClock(), peers };
-    expect(Object.fromEntries(await softwareLevels(members, options, ANYBODY))).toEqual({
+    expect(Object.fromEntries(await supportedLevels(members, options, ANYBODY))).toEqual({
       self: FEATURE_LEVEL,
       new: FEATURE_LEVEL,
       old: FEATURE_LEVEL_MIN,

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { decodePeerFrame } from '../../../../src/codec/peer-frame.js';
 import type { LeaderUpdate, PeerFrame } from '../../../../src/core/raft/frame.js';
 import { FRAME_SIZE_BYTES_MAX, OutgoingFrames } from '../../../../src/engines/raft/commit/outgoing-frames.js';
-import { TopologySpread } from '../../../../src/engines/raft/replica/leader-announcements.js';
+import { LeaderAnnouncements } from '../../../../src/engines/raft/replica/leader-announcements.js';
 import { PartitionTable } from '../../../../src/engines/raft/replica/partition-table.js';
 import { RaftTiming } from '../../../../src/engines/raft/replica/raft-timing.js';
 import { ManualClock } from '../../../support/manual-clock.js';
@@ -43,13 +43,13 @@ describe('spreading who leads', () => {
   let sent: [string, number[]][];
   let own: Map<number, { leaderUpdate: LeaderUpdate | undefined }>;
   let peers: string[];
-  let spread: TopologySpread;
+  let spread: LeaderAnnouncements;
   beforeEach(() => {
     clock = new ManualClock();
     [sent, peers] = [[], ['b', 'c', 'd']];
     own = new Map([4, 5].map((group) => [group, { leaderUpdate: updateOf({ group }) }]));
     own.set(6, { leaderUpdate: undefined });
-    spread = new TopologySpread({
+    spread = new LeaderAnnouncements({
       clock,
       replicas: own,
       cluster: { otherNodeIds: () => peers },

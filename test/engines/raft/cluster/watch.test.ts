@@ -6,7 +6,7 @@ import { equalKeyRanges } from '../../../../src/core/key-range.js';
 import { PartitionMap } from '../../../../src/core/partition-map.js';
 import type { LeaderUpdate } from '../../../../src/core/raft/frame.js';
 import type { KnownCluster } from '../../../../src/engines/raft/cluster/known-cluster.js';
-import { ClusterWatch } from '../../../../src/engines/raft/cluster/member-health-monitor.js';
+import { MemberHealthMonitor } from '../../../../src/engines/raft/cluster/member-health-monitor.js';
 import { FEATURE_LEVEL, member, recordOf } from '../../../support/cluster-records.js';
 import { knownCluster } from '../../../support/known-cluster.js';
 import { ManualClock } from '../../../support/manual-clock.js';
@@ -25,7 +25,7 @@ let heardMs: number | undefined;
 let cluster: KnownCluster;
 let proposed: ClusterCommand[];
 let refusal: RingfoldError | undefined;
-let watch: ClusterWatch;
+let watch: MemberHealthMonitor;
 
 function updateOf(group: number, nodeId: string, role: 'voter' | 'learner' = 'voter'): LeaderUpdate {
   const configuration = { replicas: [{ id: 1, nodeId, role }], nextReplicaId: 2 };
@@ -40,7 +40,7 @@ beforeEach(() => {
   cluster = knownCluster('a', () =>
     recordOf([member('a'), member('b', { status: statusOfB, featureLevelMax: levelOfB })]),
   );
-  watch = new ClusterWatch({
+  watch = new MemberHealthMonitor({
     clock,
     logger: new RecordingLogger(),
     cluster,

@@ -2,7 +2,10 @@ import { cp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/prom
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { layoutOf } from '../../../../src/adapters/data-directory/layout.js';
-import { finishTakeOver, timestampText } from '../../../../src/adapters/data-directory/replace-store.js';
+import {
+  finishStoreReplacement,
+  timestampText,
+} from '../../../../src/adapters/data-directory/replace-store.js';
 import { SalvageFile } from '../../../../src/adapters/data-directory/salvage-file.js';
 import { LevelDbStore } from '../../../../src/adapters/leveldb/leveldb-store.js';
 import { startNode } from '../../../../src/embedded.js';
@@ -172,9 +175,9 @@ describe('a take-over that a crash broke off', () => {
   it('is finished once', async () => {
     await crash('accepted');
     const layout = layoutOf(root);
-    await finishTakeOver(layout, Date.now());
+    await finishStoreReplacement(layout, Date.now());
     const before = await names();
-    await finishTakeOver(layout, Date.now() + 5000);
+    await finishStoreReplacement(layout, Date.now() + 5000);
     expect(await names()).toEqual(before);
   });
 });

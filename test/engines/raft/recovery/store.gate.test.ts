@@ -9,7 +9,7 @@ import {
 } from '../../../../src/codec/rows.js';
 import { INDEXES_SKIPPED } from '../../../../src/core/stream/history-marks.js';
 import { indexAfterJump } from '../../../../src/engines/raft/recovery/partition-recovery.js';
-import { RecoveryLog } from '../../../../src/engines/raft/recovery/recovery-findings.js';
+import { RecoveryFindings } from '../../../../src/engines/raft/recovery/recovery-findings.js';
 import { FOUNDING_KEY } from '../../../../src/partition/rows/keys.js';
 import { HurtStore, keysOf, verdictOf } from '../../../support/hurt-store.js';
 import { anyCall, testSettings } from '../../../support/open-node.js';
@@ -178,7 +178,7 @@ describe('a store', () => {
 
 describe('the log of a recovery', () => {
   it('names a bounded number of findings and counts the rest', () => {
-    const log = new RecoveryLog();
+    const log = new RecoveryFindings();
     for (let number = 0; number < 1000; number++) log.warning('here', `thing ${number}`);
     log.damage('there', 'one too many');
     log.damage('there', 'and another');

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../../src/core/errors.js';
-import { Bandwidth } from '../../../../src/engines/raft/replica/bandwidth-limit.js';
+import { BandwidthLimit } from '../../../../src/engines/raft/replica/bandwidth-limit.js';
 import { Command, type CommandCodec } from '../../../../src/engines/raft/replica/command.js';
 import {
   confirmSpans,
@@ -127,7 +127,7 @@ describe('proposals in the log', () => {
 
 describe('bandwidth', () => {
   it('lets so many bytes pass in a second, whoever asks, and makes up for a short pause alone', async () => {
-    const bandwidth = new Bandwidth(clock, 1000);
+    const bandwidth = new BandwidthLimit(clock, 1000);
     const passed: string[] = [];
     const take = (name: string, sizeBytes: number) =>
       void bandwidth.take(sizeBytes).then(() => passed.push(name));

@@ -4,8 +4,8 @@ import { systemClock } from '../../../../src/adapters/system-clock.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../../../src/core/hash.js';
 import { LIMITS } from '../../../../src/core/limits.js';
 import {
-  PartitionGrowth,
-  type PartitionGrowthOptions,
+  AutomaticSplits,
+  type AutomaticSplitsOptions,
 } from '../../../../src/engines/raft/split/automatic-splits.js';
 import type { Partition } from '../../../../src/partition/partition.js';
 import { leadingHash, SlotKeys } from '../../../../src/partition/rows/keys.js';
@@ -33,7 +33,7 @@ const replicasOn = (replicas: Record<string, string>) => {
 const gossip = (health: string) => ({ membership: { members: () => [{ nodeId: 'b', health }] as never } });
 
 /** Options of the growth, and fields of what the node knows about its cluster. */
-type Overrides = Partial<PartitionGrowthOptions> & { record?: object; table?: object };
+type Overrides = Partial<AutomaticSplitsOptions> & { record?: object; table?: object };
 
 /** Partitions that are split after a look, of one partition with customers of these sizes at these hashes. */
 async function splitsOf(customers: Record<number, number>, more: Overrides = {}) {
@@ -48,7 +48,7 @@ async function splitsOf(customers: Record<number, number>, more: Overrides = {})
     return inside.reduce((sum, [, size]) => sum + size, 0);
   };
   const split: number[] = [];
-  const growth = new PartitionGrowth({
+  const growth = new AutomaticSplits({
     storage: { sizeBytes } as never,
     logger: silentLogger,
     splitSizeBytes: SIZE,
