@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import descriptor from 'protobufjs/ext/descriptor/index.js';
 import { describeProtos } from './describe-protos.mjs';
+import { plainMessages } from './plain-messages.mjs';
 import { runTool } from './run-tool.mjs';
 
 /** The services that reflection lists: an import root and a directory in it. */
@@ -25,6 +26,10 @@ export function generateCodec(target) {
   runTool('pbts', ['--out', join(target, 'messages.d.ts'), messages]);
   // Only pbts needs the comments. They are half of the code, which every node and command parses when it starts.
   writeFileSync(messages, readFileSync(messages, 'utf8').replace(/^ *\/\*\*.*?\*\/\n/gms, ''));
+
+  const { code, declarations } = plainMessages('proto', protosIn('proto', 'ringfold'));
+  writeFileSync(join(target, 'plain.js'), code);
+  writeFileSync(join(target, 'plain.d.ts'), declarations);
 
   const files = REFLECTED.flatMap(([root, path]) => describeProtos(root, protosIn(root, path)));
   const lines = files.map((file) => {

@@ -1,5 +1,7 @@
 /** The rows of the table for access requests. */
-import { getAccessReportCodec, getConsumerStatesCodec } from '../codec/wire/access-report.js';
+
+import { callCodec, onlyField, plain, v1 } from '../codec/plain.js';
+import { checkedCustomerId } from '../codec/wire/checks.js';
 import { ALL } from '../core/access/account.js';
 import type { Caller } from '../core/access/caller.js';
 import { call } from './call.js';
@@ -12,7 +14,10 @@ function needToSeeAll(caller: Caller): void {
 export const ACCESS_REPORT_CALLS = {
   getAccessReport: call({
     kind: 'report',
-    codec: getAccessReportCodec,
+    codec: callCodec(
+      plain(v1.GetAccessReportRequest, { customerId: checkedCustomerId }),
+      plain(v1.GetAccessReportResponse),
+    ),
     route: 'any_node',
     right: needToSeeAll,
     logAs: ({ customerId }) => ['accessReport', { customerId }],
@@ -20,7 +25,10 @@ export const ACCESS_REPORT_CALLS = {
 
   getConsumerStates: call({
     kind: 'report',
-    codec: getConsumerStatesCodec,
+    codec: callCodec(
+      plain(v1.GetConsumerStatesRequest, { customerId: checkedCustomerId }),
+      onlyField('states', plain(v1.GetConsumerStatesResponse)),
+    ),
     // It never skips this node, whose handler checks the feature level before an older owner could be asked.
     route: { customer: ({ customerId }) => customerId, effect: () => 'none' },
     right: needToSeeAll,

@@ -161,6 +161,9 @@ export function call<Kind extends CallKind, Request, Response>(
   return definition;
 }
 
+/** The route and the right of a call of the control plane. */
+export const FOR_OPERATORS = { route: 'any_node', right: (caller: Caller) => caller.needOperate() } as const;
+
 type Table<Definitions> = {
   readonly [Name in keyof Definitions]: Definitions[Name] extends CallDefinition<
     infer Kind,

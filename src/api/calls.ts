@@ -1,3 +1,4 @@
+import type { ValueOf } from '../codec/plain.js';
 import type { CallContext } from '../core/customer-store.js';
 import type { HandlersOf } from './call.js';
 import { CONTROL_CALLS } from './control-calls.js';
@@ -7,6 +8,11 @@ import { DATA_CALLS } from './data-calls.js';
 export const CALLS = { ...DATA_CALLS, ...CONTROL_CALLS };
 
 export type CallName = keyof typeof CALLS;
+
+export type RequestOf<Name extends CallName> = ValueOf<(typeof CALLS)[Name]['codec']['request']>;
+
+/** For a stream, this is the type of one response. */
+export type ResponseOf<Name extends CallName> = ValueOf<(typeof CALLS)[Name]['codec']['response']>;
 
 /** One function for each call. */
 export type Calls = HandlersOf<typeof CALLS>;

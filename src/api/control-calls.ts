@@ -16,20 +16,10 @@ import {
 import { describeNodeCodec } from '../codec/wire/node-view.js';
 import { recordBackupCodec } from '../codec/wire/recorded-backup.js';
 import { snapshotCodec } from '../codec/wire/snapshot.js';
-import {
-  createWriteKeyCodec,
-  listDeletionRequestsCodec,
-  listMessageWarningsCodec,
-  listRejectedMessagesCodec,
-  listWriteKeysCodec,
-  revokeWriteKeyCodec,
-} from '../codec/wire/write-keys.js';
-import type { Caller } from '../core/access/caller.js';
-import { call, type LoggedRead, table } from './call.js';
+import { call, FOR_OPERATORS, type LoggedRead, table } from './call.js';
+import { WRITE_KEY_CALLS } from './write-key-calls.js';
 
 export const CLUSTER_ADMIN_SERVICE_NAME = 'ringfold.v1.ClusterAdmin';
-
-const FOR_OPERATORS = { route: 'any_node', right: (caller: Caller) => caller.needOperate() } as const;
 
 /** The calls of proto/ringfold/v1/cluster_admin.proto. call.ts explains the fields. */
 export const CONTROL_CALLS = table(CLUSTER_ADMIN_SERVICE_NAME, {
@@ -58,27 +48,7 @@ export const CONTROL_CALLS = table(CLUSTER_ADMIN_SERVICE_NAME, {
   recordBackup: call({ kind: 'command', codec: recordBackupCodec, ...FOR_OPERATORS }),
   listAccounts: call({ kind: 'command', codec: listAccountsCodec, ...FOR_OPERATORS }),
   changeAccess: call({ kind: 'command', codec: changeAccessCodec, ...FOR_OPERATORS }),
-  createWriteKey: call({ kind: 'command', codec: createWriteKeyCodec, ...FOR_OPERATORS }),
-  listWriteKeys: call({ kind: 'command', codec: listWriteKeysCodec, ...FOR_OPERATORS }),
-  revokeWriteKey: call({ kind: 'command', codec: revokeWriteKeyCodec, ...FOR_OPERATORS }),
-  listRejectedMessages: call({
-    kind: 'command',
-    codec: listRejectedMessagesCodec,
-    ...FOR_OPERATORS,
-    logAs: ({ name }) => ['rejected', { writeKey: name }],
-  }),
-  listMessageWarnings: call({
-    kind: 'command',
-    codec: listMessageWarningsCodec,
-    ...FOR_OPERATORS,
-    logAs: ({ name }) => ['warnings', { writeKey: name }],
-  }),
-  listDeletionRequests: call({
-    kind: 'command',
-    codec: listDeletionRequestsCodec,
-    ...FOR_OPERATORS,
-    logAs: () => ['deletions', {}],
-  }),
+  ...WRITE_KEY_CALLS,
 });
 
 function partitionRead({ partition }: { partition: number }): LoggedRead {

@@ -1,12 +1,8 @@
+import { ABSENT_IF_EMPTY, callCodec, EMPTY, plain, v1 } from '../codec/plain.js';
 import { restoreBackupCodec } from '../codec/restore-step.js';
 import { appendCodec } from '../codec/wire/append.js';
 import { checkAppendsCodec } from '../codec/wire/check-appends.js';
-import {
-  changeConsumerCodec,
-  finishEventsCodec,
-  listConsumersCodec,
-  takeEventsCodec,
-} from '../codec/wire/consume.js';
+import { STREAM_RULES } from '../codec/wire/checks.js';
 import { awaitErasureCodec } from '../codec/wire/erasure.js';
 import { explainCodec } from '../codec/wire/explain.js';
 import { findCodec, readProjectionCodec } from '../codec/wire/find.js';
@@ -14,9 +10,7 @@ import { getCodec } from '../codec/wire/get.js';
 import { exportCodec, restoreCodec } from '../codec/wire/history.js';
 import { readCodec } from '../codec/wire/read.js';
 import { getReadableModelCodec } from '../codec/wire/readable-model.js';
-import { redactCodec } from '../codec/wire/redact.js';
 import { removeCodec } from '../codec/wire/remove.js';
-import { watchRoutesCodec } from '../codec/wire/routes.js';
 import { subscribeCodec } from '../codec/wire/subscribe.js';
 import { getValuesCodec, writeCodec } from '../codec/wire/write.js';
 import { ALL } from '../core/access/account.js';
@@ -25,11 +19,12 @@ import type { SearchContext } from '../core/access/gate.js';
 import type { CallContext, Consistency } from '../core/customer-store.js';
 import { LIMITS } from '../core/limits.js';
 import { readableModel } from '../core/readable-model.js';
+import type { RedactRequest, RedactResult } from '../core/redaction.js';
 import { IDENTITY_AGGREGATE } from '../core/reserved.js';
 import { ACCESS_REPORT_CALLS } from './access-report-calls.js';
 import { filterAppends } from './append-rights.js';
 import { call, type LoggedRead, type OwnerRoute, table } from './call.js';
-import { filterDeliveries, filterOutcomes, filterViews, needToTake } from './consumer-rights.js';
+import { CONSUMER_CALLS } from './consumer-calls.js';
 import { DIRECTORY_CALLS } from './directory-calls.js';
 import { hideFoldFailures, maskBatches, maskExplanation, maskState, maskSteps } from './masks.js';
 import { PEOPLE_CALLS } from './people-calls.js';
@@ -131,7 +126,10 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
 
   redact: call({
     kind: 'command',
-    codec: redactCodec,
+    codec: callCodec<RedactRequest, RedactResult>(
+      plain(v1.RedactRequest, STREAM_RULES),
+      plain(v1.RedactResponse),
+    ),
     route: { customer: ({ customerId }) => customerId, effect: () => 'idempotent', followsSplit: true },
     right(caller, { aggregateType, replacement }) {
       caller.need('remove', aggregateType);
@@ -261,50 +259,19 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     answerBytes: ({ entries }) => sum(entries, ({ value }) => value.length + LIMITS.keyBytesMax),
   }),
 
-  takeEvents: call({
-    kind: 'long_poll',
-    codec: takeEventsCodec,
-    route: 'any_node',
-    right: needToTake,
-    filter: filterDeliveries,
-  }),
-
-  finishEvents: call({
-    kind: 'command',
-    codec: finishEventsCodec,
-    route: 'any_node',
-    right: (caller, { consumer }) => caller.need('consumers', consumer),
-    rightToSend: (caller) => caller.needAny('consumers'),
-    filter: filterOutcomes,
-    exchangeField: 20,
-  }),
-
-  listConsumers: call({
-    kind: 'report',
-    codec: listConsumersCodec,
-    route: 'any_node',
-    right(caller) {
-      if (caller.rights.consumers.length === 0) caller.needOperate();
-    },
-    filter: filterViews,
-  }),
-
-  changeConsumer: call({
-    kind: 'command',
-    codec: changeConsumerCodec,
-    route: 'any_node',
-    right(caller, { consumer }) {
-      if (!caller.rights.operate) caller.need('consumers', consumer);
-    },
-  }),
-
+  ...CONSUMER_CALLS,
   ...PEOPLE_CALLS,
   ...REPORT_CALLS,
   ...SEGMENT_CALLS,
   ...DIRECTORY_CALLS,
   ...ACCESS_REPORT_CALLS,
 
-  watchRoutes: call({ kind: 'stream', codec: watchRoutesCodec, route: 'any_node', right: 'any_caller' }),
+  watchRoutes: call({
+    kind: 'stream',
+    codec: callCodec(EMPTY, plain(v1.WatchRoutesResponse, { featureLevel: ABSENT_IF_EMPTY })),
+    route: 'any_node',
+    right: 'any_caller',
+  }),
 });
 
 /** A search tries its text as a customer id. The text may be personal data, so the log omits it. */

@@ -2,12 +2,19 @@
  * The rows of the table for the list of persons, the search and the overview. Each handler is a `Composite`: it reads
  * through other calls as the caller, so the masks and the read log of those calls apply.
  */
+
+import type { ValueOf } from '../codec/plain.js';
 import { listPersonsCodec, searchCodec } from '../codec/wire/directory.js';
 import { getPersonOverviewCodec } from '../codec/wire/person-overview.js';
 import { CUSTOMER } from '../core/access/caller.js';
 import type { ListPersonsRequest, PersonPage } from '../core/directory.js';
 import { ACTIVITY } from '../core/model/check-event.js';
 import { call, type Filter } from './call.js';
+
+export type OverviewRequest = ValueOf<typeof getPersonOverviewCodec.request>;
+/** A part is empty if it was not requested, or if there is no such person. */
+export type PersonOverview = ValueOf<typeof getPersonOverviewCodec.response>;
+export type IncludedAggregate = PersonOverview['aggregates'][number];
 
 /** No mask covers `lastSeenAt`, but it comes from an aggregate that the list needs no right for. */
 const filterLastSeen: Filter<ListPersonsRequest, Promise<PersonPage>> =

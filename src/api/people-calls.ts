@@ -1,13 +1,9 @@
 /** The rows of the table for identifiers, links and persons. */
+
+import { callCodec, EMPTY, each, onlyField, plain, v1 } from '../codec/plain.js';
+import { checkedCustomerId } from '../codec/wire/checks.js';
 import { explainCodec } from '../codec/wire/explain.js';
-import {
-  changeIdentifierCodec,
-  getPersonCodec,
-  identifyCodec,
-  linkCodec,
-  listRefusalsCodec,
-  removePersonCodec,
-} from '../codec/wire/people.js';
+import { getPersonCodec, IDENTIFIER_CHANGE, identifyCodec, LISTED_REFUSAL } from '../codec/wire/people.js';
 import { readCodec } from '../codec/wire/read.js';
 import { ALL } from '../core/access/account.js';
 import { type Caller, CUSTOMER } from '../core/access/caller.js';
@@ -24,6 +20,8 @@ import { maskBatches, maskExplanation, maskPerson } from './masks.js';
 
 /** Roughly the size of one customer or link in an answer. */
 const PART_BYTES = 200;
+
+const linkCodec = callCodec<LinkRequest, LinkResult>(plain(v1.LinkRequest), plain(v1.LinkResponse));
 
 const needToLink = (caller: Caller) => caller.needToChange('links');
 
@@ -126,7 +124,7 @@ export const PEOPLE_CALLS = {
 
   changeIdentifier: call({
     kind: 'command',
-    codec: changeIdentifierCodec,
+    codec: callCodec(IDENTIFIER_CHANGE, plain(v1.ChangeIdentifierResponse)),
     route: 'any_node',
     right(caller, { identifier }) {
       if (identifier.kind === DELETION_REQUEST) return needToDismiss(caller);
@@ -137,7 +135,10 @@ export const PEOPLE_CALLS = {
 
   listRefusals: call({
     kind: 'subscription',
-    codec: listRefusalsCodec,
+    codec: callCodec(
+      EMPTY,
+      onlyField('refusals', plain(v1.ListRefusalsResponse, { refusals: each(LISTED_REFUSAL) })),
+    ),
     route: 'any_node',
     right(caller) {
       if (!caller.seesAllOf(CUSTOMER)) throw caller.lacks(`--read ${CUSTOMER} --unmasked`);
@@ -147,7 +148,10 @@ export const PEOPLE_CALLS = {
 
   removePerson: call({
     kind: 'command',
-    codec: removePersonCodec,
+    codec: callCodec(
+      plain(v1.RemovePersonRequest, { customerId: checkedCustomerId }),
+      plain(v1.RemovePersonResponse),
+    ),
     route: 'any_node',
     right: (caller) => caller.need('remove', ALL),
   }),

@@ -1,16 +1,23 @@
 /** The rows of the table for segments. Further rights depend on a segment's condition, so the handlers get the caller. */
-import {
-  defineSegmentCodec,
-  deleteSegmentCodec,
-  explainSegmentCodec,
-  getPersonSegmentsCodec,
-  listSegmentMembersCodec,
-  listSegmentsCodec,
-  previewSegmentCodec,
-} from '../codec/wire/segments.js';
+
+import type { MessageCoding } from '../codec/method.js';
+import { ABSENT_IF_EMPTY, callCodec, each, onlyField, plain, type ValueOf, v1 } from '../codec/plain.js';
+import { checkedCustomerId } from '../codec/wire/checks.js';
+import { MEMBERS_PAGE, MEMBERS_REQUEST, SEGMENT, SEGMENT_EXPLANATION } from '../codec/wire/segments.js';
 import { type Caller, CUSTOMER } from '../core/access/caller.js';
 import type { Viewed } from '../core/segments.js';
 import { call } from './call.js';
+
+export type Segment = ValueOf<typeof SEGMENT>;
+export type SegmentMember = ValueOf<typeof MEMBERS_PAGE>['members'][number];
+
+/** Adds the viewer, which `narrow` sets, to the type of the request. */
+function viewedCodec<Request extends object, Response>(
+  request: MessageCoding<Request>,
+  response: MessageCoding<Response>,
+) {
+  return callCodec<Request & Viewed, Response>(request, response);
+}
 
 const READING = {
   route: 'any_node',
@@ -27,15 +34,30 @@ const CHANGING = {
 } as const;
 
 export const SEGMENT_CALLS = {
-  defineSegment: call({ kind: 'command', codec: defineSegmentCodec, ...CHANGING }),
+  defineSegment: call({
+    kind: 'command',
+    codec: viewedCodec(plain(v1.DefineSegmentRequest), SEGMENT),
+    ...CHANGING,
+  }),
 
-  deleteSegment: call({ kind: 'command', codec: deleteSegmentCodec, ...CHANGING }),
+  deleteSegment: call({
+    kind: 'command',
+    codec: viewedCodec(plain(v1.SegmentName), plain(v1.DeleteSegmentResponse)),
+    ...CHANGING,
+  }),
 
-  listSegments: call({ kind: 'report', codec: listSegmentsCodec, ...READING }),
+  listSegments: call({
+    kind: 'report',
+    codec: viewedCodec(
+      plain(v1.SegmentName),
+      onlyField('segments', plain(v1.ListSegmentsResponse, { segments: each(SEGMENT) })),
+    ),
+    ...READING,
+  }),
 
   listSegmentMembers: call({
     kind: 'report',
-    codec: listSegmentMembersCodec,
+    codec: viewedCodec(MEMBERS_REQUEST, MEMBERS_PAGE),
     ...READING,
     logAs: ({ name }) => ['listSegmentMembers', { name }],
     exchangeField: 18,
@@ -43,7 +65,10 @@ export const SEGMENT_CALLS = {
 
   getPersonSegments: call({
     kind: 'report',
-    codec: getPersonSegmentsCodec,
+    codec: viewedCodec(
+      plain(v1.GetPersonSegmentsRequest, { customerId: checkedCustomerId }),
+      onlyField('names', plain(v1.GetPersonSegmentsResponse)),
+    ),
     ...READING,
     logAs: ({ customerId }) => ['segmentsOf', { customerId }],
     exchangeField: 16,
@@ -51,14 +76,20 @@ export const SEGMENT_CALLS = {
 
   explainSegment: call({
     kind: 'report',
-    codec: explainSegmentCodec,
+    codec: viewedCodec(
+      plain(v1.ExplainSegmentRequest, { customerId: checkedCustomerId }),
+      SEGMENT_EXPLANATION,
+    ),
     ...READING,
     logAs: ({ name, customerId }) => ['explainSegment', { name, customerId }],
   }),
 
   previewSegment: call({
     kind: 'report',
-    codec: previewSegmentCodec,
+    codec: viewedCodec(
+      plain(v1.PreviewSegmentRequest),
+      plain(v1.PreviewSegmentResponse, { warnings: ABSENT_IF_EMPTY }),
+    ),
     ...READING,
     // The condition may have personal data, so it stays out of the log.
     logAs: () => ['previewSegment', {}],

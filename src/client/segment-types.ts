@@ -1,4 +1,4 @@
-import type { Condition, Reason as FoundReason, SegmentPreview, SegmentStatus } from '../core/segments.js';
+import type { Condition, Reason as FoundReason, SegmentStatus } from '../core/segments.js';
 import type { Traits } from '../core/shop/profile/traits.js';
 import type { CallOptions } from './call-types.js';
 
@@ -7,7 +7,6 @@ export type {
   Condition,
   EventCondition,
   NetSalesCondition,
-  SegmentPreview,
   SegmentStatus,
   StateCondition,
 } from '../core/segments.js';
@@ -60,6 +59,22 @@ export interface SegmentExplanation {
   personId: string;
   isMember: boolean;
   reason: SegmentReason;
+}
+
+export interface SegmentPreview {
+  /** The customers in the sample. */
+  readonly sampled: number;
+  /** The matching persons in the sample. */
+  readonly matching: number;
+  /** All customers. It is an estimate unless the sample has them all. */
+  readonly customers: number;
+  readonly estimate: number;
+  /** False if there are over 2,000 customers, or if the node could not evaluate them all in half of the deadline. */
+  readonly isExact: boolean;
+  /** The customers in the sample whose person could not be evaluated. They count as not matching. */
+  readonly failed: number;
+  /** Why the condition may not mean what it says, such as an event that no sampled customer has. Absent if there are none. */
+  readonly warnings?: readonly string[];
 }
 
 /** An unknown segment, or a condition that does not fit the model, fails with INVALID_ARGUMENT. */

@@ -2,7 +2,7 @@
 import type { OpenPart } from '../core/backup-admin.js';
 import { RingfoldError } from '../core/errors.js';
 import { ringfold } from './generated/messages.js';
-import { openPartFromWire } from './wire/backup.js';
+import { v1 } from './plain.js';
 
 const { BackupStepRequest } = ringfold.internal;
 const { BeginBackupResponse } = ringfold.v1;
@@ -35,5 +35,5 @@ export function encodeOpenParts(parts: readonly OpenPart[]): Uint8Array {
 }
 
 export function decodeOpenParts(bytes: Uint8Array): OpenPart[] {
-  return BeginBackupResponse.decode(bytes).parts.map(openPartFromWire);
+  return BeginBackupResponse.decode(bytes).parts.map(v1.BeginBackupResponse.Part.toPlain);
 }

@@ -119,9 +119,9 @@ export interface DeliveryFailed {
 
 export interface ListConsumersRequest {
   /** Undefined: all nodes. */
-  readonly nodeId: string | undefined;
+  readonly nodeId?: string;
   /** Undefined: all. */
-  readonly consumer: string | undefined;
+  readonly consumer?: string;
   /** The most failed events to list for each consumer. */
   readonly limit: number;
   /** Count what each consumer keeps, which reads all its rows. */
@@ -168,11 +168,11 @@ export interface TroubledEvent {
 
 export interface ChangeConsumerRequest {
   /** Undefined: all nodes. */
-  readonly nodeId: string | undefined;
+  readonly nodeId?: string;
   readonly consumer: string;
   readonly action: 'retry' | 'skip' | 'forget';
   /** Undefined means all customers with failed events. */
-  readonly customerId: string | undefined;
+  readonly customerId?: string;
 }
 
 /**

@@ -1,7 +1,5 @@
 /** Segments in domain types. docs/reference/segments.md has the rules. */
 import type { Caller } from './access/caller.js';
-import type { CallContext } from './customer-store.js';
-import type { Traits } from './shop/profile/traits.js';
 
 export type Scalar = string | number | boolean;
 
@@ -66,35 +64,6 @@ export type Condition =
 export const SEGMENT_STATUSES = ['building', 'live', 'failed'] as const;
 export type SegmentStatus = (typeof SEGMENT_STATUSES)[number];
 
-export interface Segment {
-  readonly name: string;
-  /** From 1. Each new condition raises it. */
-  readonly version: number;
-  /** JSON. */
-  readonly condition: string;
-  readonly definedAtMs: number;
-  readonly status: SegmentStatus;
-  readonly builtPercent: number;
-  readonly count: number;
-  /** The count and the list of members have every change up to this time. */
-  readonly asOfMs: number;
-  /** Why the segment has failed, how far it lags, or which persons could not be evaluated. Empty if all is well. */
-  readonly problem: string;
-  /** As in a preview. Only `defineSegment` returns them. */
-  readonly warnings?: readonly string[];
-}
-
-export interface SegmentMember {
-  readonly personId: string;
-  readonly customerIds: readonly string[];
-  /** Empty if the profile has none, or the caller may not see it. */
-  readonly name: string;
-  readonly email: string;
-  /** Present only if the request names a customer. */
-  readonly phone?: string;
-  readonly traits?: Traits;
-}
-
 export const REASON_KINDS = ['all', 'any', 'not', 'state', 'consent', 'did', 'netSales'] as const;
 
 /** One condition, and what it has found. */
@@ -118,79 +87,13 @@ export interface EventReference {
   readonly occurredAtMs: number;
 }
 
-export interface SegmentExplanation {
-  readonly personId: string;
-  /** Undefined if the person has no events. Such a person is in no segment. */
-  readonly reason: Reason | undefined;
-}
-
 /** @limit segments Customers in the sample of a preview. The count is then an estimate. */
 export const SAMPLED_CUSTOMERS_MAX = 2000;
-
-export interface SegmentPreview {
-  /** The customers in the sample. */
-  readonly sampled: number;
-  /** The matching persons in the sample. */
-  readonly matching: number;
-  /** All customers. It is an estimate unless the sample has them all. */
-  readonly customers: number;
-  readonly estimate: number;
-  /** False if there are over 2,000 customers, or if the node could not evaluate them all in half of the deadline. */
-  readonly isExact: boolean;
-  /** The customers in the sample whose person could not be evaluated. They count as not matching. */
-  readonly failed: number;
-  /** Why the condition may not mean what it says, such as an event that no sampled customer has. Absent if there are none. */
-  readonly warnings?: readonly string[];
-}
 
 /** What a caller may ask depends on a segment's condition, so the check of rights adds the caller to the request. */
 export interface Viewed {
   /** Absent: access control is off. It is never sent. */
   readonly viewer?: Caller;
-}
-
-export interface SegmentName extends Viewed {
-  readonly name: string;
-}
-
-export interface ConditionRequest extends Viewed {
-  /** JSON. */
-  readonly condition: string;
-}
-
-export interface PersonSegmentsRequest extends Viewed {
-  readonly customerId: string;
-}
-
-export interface MembersRequest extends SegmentName {
-  /** Lists only this customer's person, even while the segment is being built. */
-  readonly customerId?: string;
-  readonly limit: number;
-  /** Empty for the first page. */
-  readonly pageToken: string;
-}
-
-export interface MembersPage {
-  /** A page may be short, or empty, even if it is not the last. */
-  readonly members: readonly SegmentMember[];
-  /** Empty on the last page. */
-  readonly nextPageToken: string;
-}
-
-/** All methods fail with RingfoldError, and each can be repeated. An unknown segment is INVALID_ARGUMENT. */
-export interface Segments {
-  defineSegment(request: SegmentName & ConditionRequest, context: CallContext): Promise<Segment>;
-  deleteSegment(request: SegmentName, context: CallContext): Promise<{ isChanged: boolean }>;
-  /** With an empty name, it lists all segments that the caller may use. */
-  listSegments(request: SegmentName, context: CallContext): Promise<readonly Segment[]>;
-  /** @throws UNAVAILABLE with `isBeingBuilt` while the list would be incomplete */
-  listSegmentMembers(request: MembersRequest, context: CallContext): Promise<MembersPage>;
-  getPersonSegments(request: PersonSegmentsRequest, context: CallContext): Promise<readonly string[]>;
-  explainSegment(
-    request: SegmentName & PersonSegmentsRequest,
-    context: CallContext,
-  ): Promise<SegmentExplanation>;
-  previewSegment(request: ConditionRequest, context: CallContext): Promise<SegmentPreview>;
 }
 
 /** How far some partitions have come with the segments. */

@@ -1,6 +1,10 @@
 import type { Submitter } from '../api/call.js';
 import { CALLS, type CallName, type Calls } from '../api/calls.js';
-import type { Empty } from '../codec/wire/admin-requests.js';
+import { CONSUMER_CALLS } from '../api/consumer-calls.js';
+import { PEOPLE_CALLS } from '../api/people-calls.js';
+import { SEGMENT_CALLS } from '../api/segment-calls.js';
+import { WRITE_KEY_CALLS } from '../api/write-key-calls.js';
+import type { Empty } from '../codec/plain.js';
 import type { AccessAdmin } from '../core/access/access-admin.js';
 import type { BackupRestores } from '../core/backup-restore.js';
 import type { ClusterAdmin } from '../core/cluster-admin.js';
@@ -15,7 +19,6 @@ import {
   checkOrdinaryWrite,
 } from '../core/reserved.js';
 import { runningModel } from '../core/running-model.js';
-import type { Segments } from '../core/segments.js';
 import type { WriteKeyAdmin } from '../core/write-keys.js';
 import type { AccessReports } from '../features/access-report/access-reports.js';
 import type { Directory } from '../features/directory/directory.js';
@@ -25,6 +28,7 @@ import type { NodePeople } from '../features/identity/node-people.js';
 import { modelNames } from '../features/model-names.js';
 import { redactWithCopies } from '../features/profiles/redact-copies.js';
 import type { Reporter } from '../features/reports/reporter.js';
+import type { NodeSegments } from '../features/segments/node-segments.js';
 import type { DeletionRequests } from '../features/webhooks/deletion-requests.js';
 import type { Handlers } from './dispatch.js';
 import type { ErasureReports } from './erasure/erasure-reports.js';
@@ -43,7 +47,7 @@ export interface Services {
   readonly people: NodePeople;
   readonly reporter: Reporter;
   readonly listOrders: Calls['listOrders'];
-  readonly segments: Segments;
+  readonly segments: NodeSegments;
   readonly directory: Directory;
   readonly accessReports: AccessReports;
   readonly restores: BackupRestores;
@@ -83,7 +87,11 @@ export function handlersOf({
     redactOne: store.redact.bind(store),
   };
   return {
-    ...methodsOf(store),
+    ...methodsOf(store, CALLS),
+    ...methodsOf(consumers, CONSUMER_CALLS),
+    ...methodsOf(people, PEOPLE_CALLS),
+    ...methodsOf(segments, SEGMENT_CALLS),
+    ...methodsOf(writeKeys, WRITE_KEY_CALLS),
     ...streams,
     getReadableModel: async ({ withOutline, withNames }) => ({
       ...readableModel(model, undefined),
@@ -92,30 +100,11 @@ export function handlersOf({
     }),
     find: (request, context) => queries.find(request, context),
     readProjection: (request, context) => queries.readProjection(request, context),
-    takeEvents: (request, context) => consumers.takeEvents(request, context),
-    finishEvents: (request, context) => consumers.finishEvents(request, context),
-    listConsumers: (request, context) => consumers.listConsumers(request, context),
-    changeConsumer: (request, context) => consumers.changeConsumer(request, context),
     remove: forgettingRemoval(store, people),
     redact: (request, context) => redactWithCopies(redaction, request, context),
-    identify: (request, context) => people.identify(request, context),
-    link: (request, context) => people.link(request, context),
-    unlink: (request, context) => people.unlink(request, context),
     getPerson: (request, context) => people.person(request, context),
-    readPerson: (request, context) => people.readPerson(request, context),
-    explainPerson: (request, context) => people.explainPerson(request, context),
-    changeIdentifier: (change, context) => people.changeIdentifier(change, context),
-    listRefusals: (request, context) => people.listRefusals(request, context),
-    removePerson: (request, context) => people.removePerson(request, context),
     report: (request, context) => reporter.report(request, context),
     listOrders,
-    defineSegment: (request, context) => segments.defineSegment(request, context),
-    deleteSegment: (request, context) => segments.deleteSegment(request, context),
-    listSegments: (request, context) => segments.listSegments(request, context),
-    listSegmentMembers: (request, context) => segments.listSegmentMembers(request, context),
-    getPersonSegments: (request, context) => segments.getPersonSegments(request, context),
-    explainSegment: (request, context) => segments.explainSegment(request, context),
-    previewSegment: (request, context) => segments.previewSegment(request, context),
     listPersons: directory.listPersons,
     getPersonOverview: personOverview(people.parts.readings),
     search: directory.search,
@@ -128,11 +117,6 @@ export function handlersOf({
     awaitErasure: (request, context) => erasure.awaitErasure(request, context),
     listAccounts: (_, context) => accounts.listAccounts(context),
     changeAccess: (change, context) => accounts.changeAccess(change, context),
-    createWriteKey: (request, context) => writeKeys.createWriteKey(request, context),
-    listWriteKeys: (request, context) => writeKeys.listWriteKeys(request, context),
-    revokeWriteKey: (request, context) => writeKeys.revokeWriteKey(request, context),
-    listMessageWarnings: (request, context) => writeKeys.listMessageWarnings(request, context),
-    listRejectedMessages: (request, context) => writeKeys.listRejectedMessages(request, context),
     listDeletionRequests: (_, context) => deletions.list(context),
     ...adminHandlers(admin),
   } satisfies Handlers;
@@ -199,12 +183,16 @@ export function adminHandlers(admin: ClusterAdmin) {
   } satisfies Partial<Handlers>;
 }
 
-function methodsOf(store: NodeCustomerStore) {
-  const methods = Object.keys(CALLS).flatMap((name) => {
-    const handler: unknown = Reflect.get(store, name);
+/** Takes each member of a service that is named like one of the calls as that call's handler. */
+function methodsOf<Service extends object, Name extends CallName>(
+  service: Service,
+  calls: Record<Name, unknown>,
+) {
+  const methods = Object.keys(calls).flatMap((name) => {
+    const handler: unknown = Reflect.get(service, name);
     return handler === undefined
       ? []
-      : [[name, typeof handler === 'function' ? handler.bind(store) : handler]];
+      : [[name, typeof handler === 'function' ? handler.bind(service) : handler]];
   });
-  return Object.fromEntries(methods) as Pick<NodeCustomerStore, keyof NodeCustomerStore & CallName>;
+  return Object.fromEntries(methods) as Pick<Service, keyof Service & Name>;
 }

@@ -1,5 +1,5 @@
+import type { OverviewRequest, PersonOverview } from '../../api/directory-calls.js';
 import { LIMITS } from '../../core/limits.js';
-import type { OverviewRequest, PersonOverview } from '../../core/person-overview.js';
 import { checkArray, checkOptionNames, checkText, invalid, shown } from '../check-arguments.js';
 import type { Person, PersonIncludes } from '../people-types.js';
 import { aggregateType } from './append-request.js';

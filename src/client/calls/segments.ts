@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CUSTOMER_STORE_SERVICE as CALLS } from '../../api/customer-store-service.js';
+import type * as api from '../../api/segment-calls.js';
 import type { Method } from '../../codec/method.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -11,6 +12,7 @@ import type {
   SegmentControl,
   SegmentExplanation,
   SegmentMember,
+  SegmentPreview,
   SegmentReason,
 } from '../segment-types.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
@@ -101,7 +103,7 @@ export class SegmentClient implements SegmentControl {
     return reason && { segment: name, personId, isMember: reason.holds, reason: publicReason(reason) };
   }
 
-  preview(condition: domain.Condition, options: CallOptions = {}): Promise<domain.SegmentPreview> {
+  preview(condition: domain.Condition, options: CallOptions = {}): Promise<SegmentPreview> {
     return this.ask(CALLS.previewSegment, () => ({ condition: conditionText(condition) }), options);
   }
 
@@ -157,7 +159,7 @@ function conditionText(condition: unknown): string {
   }
 }
 
-function publicMember({ name, email, traits, ...others }: domain.SegmentMember): SegmentMember {
+function publicMember({ name, email, traits, ...others }: api.SegmentMember): SegmentMember {
   return { ...others, ...(name && { name }), ...(email && { email }), ...(traits && { traits }) };
 }
 
@@ -169,7 +171,7 @@ function publicSegment({
   asOfMs,
   problem,
   ...progress
-}: domain.Segment): Segment {
+}: api.Segment): Segment {
   return {
     name,
     version,

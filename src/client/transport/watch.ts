@@ -1,5 +1,5 @@
 import type { Method } from '../../codec/method.js';
-import type { Empty } from '../../codec/wire/admin-requests.js';
+import type { Empty } from '../../codec/plain.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { CallBounds } from './call-bounds.js';
 import type { Connection } from './connection.js';

@@ -11,7 +11,7 @@ import {
 import { RingfoldError } from '../../core/errors.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
-import { EMPTY } from './admin-requests.js';
+import { EMPTY } from '../plain.js';
 
 export function accountsToWire(accounts: readonly Account[]): ringfold.v1.IAccountList {
   return {

@@ -1,8 +1,14 @@
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkAggregateType } from '../../core/names.js';
+import { checkAggregateType, checkCustomerId } from '../../core/names.js';
 
 export const DEFAULT_AGGREGATE_TYPE = 'customer';
+
+/** @throws INVALID_ARGUMENT */
+export function checkedCustomerId(customerId: string): string {
+  checkCustomerId(customerId);
+  return customerId;
+}
 
 /** As `checkAggregateType`; empty means `customer`. */
 export function aggregateTypeOrDefault(aggregateType: string): string {
@@ -17,11 +23,18 @@ export function aggregateTypeToWire(aggregateType: string): string | undefined {
 }
 
 /** The protocol reserves `space` for tenants, which the product does not have yet. */
-export function checkSpace(space: string): void {
+export function checkSpace(space: string): undefined {
   if (space !== '') {
     throw new RingfoldError('INVALID_ARGUMENT', 'spaces are not supported yet: leave `space` empty');
   }
 }
+
+/** The rules of `plain` for a request that names a stream. `space` is checked and then left out. */
+export const STREAM_RULES = {
+  space: checkSpace,
+  customerId: checkedCustomerId,
+  aggregateType: aggregateTypeOrDefault,
+};
 
 export function checkItemCount(count: number, what: string): void {
   if (count > LIMITS.batchItemsMax) {

@@ -1,6 +1,5 @@
 import type {
   ChangeConsumerRequest,
-  ConsumerInventory,
   ConsumerSettings,
   ConsumerStart,
   ConsumerView,
@@ -9,7 +8,6 @@ import type {
   FinishRequest,
   ListConsumersRequest,
   TakeRequest,
-  TroubledEvent,
 } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
@@ -18,8 +16,10 @@ import { NO_BYTES } from '../../lib/bytes.js';
 import { ringfold } from '../generated/messages.js';
 import type { OrError } from '../method.js';
 import { coding } from '../method.js';
+import { ABSENT_IF_EMPTY, callCodec, checked, each, onlyField, plain, v1 } from '../plain.js';
 import { resultFromWire, resultToWire } from './batch.js';
 import { checkItemCount } from './checks.js';
+import { requestEnumCoding } from './enum-coding.js';
 import { recordedEventFromWire, recordedEventToWire } from './event.js';
 import { writeRequestFromWire, writeRequestToWire } from './write.js';
 
@@ -188,96 +188,7 @@ function finishResultsFromWire({ results }: Message<'FinishEventsResponse'>): Or
   );
 }
 
-function listConsumersRequestFromWire(message: Message<'ListConsumersRequest'>): ListConsumersRequest {
-  const { nodeId, consumer, limit, withInventory } = message;
-  return {
-    nodeId: nodeId || undefined,
-    consumer: consumer || undefined,
-    limit: Math.min(limit || FAILED_EVENTS_DEFAULT, LIMITS.pageItemsMax),
-    ...(withInventory && { withInventory }),
-  };
-}
-
-const FAILED_EVENTS_DEFAULT = 100;
-
-function listConsumersRequestToWire(request: ListConsumersRequest): ringfold.v1.IListConsumersRequest {
-  return request;
-}
-
-function consumerViewsToWire(views: readonly ConsumerView[]): ringfold.v1.IListConsumersResponse {
-  return { consumers: views as unknown as ringfold.v1.IConsumerView[] };
-}
-
-function consumerViewsFromWire({ consumers }: Message<'ListConsumersResponse'>): ConsumerView[] {
-  return (consumers as Message<'ConsumerView'>[]).map((view) => {
-    const { name, aggregateTypes, eventTypes, sessions, appendsBehind, behindMs } = view;
-    const { waitingCount, parkedCount, skipsImported, inventory } = view;
-    return {
-      name,
-      aggregateTypes,
-      eventTypes,
-      sessions,
-      appendsBehind,
-      behindMs,
-      waitingCount,
-      parkedCount,
-      ...(skipsImported && { skipsImported }),
-      ...(inventory != null && { inventory: inventoryFromWire(inventory) }),
-      events: (view.events as Message<'TroubledEvent'>[]).map(
-        ({
-          customerId,
-          aggregateType,
-          revision,
-          timer,
-          isParked,
-          attempts,
-          message,
-          retryAtMs,
-        }): TroubledEvent => ({
-          customerId,
-          aggregateType,
-          revision,
-          timer,
-          isParked,
-          attempts,
-          message,
-          retryAtMs,
-        }),
-      ),
-    };
-  });
-}
-
-function inventoryFromWire(message: ringfold.v1.ConsumerView.IInventory): ConsumerInventory {
-  const { states, timers, writes, failures } = message as ringfold.v1.ConsumerView.Inventory;
-  return { states, timers, writes, failures };
-}
-
-const { Action } = ringfold.v1.ChangeConsumerRequest;
-const ACTIONS = { retry: Action.ACTION_RETRY, skip: Action.ACTION_SKIP, forget: Action.ACTION_FORGET };
-
-/** @throws INVALID_ARGUMENT */
-function changeConsumerRequestFromWire(message: Message<'ChangeConsumerRequest'>): ChangeConsumerRequest {
-  const { nodeId, consumer, action, customerId } = message;
-  checkConsumerName(consumer);
-  const named = Object.entries(ACTIONS).find(([, value]) => value === action)?.[0];
-  if (named === undefined)
-    throw new RingfoldError('INVALID_ARGUMENT', 'the action must be to retry, to skip or to forget');
-  return {
-    nodeId: nodeId || undefined,
-    consumer,
-    customerId: customerId || undefined,
-    action: named as ChangeConsumerRequest['action'],
-  };
-}
-
-function changeConsumerRequestToWire({
-  action,
-  ...request
-}: ChangeConsumerRequest): ringfold.v1.IChangeConsumerRequest {
-  return { ...request, action: ACTIONS[action] };
-}
-
+/** Written by hand for speed, as is `finishEventsCodec`. */
 export const takeEventsCodec = {
   request: coding(ringfold.v1.TakeEventsRequest, takeRequestToWire, takeRequestFromWire),
   response: coding(ringfold.v1.TakeEventsResponse, deliveriesToWire, deliveriesFromWire),
@@ -288,20 +199,36 @@ export const finishEventsCodec = {
   response: coding(ringfold.v1.FinishEventsResponse, finishResultsToWire, finishResultsFromWire),
 };
 
-export const listConsumersCodec = {
-  request: coding(ringfold.v1.ListConsumersRequest, listConsumersRequestToWire, listConsumersRequestFromWire),
-  response: coding(ringfold.v1.ListConsumersResponse, consumerViewsToWire, consumerViewsFromWire),
-};
+const FAILED_EVENTS_DEFAULT = 100;
 
-export const changeConsumerCodec = {
-  request: coding(
-    ringfold.v1.ChangeConsumerRequest,
-    changeConsumerRequestToWire,
-    changeConsumerRequestFromWire,
+export const listConsumersCodec = callCodec<ListConsumersRequest, readonly ConsumerView[]>(
+  plain(v1.ListConsumersRequest, {
+    nodeId: ABSENT_IF_EMPTY,
+    consumer: ABSENT_IF_EMPTY,
+    limit: (limit) => Math.min(limit || FAILED_EVENTS_DEFAULT, LIMITS.pageItemsMax),
+    withInventory: ABSENT_IF_EMPTY,
+  }),
+  onlyField(
+    'consumers',
+    plain(v1.ListConsumersResponse, {
+      consumers: each(plain(v1.ConsumerView, { skipsImported: ABSENT_IF_EMPTY })),
+    }),
   ),
-  response: coding(
-    ringfold.v1.ChangeConsumerResponse,
-    (changed: number) => ({ changed }),
-    ({ changed }) => changed,
-  ),
-};
+);
+
+const { Action } = ringfold.v1.ChangeConsumerRequest;
+const ACTIONS = requestEnumCoding('the action must be to retry, to skip or to forget', {
+  retry: Action.ACTION_RETRY,
+  skip: Action.ACTION_SKIP,
+  forget: Action.ACTION_FORGET,
+});
+
+export const changeConsumerCodec = callCodec<ChangeConsumerRequest, number>(
+  plain(v1.ChangeConsumerRequest, {
+    nodeId: ABSENT_IF_EMPTY,
+    consumer: checked(checkConsumerName),
+    action: ACTIONS,
+    customerId: ABSENT_IF_EMPTY,
+  }),
+  onlyField('changed', plain(v1.ChangeConsumerResponse)),
+);

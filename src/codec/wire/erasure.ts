@@ -1,8 +1,7 @@
-import type { AwaitErasureRequest, ErasureMark, ErasureReport } from '../../core/erasure.js';
+import type { AwaitErasureRequest, ErasureReport } from '../../core/erasure.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { ringfold } from '../generated/messages.js';
-import { coding } from '../method.js';
+import { callCodec, checked, internal, plain, v1 } from '../plain.js';
 
 /** @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
 export function checkErasedCount(count: number): void {
@@ -11,60 +10,17 @@ export function checkErasedCount(count: number): void {
   throw new RingfoldError('REQUEST_TOO_LARGE', message);
 }
 
-export const awaitErasureCodec = {
-  request: coding(
-    ringfold.v1.AwaitErasureRequest,
-    ({ customerHashes, waitMs }: AwaitErasureRequest) => ({ customerHashes: [...customerHashes], waitMs }),
-    ({ customerHashes, waitMs }) => {
-      checkErasedCount(customerHashes.length);
-      return { customerHashes, waitMs };
-    },
-  ),
-  response: coding(
-    ringfold.v1.AwaitErasureResponse,
-    (report: ErasureReport) => ({
-      ...report,
-      nodes: [...report.nodes],
-      unconfirmedPartitions: [...report.unconfirmedPartitions],
-      formerNodeIds: [...report.formerNodeIds],
-    }),
-    ({ isComplete, clusterId, checkedAtMs, nodes, unconfirmedPartitions, formerNodeIds, database }) => ({
-      isComplete,
-      clusterId,
-      checkedAtMs,
-      unconfirmedPartitions,
-      formerNodeIds,
-      database,
-      nodes: nodes.map(({ nodeId, address, copies, obstacle }) => ({ nodeId, address, copies, obstacle })),
-    }),
-  ),
-};
-
-/** Between nodes. erasure.proto explains the fields of both messages. */
-export interface ErasureQuestion {
-  readonly customerHashes: readonly number[];
-  readonly marks: readonly ErasureMark[];
-  /** The question is about all customers of the hashes' partitions. */
-  readonly isOfAll?: boolean;
-}
-
-export interface ErasureAnswer {
-  readonly copies: readonly ErasureMark[];
-  readonly obstacle: string;
-}
-
-export const erasureQuestionCoding = coding(
-  ringfold.internal.ErasureQuestion,
-  ({ customerHashes, marks, isOfAll }: ErasureQuestion) => ({
-    isOfAll,
-    customerHashes: [...customerHashes],
-    marks: [...marks],
+export const awaitErasureCodec = callCodec<AwaitErasureRequest, ErasureReport>(
+  plain(v1.AwaitErasureRequest, {
+    customerHashes: checked((hashes: readonly number[]) => checkErasedCount(hashes.length)),
   }),
-  ({ customerHashes, marks, isOfAll }) => ({ customerHashes, marks, isOfAll }),
+  plain(v1.AwaitErasureResponse),
 );
 
-export const erasureAnswerCoding = coding(
-  ringfold.internal.ErasureAnswer,
-  ({ copies, obstacle }: ErasureAnswer) => ({ copies: [...copies], obstacle }),
-  ({ copies, obstacle }) => ({ copies, obstacle }),
-);
+// ---- between nodes
+
+export type ErasureQuestion = internal.ErasureQuestion;
+export type ErasureAnswer = internal.ErasureAnswer;
+
+export const erasureQuestionCoding = plain(internal.ErasureQuestion);
+export const erasureAnswerCoding = plain(internal.ErasureAnswer);

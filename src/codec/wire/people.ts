@@ -1,33 +1,29 @@
-import { RingfoldError } from '../../core/errors.js';
 import { checkCustomerId } from '../../core/names.js';
 import type {
   CustomerKind,
   Identifier,
   IdentifierChange,
-  IdentifierChangeResult,
   IdentifyRequest,
   IdentifyResult,
-  LinkRequest,
-  LinkResult,
   ListedRefusal,
   Person,
   PersonRequest,
   Refusal,
   RefusalReason,
-  RemovePersonRequest,
-  RemovePersonResult,
 } from '../../core/people.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
+import { orEmpty, plain, v1 } from '../plain.js';
 import { aggregateTypeOrDefault, aggregateTypeToWire } from './checks.js';
-import { enumCoding } from './enum-coding.js';
-
-const { v1 } = ringfold;
+import { enumCoding, requestEnumCoding } from './enum-coding.js';
 
 const STATUSES = enumCoding<IdentifyResult['status']>('the status', { found: 1, created: 2, suppressed: 3 });
 const KINDS = enumCoding<CustomerKind>('the kind of customer', { account: 1, guest: 2, anonymous: 3 });
-const ACTIONS = [undefined, 'release', 'block', 'unblock'] as const;
+const ACTIONS = requestEnumCoding<IdentifierChange['action']>(
+  'the action must be release, block or unblock',
+  { release: 1, block: 2, unblock: 3 },
+);
 
 function identifierFromWire({ kind, value }: ringfold.v1.IIdentifier): Identifier {
   return { kind: kind ?? '', value: value ?? '' };
@@ -37,9 +33,10 @@ function refusalFromWire(message: ringfold.v1.IRefusal): Refusal {
   return { ...identifierFromWire(message), reason: message.reason as RefusalReason };
 }
 
+/** Written by hand for speed, as is `getPersonCodec`. */
 export const identifyCodec = {
   request: coding(
-    v1.IdentifyRequest,
+    ringfold.v1.IdentifyRequest,
     (request: IdentifyRequest) => ({ ...request, identifiers: [...request.identifiers] }),
     ({
       customerId,
@@ -64,7 +61,7 @@ export const identifyCodec = {
     }),
   ),
   response: coding(
-    v1.IdentifyResponse,
+    ringfold.v1.IdentifyResponse,
     (result: IdentifyResult) => ({
       ...result,
       status: STATUSES.toWire(result.status),
@@ -82,31 +79,7 @@ export const identifyCodec = {
   ),
 };
 
-export const linkCodec = {
-  request: coding(
-    v1.LinkRequest,
-    (request: LinkRequest) => request,
-    ({ customerId, otherId, evidence }) => ({ customerId, otherId, evidence }),
-  ),
-  response: coding(
-    v1.LinkResponse,
-    (result: LinkResult) => ({
-      ...result,
-      sharedOrders: [...result.sharedOrders],
-      remainingPath: [...result.remainingPath],
-      warnings: [...result.warnings],
-    }),
-    ({ isChanged, personId, sharedOrders, remainingPath, warnings }) => ({
-      isChanged,
-      personId,
-      sharedOrders,
-      remainingPath,
-      warnings,
-    }),
-  ),
-};
-
-export function personRequestToWire({
+function personRequestToWire({
   who,
   aggregateType,
   withRelated,
@@ -120,13 +93,13 @@ export function personRequestToWire({
 export function whoFromWire({
   customerId,
   identifier,
-}: Pick<ringfold.v1.GetPersonRequest, 'customerId' | 'identifier'>): PersonRequest['who'] {
+}: Pick<ringfold.v1.IGetPersonRequest, 'customerId' | 'identifier'>): PersonRequest['who'] {
   if (identifier != null) return identifierFromWire(identifier);
   checkCustomerId(customerId ?? '');
   return customerId!;
 }
 
-export function personRequestFromWire(message: ringfold.v1.GetPersonRequest): PersonRequest {
+function personRequestFromWire(message: ringfold.v1.GetPersonRequest): PersonRequest {
   return {
     who: whoFromWire(message),
     aggregateType: aggregateTypeOrDefault(message.aggregateType),
@@ -134,7 +107,7 @@ export function personRequestFromWire(message: ringfold.v1.GetPersonRequest): Pe
   };
 }
 
-export function personToWire(person: Person): ringfold.v1.IGetPersonResponse {
+function personToWire(person: Person): ringfold.v1.IGetPersonResponse {
   return {
     personId: person.personId,
     customers: person.customers.map(({ customerId, kind, identifiers, state }) => ({
@@ -151,7 +124,7 @@ export function personToWire(person: Person): ringfold.v1.IGetPersonResponse {
   };
 }
 
-export function personFromWire(message: ringfold.v1.GetPersonResponse): Person {
+function personFromWire(message: ringfold.v1.GetPersonResponse): Person {
   return {
     personId: message.personId,
     customers: message.customers.map(({ customerId, kind, identifiers, state }) => ({
@@ -176,68 +149,13 @@ export function personFromWire(message: ringfold.v1.GetPersonResponse): Person {
 }
 
 export const getPersonCodec = {
-  request: coding(v1.GetPersonRequest, personRequestToWire, personRequestFromWire),
-  response: coding(v1.GetPersonResponse, personToWire, personFromWire),
+  request: coding(ringfold.v1.GetPersonRequest, personRequestToWire, personRequestFromWire),
+  response: coding(ringfold.v1.GetPersonResponse, personToWire, personFromWire),
 };
 
-export const changeIdentifierCodec = {
-  request: coding(
-    v1.ChangeIdentifierRequest,
-    ({ action, identifier }: IdentifierChange) => ({ action: ACTIONS.indexOf(action), identifier }),
-    (message) => {
-      const action = ACTIONS[message.action];
-      if (action === undefined)
-        throw new RingfoldError('INVALID_ARGUMENT', 'the action must be release, block or unblock');
-      return { action, identifier: identifierFromWire(message.identifier ?? {}) };
-    },
-  ),
-  response: coding(
-    v1.ChangeIdentifierResponse,
-    (result: IdentifierChangeResult) => result,
-    ({ releasedFrom }) => ({ releasedFrom }),
-  ),
-};
+export const IDENTIFIER_CHANGE = plain(v1.ChangeIdentifierRequest, {
+  action: ACTIONS,
+  identifier: orEmpty(plain(v1.Identifier)),
+});
 
-export const listRefusalsCodec = {
-  request: coding(
-    v1.ListRefusalsRequest,
-    (_: object) => ({}),
-    () => ({}),
-  ),
-  response: coding(
-    v1.ListRefusalsResponse,
-    (refusals: readonly ListedRefusal[]) => ({ refusals: [...refusals] }),
-    ({ refusals }) =>
-      refusals.map((one) => ({
-        ...refusalFromWire(one),
-        customerId: one.customerId ?? '',
-        holderId: one.holderId ?? '',
-        atMs: one.atMs ?? 0,
-      })),
-  ),
-};
-
-export const removePersonCodec = {
-  request: coding(
-    v1.RemovePersonRequest,
-    (request: RemovePersonRequest) => ({ ...request, expectedCustomerIds: [...request.expectedCustomerIds] }),
-    ({ customerId, expectedCustomerIds, expectedIdentifiers }) => {
-      checkCustomerId(customerId);
-      return { customerId, expectedCustomerIds, expectedIdentifiers };
-    },
-  ),
-  response: coding(
-    v1.RemovePersonResponse,
-    (result: RemovePersonResult) => ({
-      ...result,
-      customerIds: [...result.customerIds],
-      otherIds: [...result.otherIds],
-    }),
-    ({ customerIds, otherIds, removedStreams, removedValues }) => ({
-      customerIds,
-      otherIds,
-      removedStreams,
-      removedValues,
-    }),
-  ),
-};
+export const LISTED_REFUSAL = plain(v1.Refusal, { reason: (reason) => reason as ListedRefusal['reason'] });

@@ -1,8 +1,6 @@
 import type { RecordedBackup } from '../../core/cluster/record.js';
-import type { RecordBackupRequest } from '../../core/cluster-admin.js';
-import { ringfold } from '../generated/messages.js';
-import { coding } from '../method.js';
-import { EMPTY } from './admin-requests.js';
+import type { ringfold } from '../generated/messages.js';
+import { callCodec, EMPTY, plain, v1 } from '../plain.js';
 
 export function recordedBackupFromWire(
   message: ringfold.v1.IRecordedBackup | null | undefined,
@@ -16,15 +14,7 @@ export function recordedBackupFromWire(
   };
 }
 
-function recordBackupRequestFromWire(message: ringfold.v1.RecordBackupRequest): RecordBackupRequest {
-  return { clusterId: message.clusterId, backup: recordedBackupFromWire(message.backup) };
-}
-
-function recordBackupRequestToWire(request: RecordBackupRequest): ringfold.v1.IRecordBackupRequest {
-  return request;
-}
-
-export const recordBackupCodec = {
-  request: coding(ringfold.v1.RecordBackupRequest, recordBackupRequestToWire, recordBackupRequestFromWire),
-  response: EMPTY,
-};
+export const recordBackupCodec = callCodec(
+  plain(v1.RecordBackupRequest, { backup: recordedBackupFromWire }),
+  EMPTY,
+);

@@ -1,31 +1,5 @@
-import { checkCustomerId } from '../../core/names.js';
-import type { Redaction, RedactRequest, RedactResult } from '../../core/redaction.js';
-import { ringfold } from '../generated/messages.js';
-import { coding } from '../method.js';
-import { aggregateTypeOrDefault, checkSpace } from './checks.js';
-
-export const redactCodec = {
-  request: coding(
-    ringfold.v1.RedactRequest,
-    (request: RedactRequest) => ({ ...request, path: [...request.path] }),
-    ({ space, customerId, aggregateType, revision, path, replacement }) => {
-      checkSpace(space);
-      checkCustomerId(customerId);
-      return {
-        customerId,
-        aggregateType: aggregateTypeOrDefault(aggregateType),
-        revision,
-        path,
-        replacement,
-      };
-    },
-  ),
-  response: coding(
-    ringfold.v1.RedactResponse,
-    (result: RedactResult) => result,
-    ({ repeated, sessionToken }) => ({ repeated, sessionToken }),
-  ),
-};
+import type { Redaction } from '../../core/redaction.js';
+import type { ringfold } from '../generated/messages.js';
 
 /** The domain's type has the message's fields, by the same names. */
 export function redactionToWire(redaction: Redaction): ringfold.v1.IRedaction {

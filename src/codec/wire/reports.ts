@@ -1,7 +1,6 @@
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type {
-  ListedOrder,
   NodeReportResult,
   OrdersPage,
   OrdersRequest,
@@ -10,38 +9,23 @@ import type {
 } from '../../core/reports.js';
 import { parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import { checkInputDepth, parseExactJson } from '../../lib/exact-json.js';
-import { ringfold } from '../generated/messages.js';
-import { coding } from '../method.js';
+import { ABSENT_IF_EMPTY, callCodec, each, plain, reshaped, v1 } from '../plain.js';
 import { enumCoding } from './enum-coding.js';
 import { whoFromWire } from './people.js';
-
-const { v1 } = ringfold;
 
 const STATUSES = enumCoding<ReportResult['status']>('the status', { stored: 1, unchanged: 2, suppressed: 3 });
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true });
 
-export const reportCodec = {
-  request: coding(
-    v1.ReportRequest,
-    ({ report }: ReportRequest) => ({ report: utf8Bytes(JSON.stringify(report)) }),
-    ({ report }) => ({ report: reportFromWire(report) }),
-  ),
-  response: coding(
-    v1.ReportResponse,
-    ({ status, customerId, events, warnings }: NodeReportResult) => ({
-      status: STATUSES.toWire(status),
-      customerId,
-      events: events.map(({ type, data }) => ({ type, data: utf8Bytes(JSON.stringify(data)) })),
-      warnings: [...warnings],
-    }),
-    ({ status, customerId, events, warnings }) => ({
-      status: STATUSES.fromWire(status),
-      customerId,
-      events: events.map(({ type, data }) => ({ type: type!, data: parseJsonBytes(data!) })),
-      warnings: warnings.map(({ code, message }) => ({ code: code!, message: message! })),
-    }),
-  ),
-};
+const REPORTED_EVENT = plain(v1.ReportedEvent, { data: { toWire: jsonToWire, fromWire: parseJsonBytes } });
+
+export const reportCodec = callCodec<ReportRequest, NodeReportResult>(
+  plain(v1.ReportRequest, { report: { toWire: jsonToWire, fromWire: reportFromWire } }),
+  plain(v1.ReportResponse, { status: STATUSES, events: each(REPORTED_EVENT) }),
+);
+
+function jsonToWire(value: unknown): Uint8Array {
+  return utf8Bytes(JSON.stringify(value));
+}
 
 function reportFromWire(bytes: Uint8Array): unknown {
   try {
@@ -57,60 +41,18 @@ function reportFromWire(bytes: Uint8Array): unknown {
   }
 }
 
-export const listOrdersCodec = {
-  request: coding(
-    v1.ListOrdersRequest,
-    ({ who, limit, pageToken }: OrdersRequest): ringfold.v1.IListOrdersRequest =>
-      typeof who === 'string' ? { customerId: who, limit, pageToken } : { identifier: who, limit, pageToken },
-    (message) => ({
-      who: whoFromWire(message),
-      limit: Math.min(message.limit || LIMITS.pageItemsMax, LIMITS.pageItemsMax),
-      pageToken: message.pageToken,
+export const ORDERS_PAGE = plain(v1.ListOrdersResponse, {
+  orders: each(plain(v1.Order, { shop: ABSENT_IF_EMPTY })),
+});
+
+export const listOrdersCodec = callCodec<OrdersRequest, OrdersPage>(
+  reshaped(
+    plain(v1.ListOrdersRequest, {
+      limit: (limit) => Math.min(limit || LIMITS.pageItemsMax, LIMITS.pageItemsMax),
     }),
+    ({ who, ...page }: OrdersRequest) =>
+      typeof who === 'string' ? { customerId: who, ...page } : { identifier: who, ...page },
+    ({ customerId, identifier, ...page }) => ({ who: whoFromWire({ customerId, identifier }), ...page }),
   ),
-  response: coding(v1.ListOrdersResponse, ordersPageToWire, ordersPageFromWire),
-};
-
-export function ordersPageToWire(page: OrdersPage): ringfold.v1.IListOrdersResponse {
-  return {
-    ...page,
-    orders: page.orders.map((order) => ({ ...order, sources: [...order.sources] })),
-    netSales: [...page.netSales],
-    copies: [...page.copies],
-  };
-}
-
-export function ordersPageFromWire(message: ringfold.v1.ListOrdersResponse): OrdersPage {
-  const { personId, orders, orderCount, netSales, copies, isPartial, nextPageToken } = message;
-  return {
-    personId,
-    orders: (orders as ringfold.v1.Order[]).map(orderFromWire),
-    orderCount,
-    netSales: netSales.map(({ currency, amountMinor }) => ({
-      currency: currency!,
-      amountMinor: amountMinor!,
-    })),
-    copies: copies.map(({ customerId, revision }) => ({ customerId: customerId!, revision: revision! })),
-    isPartial,
-    nextPageToken,
-  };
-}
-
-function orderFromWire(order: ringfold.v1.Order): ListedOrder {
-  return {
-    id: order.id,
-    ...(order.shop !== '' && { shop: order.shop }),
-    customerId: order.customerId,
-    placedAtMs: order.placedAtMs ?? undefined,
-    cancelledAtMs: order.cancelledAtMs ?? undefined,
-    currency: order.currency,
-    totalMinor: order.totalMinor,
-    cancelledMinor: order.cancelledMinor,
-    paidMinor: order.paidMinor,
-    refundedMinor: order.refundedMinor,
-    netSalesMinor: order.netSalesMinor,
-    itemCount: order.itemCount,
-    sources: order.sources,
-    isDoubtful: order.isDoubtful,
-  };
-}
+  ORDERS_PAGE,
+);

@@ -1,8 +1,8 @@
 import type { Calls, Composite } from '../../api/calls.js';
+import type { IncludedAggregate, OverviewRequest, PersonOverview } from '../../api/directory-calls.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Person } from '../../core/people.js';
-import type { IncludedAggregate, OverviewRequest, PersonOverview } from '../../core/person-overview.js';
 import type { Reading } from '../reading/reading.js';
 import type { Readings } from '../reading/readings.js';
 import { DEFINITIONS_ID, segmentDefinitions } from '../segments/aggregates.js';

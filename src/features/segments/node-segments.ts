@@ -1,4 +1,6 @@
+import type { RequestOf, ResponseOf } from '../../api/calls.js';
 import { withoutFoldDetails } from '../../api/masks.js';
+import type { Segment, SegmentMember } from '../../api/segment-calls.js';
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -6,20 +8,7 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
-import type {
-  ConditionRequest,
-  MembersPage,
-  MembersRequest,
-  PersonSegmentsRequest,
-  Segment,
-  SegmentExplanation,
-  SegmentMember,
-  SegmentName,
-  SegmentPreview,
-  SegmentProgress,
-  Segments,
-  Viewed,
-} from '../../core/segments.js';
+import type { SegmentProgress, Viewed } from '../../core/segments.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { ageText } from '../../lib/duration.js';
 import { shorten } from '../../lib/shorten.js';
@@ -47,17 +36,19 @@ export interface SegmentsParts extends ReconcileParts {
   progress(names: readonly string[], context: CallContext): Promise<SegmentProgress>;
 }
 
+type SegmentName = RequestOf<'listSegments'>;
+
 const RETRY_BUILDING_MS = 500;
 
-/** The calls about segments. Any node can answer them. */
-export class NodeSegments implements Segments {
+/** The calls about segments. Any node can answer them, and each can be repeated. An unknown segment is INVALID_ARGUMENT. */
+export class NodeSegments {
   private readonly parts: SegmentsParts;
 
   constructor(parts: SegmentsParts) {
     this.parts = parts;
   }
 
-  async defineSegment(request: SegmentName & ConditionRequest, caller: CallContext): Promise<Segment> {
+  async defineSegment(request: RequestOf<'defineSegment'>, caller: CallContext): Promise<Segment> {
     const { name, viewer } = request;
     const context = await this.contextOf(caller);
     const rule = parseRule(request.condition, this.parts.parts.model);
@@ -80,6 +71,7 @@ export class NodeSegments implements Segments {
     return { isChanged: await this.parts.definitions.change(request.name, undefined, check, context) };
   }
 
+  /** With an empty name, it lists all segments that the caller may use. */
   async listSegments(request: SegmentName, caller: CallContext): Promise<readonly Segment[]> {
     const segments = request.name === '' ? await this.usable(request) : [await this.named(request)];
     if (segments.length === 0) return [];
@@ -119,7 +111,11 @@ export class NodeSegments implements Segments {
     return await Promise.all(listed);
   }
 
-  async listSegmentMembers(request: MembersRequest, caller: CallContext): Promise<MembersPage> {
+  /** @throws UNAVAILABLE with `isBeingBuilt` while the list would be incomplete, unless the request names a customer */
+  async listSegmentMembers(
+    request: RequestOf<'listSegmentMembers'>,
+    caller: CallContext,
+  ): Promise<ResponseOf<'listSegmentMembers'>> {
     const { name, limit, pageToken } = request;
     const segment = await this.named(request);
     const rule = ruleOf(segment);
@@ -162,7 +158,10 @@ export class NodeSegments implements Segments {
     };
   }
 
-  getPersonSegments(request: PersonSegmentsRequest, caller: CallContext): Promise<readonly string[]> {
+  getPersonSegments(
+    request: RequestOf<'getPersonSegments'>,
+    caller: CallContext,
+  ): Promise<readonly string[]> {
     return this.parts.parts.readings.run(caller, async (reading) => {
       const { segments: all, readPerson } = await this.#readWithDefinitions(request.customerId, reading);
       // A failed segment must fail the call for a restricted caller too. Omitting it would say that the person is not in it.
@@ -184,9 +183,9 @@ export class NodeSegments implements Segments {
   }
 
   explainSegment(
-    request: SegmentName & PersonSegmentsRequest,
+    request: RequestOf<'explainSegment'>,
     caller: CallContext,
-  ): Promise<SegmentExplanation> {
+  ): Promise<ResponseOf<'explainSegment'>> {
     return this.parts.parts.readings.run(caller, async (reading) => {
       const { segments, readPerson } = await this.#readWithDefinitions(request.customerId, reading);
       const rule = ruleOf(await this.named(request, segments));
@@ -204,7 +203,10 @@ export class NodeSegments implements Segments {
     return { segments: await this.all(reading), readPerson: () => early ?? read() };
   }
 
-  async previewSegment(request: ConditionRequest, caller: CallContext): Promise<SegmentPreview> {
+  async previewSegment(
+    request: RequestOf<'previewSegment'>,
+    caller: CallContext,
+  ): Promise<ResponseOf<'previewSegment'>> {
     const context = await this.contextOf(caller);
     const rule = await this.checkedRule(request, context);
     const [counts, warnings] = await Promise.all([
@@ -231,7 +233,7 @@ export class NodeSegments implements Segments {
     if (catalog.featureLevel < level) await catalog.requireLevel(level, purpose);
   }
 
-  private async checkedRule(request: ConditionRequest, context: CallContext): Promise<Rule> {
+  private async checkedRule(request: RequestOf<'previewSegment'>, context: CallContext): Promise<Rule> {
     const rule = parseRule(request.condition, this.parts.parts.model);
     allow(request, rule);
     const [newForm] = await checkRule(rule, this.parts.parts.model, (aggregate) =>

@@ -1,10 +1,11 @@
 /** Customers are listed in the order of their hashes, so the first ones are a random sample. */
 
+import type { ResponseOf } from '../../api/calls.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../core/hash.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
-import { SAMPLED_CUSTOMERS_MAX, type SegmentPreview } from '../../core/segments.js';
+import { SAMPLED_CUSTOMERS_MAX } from '../../core/segments.js';
 import { batchesOf } from '../../lib/batches.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
 import type { Clock } from '../../ports/clock.js';
@@ -38,7 +39,7 @@ export async function preview(
   sources: FactSources,
   rule: Rule,
   context: CallContext,
-): Promise<SegmentPreview> {
+): Promise<ResponseOf<'previewSegment'>> {
   // A person counts under its first customer that has events, so its chance to be sampled is that of one customer.
   const counts = (customerId: string) =>
     sources.parts.readings.glance(context, async (reading) => {

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
+import type { IncludedAggregate } from '../../api/directory-calls.js';
 import { ALL } from '../../core/access/account.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { doubtfulCustomers, isContactKind } from '../../core/doubtful-customers.js';
@@ -8,7 +9,6 @@ import { LIMITS } from '../../core/limits.js';
 import { parsePath } from '../../core/model/path-text.js';
 import { checkCustomerId } from '../../core/names.js';
 import type { Person, PersonRequest } from '../../core/people.js';
-import type { IncludedAggregate } from '../../core/person-overview.js';
 import { personToRemove } from '../../core/person-to-remove.js';
 import { momentText } from '../../lib/moment.js';
 import { customerSearch } from './customer-search.js';

@@ -1,4 +1,5 @@
 import type { Calls } from '../../api/calls.js';
+import type * as api from '../../api/segment-calls.js';
 import { RingfoldError } from '../../core/errors.js';
 import type * as domain from '../../core/segments.js';
 import { type Operation, operation } from './operation.js';
@@ -135,7 +136,7 @@ export function segmentOperations(calls: Calls): Operation[] {
   ];
 }
 
-function conditionOf({ condition = null }: { condition?: unknown }): domain.ConditionRequest {
+function conditionOf({ condition = null }: { condition?: unknown }): { condition: string } {
   return { condition: JSON.stringify(condition) };
 }
 
@@ -148,7 +149,7 @@ export async function orNotFound<Answer>(answer: Promise<Answer>): Promise<Answe
   }
 }
 
-function segmentJson({ definedAtMs, asOfMs, ...segment }: domain.Segment): Segment {
+function segmentJson({ definedAtMs, asOfMs, ...segment }: api.Segment): Segment {
   return {
     ...segment,
     condition: JSON.parse(segment.condition),

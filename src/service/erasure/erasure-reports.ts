@@ -70,7 +70,7 @@ export class ErasureReports {
   private async marksOf(customerHashes: readonly number[], context: CallContext): Promise<ErasureMark[]> {
     const answers = await Promise.all(
       this.ownersOf(customerHashes).map((id) =>
-        this.ask(id, 'marks', { customerHashes, marks: [] }, context),
+        this.ask(id, 'marks', { customerHashes, marks: [], isOfAll: false }, context),
       ),
     );
     return answers.flatMap(({ copies }) => copies);

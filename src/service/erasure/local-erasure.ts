@@ -30,7 +30,7 @@ export class LocalErasure {
   }
 
   /** Checks this node's copies, and hurries any erasure that is still pending. */
-  async check({ customerHashes, marks, isOfAll = false }: ErasureQuestion): Promise<ErasureAnswer> {
+  async check({ customerHashes, marks, isOfAll }: ErasureQuestion): Promise<ErasureAnswer> {
     const { map } = this.partitions;
     if (map.isEmpty) return { copies: [], obstacle: 'it is still joining the cluster' };
     const hashes = new Set(customerHashes);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import type { Segment } from '../../../src/api/segment-calls.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { customerModel } from '../../../src/core/model/index.js';
-import type { Segment } from '../../../src/core/segments.js';
 import { membersOf } from '../../../src/features/directory/audience.js';
 import { Censuses } from '../../../src/features/directory/censuses.js';
 import { DIRECTORY_LIMITS } from '../../../src/features/directory/limits.js';

@@ -1,6 +1,9 @@
 /** Each kind of answer in a plain form, together with what the oracle answers to the same question. */
-import type { PersonOverview } from '../../../src/core/person-overview.js';
-import type { Reason, SegmentExplanation, SegmentMember } from '../../../src/core/segments.js';
+
+import type { ResponseOf } from '../../../src/api/calls.js';
+import type { PersonOverview } from '../../../src/api/directory-calls.js';
+import type { SegmentMember } from '../../../src/api/segment-calls.js';
+import type { Reason } from '../../../src/core/segments.js';
 import type { ActivityState } from '../../../src/core/shop/activity.js';
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { utf8Text } from '../../../src/lib/bytes.js';
@@ -101,7 +104,11 @@ export function segmentsAnswer(customerId: string, names: readonly string[]): An
   };
 }
 
-export function whyAnswer(name: SegmentName, customerId: string, explanation: SegmentExplanation): Answer {
+export function whyAnswer(
+  name: SegmentName,
+  customerId: string,
+  explanation: ResponseOf<'explainSegment'>,
+): Answer {
   const { personId, reason } = explanation;
   return {
     question: `why ${name} ${customerId}`,
