@@ -1,4 +1,5 @@
 import { RingfoldError } from '../core/errors.js';
+import { checkCustomerId } from '../core/names.js';
 import { parseMoment } from '../lib/moment.js';
 import { shorten } from '../lib/shorten.js';
 import { similarName } from '../lib/similar-name.js';
@@ -126,4 +127,11 @@ function textMs(text: string, what: string): number {
   } catch (thrown) {
     throw invalid(`${what} ${reasonOf(thrown)}, not ${shown(text)}`, thrown);
   }
+}
+
+/** @throws INVALID_ARGUMENT unless the argument is a valid customer id */
+export function checkedId(customerId: string): string {
+  checkText(customerId, 'the customer id');
+  checkCustomerId(customerId);
+  return customerId;
 }

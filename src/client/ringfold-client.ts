@@ -21,7 +21,7 @@ import { readHistories, restoreHistories } from './calls/histories.js';
 import { KeyedLock } from './calls/keyed-lock.js';
 import { checkHedging, getRequest, isLinearizable, readRequest } from './calls/lookup-request.js';
 import { PeopleClient } from './calls/people.js';
-import { CALL_OPTIONS, checkRequest, prepareCall } from './calls/prepared-call.js';
+import { CALL_OPTIONS, checkRequest } from './calls/prepared-call.js';
 import { StreamReading } from './calls/read-events.js';
 import { redact } from './calls/redact.js';
 import { callRemoval, removeRequest } from './calls/removal.js';
@@ -30,6 +30,7 @@ import { appendResult, lookup } from './calls/results.js';
 import { SegmentClient } from './calls/segments.js';
 import { ClientSession } from './calls/session.js';
 import { GrpcSubscription, subscribeRequest } from './calls/subscription.js';
+import { type UnaryCall, unaryCall } from './calls/unary-call.js';
 import { UPDATE_RETRIES_DEFAULT, update } from './calls/update.js';
 import { checkArray, checkedArguments, checkOptionNames, invalid, shown } from './check-arguments.js';
 import { ConsumerControl } from './consume/consumer-control.js';
@@ -61,7 +62,13 @@ import type { Order, Report, ReportResult } from './report-types.js';
 import { type CallBounds, callBounds } from './transport/call-bounds.js';
 import type { ClusterConnections } from './transport/cluster-connections.js';
 import { hedged } from './transport/hedge.js';
-import { type CheckedRequest, callAt, callOwner, exchangeWithOwner } from './transport/owner-calls.js';
+import {
+  type CheckedRequest,
+  callAt,
+  callNode,
+  callOwner,
+  exchangeWithOwner,
+} from './transport/owner-calls.js';
 import { withRetries } from './transport/retry.js';
 import type {
   AppendCheck,
@@ -125,6 +132,7 @@ const REMOVE_OPTIONS = [...CALL_OPTIONS, 'aggregate', 'expectedRevision'];
 export class RingfoldClient implements Client {
   protected readonly nodes: ClusterConnections;
   protected readonly deadlineMs: number;
+  readonly #call: UnaryCall;
   readonly values: CustomerValues;
   readonly consumers: ConsumerControl;
   readonly persons: Persons;
@@ -138,9 +146,10 @@ export class RingfoldClient implements Client {
   constructor(nodes: ClusterConnections, deadlineMs: number) {
     this.nodes = nodes;
     this.deadlineMs = deadlineMs;
+    this.#call = unaryCall(nodes, deadlineMs);
     this.values = new CustomerValues(nodes, deadlineMs);
     this.queries = new QueryClient(nodes, deadlineMs, (ids, options) => this.getMany(ids, options));
-    this.consumers = new ConsumerControl(nodes, deadlineMs);
+    this.consumers = new ConsumerControl(this.#call);
     this.people = new PeopleClient(nodes, deadlineMs, (customerId) => this.forget(customerId));
     this.persons = this.people;
     this.identifiers = this.people;
@@ -315,7 +324,7 @@ export class RingfoldClient implements Client {
     path: string | readonly (string | number)[],
     options: ExplainOptions = {},
   ): Promise<Explanation<Value>> {
-    return explain(this.nodes, this.deadlineMs, customerId, path, options);
+    return explain(this.#call, customerId, path, options);
   }
 
   subscribe(
@@ -358,25 +367,23 @@ export class RingfoldClient implements Client {
     const { restoreBackup } = CUSTOMER_STORE_SERVICE;
     const bounds = this.boundsOf(options, CALL_OPTIONS);
     const request = restoreBackup.requestSerialize(step);
-    return await withRetries(nodes, bounds, () => callAt(nodes, nodes.any(), restoreBackup, request, bounds));
+    return await callNode(nodes, restoreBackup, { request, bounds });
   }
 
   async remove(customerId: string, options: RemoveOptions = {}): Promise<RemoveResult> {
     const { nodes, deadlineMs } = this;
     const { remove } = CUSTOMER_STORE_SERVICE;
-    const { bounds, attempt } = prepareCall({
-      options,
-      known: REMOVE_OPTIONS,
-      deadlineMs,
-      request: () => remove.requestSerialize(removeRequest(customerId, options)),
-      send: (request, within) => callAt(nodes, nodes.routeTo(customerId).connection, remove, request, within),
-    });
+    const { request, bounds } = checkRequest(options, REMOVE_OPTIONS, deadlineMs, () =>
+      remove.requestSerialize(removeRequest(customerId, options)),
+    );
     await withRetries(nodes, bounds, () => nodes.checkConnection(customerId, bounds));
-    return callRemoval(nodes, bounds, attempt);
+    return callRemoval(nodes, bounds, () =>
+      callAt(nodes, nodes.routeTo(customerId).connection, remove, request, bounds),
+    );
   }
 
   redact(...given: Parameters<Client['redact']>): Promise<RedactResult> {
-    return redact(this.nodes, this.deadlineMs, given);
+    return redact(this.#call, given);
   }
 
   awaitErasure(customerIds: readonly string[], options: AwaitErasureOptions = {}): Promise<ErasureReceipt> {

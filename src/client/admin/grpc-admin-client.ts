@@ -24,7 +24,7 @@ import type {
   SplitPartitionOptions,
   UpgradeOptions,
 } from '../admin-types.js';
-import { CALL_OPTIONS, type PreparedCall, prepareCall } from '../calls/prepared-call.js';
+import { CALL_OPTIONS, checkRequest } from '../calls/prepared-call.js';
 import { checkedArguments, checkOptionNames, checkText, invalid, shown } from '../check-arguments.js';
 import { type CallBounds, callBounds } from '../transport/call-bounds.js';
 import type { Connection } from '../transport/connection.js';
@@ -226,15 +226,12 @@ export class GrpcAdminClient implements AdminClient {
     options: CallOptions,
     request: () => Request,
     known: readonly string[],
-  ): PreparedCall<Response> {
+  ): { bounds: CallBounds; attempt: () => Promise<Response> } {
     const { connection, deadlineMs } = this;
-    return prepareCall({
-      options,
-      known,
-      deadlineMs,
-      request: () => method.requestSerialize(request()),
-      send: (encoded, within) => connection.unary(method, encoded, within),
-    });
+    const { request: encoded, bounds } = checkRequest(options, known, deadlineMs, () =>
+      method.requestSerialize(request()),
+    );
+    return { bounds, attempt: () => connection.unary(method, encoded, bounds) };
   }
 
   private changeAccounts(

@@ -5,7 +5,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { deepFreeze } from '../../lib/deep-freeze.js';
 import { answer, FoundLookup } from '../calls/answer.js';
 import { getRequest } from '../calls/lookup-request.js';
-import { CALL_OPTIONS, prepareCall } from '../calls/prepared-call.js';
+import { CALL_OPTIONS, checkRequest } from '../calls/prepared-call.js';
 import { lookup } from '../calls/results.js';
 import { RingfoldClient } from '../ringfold-client.js';
 import type { CallBounds } from '../transport/call-bounds.js';
@@ -157,13 +157,10 @@ export class NearCachedClient extends RingfoldClient {
     options: GetOptions = {},
   ): Promise<Lookup<State>> {
     const { nodes, deadlineMs } = this;
-    const { bounds, attempt } = prepareCall({
-      options,
-      known: KEPT_OPTIONS,
-      deadlineMs,
-      request: () => CUSTOMER_STORE_SERVICE.get.requestSerialize(getRequest(customerId, options)),
-      send: (request, within) => this.askOwner(customerId, aggregate, request, within),
-    });
+    const { request, bounds } = checkRequest(options, KEPT_OPTIONS, deadlineMs, () =>
+      CUSTOMER_STORE_SERVICE.get.requestSerialize(getRequest(customerId, options)),
+    );
+    const attempt = () => this.askOwner(customerId, aggregate, request, bounds);
     return (await withRetries(nodes, bounds, attempt)) as Lookup<State>;
   }
 

@@ -13,8 +13,7 @@ import {
 } from '../check-arguments.js';
 import { callBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { callAt } from '../transport/owner-calls.js';
-import { withRetries } from '../transport/retry.js';
+import { callNode } from '../transport/owner-calls.js';
 import type { AwaitErasureOptions, ErasureReceipt } from '../types.js';
 
 /** Twice the default of `--erase-within-ms`. */
@@ -45,9 +44,7 @@ export async function awaitErasure(
     const waitMs = Math.ceil(Math.max(0, Math.min(CALL_WAIT_MS_MAX, endsAtMs - performance.now())));
     const request = method.requestSerialize({ customerHashes, waitMs });
     const bounds = checkedArguments(() => callBounds({ signal }, deadlineMs + waitMs + ROUND_MS));
-    const report = await withRetries(nodes, bounds, () =>
-      callAt(nodes, nodes.any(), method, request, bounds),
-    );
+    const report = await callNode(nodes, method, { request, bounds });
     if (!report.isComplete && performance.now() < endsAtMs) continue;
     return receiptFrom(report, (atMs) => new Date(atMs));
   }

@@ -4,7 +4,7 @@ import type { ReadableModel, ReadableModelRequest } from '../../core/readable-mo
 import type { RouteUpdate } from '../../core/routes.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { callAt } from '../transport/owner-calls.js';
+import { callNode } from '../transport/owner-calls.js';
 import { withRetries } from '../transport/retry.js';
 
 export function askClusterId(nodes: ClusterConnections, bounds: CallBounds): Promise<string> {
@@ -25,7 +25,7 @@ export function askReadableModel(
 ): Promise<ReadableModel> {
   const { getReadableModel } = CUSTOMER_STORE_SERVICE;
   const request = getReadableModel.requestSerialize(wanted);
-  return withRetries(nodes, bounds, () => callAt(nodes, nodes.any(), getReadableModel, request, bounds));
+  return callNode(nodes, getReadableModel, { request, bounds });
 }
 
 /** Routes carry these facts, and every account may watch them. */

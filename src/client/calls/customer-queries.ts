@@ -26,8 +26,7 @@ import type {
 import { type CallBounds, callBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import type { CalledMethod } from '../transport/connection.js';
-import { callAt } from '../transport/owner-calls.js';
-import { withRetries } from '../transport/retry.js';
+import { callNode } from '../transport/owner-calls.js';
 import { callShared } from '../transport/shared-calls.js';
 import type { CallOptions, Client } from '../types.js';
 import { parsedJson } from './json-bytes.js';
@@ -127,7 +126,7 @@ export class QueryClient {
     const within = { signal: bounds.signal, deadlineAtMs: this.deadlineOfPage(bounds) };
     // A separate call costs more than the search for one key.
     if (keys.equals !== undefined) return callShared(nodes, kind, { request, bounds: within });
-    return withRetries(nodes, within, () => callAt(nodes, nodes.any(), method, request, within));
+    return callNode(nodes, method, { request, bounds: within });
   }
 
   private optionsWithin(bounds: CallBounds): CallOptions {

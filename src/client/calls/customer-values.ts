@@ -23,7 +23,7 @@ import type {
 } from '../value-types.js';
 import { answer } from './answer.js';
 import { freshness } from './lookup-request.js';
-import { CALL_OPTIONS, checkRequest, prepareCall } from './prepared-call.js';
+import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
 import { isCallersRepeat } from './results.js';
 import { writeRequest } from './write-request.js';
 
@@ -150,26 +150,25 @@ export class CustomerValues implements Values {
   ): Promise<domain.GetValuesResult> {
     const { nodes, deadlineMs, session } = this;
     let wanted = options;
-    const { bounds, attempt } = prepareCall({
-      options,
-      deadlineMs,
-      known: session === undefined ? known : known.filter((name) => !FRESHNESS_OPTIONS.includes(name)),
-      request: () => {
-        checkText(customerId, 'the customer id');
-        checkCustomerId(customerId);
-        if (session !== undefined) wanted = session.freshness(customerId);
-        const { namesOnly = false } = options;
-        checkOneOf(namesOnly, [true, false], 'namesOnly');
-        const request = { customerId, names: names(), namesOnly, ...freshness(wanted) };
-        return CUSTOMER_STORE_SERVICE.getValues.requestSerialize(request);
-      },
-      send: (request, within) => {
-        const isLinearizable = freshness(wanted).consistency === 'linearizable';
-        const route = isLinearizable ? nodes.routeTo(customerId) : nodes.routeToReplica(customerId);
-        return exchangeWithOwner(nodes, customerId, 'getValues', request, within, route);
-      },
+    const allowed = session === undefined ? known : known.filter((name) => !FRESHNESS_OPTIONS.includes(name));
+    const { request, bounds } = checkRequest(options, allowed, deadlineMs, () => {
+      checkText(customerId, 'the customer id');
+      checkCustomerId(customerId);
+      if (session !== undefined) wanted = session.freshness(customerId);
+      const { namesOnly = false } = options;
+      checkOneOf(namesOnly, [true, false], 'namesOnly');
+      return CUSTOMER_STORE_SERVICE.getValues.requestSerialize({
+        customerId,
+        names: names(),
+        namesOnly,
+        ...freshness(wanted),
+      });
     });
-    const result = await withRetries(nodes, bounds, attempt);
+    const result = await withRetries(nodes, bounds, () => {
+      const isLinearizable = freshness(wanted).consistency === 'linearizable';
+      const route = isLinearizable ? nodes.routeTo(customerId) : nodes.routeToReplica(customerId);
+      return exchangeWithOwner(nodes, customerId, 'getValues', request, bounds, route);
+    });
     session?.record(result.sessionToken);
     return result;
   }

@@ -3,36 +3,29 @@ import type { ExplainRequest } from '../../core/customer-store.js';
 import { parsePath } from '../../core/model/path-text.js';
 import { checkCustomerId } from '../../core/names.js';
 import { checkArray, checkText, invalid, revisionNumber, shown } from '../check-arguments.js';
-import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { callAt } from '../transport/owner-calls.js';
-import { withRetries } from '../transport/retry.js';
 import type { ExplainOptions, Explanation } from '../types.js';
 import { answer } from './answer.js';
 import { aggregateType } from './append-request.js';
 import { parsedJson } from './json-bytes.js';
-import { CALL_OPTIONS, prepareCall } from './prepared-call.js';
+import { CALL_OPTIONS } from './prepared-call.js';
 import { recordedEvent } from './results.js';
+import type { UnaryCall } from './unary-call.js';
 
 const EXPLAIN_OPTIONS = [...CALL_OPTIONS, 'aggregate', 'atRevision'];
 
 /** Implements `Client.explain`. */
 export async function explain<Value>(
-  nodes: ClusterConnections,
-  deadlineMs: number,
+  call: UnaryCall,
   customerId: string,
   path: string | readonly (string | number)[],
   options: ExplainOptions,
 ): Promise<Explanation<Value>> {
-  const method = CUSTOMER_STORE_SERVICE.explain;
-  const { bounds, attempt } = prepareCall({
+  const { value, events, revision } = await call(
+    CUSTOMER_STORE_SERVICE.explain,
     options,
-    known: EXPLAIN_OPTIONS,
-    deadlineMs,
-    request: () => method.requestSerialize(explainRequest(customerId, path, options)),
-    send: (request, within) =>
-      callAt(nodes, nodes.routeTo(customerId).connection, method, request, within, customerId),
-  });
-  const { value, events, revision } = await withRetries(nodes, bounds, attempt);
+    () => explainRequest(customerId, path, options),
+    { known: EXPLAIN_OPTIONS, routingKey: customerId, followsOwner: true },
+  );
   return answer({
     value: value.length === 0 ? undefined : (parsedJson(value, 'a value') as Value),
     events: events.map(recordedEvent),

@@ -6,6 +6,7 @@ import type * as domain from '../../core/people.js';
 import {
   checkArray,
   checkedArguments,
+  checkedId,
   checkOptionNames,
   checkText,
   invalid,
@@ -45,6 +46,7 @@ import { includedParts, requestedParts } from './person-includes.js';
 import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
 import { callRemoval } from './removal.js';
 import { recordedEvent } from './results.js';
+import { type UnaryCall, unaryCall } from './unary-call.js';
 
 const CALLS = CUSTOMER_STORE_SERVICE;
 const IDENTIFY_OPTIONS = [
@@ -69,12 +71,14 @@ const READ_OPTIONS = [...PERSON_OPTIONS, 'direction', 'limit', 'asStored'];
 export class PeopleClient implements Persons, IdentifierControl {
   private readonly nodes: ClusterConnections;
   private readonly deadlineMs: number;
+  readonly #call: UnaryCall;
   private readonly onRemoval: (customerId: string) => void;
 
   /** @param onRemoval is called for each customer that a removal may have removed */
   constructor(nodes: ClusterConnections, deadlineMs: number, onRemoval: (customerId: string) => void) {
     this.nodes = nodes;
     this.deadlineMs = deadlineMs;
+    this.#call = unaryCall(nodes, deadlineMs);
     this.onRemoval = onRemoval;
   }
 
@@ -114,19 +118,21 @@ export class PeopleClient implements Persons, IdentifierControl {
   }
 
   async link(customerId: string, otherId: string, options: LinkOptions = {}): Promise<Linked> {
-    const { isChanged, personId, sharedOrders, warnings } = await this.ask(
+    const { isChanged, personId, sharedOrders, warnings } = await this.#call(
       CALLS.link,
-      customerId,
       options,
-      LINK_OPTIONS,
       () => linkRequest(customerId, otherId, options),
+      { known: LINK_OPTIONS, routingKey: customerId },
     );
     return { changed: isChanged, personId, sharedOrders, ...(warnings.length > 0 && { warnings }) };
   }
 
   async unlink(customerId: string, otherId: string, options: LinkOptions = {}): Promise<Unlinked> {
-    const { isChanged, remainingPath } = await this.ask(CALLS.unlink, customerId, options, LINK_OPTIONS, () =>
-      linkRequest(customerId, otherId, options),
+    const { isChanged, remainingPath } = await this.#call(
+      CALLS.unlink,
+      options,
+      () => linkRequest(customerId, otherId, options),
+      { known: LINK_OPTIONS, routingKey: customerId },
     );
     return { changed: isChanged, remainingPath };
   }
@@ -169,8 +175,11 @@ export class PeopleClient implements Persons, IdentifierControl {
     path: string | readonly (string | number)[],
     options: PersonOptions = {},
   ) {
-    const { value, events } = await this.ask(CALLS.explainPerson, customerId, options, PERSON_OPTIONS, () =>
-      explainRequest(customerId, path, options),
+    const { value, events } = await this.#call(
+      CALLS.explainPerson,
+      options,
+      () => explainRequest(customerId, path, options),
+      { known: PERSON_OPTIONS, routingKey: customerId },
     );
     return {
       value: value.length === 0 ? undefined : (parsedJson(value, 'a value') as Value),
@@ -180,7 +189,7 @@ export class PeopleClient implements Persons, IdentifierControl {
 
   async accessReport(customerId: string, options: CallOptions = {}): Promise<AccessReport | undefined> {
     const request = () => ({ customerId: checkedId(customerId) });
-    const report = await this.ask(CALLS.getAccessReport, customerId, options, CALL_OPTIONS, request);
+    const report = await this.#call(CALLS.getAccessReport, options, request, { routingKey: customerId });
     return report.html === '' ? undefined : report;
   }
 
@@ -237,23 +246,8 @@ export class PeopleClient implements Persons, IdentifierControl {
   ) {
     const request = () => ({ action, identifier: oneIdentifier(identifier) });
     return (
-      (await this.ask(CALLS.changeIdentifier, '', options, CALL_OPTIONS, request)).releasedFrom || undefined
-    );
-  }
-
-  private async ask<Request, Response>(
-    method: Method<Request, Request, Response>,
-    routingKey: string,
-    options: CallOptions,
-    known: readonly string[],
-    requestOf: () => Request,
-  ): Promise<Response> {
-    const { nodes } = this;
-    const { request, bounds } = checkRequest(options, known, this.deadlineMs, () =>
-      method.requestSerialize(requestOf()),
-    );
-    return await withRetries(nodes, bounds, () =>
-      callAt(nodes, nodes.routeTo(routingKey).connection, method, request, bounds),
+      (await this.#call(CALLS.changeIdentifier, options, request, { routingKey: '' })).releasedFrom ||
+      undefined
     );
   }
 
@@ -287,12 +281,6 @@ export class PeopleClient implements Persons, IdentifierControl {
       }
     }
   }
-}
-
-function checkedId(customerId: string): string {
-  checkText(customerId, 'the customer id');
-  checkCustomerId(customerId);
-  return customerId;
 }
 
 function linkRequest(

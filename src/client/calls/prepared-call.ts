@@ -1,42 +1,19 @@
 import { checkRequestSize } from '../../codec/wire/checks.js';
 import { argumentError, checkOptionNames } from '../check-arguments.js';
-import { type CallBounds, callBounds } from '../transport/call-bounds.js';
+import { callBounds } from '../transport/call-bounds.js';
 import type { CheckedRequest } from '../transport/owner-calls.js';
 import type { CallOptions } from '../types.js';
 
 /** The options that every call takes. */
 export const CALL_OPTIONS: readonly string[] = ['signal', 'deadlineMs'];
 
-/** A call that has passed every check that is possible before sending. */
-export interface PreparedCall<Response> {
-  bounds: CallBounds;
-  attempt: () => Promise<Response>;
-}
-
-export interface CallToPrepare<Response> {
-  options: CallOptions;
-  /** Names of the options that the call takes. */
-  known: readonly string[];
-  /** The default for a call that sets no deadline. */
-  deadlineMs: number;
-  /** Returns the encoded request. */
-  request: () => Buffer;
-  send: (request: Buffer, bounds: CallBounds) => Promise<Response>;
-}
-
-/** @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
-export function prepareCall<Response>({
-  options,
-  known,
-  deadlineMs,
-  request,
-  send,
-}: CallToPrepare<Response>): PreparedCall<Response> {
-  const checked = checkRequest(options, known, deadlineMs, request);
-  return { bounds: checked.bounds, attempt: () => send(checked.request, checked.bounds) };
-}
-
-/** The checks of `prepareCall`, for a call that `callOwner` sends. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
+/**
+ * Runs every check that is possible before sending.
+ * @param known the names of the options that the call takes
+ * @param deadlineMs the default for a call that sets no deadline
+ * @param encode checks the caller's arguments, and returns the encoded request
+ * @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE
+ */
 export function checkRequest(
   options: CallOptions,
   known: readonly string[],

@@ -3,37 +3,29 @@ import { pathText } from '../../core/model/path-text.js';
 import { eventPath, NOT_REDACTED } from '../../core/redaction.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { revisionNumber } from '../check-arguments.js';
-import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { callAt } from '../transport/owner-calls.js';
-import { withRetries } from '../transport/retry.js';
 import type { Client, RedactOptions, RedactResult } from '../types.js';
 import { explainRequest } from './explain.js';
 import { jsonBytes } from './json-bytes.js';
-import { CALL_OPTIONS, prepareCall } from './prepared-call.js';
+import { CALL_OPTIONS } from './prepared-call.js';
+import type { UnaryCall } from './unary-call.js';
 
 const REDACT_OPTIONS = [...CALL_OPTIONS, 'aggregate', 'with'];
 
 /** Implements `Client.redact`. A repeat changes nothing, so it retries like a read. */
 export async function redact(
-  nodes: ClusterConnections,
-  deadlineMs: number,
+  call: UnaryCall,
   [customerId, revision, path, options = {}]: Parameters<Client['redact']>,
 ): Promise<RedactResult> {
-  const method = CUSTOMER_STORE_SERVICE.redact;
   const placeOf = ({ aggregate }: RedactOptions) => explainRequest(customerId, path, { aggregate });
-  const { bounds, attempt } = prepareCall({
-    options,
-    known: REDACT_OPTIONS,
-    deadlineMs,
-    request: () =>
-      method.requestSerialize({
-        ...placeOf(options),
-        revision: revisionNumber(revision, 'the revision'),
-        replacement: options.with === undefined ? NO_BYTES : jsonBytes(options.with, 'the replacement'),
-      }),
-    send: (request, within) =>
-      callAt(nodes, nodes.routeTo(customerId).connection, method, request, within, customerId),
+  const request = () => ({
+    ...placeOf(options),
+    revision: revisionNumber(revision, 'the revision'),
+    replacement: options.with === undefined ? NO_BYTES : jsonBytes(options.with, 'the replacement'),
   });
-  const result = await withRetries(nodes, bounds, attempt);
+  const result = await call(CUSTOMER_STORE_SERVICE.redact, options, request, {
+    known: REDACT_OPTIONS,
+    routingKey: customerId,
+    followsOwner: true,
+  });
   return { path: pathText(eventPath(placeOf(options).path)), ...result, notCovered: [...NOT_REDACTED] };
 }

@@ -5,12 +5,12 @@ import { checkedArguments, invalid, shown } from '../check-arguments.js';
 import type { Identifiers } from '../people-types.js';
 import type { Order, Report, ReportCalls, ReportResult } from '../report-types.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { callAt, callOwner } from '../transport/owner-calls.js';
-import { withRetries } from '../transport/retry.js';
+import { callOwner } from '../transport/owner-calls.js';
 import type { CallOptions } from '../types.js';
 import { whoOf } from './people.js';
 import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
 import { publicOrder } from './public-order.js';
+import { type UnaryCall, unaryCall } from './unary-call.js';
 
 const CALLS = CUSTOMER_STORE_SERVICE;
 /** The depth of `order.items[0].price.amountMinor`. */
@@ -20,12 +20,14 @@ const FIELD_DEPTH_MAX = 5;
 export class ReportClient implements ReportCalls {
   readonly #nodes: ClusterConnections;
   readonly #deadlineMs: number;
+  readonly #call: UnaryCall;
   readonly #onChange: (customerId: string) => void;
 
   /** @param onChange is called for each customer that a report is known to concern */
   constructor(nodes: ClusterConnections, deadlineMs: number, onChange: (customerId: string) => void) {
     this.#nodes = nodes;
     this.#deadlineMs = deadlineMs;
+    this.#call = unaryCall(nodes, deadlineMs);
     this.#onChange = onChange;
   }
 
@@ -48,18 +50,13 @@ export class ReportClient implements ReportCalls {
   }
 
   async orders(given: string | Identifiers, options: CallOptions = {}): Promise<Order[]> {
-    const nodes = this.#nodes;
     const who = checkedArguments(() => whoOf(given));
     const name = typeof who === 'string' ? who : who.value;
     const orders: Order[] = [];
     let pageToken = '';
     do {
-      const { request, bounds } = checkRequest(options, CALL_OPTIONS, this.#deadlineMs, () =>
-        CALLS.listOrders.requestSerialize({ who, limit: LIMITS.pageItemsMax, pageToken }),
-      );
-      const page = await withRetries(nodes, bounds, () =>
-        callAt(nodes, nodes.routeTo(name).connection, CALLS.listOrders, request, bounds),
-      );
+      const request = () => ({ who, limit: LIMITS.pageItemsMax, pageToken });
+      const page = await this.#call(CALLS.listOrders, options, request, { routingKey: name });
       if (page.isPartial) throw notRetained(page.personId);
       orders.push(...page.orders.map(publicOrder));
       pageToken = page.nextPageToken;

@@ -1,12 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CUSTOMER_STORE_SERVICE as CALLS } from '../../api/customer-store-service.js';
 import type * as api from '../../api/segment-calls.js';
-import type { Method } from '../../codec/method.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { checkCustomerId } from '../../core/names.js';
 import type * as domain from '../../core/segments.js';
-import { checkText, invalid } from '../check-arguments.js';
+import { checkedId, checkText, invalid } from '../check-arguments.js';
 import type {
   Segment,
   SegmentControl,
@@ -16,12 +14,11 @@ import type {
   SegmentReason,
 } from '../segment-types.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { callAt } from '../transport/owner-calls.js';
-import { withRetries } from '../transport/retry.js';
 import { callShared } from '../transport/shared-calls.js';
 import type { CallOptions } from '../types.js';
 import { askFeatureLevel } from './cluster-facts.js';
 import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
+import { type UnaryCall, unaryCall } from './unary-call.js';
 
 /** A member is checked when its page is fetched, so pages are small. */
 const PAGE_MEMBERS = 250;
@@ -31,40 +28,42 @@ const BUILD_POLL_MS = 250;
 export class SegmentClient implements SegmentControl {
   private readonly nodes: ClusterConnections;
   private readonly deadlineMs: number;
+  readonly #call: UnaryCall;
   #hasMemberLookups = false;
 
   constructor(nodes: ClusterConnections, deadlineMs: number) {
     this.nodes = nodes;
     this.deadlineMs = deadlineMs;
+    this.#call = unaryCall(nodes, deadlineMs);
   }
 
   async define(name: string, condition: domain.Condition, options: CallOptions = {}): Promise<Segment> {
     const request = () => ({ name: checkedName(name), condition: conditionText(condition) });
-    return publicSegment(await this.ask(CALLS.defineSegment, request, options));
+    return publicSegment(await this.#call(CALLS.defineSegment, options, request));
   }
 
   async get(name: string, options: CallOptions = {}): Promise<Segment> {
-    const [segment] = await this.ask(CALLS.listSegments, () => ({ name: checkedName(name) }), options);
+    const [segment] = await this.#call(CALLS.listSegments, options, () => ({ name: checkedName(name) }));
     return publicSegment(segment!);
   }
 
   async list(options: CallOptions = {}): Promise<Segment[]> {
-    return (await this.ask(CALLS.listSegments, () => ({ name: '' }), options)).map(publicSegment);
+    return (await this.#call(CALLS.listSegments, options, () => ({ name: '' }))).map(publicSegment);
   }
 
   async delete(name: string, options: CallOptions = {}): Promise<boolean> {
-    return (await this.ask(CALLS.deleteSegment, () => ({ name: checkedName(name) }), options)).isChanged;
+    return (await this.#call(CALLS.deleteSegment, options, () => ({ name: checkedName(name) }))).isChanged;
   }
 
   async *members(name: string, options: CallOptions = {}): AsyncIterable<SegmentMember> {
     while ((await this.get(name, options)).status === 'building') await sleep(BUILD_POLL_MS);
     let pageToken = '';
     do {
-      const page = await this.ask(
-        CALLS.listSegmentMembers,
-        () => ({ name, limit: PAGE_MEMBERS, pageToken }),
-        options,
-      );
+      const page = await this.#call(CALLS.listSegmentMembers, options, () => ({
+        name,
+        limit: PAGE_MEMBERS,
+        pageToken,
+      }));
       yield* page.members.map(publicMember);
       pageToken = page.nextPageToken;
     } while (pageToken !== '');
@@ -99,12 +98,14 @@ export class SegmentClient implements SegmentControl {
     options: CallOptions = {},
   ): Promise<SegmentExplanation | undefined> {
     const request = () => ({ name: checkedName(name), customerId: checkedId(customerId) });
-    const { personId, reason } = await this.ask(CALLS.explainSegment, request, options, customerId);
+    const { personId, reason } = await this.#call(CALLS.explainSegment, options, request, {
+      routingKey: customerId,
+    });
     return reason && { segment: name, personId, isMember: reason.holds, reason: publicReason(reason) };
   }
 
   preview(condition: domain.Condition, options: CallOptions = {}): Promise<SegmentPreview> {
-    return this.ask(CALLS.previewSegment, () => ({ condition: conditionText(condition) }), options);
+    return this.#call(CALLS.previewSegment, options, () => ({ condition: conditionText(condition) }));
   }
 
   async of(customerId: string, options: CallOptions = {}): Promise<readonly string[]> {
@@ -113,32 +114,12 @@ export class SegmentClient implements SegmentControl {
     );
     return await callShared(this.nodes, 'getPersonSegments', checked, customerId);
   }
-
-  private async ask<Request, Response>(
-    method: Method<Request, Request, Response>,
-    requestOf: () => NoInfer<Request>,
-    options: CallOptions,
-    customerId?: string,
-  ): Promise<Response> {
-    const { nodes } = this;
-    const { request, bounds } = checkRequest(options, CALL_OPTIONS, this.deadlineMs, () =>
-      method.requestSerialize(requestOf()),
-    );
-    const connection = () => (customerId === undefined ? nodes.any() : nodes.routeTo(customerId).connection);
-    return await withRetries(nodes, bounds, () => callAt(nodes, connection(), method, request, bounds));
-  }
 }
 
 function checkedName(name: string): string {
   checkText(name, "the segment's name");
   if (name === '') throw invalid("the segment's name is empty");
   return name;
-}
-
-function checkedId(customerId: string): string {
-  checkText(customerId, 'the customer id');
-  checkCustomerId(customerId);
-  return customerId;
 }
 
 /** JSON would drop an undefined operand, and the condition would then match more than was meant. */

@@ -1,18 +1,16 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
-import type { ChangeConsumerRequest, ConsumerView, ListConsumersRequest } from '../../core/consumers.js';
-import { checkConsumerName, checkCustomerId } from '../../core/names.js';
+import type { ChangeConsumerRequest } from '../../core/consumers.js';
+import { checkConsumerName } from '../../core/names.js';
 import { answer } from '../calls/answer.js';
-import { CALL_OPTIONS, prepareCall } from '../calls/prepared-call.js';
-import { checkText } from '../check-arguments.js';
+import { CALL_OPTIONS } from '../calls/prepared-call.js';
+import type { UnaryCall } from '../calls/unary-call.js';
+import { checkedId, checkText } from '../check-arguments.js';
 import type {
   ChangeConsumerOptions,
   ConsumerInventory,
   ConsumerStatus,
   Consumers,
 } from '../consume-types.js';
-import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { callAt } from '../transport/owner-calls.js';
-import { withRetries } from '../transport/retry.js';
 import type { CallOptions } from '../types.js';
 
 const CHANGE_OPTIONS = [...CALL_OPTIONS, 'customerId'];
@@ -21,16 +19,16 @@ const EVENTS_MAX = 100;
 
 /** Asks any node, which asks the others. */
 export class ConsumerControl implements Consumers {
-  private readonly nodes: ClusterConnections;
-  private readonly deadlineMs: number;
+  readonly #call: UnaryCall;
 
-  constructor(nodes: ClusterConnections, deadlineMs: number) {
-    this.nodes = nodes;
-    this.deadlineMs = deadlineMs;
+  constructor(call: UnaryCall) {
+    this.#call = call;
   }
 
   async list(options: CallOptions = {}): Promise<ConsumerStatus[]> {
-    const views = await this.views(options, () => ({ consumer: undefined, limit: EVENTS_MAX }));
+    const views = await this.#call(CUSTOMER_STORE_SERVICE.listConsumers, options, () => ({
+      limit: EVENTS_MAX,
+    }));
     return views.map((view) =>
       answer({
         name: view.name,
@@ -64,7 +62,7 @@ export class ConsumerControl implements Consumers {
   }
 
   async inventory(name: string, options: CallOptions = {}): Promise<ConsumerInventory | undefined> {
-    const [view] = await this.views(options, () => ({
+    const [view] = await this.#call(CUSTOMER_STORE_SERVICE.listConsumers, options, () => ({
       consumer: checkedName(name),
       limit: 1,
       withInventory: true,
@@ -76,45 +74,18 @@ export class ConsumerControl implements Consumers {
     await this.change(name, 'forget', options);
   }
 
-  private async views(
-    options: CallOptions,
-    asked: () => Omit<ListConsumersRequest, 'nodeId'>,
-  ): Promise<readonly ConsumerView[]> {
-    const { nodes, deadlineMs } = this;
-    const { listConsumers } = CUSTOMER_STORE_SERVICE;
-    const { bounds, attempt } = prepareCall({
-      options,
-      known: CALL_OPTIONS,
-      deadlineMs,
-      request: () => listConsumers.requestSerialize({ nodeId: undefined, ...asked() }),
-      send: (request, within) => callAt(nodes, nodes.any(), listConsumers, request, within),
-    });
-    return await withRetries(nodes, bounds, attempt);
-  }
-
   private async change(
     consumer: string,
     action: ChangeConsumerRequest['action'],
     options: ChangeConsumerOptions,
   ): Promise<number> {
-    const { nodes, deadlineMs } = this;
-    const { changeConsumer } = CUSTOMER_STORE_SERVICE;
-    const { bounds, attempt } = prepareCall({
-      options,
-      known: action === 'forget' ? CALL_OPTIONS : CHANGE_OPTIONS,
-      deadlineMs,
-      request: () => {
-        checkedName(consumer);
-        const { customerId } = options;
-        if (customerId !== undefined) {
-          checkText(customerId, 'the customer id');
-          checkCustomerId(customerId);
-        }
-        return changeConsumer.requestSerialize({ nodeId: undefined, consumer, action, customerId });
-      },
-      send: (request, within) => callAt(nodes, nodes.any(), changeConsumer, request, within),
+    const request = () => ({
+      consumer: checkedName(consumer),
+      action,
+      customerId: options.customerId === undefined ? undefined : checkedId(options.customerId),
     });
-    return await withRetries(nodes, bounds, attempt);
+    const known = action === 'forget' ? CALL_OPTIONS : CHANGE_OPTIONS;
+    return await this.#call(CUSTOMER_STORE_SERVICE.changeConsumer, options, request, { known });
   }
 }
 

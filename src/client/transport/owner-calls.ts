@@ -5,7 +5,7 @@ import type { CallBounds } from './call-bounds.js';
 import type { ClusterConnections, Route } from './cluster-connections.js';
 import type { CalledMethod, Connection } from './connection.js';
 import type { ExchangeRequest } from './exchange-stream.js';
-import { retryAfter } from './retry.js';
+import { retryAfter, withRetries } from './retry.js';
 
 /** A request that has passed every check that is possible before sending. */
 export interface CheckedRequest {
@@ -114,6 +114,27 @@ function askNamedOwner<Kind extends ExchangeKind>(
       nodes.recordFailure(next.connection, failure);
       throw failure;
     });
+}
+
+/** Chooses the node for a call. */
+export interface Destination {
+  /** The call goes to the owner of this customer id, or of any other text's hash. Default: any node. */
+  readonly routingKey?: string;
+  /** Repeats an unanswered call as soon as another node becomes the owner. */
+  readonly followsOwner?: boolean;
+}
+
+/** Calls a node outside the multiplexed stream, with retries. @throws RingfoldError */
+export function callNode<Response>(
+  nodes: ClusterConnections,
+  method: CalledMethod<Response>,
+  { request, bounds }: CheckedRequest,
+  { routingKey, followsOwner }: Destination = {},
+): Promise<Response> {
+  return withRetries(nodes, bounds, () => {
+    const connection = routingKey === undefined ? nodes.any() : nodes.routeTo(routingKey).connection;
+    return callAt(nodes, connection, method, request, bounds, followsOwner ? routingKey : undefined);
+  });
 }
 
 /**
