@@ -80,7 +80,7 @@ async function checkTarget(options: RowRestoreOptions, restoreId: string): Promi
     return await client.restoreBackup({ kind: 'check', restoreId, cutVersions }, callOptions);
   } catch (thrown) {
     const error = RingfoldError.from(thrown);
-    if (error.code !== 'INVALID_CONFIGURATION' || !error.message.includes('older version')) throw error;
+    if (error.details.grpcStatus !== 'UNIMPLEMENTED') throw error;
     const remedy = 'This backup needs nodes of this version: update them, then run `ringfold upgrade`';
     throw new RingfoldError(error.code, `${error.message}. ${remedy}`, {
       cause: error,
