@@ -4,6 +4,7 @@ import type { Caller } from '../core/access/caller.js';
 import type { GateState } from '../core/access/gate.js';
 import type { CallContext, CustomerStore } from '../core/customer-store.js';
 import type { Model } from '../core/model/model.js';
+import { assert } from '../lib/assert.js';
 import type { Reply } from '../lib/reply.js';
 
 /** How a call answers. Ports budget their memory by it. */
@@ -100,9 +101,23 @@ export type Filter<Request, Result> = (
 /** Throws PERMISSION_DENIED unless the caller may make the request. */
 export type Right<Request> = (caller: Caller, request: Request, model: Model) => void;
 
+/** A feature level that a call needs. */
+export interface Need<Request> {
+  readonly level: number;
+  /** Completes the refusal "this cluster cannot … yet". */
+  readonly to: string;
+  /** Default: every request needs the level. */
+  readonly when?: (request: Request) => boolean;
+}
+
 interface Rules<Request, Response, Result> {
   /** With `any_node`, the handler runs where the call arrives, and asks other nodes itself if it needs them. */
   readonly route: OwnerRoute<Request> | 'any_node';
+  /**
+   * The first need that the cluster does not meet refuses the call, after the check of its right and before it is routed.
+   * A stream cannot have needs. Code that is also reached without a dispatcher, as `RunningNode.admin` is, checks for itself.
+   */
+  readonly needs?: readonly Need<Request>[];
   /** Its request is a `FoldedRequest`, and it has a `mask`. A node whose model cannot answer passes it to another node. */
   readonly isFolded?: boolean;
   /** Checked while the cluster has accounts. With `any_caller`, valid credentials are enough, and no rule of access applies. */
@@ -182,6 +197,7 @@ export function table<Definitions extends Record<string, { kind: CallKind; right
   const rows = rowsOf(definitions).map(([name, definition]) => {
     const methodName = name[0]!.toUpperCase() + name.slice(1);
     const isStream = STREAM_KINDS.includes(definition.kind);
+    assert(!isStream || definition.needs === undefined, 'only calls with a single answer have needs');
     const path = `/${serviceName}/${methodName}`;
     return [name, { ...definition, ...method(path, definition.codec, isStream), methodName }];
   });

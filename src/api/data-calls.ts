@@ -17,6 +17,7 @@ import { ALL } from '../core/access/account.js';
 import { CUSTOMER } from '../core/access/caller.js';
 import type { SearchContext } from '../core/access/gate.js';
 import type { CallContext, Consistency } from '../core/customer-store.js';
+import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { LIMITS } from '../core/limits.js';
 import { readableModel } from '../core/readable-model.js';
 import type { RedactRequest, RedactResult } from '../core/redaction.js';
@@ -225,10 +226,11 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'command',
     codec: restoreBackupCodec,
     route: 'any_node',
+    needs: [{ level: FEATURE_LEVELS.rowBackups, to: 'restore a backup of this format' }],
     right: (caller) => caller.needOperate(),
     rightToSend: (caller) => caller.needOperate(),
-    // The restored accounts lock out the command that runs the restore. A step of a finished restore only reports
-    // that it is finished.
+    // After a restore installs the backup's accounts, the command's token is invalid. Admit its retries: a step of a
+    // finished restore stores no data.
     isExempt: ({ restoreId }, { restore }) => restore?.restoreId === restoreId,
   }),
 

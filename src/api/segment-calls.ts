@@ -5,6 +5,7 @@ import { ABSENT_IF_EMPTY, callCodec, each, onlyField, plain, type ValueOf, v1 } 
 import { checkedCustomerId } from '../codec/wire/checks.js';
 import { MEMBERS_PAGE, MEMBERS_REQUEST, SEGMENT, SEGMENT_EXPLANATION } from '../codec/wire/segments.js';
 import { type Caller, CUSTOMER } from '../core/access/caller.js';
+import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import type { Viewed } from '../core/segments.js';
 import { call } from './call.js';
 
@@ -25,8 +26,12 @@ const READING = {
   narrow: <Request extends Viewed>(viewer: Caller, request: Request): Request => ({ ...request, viewer }),
 } as const;
 
+/** The other calls find no segments below this level. */
+const NEEDS = [{ level: FEATURE_LEVELS.segments, to: 'keep segments' }];
+
 const CHANGING = {
   ...READING,
+  needs: NEEDS,
   right(caller: Caller) {
     caller.need('read', CUSTOMER);
     caller.needToChange('segments');
@@ -91,6 +96,7 @@ export const SEGMENT_CALLS = {
       plain(v1.PreviewSegmentResponse, { warnings: ABSENT_IF_EMPTY }),
     ),
     ...READING,
+    needs: NEEDS,
     // The condition may have personal data, so it stays out of the log.
     logAs: () => ['previewSegment', {}],
   }),

@@ -12,6 +12,7 @@ import { CALLS, type CallName, type Calls, type Composite } from '../api/calls.j
 import type { Gate } from '../core/access/gate.js';
 import type { Model } from '../core/model/model.js';
 import { ReturnedReply, relay } from '../lib/reply.js';
+import type { Catalog } from '../ports/engine.js';
 import type { ReadLog } from '../ports/read-log.js';
 import type { CallMeters } from './call-meters.js';
 import type { Fallback, Router } from './routing/router.js';
@@ -32,10 +33,14 @@ export interface AccessControl {
   readonly readLog: ReadLog | undefined;
 }
 
+type Levels = Pick<Catalog, 'featureLevel' | 'requireLevel'>;
+
 /** The steps before a handler, in their order. An undefined step is skipped. */
 export interface Steps {
   readonly access: AccessControl | undefined;
   readonly meters: CallMeters | undefined;
+  /** Knows the cluster's feature level, for the `needs` of calls. */
+  readonly catalog: Levels | undefined;
   readonly router: Router | undefined;
   readonly fallback?: Fallback;
 }
@@ -51,11 +56,12 @@ export class Dispatcher {
   /** The same chains, for ports that take many calls at once. */
   readonly submit: SubmitsOf<typeof CALLS>;
 
-  constructor(handlers: Handlers, { access, meters, router, fallback }: Steps) {
+  constructor(handlers: Handlers, { access, meters, catalog, router, fallback }: Steps) {
     const submits = forEachCall(SINGLE_ANSWERS, (name, call) => {
       const local = this.#localSubmitOf(handlers[name] as Handler | Submitter | Composite);
       const routed = router?.route(call, local, fallback) ?? local;
-      return meters?.meter(call, routed) ?? routed;
+      const supported = withNeeds(call, catalog, routed);
+      return meters?.meter(call, supported) ?? supported;
     });
     const unchecked = forEachCall(ROWS, (name, call) => {
       if (!call.responseStream) return handlerOf(submits[name]);
@@ -110,6 +116,21 @@ export function routedHandler<Request, Response>(
   router: Router,
 ): Handler<Request, Response | Promise<Response>> {
   return handlerOf(router.route(call as AnyCall, submitOf(local as Handler))) as Handler<Request, Response>;
+}
+
+/** Refuses a call whose feature level the cluster lacks. On an upgraded cluster, it adds no promise. */
+function withNeeds({ needs }: AnyCall, catalog: Levels | undefined, next: Submit): Submit {
+  if (needs === undefined || catalog === undefined) return next;
+  const run = handlerOf(next);
+  const confirmAndRun = submitOf(async (request, context) => {
+    // This node may only have missed the upgrade, so the catalog asks the cluster before it refuses.
+    for (const { level, to, when } of needs)
+      if (when?.(request) ?? true) await catalog.requireLevel(level, to);
+    return await run(request, context);
+  });
+  const levelMax = Math.max(...needs.map(({ level }) => level));
+  return (request, context, reply) =>
+    (catalog.featureLevel >= levelMax ? next : confirmAndRun)(request, context, reply);
 }
 
 function handlerOf(submit: Submit): Handler {

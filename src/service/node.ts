@@ -361,6 +361,7 @@ export class RingfoldNode {
     const unrouted = new Dispatcher(ownHandlers, {
       access: undefined,
       meters: undefined,
+      catalog,
       router: undefined,
     });
     this.slowRequests = new SlowRequests(clock, parts.logger, settings.slowMs ?? Number.POSITIVE_INFINITY);
@@ -368,6 +369,7 @@ export class RingfoldNode {
     this.ownCalls = new Dispatcher(ownHandlers, {
       access: undefined,
       meters: undefined,
+      catalog,
       router: this.router,
       fallback: this.fallback,
     }).calls;
@@ -386,8 +388,13 @@ export class RingfoldNode {
   }
 
   /** Returns an entrance to all of the node's calls, with the given checks and metrics. */
-  dispatcher(steps: Omit<Steps, 'router' | 'fallback'>): Dispatcher {
-    return new Dispatcher(this.handlers, { ...steps, router: this.router, fallback: this.fallback });
+  dispatcher(steps: Pick<Steps, 'access' | 'meters'>): Dispatcher {
+    return new Dispatcher(this.handlers, {
+      ...steps,
+      catalog: this.engine.catalog,
+      router: this.router,
+      fallback: this.fallback,
+    });
   }
 
   // ---- state

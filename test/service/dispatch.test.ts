@@ -131,3 +131,28 @@ describe('a submitted call', () => {
     expect(answersTo(submit, ALL_RIGHTS)).toEqual([{ error }]);
   });
 });
+
+describe('a call that needs a feature level', () => {
+  it.each<[CallName, object, number, string]>([
+    ['defineSegment', {}, 7, 'keep segments'],
+    ['deleteSegment', {}, 7, 'keep segments'],
+    ['previewSegment', {}, 7, 'keep segments'],
+    ['restoreBackup', {}, 7, 'restore a backup of this format'],
+    ['changeAccess', { rights: NO_RIGHTS, people: [] }, 6, 'keep accounts'],
+    ['changeAccess', { people: [{}] }, 8, 'let people sign in'],
+    ['changeAccess', { rights: { ...NO_RIGHTS, links: true } }, 8, 'keep rights for parts of --append'],
+  ])('reaches its handler only from that level on: %s (%#)', async (name, request, needed, purpose) => {
+    const handler = vi.fn(async () => 'done');
+    const callAt = async (featureLevel: number, agreedLevel = featureLevel) => {
+      const requireLevel = async (level: number, to: string) => {
+        if (agreedLevel < level) throw new Error(to);
+      };
+      const { calls } = dispatcherOf({ [name]: handler }, { catalog: { featureLevel, requireLevel } });
+      return await calls[name](request as never, anyCall);
+    };
+    await expect(callAt(needed - 1)).rejects.toThrow(purpose);
+    expect(handler).not.toHaveBeenCalled();
+    expect(await callAt(needed)).toBe('done');
+    expect(await callAt(needed - 1, needed)).toBe('done');
+  });
+});

@@ -22,7 +22,7 @@ export function dispatcherOf(service: object, steps: Partial<Steps> = {}): Dispa
           throw new RingfoldError('INVALID_ARGUMENT', `this test has no handler for ${name}`);
         },
   ]);
-  const none = { access: undefined, meters: undefined, router: undefined };
+  const none = { access: undefined, meters: undefined, catalog: undefined, router: undefined };
   return new Dispatcher(Object.fromEntries(handlers) as Handlers, { ...none, ...steps });
 }
 

@@ -50,7 +50,7 @@ export class NodeSegments {
 
   async defineSegment(request: RequestOf<'defineSegment'>, caller: CallContext): Promise<Segment> {
     const { name, viewer } = request;
-    const context = await this.contextOf(caller);
+    const context = new InnerContext(caller);
     const rule = parseRule(request.condition, this.parts.parts.model);
     const condition = JSON.stringify(JSON.parse(request.condition));
     const earlier = (await this.all()).find((segment) => segment.name === name);
@@ -66,7 +66,7 @@ export class NodeSegments {
   }
 
   async deleteSegment(request: SegmentName, caller: CallContext): Promise<{ isChanged: boolean }> {
-    const context = await this.contextOf(caller);
+    const context = new InnerContext(caller);
     const check = (segment: Definition) => allow(request, ruleForRights(request, segment));
     return { isChanged: await this.parts.definitions.change(request.name, undefined, check, context) };
   }
@@ -207,7 +207,7 @@ export class NodeSegments {
     request: RequestOf<'previewSegment'>,
     caller: CallContext,
   ): Promise<ResponseOf<'previewSegment'>> {
-    const context = await this.contextOf(caller);
+    const context = new InnerContext(caller);
     const rule = await this.checkedRule(request, context);
     const [counts, warnings] = await Promise.all([
       preview(this.parts, rule, context),
@@ -223,23 +223,14 @@ export class NodeSegments {
     return warnings.length === 0 ? {} : { warnings };
   }
 
-  private async contextOf(caller: CallContext): Promise<CallContext> {
-    await this.requireLevel(FEATURE_LEVELS.segments, 'keep segments');
-    return new InnerContext(caller);
-  }
-
-  private async requireLevel(level: number, purpose: string): Promise<void> {
-    const { catalog } = this.parts;
-    if (catalog.featureLevel < level) await catalog.requireLevel(level, purpose);
-  }
-
   private async checkedRule(request: RequestOf<'previewSegment'>, context: CallContext): Promise<Rule> {
     const rule = parseRule(request.condition, this.parts.parts.model);
     allow(request, rule);
     const [newForm] = await checkRule(rule, this.parts.parts.model, (aggregate) =>
       sampledStates(this.parts, aggregate, context),
     );
-    if (newForm !== undefined) await this.requireLevel(FEATURE_LEVELS.meanings, newForm);
+    if (newForm !== undefined && this.parts.catalog.featureLevel < FEATURE_LEVELS.meanings)
+      await this.parts.catalog.requireLevel(FEATURE_LEVELS.meanings, newForm);
     // The node may have learnt of an upgrade only now.
     return parseRule(request.condition, this.parts.parts.model, this.parts.catalog.featureLevel);
   }

@@ -1,8 +1,6 @@
 import type { AccessAdmin, AccessChange } from '../../core/access/access-admin.js';
 import { type Account, ALL } from '../../core/access/account.js';
-import { hasNarrowRights } from '../../core/access/narrow-rights.js';
 import type { CallContext } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
@@ -33,11 +31,7 @@ export class NodeAccounts implements AccessAdmin {
   async changeAccess(change: AccessChange, { principal: by }: CallContext): Promise<readonly Account[]> {
     const { gate, catalog, clock, logger } = this.options;
     const people = 'people' in change ? change.people?.map(({ kind, name }) => `${kind} ${name}`) : undefined;
-    if (people?.length) await catalog.requireLevel(FEATURE_LEVELS.signIn, 'let people sign in');
-    await catalog.requireLevel(FEATURE_LEVELS.accounts, 'keep accounts');
     const rights = 'rights' in change ? change.rights : undefined;
-    if (rights !== undefined && hasNarrowRights(rights))
-      await catalog.requireLevel(FEATURE_LEVELS.narrowRights, 'keep rights for parts of --append');
     if (change.kind === 'grant') checkRightsKnown(change.rights, this.options.model);
     const index = await catalog.propose({
       kind: 'change_access',

@@ -61,7 +61,6 @@ export class NodeRestores implements BackupRestores {
     checkStep(step);
     if (engine.ownership.map.isEmpty) throw nodeIsJoining();
     if (this.isFinished(step.restoreId)) return await this.open(step.restoreId, context);
-    await engine.catalog.requireLevel(FEATURE_LEVELS.rowBackups, 'restore a backup of this format');
     switch (step.kind) {
       case 'check':
         return await this.check(step, context);

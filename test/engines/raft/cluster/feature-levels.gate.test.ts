@@ -24,7 +24,7 @@ const everything = { keys: {}, limit: 10, pageToken: '', isDescending: false };
 const CALLS: Record<string, (member: MemoryNode) => Promise<unknown>> = {
   'a value': ({ node }) => node.store.write(aWrite('ada', [{ name: 'cart', value: 1 }]), anyCall),
   'a search': ({ node }) => node.queries.find({ ...everything, index: 'email' }, anyCall),
-  'a change of accounts': ({ node }) => node.accounts.changeAccess({ kind: 'turn_off' }, anyCall),
+  'a change of accounts': ({ node }) => node.store.changeAccess({ kind: 'turn_off' }, anyCall),
   'a split': ({ node }) => node.admin.splitPartition({ partition: 0, atHash: 1000 }),
 };
 
