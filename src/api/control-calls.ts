@@ -1,5 +1,7 @@
+import { ABSENT_IF_EMPTY, callCodec, checked, plain, v1 } from '../codec/plain.js';
 import { changeAccessCodec, listAccountsCodec } from '../codec/wire/access.js';
 import {
+  checkPartition,
   drainCodec,
   movePartitionCodec,
   splitPartitionCodec,
@@ -15,13 +17,22 @@ import {
 } from '../codec/wire/cluster-views.js';
 import { describeNodeCodec } from '../codec/wire/node-view.js';
 import { recordBackupCodec } from '../codec/wire/recorded-backup.js';
-import { snapshotCodec } from '../codec/wire/snapshot.js';
 import { hasNarrowRights } from '../core/access/narrow-rights.js';
+import type { SnapshotPiece, SnapshotRequest } from '../core/cluster-admin.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { call, FOR_OPERATORS, type LoggedRead, table } from './call.js';
 import { WRITE_KEY_CALLS } from './write-key-calls.js';
 
 export const CLUSTER_ADMIN_SERVICE_NAME = 'ringfold.v1.ClusterAdmin';
+
+const snapshotCodec = callCodec<SnapshotRequest, SnapshotPiece>(
+  plain(v1.SnapshotRequest, {
+    partition: checked(checkPartition),
+    removalsOnly: ABSENT_IF_EMPTY,
+    withSuppressions: ABSENT_IF_EMPTY,
+  }),
+  plain(v1.SnapshotResponse, { hasSuppressions: ABSENT_IF_EMPTY }),
+);
 
 /** The calls of proto/ringfold/v1/cluster_admin.proto. call.ts explains the fields. */
 export const CONTROL_CALLS = table(CLUSTER_ADMIN_SERVICE_NAME, {

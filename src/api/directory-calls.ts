@@ -4,12 +4,26 @@
  */
 
 import type { ValueOf } from '../codec/plain.js';
+import { callCodec, optional, orEmpty, plain, required, v1 } from '../codec/plain.js';
+import { aggregateTypeOrDefault } from '../codec/wire/checks.js';
 import { listPersonsCodec, searchCodec } from '../codec/wire/directory.js';
-import { getPersonOverviewCodec } from '../codec/wire/person-overview.js';
+import { getPersonCodec } from '../codec/wire/people.js';
+import { ORDERS_PAGE } from '../codec/wire/reports.js';
 import { CUSTOMER } from '../core/access/caller.js';
 import type { ListPersonsRequest, PersonPage } from '../core/directory.js';
 import { ACTIVITY } from '../core/model/check-event.js';
 import { call, type Filter } from './call.js';
+
+const getPersonOverviewCodec = callCodec(
+  plain(v1.GetPersonOverviewRequest, {
+    person: orEmpty(getPersonCodec.request),
+    aggregateTypes: (types): readonly string[] => types.map(aggregateTypeOrDefault),
+  }),
+  plain(v1.GetPersonOverviewResponse, {
+    person: required(getPersonCodec.response, 'the node sent an overview without its person'),
+    orders: optional(ORDERS_PAGE),
+  }),
+);
 
 export type OverviewRequest = ValueOf<typeof getPersonOverviewCodec.request>;
 /** A part is empty if it was not requested, or if there is no such person. */

@@ -1,9 +1,26 @@
 /** The rows of the table for write keys, and for what has arrived with them. */
 
-import { callCodec, EMPTY, each, onlyField, plain, v1 } from '../codec/plain.js';
-import { NEW_WRITE_KEY, REJECTED_MESSAGE, WRITE_KEY } from '../codec/wire/write-keys.js';
-import type { NewWriteKey, WriteKey } from '../core/write-keys.js';
+import { ABSENT_IF_EMPTY, callCodec, EMPTY, each, onlyField, optional, plain, v1 } from '../codec/plain.js';
+import type { Deliveries, NewWriteKey, RejectionReason, WriteKey } from '../core/write-keys.js';
 import { call, FOR_OPERATORS } from './call.js';
+
+const WEBHOOK = optional(plain(v1.WebhookSettings, { shop: ABSENT_IF_EMPTY, mapping: ABSENT_IF_EMPTY }));
+
+const DELIVERIES = plain(v1.WebhookDeliveries, {
+  counts: {
+    toWire: (counts: Deliveries['counts']) =>
+      Object.entries(counts).map(([result, count]) => ({ result, count })),
+    fromWire: (counts) => Object.fromEntries(counts.map(({ result, count }) => [result, count])),
+  },
+});
+
+const NEW_WRITE_KEY = plain(v1.CreateWriteKeyRequest, { webhook: WEBHOOK });
+
+const WRITE_KEY = plain(v1.WriteKey, { webhook: WEBHOOK, deliveries: optional(DELIVERIES) });
+
+const REJECTED_MESSAGE = plain(v1.ListRejectedMessagesResponse.Message, {
+  reason: (reason) => reason as RejectionReason,
+});
 
 export const WRITE_KEY_CALLS = {
   createWriteKey: call({

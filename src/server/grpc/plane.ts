@@ -1,5 +1,6 @@
 import {
   Server,
+  ServerCredentials,
   type ServerOptions,
   type ServiceDefinition,
   type UntypedServiceImplementation,
@@ -9,6 +10,7 @@ import { type Gate, OPEN_GATE } from '../../core/access/gate.js';
 import { RingfoldError } from '../../core/errors.js';
 import { formatHostPort } from '../../lib/host-port.js';
 import type { TlsSource } from '../../lib/tls-watcher.js';
+import { renewedFrom } from '../../lib/tls-watcher.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { CallEnvironment } from '../call-environment.js';
@@ -16,7 +18,6 @@ import { OpenCalls } from '../call-environment.js';
 import { addressToBind } from '../listen.js';
 import { MemoryBudget } from '../memory-budget.js';
 import { OpenPort } from '../open-port.js';
-import { serverCredentials } from '../server-tls.js';
 import { checkLargeSender } from './call-context.js';
 import { GRPC_MESSAGE_BYTES_MAX, meterCalls } from './call-meter.js';
 import { renewConnections } from './connection-renewal.js';
@@ -175,3 +176,15 @@ const GRPC_SERVER_OPTIONS: ServerOptions = {
   // Bookkeeping for a debug service that is not offered.
   'grpc.enable_channelz': 0,
 };
+
+/** Without `tls` there is no encryption. */
+function serverCredentials(tls: TlsSource | undefined): ServerCredentials {
+  if (tls === undefined) return ServerCredentials.createInsecure();
+  const { certificate, privateKey, certificateAuthorities } = tls.current;
+  const credentials = ServerCredentials.createSsl(
+    certificateAuthorities ?? null,
+    [{ cert_chain: certificate, private_key: privateKey }],
+    certificateAuthorities !== undefined,
+  );
+  return renewedFrom(tls, credentials);
+}
