@@ -30,7 +30,7 @@ function needToDismiss(caller: Caller): void {
   if (!caller.rights.operate) caller.need('remove', ALL);
 }
 
-/** A search by an identifier tells whether somebody has it, as a search in an index does. */
+/** A search by an identifier reveals whether somebody has it, as a search in an index does. */
 export function needToSearch(caller: Caller, kind: string): void {
   if (!caller.seesAllOf(CUSTOMER)) caller.need('indexes', kind);
 }

@@ -1,3 +1,9 @@
+/**
+ * The Node.js client. A method checks its arguments before it sends anything, encodes them with a row of the table of
+ * calls, and converts the answer to a public type. `calls/` has these steps for each subject, and `transport/` chooses
+ * nodes and retries. A call is repeated only if that is safe: an append keeps its append id in every attempt. The
+ * client is also published as a package of its own, so it imports no native code and none of the node's services.
+ */
 import { CUSTOMER_STORE_SERVICE } from '../api/customer-store-service.js';
 import type { RestoreAnswer, RestoreStep } from '../core/backup-restore.js';
 import type { GetResult } from '../core/customer-store.js';

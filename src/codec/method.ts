@@ -1,3 +1,9 @@
+/**
+ * This folder converts between bytes and the code's own types, and is the only one that imports generated code. `wire/`
+ * has the messages of calls, most of them built with plain.ts. The other files have the formats of rows, log entries,
+ * tokens and traffic between nodes. Stored formats are written by hand, and must read what any release has written. Any
+ * program can send a request, so its decoder checks it, and `method` turns a failure into an error for that caller.
+ */
 import { RingfoldError } from '../core/errors.js';
 import { LIMITS } from '../core/limits.js';
 import { asBuffer } from '../lib/bytes.js';

@@ -1,3 +1,9 @@
+/**
+ * The services of a node, on any engine. A call from a port passes a dispatcher (dispatch.ts), which checks its right,
+ * meters it and routes it to its handler (handlers.ts). The services behind the handlers rely on that check. Work
+ * within one partition belongs in src/partition, and work across partitions or nodes belongs here. Time and chance come
+ * only from ports, so the simulator can run this code.
+ */
 import { setMaxListeners } from 'node:events';
 import type { Calls } from '../api/calls.js';
 import { PEER_CALLS } from '../api/peer-calls.js';

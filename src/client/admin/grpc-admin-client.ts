@@ -1,3 +1,8 @@
+/**
+ * The client of the control plane. Any node answers these calls, so it talks to one address and keeps no routes. It
+ * retries a call with a single answer until the deadline, and reconnects a watch. A stream of stored data is retried
+ * only before its first item, because it cannot be resumed.
+ */
 import { CONTROL_CALLS } from '../../api/control-calls.js';
 import type { Method } from '../../codec/method.js';
 import type { AccessChange } from '../../core/access/access-admin.js';

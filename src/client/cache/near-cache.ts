@@ -1,3 +1,8 @@
+/**
+ * The near cache answers lookups from the client's memory. A node watches each cached state, and reports its change on
+ * the stream that delivered it. Silence proves nothing, so the client also asks for confirmations, and serves a state
+ * only while it is known to be fresh within `maxStalenessMs`. The states of a stream are dropped when that stream ends.
+ */
 import { encodeConfirmRequest } from '../../codec/exchange-frame.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Confirmation } from '../../core/state-watch.js';
@@ -29,7 +34,7 @@ export interface NearCacheSettings extends NearCacheBounds {
 }
 
 /** A state that is cached, or has been requested for the cache. */
-export class KeptState {
+export class CachedState {
   readonly number: number;
   readonly customerId: string;
   readonly aggregate: string;
@@ -62,7 +67,7 @@ export class KeptState {
 
 /** The states that came from one copy of a partition. */
 interface KeptEpoch {
-  readonly states: Set<KeptState>;
+  readonly states: Set<CachedState>;
   /** When the latest successful confirmation was requested. */
   confirmedAtMs: number;
 }
@@ -70,7 +75,7 @@ interface KeptEpoch {
 /** The states that came over one connection's stream. */
 interface KeptStream {
   readonly connection: Connection;
-  readonly states: Set<KeptState>;
+  readonly states: Set<CachedState>;
   readonly epochs: Map<number, KeptEpoch>;
   confirmDueAtMs: number;
   isConfirming: boolean;
@@ -84,10 +89,10 @@ interface KeptStream {
 export class NearCache implements StateCache {
   private readonly options: Required<NearCacheSettings>;
   private readonly confirmIntervalMs: number;
-  private readonly byAggregate = new Map<string, Map<string, KeptState>>();
-  private readonly byNumber = new Map<number, KeptState>();
+  private readonly byAggregate = new Map<string, Map<string, CachedState>>();
+  private readonly byNumber = new Map<number, CachedState>();
   private readonly streams = new Map<Connection, KeptStream>();
-  private readonly byAge = new AgeOrder<KeptState>();
+  private readonly byAge = new AgeOrder<CachedState>();
   private lastNumber = 0;
   private sizeBytes = 0;
   private hits = 0;
@@ -130,7 +135,7 @@ export class NearCache implements StateCache {
   }
 
   /** Reserves an entry before a state is requested. Returns undefined if a request is already in flight. */
-  begin(connection: Connection, aggregate: string, customerId: string): KeptState | undefined {
+  begin(connection: Connection, aggregate: string, customerId: string): CachedState | undefined {
     const earlier = this.byAggregate.get(aggregate)?.get(customerId);
     if (earlier !== undefined) {
       if (earlier.found === undefined) return undefined;
@@ -138,7 +143,7 @@ export class NearCache implements StateCache {
     }
     this.makeRoom(this.options.statesMax - 1, this.options.sizeBytesMax - STATE_OVERHEAD_BYTES);
     const nowMs = this.options.nowMs();
-    const kept = new KeptState(
+    const kept = new CachedState(
       this.newNumber(),
       customerId,
       aggregate,
@@ -146,7 +151,7 @@ export class NearCache implements StateCache {
       nowMs,
     );
     this.byNumber.set(kept.number, kept);
-    const ofAggregate = this.byAggregate.get(aggregate) ?? new Map<string, KeptState>();
+    const ofAggregate = this.byAggregate.get(aggregate) ?? new Map<string, CachedState>();
     this.byAggregate.set(aggregate, ofAggregate);
     ofAggregate.set(customerId, kept);
     kept.stream.states.add(kept);
@@ -160,7 +165,7 @@ export class NearCache implements StateCache {
    * @param epoch 0 if the node does not watch the state
    * @param stateSizeBytes the size of the state's JSON
    */
-  keep(kept: KeptState, epoch: number, found: Lookup<unknown>, stateSizeBytes: number): void {
+  keep(kept: CachedState, epoch: number, found: Lookup<unknown>, stateSizeBytes: number): void {
     if (kept.isOver) {
       this.recordSeen(kept.aggregate, kept.customerId, found);
       return;
@@ -179,7 +184,7 @@ export class NearCache implements StateCache {
     this.makeRoom(this.options.statesMax, this.options.sizeBytesMax);
   }
 
-  drop(kept: KeptState): void {
+  drop(kept: CachedState): void {
     if (kept.isOver) return;
     kept.isOver = true;
     this.byNumber.delete(kept.number);

@@ -34,7 +34,7 @@ import type { NearCache } from './near-cache.js';
 /** After this many hits, lookups wait for the next turn of the event loop. A run of hits would otherwise starve it. */
 const HITS_PER_TURN_MAX = 1_024;
 const DEFAULT_AGGREGATE = aggregateTypeOrDefault('');
-const KEPT_OPTIONS = [...CALL_OPTIONS, 'aggregate'];
+const CACHEABLE_OPTIONS = [...CALL_OPTIONS, 'aggregate'];
 
 /** A client that answers lookups from a near cache while the cached states are fresh enough. */
 export class NearCachedClient extends RingfoldClient {
@@ -157,7 +157,7 @@ export class NearCachedClient extends RingfoldClient {
     options: GetOptions = {},
   ): Promise<Lookup<State>> {
     const { nodes, deadlineMs } = this;
-    const { request, bounds } = checkRequest(options, KEPT_OPTIONS, deadlineMs, () =>
+    const { request, bounds } = checkRequest(options, CACHEABLE_OPTIONS, deadlineMs, () =>
       CUSTOMER_STORE_SERVICE.get.requestSerialize(getRequest(customerId, options)),
     );
     const attempt = () => this.askOwner(customerId, aggregate, request, bounds);
@@ -223,7 +223,7 @@ function aggregateOfPlainLookup(options: GetOptions): string | undefined {
   try {
     if (typeof options !== 'object' || options === null) return undefined;
     for (const name of Object.keys(options)) {
-      if (!KEPT_OPTIONS.includes(name)) return undefined;
+      if (!CACHEABLE_OPTIONS.includes(name)) return undefined;
     }
     const { aggregate, signal, deadlineMs } = options;
     if (signal !== undefined && signal.aborted !== false) return undefined;

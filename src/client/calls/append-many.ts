@@ -8,7 +8,7 @@ import { checkedArguments, checkOptionNames } from '../check-arguments.js';
 import { type BatchItem, batchesOf, isTransientFailure, sendBatch } from '../transport/batches.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { placesByOwner } from '../transport/places-by-owner.js';
+import { groupByOwner } from '../transport/places-by-owner.js';
 import type { AppendItem, AppendOutcome } from '../types.js';
 import { appendRequest } from './append-request.js';
 import { appendResult } from './results.js';
@@ -55,7 +55,7 @@ export async function appendMany(
   const sendLane = async (lane: readonly number[]) => {
     for (const batch of batchesOf(encodedItems(items, lane, fail))) await sendBatch(call, batch);
   };
-  const places = placesByOwner(nodes, Array.from(items, customerIdOf));
+  const places = groupByOwner(nodes, Array.from(items, customerIdOf));
   await Promise.all(places.flatMap((owned) => lanesOf(items, owned)).map(sendLane));
   return outcomes;
 }

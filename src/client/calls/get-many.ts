@@ -7,7 +7,7 @@ import { checkedArguments } from '../check-arguments.js';
 import { type BatchItem, batchesOf, sendBatch, transientItems } from '../transport/batches.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { placesByOwner } from '../transport/places-by-owner.js';
+import { groupByOwner } from '../transport/places-by-owner.js';
 import type { GetOptions, LookupOutcome } from '../types.js';
 import { getRequest } from './lookup-request.js';
 import { lookup } from './results.js';
@@ -53,7 +53,7 @@ export async function getMany<State>(
   };
   // An id that is not a string fails later, so any node will do.
   const texts = Array.from(customerIds, (id: unknown) => (typeof id === 'string' ? id : ''));
-  await Promise.all(placesByOwner(nodes, texts).map(lookUp));
+  await Promise.all(groupByOwner(nodes, texts).map(lookUp));
   return outcomes;
 }
 

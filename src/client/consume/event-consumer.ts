@@ -1,3 +1,8 @@
+/**
+ * The client's half of a consumer. It polls each node for deliveries (event-source.ts), runs the handlers
+ * (handler-pool.ts), and returns their results. The nodes keep the positions, states and timers, and decide the order,
+ * so a process has nothing to save. If a result does not reach its node, the event is delivered again.
+ */
 import {
   type ConsumerSettings,
   type ConsumerStart,

@@ -1,3 +1,8 @@
+/**
+ * The transport takes encoded requests to nodes. It follows the cluster's routes, and sends frequent calls over one
+ * multiplexed stream for each node. Routes only save a hop: a node that does not own a customer forwards the call or
+ * refuses it, so an outdated route never gives a wrong answer. All attempts of a call share its deadline (retry.ts).
+ */
 import { CLUSTER_HEADER } from '../../api/customer-store-service.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { RoutePartition } from '../../core/routes.js';

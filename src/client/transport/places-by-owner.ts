@@ -6,7 +6,7 @@ import type { Connection } from './connection.js';
  * Groups the indexes of a list of customers by the node to ask, keeping their order. Customers of one partition are in
  * one group, so the order within a customer is preserved.
  */
-export function placesByOwner(nodes: ClusterConnections, customerIds: Iterable<string>): number[][] {
+export function groupByOwner(nodes: ClusterConnections, customerIds: Iterable<string>): number[][] {
   const byOwner = new Map<Connection, number[]>();
   const byPartition = new Map<RoutePartition | undefined, number[]>();
   let at = 0;

@@ -94,7 +94,7 @@ class CallMeter implements Meter {
   private prefix = 0;
   private prefixBytes = 0;
   private missingBytes = 0;
-  /** What is recorded for the message that is arriving. */
+  /** The memory that is charged for the message that is arriving. */
   private arrivingBytes = 0;
   /** The same for the messages that wait for the handler. */
   private readonly arrivedBytes: number[] = [];
@@ -162,7 +162,7 @@ class CallMeter implements Meter {
     if (sizeBytes > SMALL_BYTES) checkCaller(path, this.call);
     if (this.method.requestStream && path.startsWith('/grpc.reflection.'))
       sizeBytes += REFLECTION_ANSWER_BYTES;
-    // A refusal would end all calls of a stream, so a stream gets the wider share of small messages.
+    // Refusing one message would end every call on this stream, so judge it by the larger budget for small messages.
     this.addArriving(sizeBytes + CHUNK_OVERHEAD_BYTES, this.method.requestStream ? SMALL_BYTES : sizeBytes);
   }
 

@@ -1,4 +1,9 @@
-/** The two gRPC servers of a node. Each binds its half of the table of calls to the dispatcher. */
+/**
+ * The two gRPC servers of a node. Each binds its half of the table of calls to the dispatcher, so a new call needs no
+ * code here. The data plane and the control plane never share a listener. Requests and unread answers count against the
+ * node's memory budget (../memory-budget.ts). A batch or the multiplexed stream only carries calls, and each of those
+ * is authorized by itself.
+ */
 import { type Metadata, type ServiceError, type sendUnaryData, status } from '@grpc/grpc-js';
 import { type AnyCall, type Handler, rowsOf } from '../../api/call.js';
 import { CLUSTER_ADMIN_SERVICE_NAME, CONTROL_CALLS } from '../../api/control-calls.js';

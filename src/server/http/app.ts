@@ -1,3 +1,8 @@
+/**
+ * The HTTP API. Each operation (operation.ts) declares its path and schemas once, and both the routes and the OpenAPI
+ * document are made from that. An operation converts JSON and calls the dispatcher, so rights, masks and the read log
+ * apply as they do over gRPC. A body is read only after its sender has been admitted.
+ */
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import type { CallContext } from '../../core/customer-store.js';

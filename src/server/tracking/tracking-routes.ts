@@ -1,4 +1,9 @@
-/** Segment's HTTP API and vendors' webhooks. docs/reference/tracking.md and docs/reference/webhooks.md describe the routes. */
+/**
+ * Segment's HTTP API and vendors' webhooks. docs/reference/tracking.md and docs/reference/webhooks.md describe the
+ * routes. This port faces the internet. It knows write keys and signatures, but no accounts or cookies, and its errors
+ * reveal neither nodes nor stored data. Tracking libraries retry only after 429 and 5xx, so the status decides whether
+ * a message is sent again.
+ */
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { WEBHOOKS_PATH } from '../../core/write-keys.js';
 import { MESSAGE_TYPES } from '../../features/tracking/message.js';

@@ -1,3 +1,9 @@
+/**
+ * Access control. The accounts are part of the cluster's record, so each node identifies callers without asking
+ * another. A cluster without accounts admits everybody, but a node that does not know the record yet admits nobody. The
+ * gate never goes back to an older record. It says who a caller is, and the table of calls says which right a call
+ * needs.
+ */
 import { type Account, isExpired } from '../../core/access/account.js';
 import { Caller } from '../../core/access/caller.js';
 import { ANONYMOUS, type Credentials, type Gate } from '../../core/access/gate.js';

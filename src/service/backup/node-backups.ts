@@ -1,3 +1,8 @@
+/**
+ * The nodes' side of a backup. The node that gets the call fixes one moment in three rounds: the owners hold back the
+ * writes of consumers, open a snapshot of each partition, and release those writes. Each part can then be read once. An
+ * owner ends a moment that it no longer hears about (local-moments.ts), because an open snapshot keeps deleted rows.
+ */
 import { CONTROL_CALLS } from '../../api/control-calls.js';
 import {
   type BackupStep,

@@ -1,3 +1,9 @@
+/**
+ * The node's half of the consumers. Each process takes events from every node, and a node serves the partitions that it
+ * leads. A group (consumer-group.ts) shares their deliveries among the processes, and reassigns those of a silent one.
+ * Groups exist only in memory. Positions, states and failures are stored in the partitions, where a new leader finds
+ * them.
+ */
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { ConsumerProgress } from '../../core/cluster-admin.js';
 import { areAlike, covers, joinFilters } from '../../core/consumer-filter.js';

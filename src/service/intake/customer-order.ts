@@ -4,7 +4,7 @@ import { latin1Text } from '../../lib/bytes.js';
 /** A request's place in the queue of its customer. */
 export interface Turn {
   /** Resolves when an earlier request with the same append id is answered. */
-  readonly twinAnswered: Promise<void> | undefined;
+  readonly duplicateAnswered: Promise<void> | undefined;
   /** Resolves when all earlier requests are answered. Like `propose`, it fails if one of them has to be sent again. */
   alone(): Promise<void>;
   /** Calls `send` after all earlier requests have called theirs; later ones do not wait for its result. */
@@ -44,7 +44,7 @@ export class CustomerOrder {
     lane.proposed = proposed.promise;
     lane.answered = answered.promise;
     const id = latin1Text(appendId);
-    const twinAnswered = lane.answeredById.get(id);
+    const duplicateAnswered = lane.answeredById.get(id);
     if (id !== '') lane.answeredById.set(id, answered.promise);
     const earlierFailure = () =>
       number <= (lane.failure?.lastNumber ?? 0) ? lane.failure?.error : undefined;
@@ -59,7 +59,7 @@ export class CustomerOrder {
       return await send();
     };
     try {
-      return await work({ twinAnswered, alone: () => waitFor(earlierAnswered), propose });
+      return await work({ duplicateAnswered, alone: () => waitFor(earlierAnswered), propose });
     } catch (thrown) {
       await earlierProposed;
       const error = RingfoldError.from(thrown);

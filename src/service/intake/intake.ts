@@ -1,3 +1,8 @@
+/**
+ * Runs the model's stages on events before they are stored. Stages run only on the customer's owner. A customer's
+ * requests may pass them at the same time, but reach the log in the order of their arrival (customer-order.ts). The
+ * number of waiting events is bounded, and a stage that is down delays only the customers whose events need it.
+ */
 import type {
   AppendRequest,
   AppendResult,
@@ -149,7 +154,7 @@ export class Intake {
         request,
         context,
       );
-    await turn.twinAnswered;
+    await turn.duplicateAnswered;
     // Only the owner gets past this, so no stage runs on a node that forwards the request.
     await at((writes, hash) => writes.catchUp(hash));
     const incoming = new IncomingWrite(this.options.model, request);

@@ -1,3 +1,8 @@
+/**
+ * Each partition keeps the views of its own customers, so a query asks the owners and merges their sorted pages. A page
+ * never omits a partition: if one cannot answer, it is asked again or the query fails. Partitions answer at different
+ * moments, so a page is not a snapshot of the cluster. All pages of a query come from the same version of its view.
+ */
 import {
   decodeKeyPage,
   decodeKeyQuery,

@@ -1,3 +1,8 @@
+/**
+ * The nodes' side of a restore. The command drives it in steps, and may repeat a step at any node. No partition takes
+ * rows before all are closed and known to be empty. One change of the cluster's record finishes the restore and
+ * installs the backup's accounts. The restored partitions open only after that, even if the command has died.
+ */
 import { hasNarrowRights } from '../../core/access/narrow-rights.js';
 import type {
   BackupRestores,

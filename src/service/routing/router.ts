@@ -1,3 +1,9 @@
+/**
+ * Routing takes a call to a node that can answer it. The row's `effect` decides after which local failures the call may
+ * still be forwarded: a write that is not idempotent goes on only if it has provably done nothing here. The receiver of
+ * a forwarded call does not route it again, so there are no loops. While the nodes' models differ, model-fallback.ts
+ * decides whose model answers a read.
+ */
 import type { AnyCall, CustomerKey, Effect, Handler, OwnerRoute, Submit } from '../../api/call.js';
 import type { CallContext, FoldedRequest, GetRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';

@@ -1,3 +1,9 @@
+/**
+ * Keeps the segments' lists of members current. src/features/segments evaluates a person, and this folder decides when
+ * and where. A job on each partition's leader (partition-segments.ts) evaluates persons after events, at due times and
+ * for new definitions. Its checkpoint passes an event only once that event is evaluated, so a new leader may repeat
+ * work, but skips none. home-router.ts chooses the node for each evaluation.
+ */
 import { segmentProgressCoding, segmentQuestionCoding } from '../../codec/wire/segments.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';

@@ -66,7 +66,7 @@ export function afterRemoval(customerId: string, afterMs: number): Concerned[] {
     : [{ customerId, sinceMs: afterMs, backfill: { cause: 'removal', untilMs: afterMs } }];
 }
 
-/** Whether other customers may have lost a link. The call that removes a customer tells them, unless its node fails. */
+/** Whether other customers may have lost a link. The call that removes a customer updates them, unless its node fails. */
 export function endsLinks({ aggregateType, isRedaction }: StreamRemoval): boolean {
   return aggregateType === identity.type && !isRedaction;
 }

@@ -1,3 +1,8 @@
+/**
+ * Subscriptions have two layers: subscription.ts follows the partitions of one node, and this file merges such streams
+ * from all nodes. The checkpoint holds the subscriber's position in each partition, so nodes store nothing about a
+ * subscriber, and any node can resume. Events are ordered within a stream, but not across partitions.
+ */
 import { DATA_CALLS } from '../../api/data-calls.js';
 import { decodeCheckpoint, decodeCursor } from '../../codec/checkpoint.js';
 import type {
