@@ -21,7 +21,7 @@ import { restorationFromMessage, restorationSizeBytes, restorationToMessage } fr
 import { decodeCommit, encodeCommit } from './rows.js';
 import { setFromMessage, setSizeBytes, setToMessage } from './set-entry.js';
 import { knownAppendFromWire } from './wire/history.js';
-import { redactionFromWire, redactionToWire } from './wire/redact.js';
+import { redactionFromWire, redactionToWire } from './wire/redaction.js';
 
 const { CustomerCommand } = ringfold.internal;
 

@@ -19,7 +19,7 @@ import type {
 import type { Scratch } from '../lib/scratch.js';
 import { ringfold } from './generated/messages.js';
 import { MessageWriter } from './message-writer.js';
-import { redactionFromWire, redactionToWire } from './wire/redact.js';
+import { redactionFromWire, redactionToWire } from './wire/redaction.js';
 
 const messages = ringfold.internal;
 

@@ -63,7 +63,7 @@ import { ExpirySweepJob } from './queries/expiry-sweep-job.js';
 import { KeyQueries } from './queries/key-queries.js';
 import { PersonScan } from './queries/person-scan.js';
 import { ViewStatus } from './queries/view-status.js';
-import { type NodeNumbers, reportNode } from './report-node.js';
+import { type NodeNumbers, reportNode } from './report-metrics.js';
 import { NodeRestores } from './restore/node-restores.js';
 import { RestoreRouting } from './restore/restore-routing.js';
 import { serveForwardedCalls } from './routing/forwarding.js';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import type { ResponseStream } from '../../src/client/transport/response-stream.js';
-import { SilentNode, unlessSilent } from '../../src/client/transport/unless-silent.js';
+import { SilentNode, unlessSilent } from '../../src/client/transport/silence-timeout.js';
 
 const SILENCE_MS = 50;
 

@@ -9,7 +9,7 @@ import { FoldCache, type SlotFoldCache } from '../../src/partition/read/fold-cac
 import type { GossipHealth, GossipMember } from '../../src/ports/membership.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
 import { CallMeters } from '../../src/service/call-meters.js';
-import { type NodeNumbers, reportNode } from '../../src/service/report-node.js';
+import { type NodeNumbers, reportNode } from '../../src/service/report-metrics.js';
 import { parseExposition, sampleOf } from '../support/exposition.js';
 import { ManualClock } from '../support/manual-clock.js';
 

@@ -14,7 +14,7 @@ import {
 import { findEntry, normalEntry } from '../../core/access/listed-people.js';
 import { TOKEN_PREFIX } from '../../lib/token-text.js';
 import type { AccessControl } from '../access-types.js';
-import { CALL_OPTIONS } from '../calls/prepared-call.js';
+import { CALL_OPTIONS } from '../calls/check-request.js';
 import { checkArray, checkOneOf, checkOptionNames, checkText, invalid, shown } from '../check-arguments.js';
 import type { CallOptions } from '../types.js';
 

@@ -29,13 +29,13 @@ import type {
   SplitPartitionOptions,
   UpgradeOptions,
 } from '../admin-types.js';
-import { CALL_OPTIONS, checkRequest } from '../calls/prepared-call.js';
+import { CALL_OPTIONS, checkRequest } from '../calls/check-request.js';
 import { checkedArguments, checkOptionNames, checkText, invalid, shown } from '../check-arguments.js';
 import { type CallBounds, callBounds } from '../transport/call-bounds.js';
 import type { Connection } from '../transport/connection.js';
 import { isTransient, withRetries } from '../transport/retry.js';
+import { unlessSilent } from '../transport/silence-timeout.js';
 import { StreamBreaks } from '../transport/stream-breaks.js';
-import { unlessSilent } from '../transport/unless-silent.js';
 import { type WatchMethod, watch } from '../transport/watch.js';
 import type { CallOptions } from '../types.js';
 import { accessControl } from './access-control.js';

@@ -1,7 +1,7 @@
 import { CONTROL_CALLS } from '../../api/control-calls.js';
 import type { Method } from '../../codec/method.js';
 import { newWriteKey } from '../../lib/write-key-text.js';
-import { CALL_OPTIONS } from '../calls/prepared-call.js';
+import { CALL_OPTIONS } from '../calls/check-request.js';
 import { checkOneOf, checkText, invalid, shown } from '../check-arguments.js';
 import type { CallOptions } from '../types.js';
 import type { WriteKeyControl } from '../write-key-types.js';

@@ -8,7 +8,7 @@ import { checkedArguments, checkOptionNames } from '../check-arguments.js';
 import { type BatchItem, batchesOf, isTransientFailure, sendBatch } from '../transport/batches.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { groupByOwner } from '../transport/places-by-owner.js';
+import { groupByOwner } from '../transport/group-by-owner.js';
 import type { AppendItem, AppendOutcome } from '../types.js';
 import { appendRequest } from './append-request.js';
 import { appendResult } from './results.js';

@@ -29,8 +29,8 @@ import type { CalledMethod } from '../transport/connection.js';
 import { callNode } from '../transport/owner-calls.js';
 import { callShared } from '../transport/shared-calls.js';
 import type { CallOptions, Client } from '../types.js';
+import { CALL_OPTIONS } from './check-request.js';
 import { parsedJson } from './json-bytes.js';
-import { CALL_OPTIONS } from './prepared-call.js';
 
 const LIST_OPTIONS = [...CALL_OPTIONS, 'limit', 'pageToken', 'states'];
 const FIND_OPTIONS = [...LIST_OPTIONS, 'descending'];

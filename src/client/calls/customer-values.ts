@@ -22,8 +22,8 @@ import type {
   WriteResult,
 } from '../value-types.js';
 import { answer } from './answer.js';
+import { CALL_OPTIONS, checkRequest } from './check-request.js';
 import { freshness } from './lookup-request.js';
-import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
 import { isCallersRepeat } from './results.js';
 import { writeRequest } from './write-request.js';
 

@@ -6,8 +6,8 @@ import { checkArray, checkText, invalid, revisionNumber, shown } from '../check-
 import type { ExplainOptions, Explanation } from '../types.js';
 import { answer } from './answer.js';
 import { aggregateType } from './append-request.js';
+import { CALL_OPTIONS } from './check-request.js';
 import { parsedJson } from './json-bytes.js';
-import { CALL_OPTIONS } from './prepared-call.js';
 import { recordedEvent } from './results.js';
 import type { UnaryCall } from './unary-call.js';
 

@@ -7,7 +7,7 @@ import { checkedArguments } from '../check-arguments.js';
 import { type BatchItem, batchesOf, sendBatch, transientItems } from '../transport/batches.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { groupByOwner } from '../transport/places-by-owner.js';
+import { groupByOwner } from '../transport/group-by-owner.js';
 import type { GetOptions, LookupOutcome } from '../types.js';
 import { getRequest } from './lookup-request.js';
 import { lookup } from './results.js';

@@ -9,8 +9,8 @@ import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callAt } from '../transport/owner-calls.js';
 import type { ResponseStream } from '../transport/response-stream.js';
 import { isTransient, withRetries } from '../transport/retry.js';
+import { unlessSilent } from '../transport/silence-timeout.js';
 import { StreamBreaks } from '../transport/stream-breaks.js';
-import { unlessSilent } from '../transport/unless-silent.js';
 import type { RestoreOutcome } from '../types.js';
 
 /** Reads the stored histories of one customer or of all. After a break it resumes behind the last chunk. */

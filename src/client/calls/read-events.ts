@@ -4,8 +4,8 @@ import { RingfoldError } from '../../core/errors.js';
 import { type CallBounds, callBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections, Route } from '../transport/cluster-connections.js';
 import { tryShared } from '../transport/shared-calls.js';
+import { SilentNode, unlessSilent } from '../transport/silence-timeout.js';
 import { StreamBreaks } from '../transport/stream-breaks.js';
-import { SilentNode, unlessSilent } from '../transport/unless-silent.js';
 import type { EventReading, RecordedEvent } from '../types.js';
 import { recordedEvent } from './results.js';
 

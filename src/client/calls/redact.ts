@@ -4,9 +4,9 @@ import { eventPath, NOT_REDACTED } from '../../core/redaction.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { revisionNumber } from '../check-arguments.js';
 import type { Client, RedactOptions, RedactResult } from '../types.js';
+import { CALL_OPTIONS } from './check-request.js';
 import { explainRequest } from './explain.js';
 import { jsonBytes } from './json-bytes.js';
-import { CALL_OPTIONS } from './prepared-call.js';
 import type { UnaryCall } from './unary-call.js';
 
 const REDACT_OPTIONS = [...CALL_OPTIONS, 'aggregate', 'with'];

@@ -7,8 +7,8 @@ import type { Order, Report, ReportCalls, ReportResult } from '../report-types.j
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callOwner } from '../transport/owner-calls.js';
 import type { CallOptions } from '../types.js';
+import { CALL_OPTIONS, checkRequest } from './check-request.js';
 import { whoOf } from './people.js';
-import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
 import { publicOrder } from './public-order.js';
 import { type UnaryCall, unaryCall } from './unary-call.js';
 

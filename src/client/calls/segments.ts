@@ -16,8 +16,8 @@ import type {
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callShared } from '../transport/shared-calls.js';
 import type { CallOptions } from '../types.js';
+import { CALL_OPTIONS, checkRequest } from './check-request.js';
 import { askFeatureLevel } from './cluster-facts.js';
-import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
 import { type UnaryCall, unaryCall } from './unary-call.js';
 
 /** A member is checked when its page is fetched, so pages are small. */

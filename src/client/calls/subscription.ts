@@ -8,8 +8,8 @@ import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import type { Connection } from '../transport/connection.js';
 import type { ResponseStream } from '../transport/response-stream.js';
+import { SilentNode, unlessSilent } from '../transport/silence-timeout.js';
 import { StreamBreaks } from '../transport/stream-breaks.js';
-import { SilentNode, unlessSilent } from '../transport/unless-silent.js';
 import type {
   RedactionItem,
   RemovalItem,

@@ -2,7 +2,7 @@ import type { Method } from '../../codec/method.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callNode, type Destination } from '../transport/owner-calls.js';
 import type { CallOptions } from '../types.js';
-import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
+import { CALL_OPTIONS, checkRequest } from './check-request.js';
 
 interface CallSettings extends Destination {
   /** The names of the options that the call takes. Default: `CALL_OPTIONS`. */

@@ -2,7 +2,7 @@ import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { ChangeConsumerRequest } from '../../core/consumers.js';
 import { checkConsumerName } from '../../core/names.js';
 import { answer } from '../calls/answer.js';
-import { CALL_OPTIONS } from '../calls/prepared-call.js';
+import { CALL_OPTIONS } from '../calls/check-request.js';
 import type { UnaryCall } from '../calls/unary-call.js';
 import { checkedId, checkText } from '../check-arguments.js';
 import type {

@@ -5,7 +5,7 @@ import type { CallBounds } from './call-bounds.js';
 import type { Pauses } from './calls-under-way.js';
 import type { Connection } from './connection.js';
 import { retryDelayMs } from './retry.js';
-import { SilentNode, unlessSilent } from './unless-silent.js';
+import { SilentNode, unlessSilent } from './silence-timeout.js';
 
 export interface RouteWatchOptions {
   /** Returns the node to ask. After a failure it is another one, if there is one. */

@@ -19,7 +19,7 @@ import { coding, type OrError, orThrow } from '../method.js';
 import { resultFromWire, resultToWire } from './batch.js';
 import { checkItemCount, checkSpace } from './checks.js';
 import { recordedEventFromWire, recordedEventToWire } from './event.js';
-import { redactionFromWire, redactionToWire } from './redact.js';
+import { redactionFromWire, redactionToWire } from './redaction.js';
 
 /** @throws INVALID_ARGUMENT */
 function exportRequestFromWire(message: ringfold.v1.ExportRequest): ExportRequest {

@@ -8,7 +8,7 @@ import { storedJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';
 import * as schemas from './people-schemas.js';
 import { HttpRefusal } from './problem.js';
-import { CUSTOMER } from './request-parts.js';
+import { CUSTOMER } from './shared-parameters.js';
 
 const RIGHTS = "`--read '*' --unmasked`";
 

@@ -5,8 +5,8 @@ import { checkConsumerName } from '../../core/names.js';
 import { momentText } from '../../lib/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { type Operation, operation } from './operation.js';
-import { PAGE } from './request-parts.js';
 import * as schemas from './schemas.js';
+import { PAGE } from './shared-parameters.js';
 
 const RIGHTS_TO_CHANGE = '`--operate`, or `--consumer` for this consumer';
 const name = z.string().describe("The consumer's name.");

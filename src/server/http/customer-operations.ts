@@ -6,15 +6,21 @@ import { parsePath, pathText } from '../../core/model/path-text.js';
 import { eventPath, NOT_REDACTED } from '../../core/redaction.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import { momentText } from '../../lib/moment.js';
-import { appendIdOf, CHANGE_HEADERS, expectationOf, proposedEvents, revisionsJson } from './change-parts.js';
 import type { HttpEnvironment } from './environment.js';
 import { eventJson, StoredJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';
 import { HttpRefusal } from './problem.js';
 import { RECEIPT, receiptOf } from './receipt.js';
 import { invalid } from './request-input.js';
-import { CUSTOMER, FRESHNESS, freshnessOf, PAGE, STREAM, timeMsOf } from './request-parts.js';
 import * as schemas from './schemas.js';
+import { CUSTOMER, FRESHNESS, freshnessOf, PAGE, STREAM, timeMsOf } from './shared-parameters.js';
+import {
+  appendIdOf,
+  CHANGE_HEADERS,
+  expectationOf,
+  proposedEvents,
+  revisionsJson,
+} from './write-requests.js';
 
 const atRevision = schemas.count.optional().describe('Use the state after this revision.');
 

@@ -19,8 +19,8 @@ import { FeedIds } from './feed-ids.js';
 import { eventJson, jsonText } from './json-text.js';
 import { type Operation, operation } from './operation.js';
 import { readJson } from './request-input.js';
-import { PAGE } from './request-parts.js';
 import * as schemas from './schemas.js';
+import { PAGE } from './shared-parameters.js';
 
 const PARAMETERS = {
   from: z.enum(['now', 'beginning']).default('now').describe('Where to start without a checkpoint.'),

@@ -4,7 +4,7 @@ import { momentText } from '../../lib/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { type Operation, operation } from './operation.js';
 import * as schemas from './people-schemas.js';
-import { CUSTOMER, PAGE, timeMsOf } from './request-parts.js';
+import { CUSTOMER, PAGE, timeMsOf } from './shared-parameters.js';
 
 const LINK_RIGHTS = '`--link`';
 const LINK = {

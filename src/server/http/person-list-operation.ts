@@ -4,8 +4,8 @@ import { momentText } from '../../lib/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { type Operation, operation } from './operation.js';
 import { PersonPage } from './person-list-schemas.js';
-import { PAGE } from './request-parts.js';
 import { orNotFound } from './segment-operations.js';
+import { PAGE } from './shared-parameters.js';
 
 export function listPersons({ calls }: HttpEnvironment): Operation {
   return operation({

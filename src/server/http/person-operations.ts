@@ -19,8 +19,8 @@ import * as schemas from './people-schemas.js';
 import { HttpRefusal } from './problem.js';
 import { RECEIPT, receiptOf } from './receipt.js';
 import { invalid } from './request-input.js';
-import { CUSTOMER, PAGE, STREAM } from './request-parts.js';
 import { aggregate as aggregateName } from './schemas.js';
+import { CUSTOMER, PAGE, STREAM } from './shared-parameters.js';
 
 const READ_RIGHTS = '`--read` for the aggregate';
 export const BY = {

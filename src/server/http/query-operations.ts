@@ -7,8 +7,8 @@ import { withStates } from './found-states.js';
 import { StoredJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';
 import { readJson } from './request-input.js';
-import { PAGE } from './request-parts.js';
 import * as schemas from './schemas.js';
+import { PAGE } from './shared-parameters.js';
 
 const KEYS = {
   key: z.string().optional().describe('Only this key.'),

@@ -9,7 +9,7 @@ import { OrderPage } from './order-schemas.js';
 import { BY, found, whoOf } from './person-operations.js';
 import { problemOf } from './problem.js';
 import * as schemas from './report-schemas.js';
-import { CUSTOMER, PAGE } from './request-parts.js';
+import { CUSTOMER, PAGE } from './shared-parameters.js';
 
 /** @limit http Reports in one request. Status 413. */
 const REPORTS_MAX = 100;

@@ -4,7 +4,6 @@ import { RingfoldError } from '../../core/errors.js';
 import type * as domain from '../../core/segments.js';
 import { type Operation, operation } from './operation.js';
 import { HttpRefusal } from './problem.js';
-import { CUSTOMER, PAGE } from './request-parts.js';
 import {
   Definition,
   name,
@@ -16,6 +15,7 @@ import {
   SegmentPreview,
   type SegmentReason,
 } from './segment-schemas.js';
+import { CUSTOMER, PAGE } from './shared-parameters.js';
 
 const PATH = '/v1/segments/{name}';
 const READING =

@@ -6,6 +6,13 @@ import { LIMITS } from '../../core/limits.js';
 import { checkValueName } from '../../core/names.js';
 import { asBuffer } from '../../lib/bytes.js';
 import { momentText } from '../../lib/moment.js';
+import type { HttpEnvironment } from './environment.js';
+import { StoredJson } from './json-text.js';
+import { type Call, type Operation, operation } from './operation.js';
+import { HttpRefusal } from './problem.js';
+import { invalid } from './request-input.js';
+import * as schemas from './schemas.js';
+import { CUSTOMER, FRESHNESS, freshnessOf } from './shared-parameters.js';
 import {
   appendIdOf,
   CHANGE_HEADERS,
@@ -14,14 +21,7 @@ import {
   jsonBytes,
   proposedEvents,
   revisionsJson,
-} from './change-parts.js';
-import type { HttpEnvironment } from './environment.js';
-import { StoredJson } from './json-text.js';
-import { type Call, type Operation, operation } from './operation.js';
-import { HttpRefusal } from './problem.js';
-import { invalid } from './request-input.js';
-import { CUSTOMER, FRESHNESS, freshnessOf } from './request-parts.js';
-import * as schemas from './schemas.js';
+} from './write-requests.js';
 
 const VALUE = { ...CUSTOMER, name: z.string().min(1).describe("The value's name.") };
 const VALUE_PATH = '/v1/customers/{id}/values/{name}';

@@ -8,8 +8,8 @@ import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import { keyedUuid } from '../../lib/keyed-uuid.js';
 import type { Call } from './operation.js';
 import { invalid } from './request-input.js';
-import { timeMsOf } from './request-parts.js';
 import type { NewEvent } from './schemas.js';
+import { timeMsOf } from './shared-parameters.js';
 
 export const IDEMPOTENCY_HEADER = {
   'Idempotency-Key':
