@@ -34,7 +34,7 @@ export interface NearCacheSettings extends NearCacheBounds {
 }
 
 /** A state that is cached, or has been requested for the cache. */
-export class CachedState {
+export class NearCacheEntry {
   readonly number: number;
   readonly customerId: string;
   readonly aggregate: string;
@@ -67,7 +67,7 @@ export class CachedState {
 
 /** The states that came from one copy of a partition. */
 interface KeptEpoch {
-  readonly states: Set<CachedState>;
+  readonly states: Set<NearCacheEntry>;
   /** When the latest successful confirmation was requested. */
   confirmedAtMs: number;
 }
@@ -75,7 +75,7 @@ interface KeptEpoch {
 /** The states that came over one connection's stream. */
 interface KeptStream {
   readonly connection: Connection;
-  readonly states: Set<CachedState>;
+  readonly states: Set<NearCacheEntry>;
   readonly epochs: Map<number, KeptEpoch>;
   confirmDueAtMs: number;
   isConfirming: boolean;
@@ -89,10 +89,10 @@ interface KeptStream {
 export class NearCache implements StateCache {
   private readonly options: Required<NearCacheSettings>;
   private readonly confirmIntervalMs: number;
-  private readonly byAggregate = new Map<string, Map<string, CachedState>>();
-  private readonly byNumber = new Map<number, CachedState>();
+  private readonly byAggregate = new Map<string, Map<string, NearCacheEntry>>();
+  private readonly byNumber = new Map<number, NearCacheEntry>();
   private readonly streams = new Map<Connection, KeptStream>();
-  private readonly byAge = new AgeOrder<CachedState>();
+  private readonly byAge = new AgeOrder<NearCacheEntry>();
   private lastNumber = 0;
   private sizeBytes = 0;
   private hits = 0;
@@ -135,7 +135,7 @@ export class NearCache implements StateCache {
   }
 
   /** Reserves an entry before a state is requested. Returns undefined if a request is already in flight. */
-  begin(connection: Connection, aggregate: string, customerId: string): CachedState | undefined {
+  begin(connection: Connection, aggregate: string, customerId: string): NearCacheEntry | undefined {
     const earlier = this.byAggregate.get(aggregate)?.get(customerId);
     if (earlier !== undefined) {
       if (earlier.found === undefined) return undefined;
@@ -143,7 +143,7 @@ export class NearCache implements StateCache {
     }
     this.makeRoom(this.options.statesMax - 1, this.options.sizeBytesMax - STATE_OVERHEAD_BYTES);
     const nowMs = this.options.nowMs();
-    const kept = new CachedState(
+    const kept = new NearCacheEntry(
       this.newNumber(),
       customerId,
       aggregate,
@@ -151,7 +151,7 @@ export class NearCache implements StateCache {
       nowMs,
     );
     this.byNumber.set(kept.number, kept);
-    const ofAggregate = this.byAggregate.get(aggregate) ?? new Map<string, CachedState>();
+    const ofAggregate = this.byAggregate.get(aggregate) ?? new Map<string, NearCacheEntry>();
     this.byAggregate.set(aggregate, ofAggregate);
     ofAggregate.set(customerId, kept);
     kept.stream.states.add(kept);
@@ -165,7 +165,7 @@ export class NearCache implements StateCache {
    * @param epoch 0 if the node does not watch the state
    * @param stateSizeBytes the size of the state's JSON
    */
-  keep(kept: CachedState, epoch: number, found: Lookup<unknown>, stateSizeBytes: number): void {
+  keep(kept: NearCacheEntry, epoch: number, found: Lookup<unknown>, stateSizeBytes: number): void {
     if (kept.isOver) {
       this.recordSeen(kept.aggregate, kept.customerId, found);
       return;
@@ -184,7 +184,7 @@ export class NearCache implements StateCache {
     this.makeRoom(this.options.statesMax, this.options.sizeBytesMax);
   }
 
-  drop(kept: CachedState): void {
+  drop(kept: NearCacheEntry): void {
     if (kept.isOver) return;
     kept.isOver = true;
     this.byNumber.delete(kept.number);
