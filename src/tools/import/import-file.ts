@@ -27,7 +27,7 @@ import { warningsOf } from './report/import-warnings.js';
 import type { Reconciliation } from './report/reconciliation.js';
 import { RefusedFile, refusedPathFor } from './report/refused-file.js';
 import { Remarks } from './report/remarks.js';
-import { peopleChecks, peopleTarget } from './resolve/people-target.js';
+import { peopleChecks, peopleTarget } from './resolve/resolve-stage.js';
 import { type ImportParts, runImport } from './run-import.js';
 import { AppendSender } from './write/append-sender.js';
 import { AppendWriter } from './write/append-writer.js';

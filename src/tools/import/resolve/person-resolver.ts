@@ -9,8 +9,8 @@ import type { OnChange, OnRemoved } from '../choices.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { recentEntries } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
-import { customersIn, type Evidence } from './evidence.js';
-import { FileCustomers } from './file-customers.js';
+import { customersIn, type Evidence } from './candidate-customers.js';
+import { FileCustomers } from './customers-in-file.js';
 import type { Identities } from './identities.js';
 import {
   customerOfFile,

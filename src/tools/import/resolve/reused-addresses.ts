@@ -1,6 +1,6 @@
 /** An email address can pass from one person to another, as an office's does. */
 import { derivedCustomerId } from '../../../sources/person.js';
-import type { Evidence } from './evidence.js';
+import type { Evidence } from './candidate-customers.js';
 import { hasName, hasRecord, type KnownCustomer, mayHaveName } from './known-customer.js';
 import type { PersonRecord, Resolution } from './person-record.js';
 import { isListRow } from './record-facts.js';

@@ -6,7 +6,7 @@ import { accountOf, payerOf } from '../../../sources/person.js';
 import type { Remark } from '../../../sources/remark.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
 import type { Remarks } from '../report/remarks.js';
-import type { Evidence } from './evidence.js';
+import type { Evidence } from './candidate-customers.js';
 import { type Answer, type Identities, isUsable, removedAtMs } from './identities.js';
 import { hasRecord } from './known-customer.js';
 import type { PersonRecord, Resolution } from './person-record.js';

@@ -7,7 +7,7 @@ import type { StoredStreams } from '../compare/stored-streams.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { recentEntries } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
-import { readCustomers } from './evidence.js';
+import { readCustomers } from './candidate-customers.js';
 import { type Answer, holderIdOf, type Identities, removedAtMs } from './identities.js';
 import { refusedIdentifier } from './identity-remarks.js';
 import { hasRecord, type KnownCustomer } from './known-customer.js';

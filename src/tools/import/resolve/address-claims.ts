@@ -5,11 +5,11 @@ import { accountOf, asAccount, payerOf } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import { recentEntries } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
-import { customersIn, type Evidence, readCustomers } from './evidence.js';
-import { FileOrder } from './file-order.js';
+import { customersIn, type Evidence, readCustomers } from './candidate-customers.js';
 import { holderIdOf, type Identities, isUsable } from './identities.js';
 import { LINKED, NOT_CLAIMED, refusedIdentifier } from './identity-remarks.js';
 import { NOT_CHECKED } from './match-remarks.js';
+import { FileOrder } from './ordered-calls.js';
 import type { PersonRecord, Resolution } from './person-record.js';
 import { idOf, isAccountRow, isGuestId, isListRow, occurrenceOf, personOf } from './record-facts.js';
 
