@@ -27,7 +27,7 @@ import { warningsOf } from './report/import-warnings.js';
 import type { Reconciliation } from './report/reconciliation.js';
 import { RefusedFile, refusedPathFor } from './report/refused-file.js';
 import { Remarks } from './report/remarks.js';
-import { peopleChecks, peopleTarget } from './resolve/resolve-stage.js';
+import { peopleChecks, ResolveStage } from './resolve/resolve-stage.js';
 import { type ImportParts, runImport } from './run-import.js';
 import { AppendSender } from './write/append-sender.js';
 import { AppendWriter } from './write/append-writer.js';
@@ -166,11 +166,14 @@ export class FileImport {
     const writer = new AppendWriter(announced, callOptions, policyOf(options), compared, people);
     const sender = new AppendSender(writer, written, badLines, (append) => this.#preview?.add(append));
     const { streams } = writer;
-    const output = { result: resolved, badLines };
     return {
       read,
       badLines,
-      target: peopleTarget(sender, { client, people, callOptions, streams, output }, options),
+      target: new ResolveStage(
+        sender,
+        { client, people, callOptions, streams, result: resolved, badLines },
+        options,
+      ),
       leftOutOrders: new LeftOutOrders({
         store,
         reports: dryRun === undefined ? client : undefined,

@@ -5,27 +5,29 @@ import { accountOf, asAccount, payerOf } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import { recentEntries } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
-import { customersIn, type Evidence, readCustomers } from './candidate-customers.js';
+import { customersIn, type Evidence, type ResolvedRecord, readCustomers } from './candidate-customers.js';
 import { holderIdOf, type Identities, isUsable } from './identities.js';
 import { LINKED, NOT_CLAIMED, refusedIdentifier } from './identity-remarks.js';
 import { NOT_CHECKED } from './match-remarks.js';
-import { FileOrder } from './ordered-calls.js';
-import type { PersonRecord, Resolution } from './person-record.js';
-import { idOf, isAccountRow, isGuestId, isListRow, occurrenceOf, personOf } from './record-facts.js';
+import { OrderedCalls } from './ordered-calls.js';
+import {
+  idOf,
+  isAccountRow,
+  isGuestId,
+  isListRow,
+  occurrenceOf,
+  type PersonRecord,
+  personOf,
+  type Resolution,
+} from './person-record.js';
 
 const REMEMBERED_MAX = 200_000;
-
-export interface ResolvedRecord {
-  readonly record: PersonRecord;
-  readonly evidence: Evidence;
-  readonly resolution: Resolution;
-}
 
 /**
  * Keeps an import without `--identify` in step with the node's `identify`. A customer whose id is an email address holds
  * it without a claim, so only dated rows, and addresses of customers with other ids, need a call.
  */
-export class AddressHolders {
+export class AddressClaims {
   readonly #identities: Identities;
   readonly #streams: StoredStreams;
   readonly #remarks: Remarks;
@@ -40,7 +42,10 @@ export class AddressHolders {
   }
 
   /** Adds the holder of each address that would become a new customer's id. */
-  async addTo(evidence: readonly Evidence[], records: readonly PersonRecord[]): Promise<readonly Evidence[]> {
+  async withHolders(
+    evidence: readonly Evidence[],
+    records: readonly PersonRecord[],
+  ): Promise<readonly Evidence[]> {
     const addresses = records.map((record, at) => (evidence[at]!.own === undefined ? addressOf(record) : ''));
     const wanted = [...new Set(addresses)].filter(Boolean);
     if (wanted.length === 0 || !(await this.#identities.existed())) return evidence;
@@ -56,7 +61,7 @@ export class AddressHolders {
 
   /** Call it before the records are written, so that the next import finishes an interrupted one. */
   async claim(all: readonly ResolvedRecord[]): Promise<void> {
-    const order = new FileOrder();
+    const order = new OrderedCalls();
     const calls = all.flatMap((resolved) => {
       const { record, evidence, resolution } = resolved;
       const email = needsClaim(record, evidence, resolution)

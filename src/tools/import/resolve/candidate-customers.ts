@@ -4,12 +4,13 @@ import { normalEmail, normalOrderId } from '../../../core/model/normal-forms.js'
 import { fieldOf } from '../../../core/shop/profile/lists/list-history.js';
 import { hasOnlyPhone } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
+import type { Remarks } from '../report/remarks.js';
 import { type CustomerNumbers, isNamedByNumber, readCustomerNumbers } from './customer-numbers.js';
 import { IndexLookup } from './index-lookup.js';
 import { type KnownCustomer, storedCustomer } from './known-customer.js';
-import type { PersonRecord } from './person-record.js';
+import { NOT_CHECKED } from './match-remarks.js';
+import { idOf, orderOf, type PersonRecord, type Resolution } from './person-record.js';
 import { phoneEnding } from './phone-numbers.js';
-import { idOf, orderOf } from './record-facts.js';
 
 /** The stored customers that a record may belong to. */
 export interface Evidence {
@@ -24,6 +25,13 @@ export interface Evidence {
   /** The customer who has the email address as an identifier, if none has it as its id. */
   readonly addressHolder?: KnownCustomer;
   readonly byPhone: readonly KnownCustomer[];
+}
+
+/** A record together with its candidates and the customer that was chosen for it. */
+export interface ResolvedRecord<Item extends PersonRecord = PersonRecord> {
+  readonly record: Item;
+  readonly evidence: Evidence;
+  readonly resolution: Resolution;
 }
 
 export const NO_EVIDENCE: Evidence = {
@@ -51,19 +59,26 @@ export function customersIn({
 /** Looks up what the store knows about the persons of many records at once. */
 export class EvidenceFinder {
   /** Whether the account could not see all evidence. */
-  isIncomplete = false;
+  #isIncomplete = false;
   readonly #client: Pick<Client, 'find' | 'subscribe'>;
   readonly #callOptions: CallOptions;
   readonly #streams: StoredStreams;
+  readonly #remarks: Remarks;
   readonly #orders: IndexLookup;
   readonly #emails: IndexLookup;
   readonly #phones: IndexLookup;
   #numbers: CustomerNumbers | undefined;
 
-  constructor(client: Pick<Client, 'find' | 'subscribe'>, callOptions: CallOptions, streams: StoredStreams) {
+  constructor(
+    client: Pick<Client, 'find' | 'subscribe'>,
+    callOptions: CallOptions,
+    streams: StoredStreams,
+    remarks: Remarks,
+  ) {
     this.#client = client;
     this.#callOptions = callOptions;
     this.#streams = streams;
+    this.#remarks = remarks;
     this.#orders = new IndexLookup(client, callOptions, 'order', normalOrderId);
     this.#emails = new IndexLookup(client, callOptions, 'email', normalEmail);
     this.#phones = new IndexLookup(client, callOptions, 'phone', phoneEnding);
@@ -100,7 +115,7 @@ export class EvidenceFinder {
     ]);
     if (wanted.some(({ number, ownNumber }) => number !== '' || ownNumber !== ''))
       this.#numbers ??= await readCustomerNumbers(this.#client, this.#callOptions, records[0]!.person);
-    this.isIncomplete ||=
+    this.#isIncomplete ||=
       this.#numbers?.isComplete === false ||
       [this.#orders, this.#emails, this.#phones].some(({ refusal }) => refusal?.code === 'PERMISSION_DENIED');
 
@@ -123,6 +138,7 @@ export class EvidenceFinder {
       vendor,
       customers,
     );
+    if (this.#isIncomplete) this.#remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
     return candidates.map(({ order, email, phone, number, doubles }, at) => ({
       own: customers.get(idOf(records[at]!)),
       byOrder: order.flatMap(found),
@@ -149,7 +165,7 @@ export class EvidenceFinder {
     const streams = await this.#streams.readIfAllowed(
       ids.map((customerId) => ({ customerId, aggregate: 'customer' })),
     );
-    this.isIncomplete ||= streams === undefined;
+    this.#isIncomplete ||= streams === undefined;
     for (const [{ customerId }, stream] of streams ?? []) {
       const { status } = stream;
       const customer = status === 'found' ? storedCustomer(customerId, stream, vendor) : undefined;

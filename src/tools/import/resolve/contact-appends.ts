@@ -6,8 +6,7 @@ import { UNDATED_AT_MS } from '../../../lib/undated.js';
 import { asAccount } from '../../../sources/person.js';
 import { AppendIds } from '../append-ids.js';
 import type { NumberedAppend } from '../imported-append.js';
-import type { PersonRecord } from './person-record.js';
-import { isListRow } from './record-facts.js';
+import { isListRow, type PersonRecord } from './person-record.js';
 
 /** Stores the phone number of a new customer without an email address, so that the index finds it in any spelling. */
 export function phoneAppends(record: PersonRecord): NumberedAppend[] {

@@ -7,7 +7,7 @@ const REMEMBERED_MAX = 200_000;
 const CUSTOMERS_PER_PHONE_MAX = 20;
 
 /** What earlier records of the file have said about their customers. The store may not show it yet. */
-export class FileCustomers {
+export class CustomersInFile {
   readonly #byId = recentEntries<KnownCustomer>(REMEMBERED_MAX);
   readonly #idsByNumber = recentEntries<string>(REMEMBERED_MAX);
   readonly #idsByOrder = recentEntries<string>(REMEMBERED_MAX);

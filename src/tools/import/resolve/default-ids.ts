@@ -1,79 +1,59 @@
 import { isEmail, isJunkEmail } from '../../../core/email-address.js';
-import { RingfoldError } from '../../../core/errors.js';
-import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
-import type { AddressHolders, ResolvedRecord } from './address-claims.js';
-import { type Evidence, type EvidenceFinder, NO_EVIDENCE } from './candidate-customers.js';
+import type { Remarks } from '../report/remarks.js';
+import type { AddressClaims } from './address-claims.js';
+import { type EvidenceFinder, NO_EVIDENCE, type ResolvedRecord } from './candidate-customers.js';
 import { forAccount, forContact, phoneAppends } from './contact-appends.js';
-import { NOT_CHECKED, PLACEHOLDER } from './match-remarks.js';
-import type { PersonRecord, Resolution } from './person-record.js';
-import type { PersonResolver } from './person-resolver.js';
-import { RecordWindows } from './record-windows.js';
-import type { ResolveOutput } from './resolve-result.js';
-import type { Suppressions } from './suppressions.js';
+import type { AssignedRecord, Candidates, IdScheme } from './id-scheme.js';
+import { PLACEHOLDER } from './match-remarks.js';
+import type { PersonRecord } from './person-record.js';
 
 interface Store {
   readonly finder: EvidenceFinder;
-  readonly suppressions: Suppressions;
-  readonly holders: AddressHolders;
+  readonly addresses: AddressClaims;
 }
 
-/** Runs without `--identify`. It gives the records of a table the ids of their customers, and passes them on. */
-export class MatchStage extends RecordWindows {
-  readonly #resolver: PersonResolver;
+/** Assigns customer ids without `--identify`. A new customer gets its id from the file, most often an email address. */
+export class DefaultIds implements IdScheme {
+  readonly #remarks: Remarks;
   readonly #store: Store | undefined;
 
-  /** @param store undefined without a node, in which case the file is the only evidence */
-  constructor(target: ImportTarget, output: ResolveOutput, resolver: PersonResolver, store?: Store) {
-    super(target, output);
-    this.#resolver = resolver;
+  /** @param store undefined in a dry run without a node, where records can only match other records of the file */
+  constructor(remarks: Remarks, store?: Store) {
+    this.#remarks = remarks;
     this.#store = store;
   }
 
-  override add(append: NumberedAppend): Promise<void> | undefined {
-    return append.person === undefined ? this.target.add(append) : super.add(append);
+  appliesTo({ person }: NumberedAppend): boolean {
+    return person !== undefined;
   }
 
-  protected async pass(window: readonly NumberedAppend[][]): Promise<void> {
+  async lookUp(window: readonly NumberedAppend[][]): Promise<Candidates> {
     const records = window.map((appends) => ({ person: appends[0]!.person!, appends }));
-    // A stream that is written during its lookup would have to be read back.
-    await this.target.settle();
-    const evidence = await this.#evidenceFor(records);
-    const resolutions = await this.#resolver.resolve(records, evidence);
-    const misdirected = await this.#store?.suppressions.misdirected(records, evidence, resolutions);
-    const resolved: ResolvedRecord[] = [];
-    for (const [at, resolution] of resolutions.entries()) {
-      const record = records[at]!;
-      if (this.isAfterStop(record.appends)) break;
-      const { lineNumber, text, record: rows } = record.appends[0]!;
-      if (resolution instanceof RingfoldError)
-        this.badLines.add({ lineNumber, text, record: rows, error: resolution });
-      else if (misdirected?.has(record)) this.result.suppressed.add(record.appends);
-      else resolved.push({ record: forBuyer(record, resolution), evidence: evidence[at]!, resolution });
-    }
-    await this.#store?.holders.claim(resolved);
-    for (const { record, resolution } of resolved) {
-      if (this.isAfterStop(record.appends)) return;
-      const { lineNumber } = record.appends[0]!;
-      const { customerId, isNew } = resolution;
-      if (isEmail(customerId) && isJunkEmail(customerId))
-        this.result.remarks.add(PLACEHOLDER, { lineNumber, customerId });
-      const phone = isNew && this.#store?.finder.hasPhoneIndex !== false ? phoneAppends(record) : [];
-      for (const append of [...phone, ...record.appends])
-        await this.target.add(append.customerId === customerId ? append : { ...append, customerId });
-    }
+    if (this.#store === undefined) return { records, evidence: records.map(() => NO_EVIDENCE) };
+    const { finder, addresses } = this.#store;
+    return { records, evidence: await addresses.withHolders(await finder.find(records), records) };
   }
 
-  async #evidenceFor(records: readonly PersonRecord[]): Promise<readonly Evidence[]> {
-    if (this.#store === undefined) return records.map(() => NO_EVIDENCE);
-    const { finder, holders } = this.#store;
-    const evidence = await finder.find(records);
-    if (finder.isIncomplete) this.result.remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
-    return await holders.addTo(evidence, records);
+  async assign(accepted: readonly ResolvedRecord[]): Promise<AssignedRecord[]> {
+    const resolved = accepted.map((one) => ({ ...one, record: forBuyer(one) }));
+    await this.#store?.addresses.claim(resolved);
+    return resolved.map((one) => this.#assigned(one));
+  }
+
+  #assigned({ record, resolution: { customerId, isNew } }: ResolvedRecord): AssignedRecord {
+    if (isEmail(customerId) && isJunkEmail(customerId))
+      this.#remarks.add(PLACEHOLDER, { lineNumber: record.appends[0]!.lineNumber, customerId });
+    const phone = isNew && this.#store?.finder.hasPhoneIndex !== false ? phoneAppends(record) : [];
+    const appends = [...phone, ...record.appends].map((append) =>
+      append.customerId === customerId ? append : { ...append, customerId },
+    );
+    return { appends };
   }
 }
 
-function forBuyer(record: PersonRecord, { buyer, customerId }: Resolution): PersonRecord {
+/** If a sale has both a shop account and a contact address, keeps only the profile data of the one that gets the sale. */
+function forBuyer({ record, resolution: { buyer, customerId } }: ResolvedRecord): PersonRecord {
   if (buyer === undefined) return record;
   const appends = buyer === 'account' ? forAccount(record.appends, customerId) : forContact(record.appends);
   return { person: appends[0]!.person!, appends };

@@ -2,11 +2,10 @@ import { RingfoldError } from '../../../core/errors.js';
 import { mapInBatches } from '../../../lib/batches.js';
 import { counted } from '../../../lib/printable.js';
 import type { Remark } from '../../../sources/remark.js';
-import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
+import type { Remarks } from '../report/remarks.js';
 import { type Identities, isUsable } from './identities.js';
 import { LINKED, refusedIdentifier } from './identity-remarks.js';
-import type { ResolveOutput } from './resolve-result.js';
 
 /**
  * @limit import Customers with identifiers in an export, if the export is partial or the cluster already has
@@ -32,57 +31,45 @@ const NOT_CLAIMED: Remark = {
  * Claims the identifiers of the customers in an export, once it is stored. An export of one customer has no claims, and
  * in another cluster an identifier may belong to somebody already.
  */
-export class ExportedIdentities implements ImportTarget {
-  readonly #target: ImportTarget;
-  readonly #output: ResolveOutput;
+export class ExportedIdentities {
+  readonly #remarks: Remarks;
   readonly #identities: Identities;
   /** By customer: the first line with an identifier. */
   readonly #lineNumbers = new Map<string, number>();
   #omitted: NumberedAppend | undefined;
   #hasClaims = false;
 
-  constructor(target: ImportTarget, output: ResolveOutput, identities: Identities) {
-    this.#target = target;
-    this.#output = output;
+  constructor(identities: Identities, remarks: Remarks) {
+    this.#remarks = remarks;
     this.#identities = identities;
   }
 
-  add(append: NumberedAppend): Promise<void> | undefined {
+  add(append: NumberedAppend): void {
     const { aggregate, customerId, events, lineNumber } = append;
     if (aggregate === '$digest-keys') this.#hasClaims = true;
     else if (aggregate === '$identity' && events.some(({ type }) => type === 'identifier-added')) {
       if (this.#lineNumbers.size >= CUSTOMERS_MAX) this.#omitted ??= append;
       else if (!this.#lineNumbers.has(customerId)) this.#lineNumbers.set(customerId, lineNumber);
     }
-    return this.#target.add(append);
   }
 
-  async settle(): Promise<void> {
-    await this.#target.settle();
-  }
-
-  async end(): Promise<void> {
-    await this.#target.end();
-    if (
-      this.#lineNumbers.size === 0 ||
-      this.#identities.isDryRun ||
-      this.#output.badLines.stoppedAt !== undefined
-    )
-      return;
+  /** Call it after the whole file has been stored. */
+  async claimAll(): Promise<void> {
+    if (this.#lineNumbers.size === 0 || this.#identities.isDryRun) return;
     if (this.#hasClaims && !(await this.#identities.existed())) return;
     const all = [...this.#lineNumbers];
     try {
       await mapInBatches(all, CUSTOMERS_AT_ONCE_MAX, (entry) => this.#claim(...entry));
     } catch (thrown) {
       if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
-      this.#output.result.remarks.add(MAY_NOT_CLAIM, { customerId: all[0]![0], lineNumber: all[0]![1] });
+      this.#remarks.add(MAY_NOT_CLAIM, { customerId: all[0]![0], lineNumber: all[0]![1] });
     }
-    if (this.#omitted !== undefined) this.#output.result.remarks.add(NOT_CLAIMED, this.#omitted);
+    if (this.#omitted !== undefined) this.#remarks.add(NOT_CLAIMED, this.#omitted);
   }
 
   async #claim(customerId: string, lineNumber: number): Promise<void> {
     const identities = this.#identities;
-    const { remarks } = this.#output.result;
+    const remarks = this.#remarks;
     // The customer's lines were not stored if it has been removed here, and `identify` would create it again.
     const own = await identities.ask({ customerId });
     if (!isUsable(own) || own.status !== 'found') return;

@@ -2,7 +2,8 @@ import type { Identifiers } from '../../../client/people-types.js';
 import { isEmail } from '../../../core/email-address.js';
 import { RingfoldError } from '../../../core/errors.js';
 import type { RefusalReason } from '../../../core/people.js';
-import { accountOf, hasOnlyPhone, type Person, payerOf } from '../../../sources/person.js';
+import { canonicalJson } from '../../../lib/canonical-json.js';
+import { accountOf, derivedCustomerId, hasOnlyPhone, type Person, payerOf } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { recentEntries } from '../recent-entries.js';
@@ -11,14 +12,12 @@ import { readCustomers } from './candidate-customers.js';
 import { type Answer, holderIdOf, type Identities, removedAtMs } from './identities.js';
 import { refusedIdentifier } from './identity-remarks.js';
 import { hasRecord, type KnownCustomer } from './known-customer.js';
-import type { PersonRecord } from './person-record.js';
-import { unnamedCustomerId, withoutEmail } from './placeholders.js';
-import { isGuestId, PHONE_ID, personOf } from './record-facts.js';
+import { isGuestId, mainAppendOf, type PersonRecord, PHONE_ID, personOf } from './person-record.js';
 
 const REMEMBERED_MAX = 200_000;
 
 /** A record whose appends have the id of the customer that its identifiers name, or else a provisional id. */
-export interface NamedRecord extends PersonRecord {
+export interface LookedUpRecord extends PersonRecord {
   /** The customer id in the file. */
   readonly fileId: string;
   /** The id only stands for a new customer, which gets its real id from the node. */
@@ -29,8 +28,6 @@ export interface NamedRecord extends PersonRecord {
   readonly phoneHolderId: string;
   /** That customer, if the record has no email address. Its profile may lack the number. */
   readonly phoneHolder: KnownCustomer | undefined;
-  /** Why the record names nobody. */
-  readonly failure: RingfoldError | undefined;
 }
 
 /** What the node knows about the ids of a record. Each id is empty if nobody has it. */
@@ -51,7 +48,7 @@ interface Holders {
 }
 
 /** Looks up the customers that the ids and identifiers of records name. It stores nothing. */
-export class RecordNames {
+export class IdentifierLookup {
   readonly #identities: Identities;
   readonly #streams: StoredStreams;
   readonly #remarks: Remarks;
@@ -67,10 +64,10 @@ export class RecordNames {
   }
 
   /** @param provisionalIdOf the provisional id of a customer that this import has created */
-  async name(
+  async find(
     records: readonly NumberedAppend[][],
     provisionalIdOf: (customerId: string) => string | undefined,
-  ): Promise<NamedRecord[]> {
+  ): Promise<LookedUpRecord[]> {
     const asked = new Map<string, Promise<Answer>>();
     const ask = (ids: Identifiers) => {
       const key = JSON.stringify(ids);
@@ -199,4 +196,26 @@ export class RecordNames {
 function isAddress(customerId: string, { isIdChosen, number, writtenPhone }: Person): boolean {
   if (isEmail(customerId)) return true;
   return !isIdChosen && customerId !== number && (PHONE_ID.test(customerId) || customerId === writtenPhone);
+}
+
+function withoutEmail(appends: readonly NumberedAppend[]): NumberedAppend[] {
+  return appends
+    .filter(({ events }) => events[0]?.type !== 'email-changed')
+    .map((append) => ({
+      ...append,
+      events: append.events.map((event) => {
+        if (event.type !== 'registered') return event;
+        const { email: _, ...data } = Object(event.data);
+        return { ...event, data };
+      }),
+    }));
+}
+
+/** The customer of a record without any usable identifier. The next import derives the same id. */
+function unnamedCustomerId(record: PersonRecord): string {
+  const { vendor, source, number } = record.person;
+  if (number !== '') return derivedCustomerId(vendor, source, number);
+  const { appendId, events, row } = mainAppendOf(record);
+  const first = events[0];
+  return derivedCustomerId(vendor, appendId, first?.occurredAt, row && canonicalJson(first?.data ?? null));
 }

@@ -7,9 +7,8 @@ import { fieldOf, isAboutProfile } from '../../../core/shop/profile/lists/list-h
 import type { Person } from '../../../sources/person.js';
 import { plainWord } from '../../../sources/words.js';
 import type { StoredStream } from '../compare/stored-streams.js';
-import type { PersonRecord } from './person-record.js';
+import { isListRow, mainAppendOf, type PersonRecord } from './person-record.js';
 import { mayBeSamePhone } from './phone-numbers.js';
-import { isListRow, mainAppendOf } from './record-facts.js';
 
 /** A till's customer may have a new name and phone number in each of a million orders. */
 const UNITED_VALUES_MAX = 100;

@@ -4,40 +4,42 @@ import { RingfoldError } from '../../../core/errors.js';
 import { accountOf, derivedCustomerId, payerOf, standInOf } from '../../../sources/person.js';
 import type { OnRemoved } from '../choices.js';
 import { isSale } from '../compare/sales/sale-record.js';
-import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { recentEntries } from '../recent-entries.js';
-import { customersIn, type Evidence, type EvidenceFinder } from './candidate-customers.js';
+import type { Remarks } from '../report/remarks.js';
+import {
+  customersIn,
+  type Evidence,
+  type EvidenceFinder,
+  type ResolvedRecord,
+} from './candidate-customers.js';
 import { emailAppends, forContact, omitsEmail, phoneAppends } from './contact-appends.js';
-import type { NamedRecord, RecordNames } from './identifier-lookup.js';
+import type { Candidates, IdScheme, Outcome } from './id-scheme.js';
+import type { IdentifierLookup, LookedUpRecord } from './identifier-lookup.js';
 import { type Answer, type Identities, isUsable, removedAtMs } from './identities.js';
 import { LINKED, PAYER_NOT_STORED, refusedIdentifier } from './identity-remarks.js';
 import type { KnownCustomer } from './known-customer.js';
-import { NOT_CHECKED } from './match-remarks.js';
-import { FileOrder } from './ordered-calls.js';
-import type { Resolution } from './person-record.js';
-import type { PersonResolver } from './person-resolver.js';
-import { idOf, isGuestId, occurrenceOf } from './record-facts.js';
-import { RecordWindows } from './record-windows.js';
-import type { ResolveOutput } from './resolve-result.js';
-import type { Clearance, Suppressions } from './suppressions.js';
+import { OrderedCalls } from './ordered-calls.js';
+import { idOf, isAfter, isGuestId, occurrenceOf, type Resolution } from './person-record.js';
+import { type Clearance, precedesRemoval } from './suppressions.js';
 
 const REMEMBERED_MAX = 200_000;
 
-export interface IdentifyParts {
+interface Parts {
   readonly identities: Identities;
-  readonly suppressions: Suppressions;
-  readonly names: RecordNames;
+  readonly identifiers: IdentifierLookup;
   readonly finder: EvidenceFinder;
-  readonly resolver: PersonResolver;
-  /** Gets the identified records. */
-  readonly sender: ImportTarget;
+  readonly remarks: Remarks;
   readonly onRemoved: OnRemoved | undefined;
+  /** Whether the import continues after a bad line. */
+  readonly keepsGoing: boolean;
 }
+
+type Resolved = ResolvedRecord<LookedUpRecord>;
 
 /** What the resolver has decided for a record. */
 interface Choice {
-  readonly record: NamedRecord;
+  readonly record: LookedUpRecord;
   /** It may be provisional. */
   readonly customerId: string;
   /** Other customers that are the same person. */
@@ -49,18 +51,17 @@ interface Choice {
 }
 
 /** The real id of the record's customer, or why the record is not stored there. */
-type Outcome =
+type Identification =
   | { readonly customerId: string; readonly clearance: Clearance }
   | 'suppressed'
-  | 'unidentified'
   | RingfoldError;
 
 /**
  * Runs `--identify`. The resolver chooses each record's customer, as it does without that option. `identify` then
  * adopts a stored customer or creates one with an opaque id, claims the identifiers, and links (decision 46).
  */
-export class IdentifyStage extends RecordWindows {
-  readonly #parts: IdentifyParts;
+export class OpaqueIds implements IdScheme<LookedUpRecord> {
+  readonly #parts: Parts;
   /** By provisional id: the real one, or empty until the node has given it. */
   readonly #realIds = recentEntries<string>(REMEMBERED_MAX);
   /** By the real id of a customer that this import has created. */
@@ -76,53 +77,57 @@ export class IdentifyStage extends RecordWindows {
   #storesPayers = false;
   #plannedCount = 0;
 
-  /**
-   * @param target gets what is not identified, and passes it to the sender: lines of an export, and records of customers
-   * that plain `remove` has deleted
-   */
-  constructor(target: ImportTarget, output: ResolveOutput, parts: IdentifyParts) {
-    super(target, output);
+  constructor(parts: Parts) {
     this.#parts = parts;
   }
 
-  override add(append: NumberedAppend): Promise<void> | undefined {
-    return append.exportedRevision === undefined && append.stored === undefined
-      ? super.add(append)
-      : this.target.add(append);
+  /** The lines of a Ringfold export keep their customer ids. */
+  appliesTo({ exportedRevision, stored }: NumberedAppend): boolean {
+    return exportedRevision === undefined && stored === undefined;
   }
 
-  protected async pass(window: readonly NumberedAppend[][]): Promise<void> {
-    const { names, finder, resolver, identities, suppressions, sender } = this.#parts;
+  async lookUp(window: readonly NumberedAppend[][]): Promise<Candidates<LookedUpRecord>> {
+    const { identifiers, finder, identities } = this.#parts;
+    // The first answer is cached, so ask before this import creates identifiers of its own.
     await identities.existed();
     this.#storesPayers = await identities.hasProfiles();
-    const records = await names.name(window, (customerId) => this.#provisionalIds.get(customerId));
+    const records = await identifiers.find(window, (customerId) => this.#provisionalIds.get(customerId));
+    for (const record of records) if (record.isProvisional) this.#markProvisional(idOf(record));
     const evidence = (await finder.find(records)).map((found, at) => this.#narrowed(found, records[at]!));
-    if (finder.isIncomplete) this.result.remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
     for (const { customerId, hasEmail } of evidence.flatMap(customersIn))
       if (hasEmail) this.#addressedIds.set(customerId, true);
-    const resolutions = await resolver.resolve(records, evidence);
-    const outcomes = await this.#outcomesOf(records, evidence, resolutions);
-    for (const [at, outcome] of outcomes.entries()) {
-      const record = records[at]!;
-      if (this.isAfterStop(record.appends)) return;
-      const { lineNumber, text, record: rows } = record.appends[0]!;
-      if (outcome instanceof RingfoldError)
-        this.badLines.add({ lineNumber, text, record: rows, error: outcome });
-      else if (outcome === 'suppressed') this.result.suppressed.add(record.appends);
-      else if (outcome === 'unidentified')
-        for (const append of unidentified(record, resolutions[at] as Resolution))
-          await this.target.add(append);
-      else {
-        const { customerId, clearance } = outcome;
-        suppressions.admit(rows, clearance);
-        const contacts = this.#contactsOf(record, resolutions[at] as Resolution);
-        for (const append of [...contacts, ...record.appends]) await sender.add({ ...append, customerId });
-      }
-    }
+    return { records, evidence };
+  }
+
+  async assign(accepted: readonly Resolved[], all: readonly Resolved[]): Promise<Outcome[]> {
+    for (const { record, resolution } of all)
+      if (resolution.isNew && resolution.customerId !== idOf(record))
+        this.#markProvisional(resolution.customerId);
+    const calls = new OrderedCalls();
+    const results = await Promise.all(
+      accepted.map((resolved) => {
+        if (skipsIdentify(resolved)) return undefined;
+        const choice = this.#choiceOf(resolved.record, resolved.resolution);
+        const { customerId, doubleIds, ids, record } = choice;
+        const keys = [customerId, ...doubleIds, ...Object.values(ids), record.person.contact];
+        return calls.run(keys, () => this.#identify(choice));
+      }),
+    );
+    const refused = accepted.find((_, at) => results[at] instanceof RingfoldError);
+    const stop = this.#parts.keepsGoing ? undefined : refused?.record.appends[0];
+    const upToStop = accepted.filter(({ record }) => !isAfter(record.appends, stop));
+    return upToStop.map(({ record, resolution }, at) => {
+      const result = results[at];
+      if (result === undefined) return { appends: unidentified(record, resolution) };
+      if (result === 'suppressed' || result instanceof RingfoldError) return result;
+      const { customerId, clearance } = result;
+      const appends = [...this.#contactsOf(record, resolution), ...record.appends];
+      return { appends: appends.map((append) => ({ ...append, customerId })), clearance };
+    });
   }
 
   /** An opaque id does not show how to reach the customer, so the profile must. */
-  #contactsOf(record: NamedRecord, { customerId, isNew }: Resolution): NumberedAppend[] {
+  #contactsOf(record: LookedUpRecord, { customerId, isNew }: Resolution): NumberedAppend[] {
     const { finder } = this.#parts;
     const lacksEmail = omitsEmail(record) && finder.hasEmailIndex && !this.#addressedIds.has(customerId);
     if (lacksEmail && this.#storesPayers) {
@@ -130,12 +135,15 @@ export class IdentifyStage extends RecordWindows {
       return emailAppends(record);
     }
     if (!this.#storesPayers && (lacksEmail || payerOf(record.person) !== undefined))
-      this.result.remarks.add(PAYER_NOT_STORED, record.appends[0]!);
+      this.#parts.remarks.add(PAYER_NOT_STORED, record.appends[0]!);
     return isNew && finder.hasPhoneIndex ? phoneAppends(record) : [];
   }
 
   /** The resolver knows the customers of this import by their provisional ids, and must not meet them twice. */
-  #narrowed(evidence: Evidence, { person, isProvisional, removedAtMs, phoneHolder }: NamedRecord): Evidence {
+  #narrowed(
+    evidence: Evidence,
+    { person, isProvisional, removedAtMs, phoneHolder }: LookedUpRecord,
+  ): Evidence {
     const isOlder = ({ customerId }: KnownCustomer) => !this.#provisionalIds.has(customerId);
     const { own, byOrder, byNumber, doubles, byEmail, byPhone } = evidence;
     for (const customer of customersIn(evidence))
@@ -147,57 +155,11 @@ export class IdentifyStage extends RecordWindows {
       byOrder: byOrder.filter(isOlder),
       byNumber: byNumber && isOlder(byNumber) ? byNumber : undefined,
       doubles: doubles.filter(isOlder),
-      byEmail: byEmail.filter((one) => isOlder(one) && !this.#parts.names.isRival(one, person)),
+      byEmail: byEmail.filter((one) => isOlder(one) && !this.#parts.identifiers.isRival(one, person)),
       byPhone: byPhone
         .concat(phoneHolder !== undefined && own === undefined ? phoneHolder : [])
         .filter(isOlder),
     };
-  }
-
-  /** Ends with the first bad record if that stops the import, so that later records create no customers. */
-  async #outcomesOf(
-    records: readonly NamedRecord[],
-    evidence: readonly Evidence[],
-    resolutions: readonly (Resolution | RingfoldError)[],
-  ): Promise<Outcome[]> {
-    for (const [at, record] of records.entries()) {
-      const resolution = resolutions[at]!;
-      if (record.isProvisional) this.#markProvisional(idOf(record));
-      if (
-        !(resolution instanceof RingfoldError) &&
-        resolution.isNew &&
-        resolution.customerId !== idOf(record)
-      )
-        this.#markProvisional(resolution.customerId);
-    }
-    const misdirected = await this.#parts.suppressions.misdirected(records, evidence, resolutions);
-    const decided: (Choice | Outcome)[] = [];
-    for (const [at, resolved] of resolutions.entries()) {
-      const record = records[at]!;
-      const chosen = record.failure ?? resolved;
-      if (chosen instanceof RingfoldError) decided.push(chosen);
-      else if (misdirected.has(record)) decided.push('suppressed');
-      else if (
-        chosen.buyer === 'contact' ||
-        (evidence[at]!.own === 'removed' && chosen.customerId === record.fileId)
-      )
-        decided.push('unidentified');
-      else decided.push(this.#choiceOf(record, chosen));
-      if (chosen instanceof RingfoldError && !this.badLines.keepsGoing) break;
-    }
-    const order = new FileOrder();
-    return await Promise.all(
-      decided.map((choice) => {
-        if (typeof choice === 'string' || !('ids' in choice)) return choice;
-        const keys = [
-          choice.customerId,
-          ...choice.doubleIds,
-          ...Object.values(choice.ids),
-          choice.record.person.contact,
-        ];
-        return order.run(keys, () => this.#identify(choice));
-      }),
-    );
   }
 
   #markProvisional(customerId: string): void {
@@ -206,7 +168,7 @@ export class IdentifyStage extends RecordWindows {
 
   /** A family shares a phone number, so it links nobody whom the resolver keeps apart. */
   #choiceOf(
-    record: NamedRecord,
+    record: LookedUpRecord,
     { customerId, doubleIds = [], isAddressOfOther, hasForeignId = false, claimsAddress }: Resolution,
   ): Choice {
     const { person } = record;
@@ -221,8 +183,14 @@ export class IdentifyStage extends RecordWindows {
     return { record, customerId, doubleIds, ids, hasForeignId: hasForeignId || claimsAddress === true };
   }
 
-  async #identify({ record, customerId: chosenId, doubleIds, ids, hasForeignId }: Choice): Promise<Outcome> {
-    if (record.removedAtMs >= occurrenceOf(record.appends).atMs) return 'suppressed';
+  async #identify({
+    record,
+    customerId: chosenId,
+    doubleIds,
+    ids,
+    hasForeignId,
+  }: Choice): Promise<Identification> {
+    if (precedesRemoval(record.appends, record.removedAtMs)) return 'suppressed';
     for (const id of hasForeignId ? [] : new Set([record.appends[0]!.customerId, chosenId, ...doubleIds]))
       if (isEmail(id) && !this.#realIds.has(id) && (id !== chosenId || id !== ids.email))
         await this.#claimId(record, id);
@@ -239,7 +207,7 @@ export class IdentifyStage extends RecordWindows {
       if (this.#realIds.get(doubleId) !== '') await this.#call(record, doubleId, ids);
     const customerId = this.#realIds.get(chosenId) ?? chosenId;
     for (const reason of new Set(answer.refusals.map((refusal) => refusal.reason)))
-      this.result.remarks.add(refusedIdentifier(reason), { ...record.appends[0]!, customerId });
+      this.#parts.remarks.add(refusedIdentifier(reason), { ...record.appends[0]!, customerId });
     const isGuest = this.#realIds.has(chosenId) || this.#isGuest(chosenId, record.person);
     const identifyAgain = async () => {
       const when = occurrenceOf(record.appends);
@@ -256,17 +224,17 @@ export class IdentifyStage extends RecordWindows {
     return { customerId, clearance: { followsRemovalAtMs: removedAtMs(answer), identifyAgain } };
   }
 
-  #isGuest(chosenId: string, person: NamedRecord['person']): boolean {
+  #isGuest(chosenId: string, person: LookedUpRecord['person']): boolean {
     return isGuestId(chosenId, person) || this.#guestIds.has(chosenId);
   }
 
   /** A stored customer gets the address that is its id before any link, so that the address stays with it after an unlink. */
-  async #claimId(record: NamedRecord, customerId: string): Promise<void> {
+  async #claimId(record: LookedUpRecord, customerId: string): Promise<void> {
     const ids = await this.#parts.identities.idsToKeepAddress(customerId);
     if (ids !== undefined) await this.#call(record, customerId, ids);
   }
 
-  async #call({ appends, person }: NamedRecord, chosenId: string, ids: Identifiers): Promise<Answer> {
+  async #call({ appends, person }: LookedUpRecord, chosenId: string, ids: Identifiers): Promise<Answer> {
     const contact = standInOf(person);
     const key = JSON.stringify([chosenId, ids, contact]);
     const earlier = this.#answers.get(key);
@@ -285,16 +253,26 @@ export class IdentifyStage extends RecordWindows {
     );
     if (!isUsable(answer)) return answer;
     for (const linkedId of answer.linked)
-      this.result.remarks.add(LINKED, { ...appends[0]!, customerId: linkedId });
+      this.#parts.remarks.add(LINKED, { ...appends[0]!, customerId: linkedId });
     // For a person who was removed, the answer depends on the record's time.
     if (answer.removedAt === undefined) this.#answers.set(key, answer);
     return answer;
   }
 }
 
+/**
+ * Two kinds of record claim no identifiers: a sale that stays under its contact address, and a record whose customer
+ * was deleted by plain `remove`.
+ */
+function skipsIdentify({ record, evidence, resolution }: Resolved): boolean {
+  return (
+    resolution.buyer === 'contact' || (evidence.own === 'removed' && resolution.customerId === record.fileId)
+  );
+}
+
 /** An order that an earlier import has stored under its contact stays there, and brings nothing of its buyer along. */
 function unidentified(
-  { appends }: NamedRecord,
+  { appends }: LookedUpRecord,
   { buyer, customerId }: Resolution,
 ): readonly NumberedAppend[] {
   if (buyer !== 'contact') return appends;
@@ -307,7 +285,7 @@ function unidentified(
  */
 function idUnlessNamed(
   ids: Identifiers,
-  { phone, name, email, number }: NamedRecord['person'],
+  { phone, name, email, number }: LookedUpRecord['person'],
 ): string | undefined {
   return Object.values(ids).some(Boolean) ? undefined : derivedCustomerId(phone, name, email, number);
 }

@@ -6,8 +6,7 @@ import { saleEventOf } from '../compare/sales/planned-stream.js';
 import { lineOf } from '../compare/sales/sale-record.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { hasName, type KnownCustomer, mayHaveName } from './known-customer.js';
-import type { PersonRecord } from './person-record.js';
-import { orderOf } from './record-facts.js';
+import { orderOf, type PersonRecord } from './person-record.js';
 
 export function hasOrder({ events }: KnownCustomer, order: NumberedAppend, matches = isSameLine): boolean {
   const stored = events.find(({ appendId }) => appendId === order.appendId);

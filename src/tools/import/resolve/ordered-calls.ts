@@ -1,5 +1,5 @@
 /** Calls that share a customer or an identifier run in file order, so that the result does not depend on timing. */
-export class FileOrder {
+export class OrderedCalls {
   readonly #lastOf = new Map<unknown, Promise<unknown>>();
 
   /** Empty keys are ignored. If an earlier call with one of the keys fails, this one fails too. */

@@ -1,3 +1,9 @@
+/** A record of the file as the resolve stage sees it, and the customer that is chosen for it. */
+import { isEmail } from '../../../core/email-address.js';
+import type { RingfoldError } from '../../../core/errors.js';
+import { normalEmail } from '../../../core/model/normal-forms.js';
+import { plainNumber } from '../../../core/shop/profile/lists/shopify-ids.js';
+import { type Occurrence, occurrenceIn } from '../../../sources/occurrence.js';
 import type { Person } from '../../../sources/person.js';
 import type { NumberedAppend } from '../imported-append.js';
 
@@ -5,6 +11,8 @@ import type { NumberedAppend } from '../imported-append.js';
 export interface PersonRecord {
   readonly person: Person;
   readonly appends: NumberedAppend[];
+  /** With `--identify`: the node's refusal, if the record has no usable id. The record is then a bad line. */
+  readonly failure?: RingfoldError;
 }
 
 /** The customer that gets a record. */
@@ -22,4 +30,77 @@ export interface Resolution {
   readonly claimsAddress?: boolean;
   /** For a sale with a contact beside an account: which of the two the customer is. */
   readonly buyer?: 'account' | 'contact';
+}
+
+/** A phone number that became the customer id of an order without an email address. Customer numbers have only digits. */
+export const PHONE_ID = /^[+(0][\d ()./-]+$/;
+/** The form of the ids that `identify` makes for known customers. */
+const OPAQUE_ID = /^cus_[0-9a-f]{32}$/;
+
+export function idOf({ appends }: PersonRecord): string {
+  return appends[0]!.customerId;
+}
+
+export function orderOf({ appends }: PersonRecord): NumberedAppend | undefined {
+  return appends.find(({ events }) => events[0]?.type === 'order-placed');
+}
+
+export function isListRow({ appends }: PersonRecord): boolean {
+  return appends[0]!.row !== undefined;
+}
+
+/** Whether the record is a list's row with a customer id of the user's choice, other than an address. */
+export function isAccountRow(record: PersonRecord): boolean {
+  return isListRow(record) && record.person.isIdChosen && !isEmail(idOf(record));
+}
+
+/** The record's order, or else its payment or its row. */
+export function mainAppendOf(record: PersonRecord): NumberedAppend {
+  return orderOf(record) ?? record.appends[0]!;
+}
+
+export function occurrenceOf(appends: readonly NumberedAppend[]): Occurrence {
+  return occurrenceIn(appends.flatMap((append) => append.events));
+}
+
+/** Without a ready mapping, only the customer id and the profile events say who the person is. */
+export function personOf(appends: readonly NumberedAppend[], source: string): Person {
+  const { person, customerId } = appends[0]!;
+  if (person?.vendor !== undefined) return person;
+  const inProfile = appends
+    .flatMap(({ aggregate, events }) => (aggregate === 'customer' ? events : []))
+    .filter(({ type }) => type === 'registered' || type === 'email-changed')
+    .map(({ data }) => Object(data).email);
+  const email = [customerId, ...inProfile].find((text) => typeof text === 'string' && isEmail(text));
+  return {
+    email: normalEmail(email ?? ''),
+    phone: '',
+    writtenPhone: '',
+    name: '',
+    number: '',
+    vendor: undefined,
+    source,
+    isIdChosen: true,
+  };
+}
+
+/** Whether the id stands for an email address, rather than for an account. */
+export function standsForAddress(customerId: string): boolean {
+  return customerId.includes('@') || OPAQUE_ID.test(customerId);
+}
+
+/** Whether an import has made the id from an address, a phone number or a shop's number. Other ids are accounts. */
+export function isGuestId(customerId: string, { number, isIdChosen }: Person): boolean {
+  return (
+    standsForAddress(customerId) ||
+    (!isIdChosen && (plainNumber(customerId) === number || PHONE_ID.test(customerId)))
+  );
+}
+
+/** Whether a record begins after the given line of the file. False if there is no such line. */
+export function isAfter(
+  [first]: readonly NumberedAppend[],
+  line: { lineNumber: number } | undefined,
+): boolean {
+  return line !== undefined && first!.lineNumber > line.lineNumber;
 }

@@ -10,7 +10,7 @@ import type { NumberedAppend } from '../imported-append.js';
 import { recentEntries } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
 import { customersIn, type Evidence } from './candidate-customers.js';
-import { FileCustomers } from './customers-in-file.js';
+import { CustomersInFile } from './customers-in-file.js';
 import type { Identities } from './identities.js';
 import {
   customerOfFile,
@@ -30,9 +30,16 @@ import {
   STORED_UNDER_CONTACT,
 } from './match-remarks.js';
 import { hasLostOrder, hasOrder, namesOtherBuyer, orderKeyOf } from './order-match.js';
-import type { PersonRecord, Resolution } from './person-record.js';
+import {
+  idOf,
+  isAccountRow,
+  isListRow,
+  orderOf,
+  type PersonRecord,
+  type Resolution,
+  standsForAddress,
+} from './person-record.js';
 import { mayBeSeveralPeople, mayJoinByPhone, ownerByPhone, sharesPhone } from './phone-match.js';
-import { idOf, isAccountRow, isListRow, orderOf, standsForAddress } from './record-facts.js';
 import { currentAddresses, isOtherAccount, successorOf } from './reused-addresses.js';
 
 const REMEMBERED_MAX = 200_000;
@@ -61,7 +68,7 @@ export class PersonResolver {
   readonly #options: ResolverOptions;
   /** By the id that the file gives: the customer who got its records. */
   readonly #decided = recentEntries<string>(REMEMBERED_MAX);
-  readonly #file = new FileCustomers();
+  readonly #file = new CustomersInFile();
 
   /** @param identities undefined without a node */
   constructor(remarks: Remarks, identities: Identities | undefined, options: ResolverOptions) {

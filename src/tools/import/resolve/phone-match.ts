@@ -2,8 +2,7 @@
 
 import type { Person } from '../../../sources/person.js';
 import { hasName, hasPhone, type KnownCustomer, mayHaveName } from './known-customer.js';
-import type { PersonRecord } from './person-record.js';
-import { isListRow, PHONE_ID } from './record-facts.js';
+import { isListRow, type PersonRecord, PHONE_ID } from './person-record.js';
 
 export function sharesPhone(customer: KnownCustomer, person: Person): boolean {
   return (

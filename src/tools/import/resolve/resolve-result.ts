@@ -1,4 +1,3 @@
-import type { BadLines } from '../bad-lines.js';
 import { Remarks } from '../report/remarks.js';
 import { SuppressedRecords } from './suppressed-records.js';
 
@@ -6,10 +5,4 @@ import { SuppressedRecords } from './suppressed-records.js';
 export class ResolveResult {
   readonly remarks = new Remarks();
   readonly suppressed = new SuppressedRecords(this.remarks);
-}
-
-/** Where the steps of this stage put what they do not pass on. */
-export interface ResolveOutput {
-  readonly result: ResolveResult;
-  readonly badLines: BadLines;
 }

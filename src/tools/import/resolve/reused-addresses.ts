@@ -2,8 +2,7 @@
 import { derivedCustomerId } from '../../../sources/person.js';
 import type { Evidence } from './candidate-customers.js';
 import { hasName, hasRecord, type KnownCustomer, mayHaveName } from './known-customer.js';
-import type { PersonRecord, Resolution } from './person-record.js';
-import { isListRow } from './record-facts.js';
+import { isListRow, type PersonRecord, type Resolution } from './person-record.js';
 
 /** The addresses in a list's rows, by customer number. */
 export function currentAddresses(records: readonly PersonRecord[]): ReadonlyMap<string, string> {

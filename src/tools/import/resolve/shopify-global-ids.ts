@@ -3,11 +3,8 @@ import { globalIdOf } from '../../../core/shop/profile/lists/shopify-ids.js';
 import { vendorOf } from '../../../core/shop/vendors.js';
 import { accountOf, type Person } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
-import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
 import type { Identities } from './identities.js';
-import { RecordWindows } from './record-windows.js';
-import type { ResolveOutput } from './resolve-result.js';
 
 const SHOPIFY_NUMBER = /^\d{1,20}$/;
 
@@ -15,21 +12,18 @@ const SHOPIFY_NUMBER = /^\d{1,20}$/;
  * Earlier versions used Shopify's global ids as customer ids and as identifiers. Where the store knows a number only in
  * that form, the record takes it too. So it finds its customer, and a removal still holds.
  */
-export class GlobalIdStage extends RecordWindows {
+export class ShopifyGlobalIds {
   readonly #identities: Identities;
   readonly #streams: StoredStreams;
 
-  constructor(target: ImportTarget, output: ResolveOutput, identities: Identities, streams: StoredStreams) {
-    super(target, output);
+  constructor(identities: Identities, streams: StoredStreams) {
     this.#identities = identities;
     this.#streams = streams;
   }
 
-  override add(append: NumberedAppend): Promise<void> | undefined {
-    return vendorOf(append.person?.vendor).hasGlobalIds ? super.add(append) : this.target.add(append);
-  }
-
-  protected async pass(records: readonly NumberedAppend[][]): Promise<void> {
+  /** Changes the appends of Shopify's records in place. */
+  async applyTo(window: readonly NumberedAppend[][]): Promise<void> {
+    const records = window.filter(([first]) => vendorOf(first!.person?.vendor).hasGlobalIds);
     const numbered = records
       .map(([first]) => first!)
       .filter(({ person }) => SHOPIFY_NUMBER.test(person!.number));
@@ -45,7 +39,7 @@ export class GlobalIdStage extends RecordWindows {
       const first = appends[0]!;
       const customerId = customerIds.get(first.customerId) ?? first.customerId;
       const person = { ...first.person!, globalId: accounts.get(first.person!.number) };
-      for (const append of appends) await this.target.add(Object.assign(append, { customerId, person }));
+      for (const append of appends) Object.assign(append, { customerId, person });
     }
   }
 

@@ -2,7 +2,6 @@ import { referencesIn, STRIPE_ID } from '../../../core/shop/sales/evidence.js';
 import { isProvider } from '../../../core/shop/vendors.js';
 import { counted } from '../../../lib/printable.js';
 import type { Remark } from '../../../sources/remark.js';
-import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { recentEntries } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
@@ -24,34 +23,24 @@ const TWO_PAYERS: Remark = {
  * Gives all records of one Stripe payment the same customer. An intent and its charge can have different email addresses,
  * and the index of payments lacks those of the running import.
  */
-export class ChargeStage implements ImportTarget {
-  readonly #target: ImportTarget;
+export class StripePayers {
   readonly #remarks: Remarks;
   readonly #payers = recentEntries<string>(CHARGE_IDS_MAX);
 
-  constructor(target: ImportTarget, remarks: Remarks) {
-    this.#target = target;
+  constructor(remarks: Remarks) {
     this.#remarks = remarks;
   }
 
-  add(append: NumberedAppend): Promise<void> | undefined {
+  /** Returns the append under the first customer that this import has seen for its payment. */
+  withFirstPayer(append: NumberedAppend): NumberedAppend {
     const [event] = append.events;
-    if (!isProvider(append.person?.vendor) || !event?.type.startsWith('payment-'))
-      return this.#target.add(append);
+    if (!isProvider(append.person?.vendor) || !event?.type.startsWith('payment-')) return append;
     const ids = referencesIn(event.metadata ?? {}).filter((id) => STRIPE_ID.test(id));
     const customerId = ids.map((id) => this.#payers.get(id)).find(Boolean) ?? append.customerId;
     // Copy the ids, because a slice would keep the whole chunk of the file in memory.
     for (const id of ids) this.#payers.set(Buffer.from(id).toString(), Buffer.from(customerId).toString());
-    if (customerId === append.customerId) return this.#target.add(append);
+    if (customerId === append.customerId) return append;
     if (event.type === 'payment-received') this.#remarks.add(TWO_PAYERS, append);
-    return this.#target.add({ ...append, customerId });
-  }
-
-  settle(): Promise<void> {
-    return this.#target.settle();
-  }
-
-  end(): Promise<void> {
-    return this.#target.end();
+    return { ...append, customerId };
   }
 }

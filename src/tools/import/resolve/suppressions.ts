@@ -1,16 +1,47 @@
+/**
+ * Keeps the data of removed persons out of an import. A removal suppresses the person's ids and sales. Records up to
+ * the time of the removal stay out, and a later order, payment or registration lets the person begin anew.
+ *
+ * The checks are listed in the order in which a record meets them:
+ * 1. `isRemovedAtVendor`, before a customer is chosen, so that a removed sale cannot influence any choice.
+ * 2. `matchedByRemovedAddress`, before the chosen customer claims the record's email address.
+ * 3. `drops`, with the final customer id. A record that `identify` has accepted gets `admit` instead.
+ * 4. `dropsRefused`, if the node refuses the write because its customer was removed.
+ */
+
 import type { Identifiers } from '../../../client/people-types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { REMOVED_RECORD } from '../../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../../core/reserved.js';
+import { accountNameOf, vendorNumber } from '../../../core/shop/imported-numbers.js';
+import { namesOfPaidOrders, namesToCheck } from '../../../core/shop/sales/sale-names.js';
+import { vendorOf } from '../../../core/shop/vendors.js';
+import { counted } from '../../../lib/printable.js';
 import { accountOf, payerOf } from '../../../sources/person.js';
 import type { Remark } from '../../../sources/remark.js';
+import { isSale, SaleRecord } from '../compare/sales/sale-record.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
 import type { Remarks } from '../report/remarks.js';
-import type { Evidence } from './candidate-customers.js';
-import { type Answer, type Identities, isUsable, removedAtMs } from './identities.js';
+import type { ResolvedRecord } from './candidate-customers.js';
+import { type Answer, holderIdOf, type Identities, isUsable, removedAtMs } from './identities.js';
 import { hasRecord } from './known-customer.js';
-import type { PersonRecord, Resolution } from './person-record.js';
-import { idOf, isGuestId, occurrenceOf, personOf } from './record-facts.js';
+import { idOf, isGuestId, occurrenceOf, type PersonRecord, personOf } from './person-record.js';
+
+/** The cluster's first removal of a person may come during the import. */
+const PROBE_INTERVAL_MS = 100;
+
+const NOT_CHECKED: Remark = {
+  code: 'removed-persons-not-checked',
+  text: () =>
+    'The import could not check for data of removed persons. That needs an account with --link or --append customer.',
+};
+
+const NUMBER_NOT_CHECKED: Remark = {
+  code: 'number-not-checked',
+  text: (count) =>
+    `${counted(count, 'record')} of new customers had only a Shopify customer number. That identifies a removed person ` +
+    'only if the removal could tell whose number it is. If you have removed persons, check these records.',
+};
 
 const IDS_ONLY: Remark = {
   code: 'removed-persons-by-id-only',
@@ -34,11 +65,55 @@ export class Suppressions {
   readonly #source: string;
   readonly #clearances = new WeakMap<SourceRecord, Clearance>();
   #maySearch = true;
+  /** Whether the cluster has ever had an identifier or a removed person. Undefined until the node has answered. */
+  #hasIdentities: boolean | undefined;
+  #probeAtMs = 0;
 
   constructor(identities: Identities, remarks: Remarks, source: string) {
     this.#identities = identities;
     this.#remarks = remarks;
     this.#source = source;
+  }
+
+  /** Whether a vendor's record must stay out whichever customer it would get, because its sale or shop account was removed. */
+  async isRemovedAtVendor(appends: readonly NumberedAppend[]): Promise<boolean> {
+    const first = appends[0]!;
+    const person = first.person!;
+    if (await this.#hasRemovedName(() => namesOf(appends), first)) return true;
+    if (await this.#isLatePayment(appends)) return true;
+    if (person.contact === undefined) return false;
+    // The sale may be stored under its contact address, where the later checks would miss that its buyer was removed.
+    const account = { email: person.ownEmail, ...accountOf(person), ...payerOf(person) };
+    return precedesRemoval(appends, await this.#removalOf(account, first));
+  }
+
+  /** Whether the contact address of a sale belonged to a removed person. */
+  async isContactRemoved(append: NumberedAppend): Promise<boolean> {
+    return (await this.#removalOf({ email: append.person!.contact }, append)) > 0;
+  }
+
+  /**
+   * Finds the records of a removed person that were matched to another customer only by their email address. That
+   * customer is not suppressed, so `drops` would let the records through.
+   */
+  async matchedByRemovedAddress(resolved: readonly ResolvedRecord[]): Promise<PersonRecord[]> {
+    const matched = resolved.filter(isMatchedByAddress).map(({ record }) => record);
+    if (matched.length === 0 || !(await this.#identities.existed())) return [];
+    const answers = await Promise.all(
+      matched.map((record) =>
+        this.#ask({ customerId: idOf(record), email: record.person.email }, record.appends[0]!),
+      ),
+    );
+    return matched.filter(({ appends }, at) => precedesRemoval(appends, removedAtMs(answers[at]!)));
+  }
+
+  /**
+   * Whether a record needs `drops`. None does while the cluster has never had an identifier or a removed person.
+   * @returns a promise only if it is time to ask the node again
+   */
+  needsCheck(append: NumberedAppend): boolean | Promise<boolean> {
+    if (this.#hasIdentities) return true;
+    return performance.now() < this.#probeAtMs ? false : this.#probe(append);
   }
 
   /** Asks about all records at once, and returns an answer for each. */
@@ -56,39 +131,60 @@ export class Suppressions {
   }
 
   /**
-   * Finds the records that only a removed person's address has led to another customer. That customer is not suppressed,
-   * so the later check would let the person's data come back there.
+   * Whether the record belongs to a removed person. Call it in file order, because a record may let its person begin anew.
+   * @param answer what `ask` has returned for the record
    */
-  async misdirected(
-    records: readonly PersonRecord[],
-    evidence: readonly Evidence[],
-    resolutions: readonly (Resolution | RingfoldError)[],
-  ): Promise<ReadonlySet<PersonRecord>> {
-    const matched = records.filter((record, at) =>
-      isMatchedByAddress(record, evidence[at]!, resolutions[at]!),
-    );
-    if (matched.length === 0 || !(await this.#identities.existed())) return new Set();
-    const answers = await Promise.all(
-      matched.map((record) =>
-        this.#ask({ customerId: idOf(record), email: record.person.email }, record.appends[0]!),
-      ),
-    );
-    return new Set(
-      matched.filter(({ appends }, at) => occurrenceOf(appends).atMs <= removedAtMs(answers[at]!)),
-    );
+  async drops(appends: readonly NumberedAppend[], answer: Answer | undefined): Promise<boolean> {
+    if (await this.#isRemoved(appends, answer)) return true;
+    if (isUnknownNumber(appends[0]!, answer)) this.#remarks.add(NUMBER_NOT_CHECKED, appends[0]!);
+    return false;
+  }
+
+  /** Like `drops`, for a record that the node has refused because its customer was removed. */
+  async dropsRefused(appends: readonly NumberedAppend[], answer: Answer | undefined): Promise<boolean> {
+    if (await this.#isRemoved(appends, answer)) return true;
+    // The removal has freed the customer's identifiers. Without them, no access request would find the record.
+    return (await this.#clearances.get(appends[0]!.record)?.identifyAgain?.()) === 'suppressed';
+  }
+
+  admit(record: SourceRecord, clearance: Clearance): void {
+    this.#clearances.set(record, clearance);
+  }
+
+  async #probe(append: NumberedAppend): Promise<boolean> {
+    const identities = this.#identities;
+    this.#hasIdentities = await (this.#hasIdentities === undefined
+      ? identities.existed()
+      : identities.exist());
+    if (identities.isDenied) this.#remarks.add(NOT_CHECKED, { ...append, customerId: '' });
+    // An export brings identifiers of its own. Its lines name customers only by id, which their guards cover.
+    const isFinal = identities.isDenied || append.stored !== undefined;
+    this.#probeAtMs = isFinal ? Number.POSITIVE_INFINITY : performance.now() + PROBE_INTERVAL_MS;
+    return this.#hasIdentities;
+  }
+
+  /** A payment for a removed order does not bring its payer back. Below feature level 9, any payment may be one. */
+  async #isLatePayment(appends: readonly NumberedAppend[]): Promise<boolean> {
+    const sales = appends.filter(isSale);
+    if (sales[0]?.events[0]?.type !== 'payment-received' || !(await this.#identities.existed())) return false;
+    const namesOfOrders = () => namesOfPaidOrders(SaleRecord.reportOf(sales, sales[0]!.person!.source));
+    if ((await this.#identities.knowsContacts()) && !(await this.#hasRemovedName(namesOfOrders, sales[0])))
+      return false;
+    const [answer] = await this.ask([appends]);
+    return Object(answer).status === 'suppressed';
   }
 
   /** Whether a removal has suppressed a record under any buyer. @param namesOf is called only if there can be removals */
-  async hasRemovedName(namesOf: () => readonly string[], append: NumberedAppend): Promise<boolean> {
+  async #hasRemovedName(namesOf: () => readonly string[], append: NumberedAppend): Promise<boolean> {
     if (!(await this.#identities.existed()) || !(await this.#identities.knowsContacts())) return false;
     const timesMs = await Promise.all(
-      namesOf().map((name) => this.removalOf({ [REMOVED_RECORD]: name }, append)),
+      namesOf().map((name) => this.#removalOf({ [REMOVED_RECORD]: name }, append)),
     );
     return timesMs.some((atMs) => atMs > 0);
   }
 
   /** Returns when the person with these ids was removed, or 0. */
-  async removalOf(ids: Identifiers, append: NumberedAppend): Promise<number> {
+  async #removalOf(ids: Identifiers, append: NumberedAppend): Promise<number> {
     const answer = (await this.#identities.existed()) ? await this.#search(ids, append) : undefined;
     return answer === undefined ? 0 : removedAtMs(answer);
   }
@@ -129,8 +225,8 @@ export class Suppressions {
     return undefined;
   }
 
-  /** Call it in file order, because a record may let its person begin anew. */
-  async drops(appends: readonly NumberedAppend[], answer: Answer | undefined): Promise<boolean> {
+  /** Checks the record against the latest removal of its person, unless it has passed that check before. */
+  async #isRemoved(appends: readonly NumberedAppend[], answer: Answer | undefined): Promise<boolean> {
     const { record } = appends[0]!;
     const clearance = this.#clearances.get(record);
     if (answer === undefined || removedAtMs(answer) <= (clearance?.followsRemovalAtMs ?? 0)) return false;
@@ -139,40 +235,46 @@ export class Suppressions {
     return false;
   }
 
-  /** Like `drops`, for a record that the node has refused because its customer was removed. */
-  async dropsRefused(appends: readonly NumberedAppend[], answer: Answer | undefined): Promise<boolean> {
-    if (await this.drops(appends, answer)) return true;
-    // The removal has freed the customer's identifiers. Without them, no access request would find the record.
-    return (await this.#clearances.get(appends[0]!.record)?.identifyAgain?.()) === 'suppressed';
-  }
-
-  admit(record: SourceRecord, clearance: Clearance): void {
-    this.#clearances.set(record, clearance);
-  }
-
   async #isSuppressed(appends: readonly NumberedAppend[], answer: Answer): Promise<boolean> {
     const sinceMs = removedAtMs(answer);
     const { customerId, stored } = appends[0]!;
     // An export may have the events of a person who began anew, whenever they occurred. A value has no time.
     if (stored !== undefined)
       return stored.events[0] === undefined ? !isUsable(answer) : stored.events[0].recordedAtMs <= sinceMs;
-    const when = occurrenceOf(appends);
-    if (when.atMs <= sinceMs) return true;
+    if (precedesRemoval(appends, sinceMs)) return true;
     if (isUsable(answer)) return false;
     // Only `identify` lets the person begin anew. Without it, the payment of this order would be dropped later.
     const person = personOf(appends, this.#source);
     const ids = { customerId, email: person.email, phone: person.email === '' ? person.phone : '' };
+    const when = occurrenceOf(appends);
     const named = this.#maySearch || !this.#identities.isDryRun ? ids : { customerId };
     return !isUsable(await this.#identities.identify(named, isGuestId(customerId, person), when, customerId));
   }
 }
 
-function isMatchedByAddress(
-  record: PersonRecord,
-  { byEmail, addressHolder, byNumber }: Evidence,
-  resolution: Resolution | RingfoldError,
-): boolean {
-  if (resolution instanceof RingfoldError || byNumber?.customerId === resolution.customerId) return false;
+/** Whether the record dates from before a removal, or from the same instant. An undated record precedes every removal. */
+export function precedesRemoval(appends: readonly NumberedAppend[], removalAtMs: number): boolean {
+  return occurrenceOf(appends).atMs <= removalAtMs;
+}
+
+function isMatchedByAddress({ record, evidence, resolution }: ResolvedRecord): boolean {
+  const { byEmail, addressHolder, byNumber } = evidence;
+  if (byNumber?.customerId === resolution.customerId) return false;
   const customer = [...byEmail, addressHolder].find((one) => one?.customerId === resolution.customerId);
   return customer !== undefined && !hasRecord(customer, record);
+}
+
+/** Returns the names under which a removal would have suppressed this sale or shop account. */
+function namesOf(appends: readonly NumberedAppend[]): string[] {
+  const { vendor, source, number } = appends[0]!.person!;
+  const sales = appends.filter(isSale);
+  if (sales.length > 0) return namesToCheck(SaleRecord.reportOf(sales, source));
+  const isAccount = vendorOf(vendor).numbers === 'site' && number !== '';
+  return isAccount ? [accountNameOf(vendorNumber(vendor!, source, number), occurrenceOf(appends).atMs)] : [];
+}
+
+/** A removal does not suppress a number that may have come with a contact, and earlier releases none from orders. */
+function isUnknownNumber({ person, customerId }: NumberedAppend, answer: Answer | undefined): boolean {
+  if (person === undefined || person.isIdChosen || accountOf(person) === undefined) return false;
+  return customerId === person.number && person.phone === '' && holderIdOf(answer) === '';
 }
