@@ -1,7 +1,7 @@
 import { decimalsOf } from '../lib/money.js';
 import type { DecimalSign } from './notation.js';
 
-/** Its message follows the value: `"12,3456" has more decimals than EUR`. */
+/** An unreadable amount. The message is shown after the value: `"abc" is no amount like 1,049.00`. */
 export class AmountError extends Error {
   override readonly name = 'AmountError';
 }
@@ -20,7 +20,7 @@ const CURRENCY_SIGNS =
 const CURRENCY_MARK = /[A-Z]{0,2}\p{Currency_Symbol}|(?<!\p{L})(?:kr\.?|Fr\.?|zł|Kč)(?!\p{L})/u;
 /** After these currency signs, a comma separates thousands. */
 const COMMA_FOR_THOUSANDS = /^[-+(]?[$£¥₹][\d ]+,/;
-/** No amount is longer, and the patterns here are slow on long texts. */
+/** Longer texts are refused at once, because the patterns here are slow on them. */
 const AMOUNT_LENGTH_MAX = 64;
 
 /** `10,-` and `10.--` mean ten. The dash is not a minus sign. */
@@ -73,7 +73,7 @@ export function parseDecimal(text: string, decimals: number, sign: DecimalSign |
 
 /** Returns a number's decimal sign, or undefined if it is ambiguous or absent. */
 export function decimalSignOf(text: string): DecimalSign | undefined {
-  // The point in a text such as `n.a.` is no evidence.
+  // Look only at numbers, so that the point in a text like `n.a.` is not taken for a decimal sign.
   const number = NUMBER.exec(plainNumber(text))?.[2] ?? '';
   const signs = number.replace(/[^.,]/g, '');
   const last = signs.at(-1);
@@ -106,7 +106,10 @@ function digitsOf(text: string, decimals: number, sign: DecimalSign | undefined)
   return shifted({ isNegative, whole: whole.replaceAll(group, ''), fraction }, Number(exponent));
 }
 
-/** `12.500` is twelve and a half or twelve thousand five hundred. Returns the decimal sign if only the latter makes sense. */
+/**
+ * `12.500` can mean 12.5 or 12500. If the currency or the notation rules out 12.5, returns the decimal sign that gives
+ * 12500.
+ */
 function signOfGroups(text: string, number: string, decimals: number): DecimalSign | undefined {
   if (COMMA_FOR_THOUSANDS.test(text)) return 'point';
   const hasNoDecimals = /\d[.,][-–—]/.test(text) || (decimals === 0 && !number.endsWith('000'));
@@ -114,7 +117,7 @@ function signOfGroups(text: string, number: string, decimals: number): DecimalSi
   return number.includes('.') ? 'comma' : 'point';
 }
 
-/** Groups of three, or of two as in India: 12,34,567. */
+/** Whether the digits are in groups of three, or of two as in India: 12,34,567. */
 function isWellGrouped(whole: string, group: string): boolean {
   const groups = whole.split(group);
   return (

@@ -1,4 +1,4 @@
-/** The lookbehind keeps the search linear on a long cell. */
+/** Finds an email address in a cell. The lookbehind keeps the search linear on a long cell. */
 export const EMAIL = /(?<![^\s<>(),;:"])[^\s<>(),;:"]+@[^\s<>(),;:"]+/;
 /** Spreadsheets put an apostrophe before values that should stay text. Shops do so for zips and phone numbers. */
 const TEXT_MARK = /^'(?=[-+=@\d])/;
@@ -8,7 +8,7 @@ const EXPONENT = /^(\d)(?:[.,](\d{1,40}))?E\+(\d{1,2})$/i;
 const FORMULA_ERROR = /^#(?:N\/A|NV|NAME\?|(?:REF|VALUE|NUM|NULL|DIV\/0|SPILL|WERT|BEZUG)!)$/;
 const NEEDS_CLEANING = /^'|[^ -~]/;
 
-/** Its message follows the cell's text: `"maybe" is neither yes nor no`. */
+/** An unreadable cell. The message is shown after the cell's text: `"maybe" is neither yes nor no`. */
 export class CellError extends Error {}
 
 /** Returns a cell's text with composed letters (NFC) and with plain spaces in place of no-break spaces. */

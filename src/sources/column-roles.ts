@@ -20,13 +20,13 @@ export function columnsOf(mapping: Mapping): Names[] {
   return named.filter((names) => names !== undefined);
 }
 
-/** The columns that show how a file writes amounts. */
+/** Returns the columns with amounts, from which the file's decimal sign is inferred. */
 export function amountColumnsOf({ mapping, sales }: NamedMapping): string[] {
   const named = valuesOf(mapping).filter(isAmount);
   return [...(sales?.amounts ?? []), ...named.flatMap((value) => [value.amount, ...termsOf(value)].flat())];
 }
 
-/** The columns that show how a file writes dates. */
+/** Returns the columns with dates, from which the file's order of day and month is inferred. */
 export function dateColumnsOf({ mapping, sales }: NamedMapping): string[] {
   const cells = valuesOf(mapping).flatMap((value) =>
     typeof value !== 'string' && 'column' in value && value.as === 'date' ? value.column : [],

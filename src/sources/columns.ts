@@ -40,7 +40,7 @@ export class Columns {
 const HEADERS_REMEMBERED_MAX = 10_000;
 const headerWords = new Map<string, string>();
 
-/** Cached, because each JSON record has its own columns and they are mostly the same. */
+/** Normalises a header. The result is cached, because every JSON record repeats nearly the same field names. */
 function headerWord(header: string): string {
   let word = headerWords.get(header);
   if (word === undefined) {

@@ -12,7 +12,7 @@ export interface DateRules {
   readonly zone?: TimeZone;
 }
 
-/** Its message follows the value: `"03/04/2025" is March 4 or April 3: …`. */
+/** An unreadable date. The message is shown after the value: `"03/04/2025" can be read in two ways`. */
 export class DateError extends Error {
   override readonly name = 'DateError';
 }
@@ -26,7 +26,7 @@ const DAY_MONTH_NAME =
 const MONTH_NAME_DAY =
   /^(?:\p{L}+\.?,\s+)?(\p{L}+)\.?\s+(\d{1,2})(?:st|nd|rd|th)?,?\s+(\d{4}|\d{2})(?=$|[\s,T])/u;
 const TIME = /^[\s,T]*(?:at\s+)?(\d{1,2}):(\d{2})(?::(\d{2}(?:\.\d+)?))?\s*([ap])?\.?m?\.?\s*(.*)$/i;
-/** No date is longer, and the patterns here are slow on long texts. */
+/** Longer texts are refused at once, because the patterns here are slow on them. */
 const DATE_LENGTH_MAX = 100;
 /** Seconds since 1970 from 2001 to 2286, and milliseconds for the same years. */
 const EPOCH = /^\d{10}(?:\d{3})?(?:\.\d+)?$/;
@@ -107,7 +107,7 @@ function inOrder(
   return dated(text, parts, year, month, day);
 }
 
-/** `parseMoment` cannot read the time in `2025-03-04 4:29 PM`. */
+/** Splits an ISO day from its time, because `parseMoment` cannot read a time like the one in `2025-03-04 4:29 PM`. */
 function yearFirst(text: string): { day?: string; rest: string } {
   const parts = /^(\d{4}-\d{2}-\d{2})(?=[\s,T]+\d{1,2}:)/i.exec(text);
   return parts === null ? { rest: '' } : { day: parts[1], rest: text.slice(parts[0].length) };
@@ -141,7 +141,7 @@ function timeOf(rest: string): string {
   return `T${String(hour).padStart(2, '0')}:${minutes}:${seconds}${zone.replace(/^GMT(?=[+-])/i, '').replace(/^GMT$/i, 'UTC')}`;
 }
 
-/** Polish shares names of months with Croatian, which always has a point after the day. */
+/** Polish and Croatian use these names for different months. A date without a point after the day is Polish. */
 const POLISH_DATE = /^(?:\p{L}+\.?,\s+)?\d{1,2}\s+(?:lip|lis|listopada?)\s/iu;
 
 function monthOf(name: string, date: string): string {
@@ -154,7 +154,7 @@ function monthOf(name: string, date: string): string {
   return String(months[0]);
 }
 
-/** Some programs write a day with this time. */
+/** Matches the time 00:00, which some programs append to a plain day. */
 const MIDNIGHT = /[\sT]00:00(?::00(?:\.0+)?)?$/;
 
 /** Joins a day and a time of day into one text for `parseDate`. */

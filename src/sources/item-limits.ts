@@ -16,7 +16,7 @@ export function areTooMany(items: unknown): boolean {
 /** @limit tracking Parts of a text that a mapping splits with `forEach`, such as a customer's tags. A webhook is rejected as `invalid-message`, and an import has a bad line. */
 const PARTS_MAX = 5000;
 
-/** Each part becomes an event. @throws BadLine */
+/** Splits cells into their distinct parts, each of which becomes an event. @throws BadLine if there are too many */
 export function partsOf(column: string, texts: readonly string[], separator: string): string[] {
   const parts = new Set<string>();
   for (const text of texts)

@@ -16,7 +16,7 @@ export function parseRecord(text: string): object {
   return value;
 }
 
-/** Ids and coordinates may be too long for a number. As strings they keep all their digits. */
+/** Quotes the numbers that a double cannot hold exactly, such as long ids, so that they keep all their digits. */
 export function withLongNumbersQuoted(json: string): string {
   if (!hasLongNumber(json)) return json;
   const isTooLong = (token: string) =>

@@ -10,11 +10,17 @@ export interface KeyedEvent {
   readonly key: string;
   /** Returns the data that earlier versions made from the same record, or undefined if they could not. */
   readonly formerData?: () => unknown;
-  /** The shop's internal id of an order. Only the ledger stores it, so that the line itself stays as earlier releases sent it. */
+  /**
+   * The shop's internal id of an order. It is kept out of `data`, so that the event equals the one that earlier
+   * releases stored.
+   */
   readonly internalId?: string;
-  /** When the record was true, if it is an entry of a log. A file's date cannot make it later. */
+  /** For an entry of a vendor's event log, the time of that entry. A later `--as-of` does not override it. */
   readonly statedAtMs?: number;
-  /** The event types that the record says nothing about. A dated record denies the others that it lacks. */
+  /**
+   * The event types that the record says nothing about. If a dated record lacks any other type, such as a refund, that
+   * means there is none.
+   */
   readonly silentOn?: readonly string[];
 }
 
@@ -23,7 +29,7 @@ export function undeniedTypesOf(events: readonly KeyedEvent[]): string[] {
   return events.flatMap(({ type, silentOn = [] }) => [type, ...silentOn]);
 }
 
-/** The code in a column that identifies an event. @throws BadLine if there is none */
+/** Reads a cell that is part of an event's key, such as an order number. @throws BadLine if it is empty */
 export function keyPart(record: MappedRecord, name: string): string {
   const code = record.code(name);
   if (code === '') throw new BadLine(`its column "${name}" is empty, which should tell it from others`);

@@ -29,7 +29,9 @@ export function isList({ aggregate, events }: Mapping): boolean {
   return aggregate === 'customer' && events.every(fits) && events.some(occursOnce);
 }
 
-/** What a row of a customer list says by its empty, missing and negative cells. */
+/**
+ * Reads what a list's row states without an event: refused consents, empty fields, and cells that a short row lacks.
+ */
 export function listCellsOf(
   record: MappedRecord,
   mapping: Mapping,
@@ -66,7 +68,8 @@ function refusalsOf(record: MappedRecord, { events }: Mapping): Pick<ListRow, 'r
       failed.length === 0 || data.purpose === undefined ? '' : evaluate(data.purpose, { record });
     if (typeof purpose !== 'string' || purpose === '' || refusals.get(purpose) === 'no') continue;
     refusals.set(purpose, failed.some(({ column }) => record.text(column) !== '') ? 'no' : 'blank');
-    // The time of a yes may be that of the sign-up. It dates a no only if the mapping uses it for withdrawals too.
+    // The consent's time column may hold the sign-up time. It dates a refusal only if the mapping uses it for
+    // withdrawals too.
     const datesAnswer =
       time !== undefined &&
       events.some((other) => other.type === 'consent-withdrawn' && isSame(other.time, time));
@@ -76,7 +79,7 @@ function refusalsOf(record: MappedRecord, { events }: Mapping): Pick<ListRow, 'r
   return { refusals, refusedAtMs };
 }
 
-/** A no counts even if its date is unreadable. */
+/** Returns undefined for an unreadable date, because a refused consent must count even without one. */
 function readableDate(record: MappedRecord, columns: string | string[]): Date | undefined {
   try {
     return record.date(columns);

@@ -29,12 +29,13 @@ export function mappedEvent(event: MappedEvent, scope: Scope, aggregate: string)
   const type = filled(event.type, typePart);
   const sideFields = aggregate === 'customer' ? SIDE_FIELDS.get(type) : undefined;
   const isRegistration = sideFields !== undefined && type === 'registered';
-  // The key of such an event has its value, which may be the error of a formula.
+  // A change event's key contains the new value. If that is unreadable, only this event is left out.
   const isChange = sideFields !== undefined && type.endsWith('-changed');
   const readKey = () => filled(event.key, keyPart);
   const key = isChange ? sideField(record, sideFields[0]!, readKey) : readKey();
   const readTime = () => timeOf(event, record);
-  // No date may cost a row its opt-out. A yes beside it is left out with its date.
+  // An unreadable date must not reject a row with an opt-out. If it is the date of a given consent, only that consent
+  // is left out.
   if (scope.optsOut && type === 'consent-given' && !sideField(record, type, () => [readTime()]))
     return undefined;
   const readOtherTime =
@@ -46,7 +47,7 @@ export function mappedEvent(event: MappedEvent, scope: Scope, aggregate: string)
   return { key, type, data, formerData: () => formerDataOf(event, scope), ...(occurredAt && { occurredAt }) };
 }
 
-/** The store refuses half of a surrogate pair, which JSON can express. */
+/** Replaces lone surrogates with U+FFFD. JSON can express them, but the store refuses them. */
 export function withWholeCharacters(event: KeyedEvent, record: MappedRecord): KeyedEvent {
   const json = JSON.stringify({ data: event.data, metadata: event.metadata });
   if (!json.includes('\\ud')) return event;
@@ -72,7 +73,9 @@ function timeOf({ time, timeOfDay }: MappedEvent, record: MappedRecord): Date | 
   return record.date(time);
 }
 
-/** With the time of the import in place of an unreadable one, the registration would override newer contact data. */
+/**
+ * An unreadable registration time counts as undated. The time of the import would make it override newer contact data.
+ */
 function registrationTime(event: MappedEvent, record: MappedRecord): Date | undefined {
   const read = sideField(record, 'registeredAt', () => ({ time: timeOf(event, record) }));
   return read === undefined ? new Date(UNDATED_AT_MS) : read.time;

@@ -29,14 +29,14 @@ export interface RecordTable {
 
 /** The non-empty texts that a record's rows have in one column. */
 export interface Cells {
-  /** As the file spells it. */
+  /** The column's header in the file. */
   readonly column: string;
   readonly texts: readonly [string, ...string[]];
 }
 
 /** A cell cannot be read, regardless of the other rows of its record. */
 export class BadCell extends BadLine {
-  /** Whether the remedy is an option of the command. The fault then concerns the whole file. */
+  /** Whether the message suggests a command-line option. The problem then concerns the whole file. */
   readonly namesOption: boolean;
 
   constructor(column: string, text: string, reason: string) {
@@ -50,7 +50,7 @@ const SHOWN_MAX = 60;
 const UTC_COLUMN = /\b(?:UTC|GMT)\b|_(?:gmt|utc)$/;
 /** Signs that shops use for one currency only. */
 const CURRENCY_BY_SIGN: Readonly<Record<string, string>> = { '€': 'EUR', '£': 'GBP', '₹': 'INR' };
-/** With this many decimals, a sign before three digits is not assumed to separate thousands. */
+/** Numbers may have decimals by default, so `1.250` is ambiguous and is not assumed to mean 1250. */
 const DECIMALS_OF_NUMBERS = 6;
 
 /** Nearly all numbers look like this, and need none of the slower work of `parseDecimal`. */
@@ -65,7 +65,7 @@ export class MappedRecord {
   /** The whole record, if this is one of its rows or a changed copy. */
   readonly #whole: MappedRecord | undefined;
   #rows: MappedRecord[] | undefined;
-  /** Most events of a record take their time from the same column. */
+  /** Caches the last parsed date, because most events of a record take their time from the same column. */
   #lastDate: { readonly names: Names; readonly date: Date | undefined } | undefined;
 
   constructor(table: RecordTable, spelling: Spelling, whole?: MappedRecord) {
@@ -113,7 +113,7 @@ export class MappedRecord {
     return this.columns.has(names);
   }
 
-  /** Whether a column has no text, and the rows of a table end before its cell. */
+  /** Whether the column's cell is missing, because the record's rows are shorter than the header. */
   lacksCell(name: string): boolean {
     return this.columns.placesOf(name).some((place) => this.endsBefore(place)) && this.text(name) === '';
   }
@@ -183,13 +183,13 @@ export class MappedRecord {
     return dates.reduce((earliest, date) => (date < earliest ? date : earliest));
   }
 
-  /** The first text, parsed. */
+  /** Parses the first non-empty cell of the column. */
   first<Result>(names: Names, parse: (text: string) => Result): Result | undefined {
     const cells = this.cells(names);
     return cells && parsed(cells, cells.texts[0], parse);
   }
 
-  /** The text of each row that has one, parsed. */
+  /** Parses every non-empty cell of the column. */
   each<Result>(names: Names, parse: (text: string) => Result): Result[] {
     const cells = this.cells(names);
     return cells?.texts.map((text) => parsed(cells, text, parse)) ?? [];

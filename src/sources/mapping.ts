@@ -36,7 +36,7 @@ const amount = z
     currency: columns.optional(),
     /** Whether each row has an amount to add, or the rows repeat one. By default this is inferred from the file. */
     per: z.enum(['row', 'record']).optional(),
-    /** The amount is a price, and this is its quantity. The products of the rows are added. */
+    /** The column with the quantity, if the amount is a unit price. Price times quantity is added up over the rows. */
     times: columns.optional(),
     /** Columns that are added to the amount, and subtracted from it. An empty cell counts as zero. */
     plus: columns.optional(),
@@ -87,7 +87,7 @@ const value: z.ZodType<Value> = z.lazy(() =>
 
 const event = z
   .strictObject({
-    /** `{event}` stands for the value of the column `event`. */
+    /** The event's type. A placeholder like `{event}` is replaced by the value in that column. */
     type: name,
     /** Identifies the event even if its data changes. `order-{number}` includes the value of the column `number`. */
     key: name,
@@ -95,7 +95,7 @@ const event = z
     time: columns.optional(),
     /** The column with the time of day, if `time` has only the day. */
     timeOfDay: columns.optional(),
-    /** All of them must hold. */
+    /** The event is produced only if all these conditions hold. */
     when: z.array(condition).optional(),
     /** One event for each item of a list in a cell. */
     forEach: z.strictObject({ column: columns, separator: name.default(',') }).optional(),

@@ -3,7 +3,7 @@ import type { Money } from '../core/shop/customer-events.js';
 import { decimalsOf } from '../lib/money.js';
 import { CellError } from './cells.js';
 
-/** A third of a cent has endless digits, and shops write such prices with floating-point noise. */
+/** A unit price keeps this many decimals of a cent. Further digits are usually floating-point noise. */
 const FRACTION_DIGITS_MAX = 4;
 
 /** Converts an amount in the major unit to money. @throws CellError if it is not a whole number of minor units */

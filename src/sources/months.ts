@@ -1,6 +1,6 @@
 import { plainWord } from '../lib/plain-word.js';
 
-/** These languages name their months, and count years as the Gregorian calendar does. */
+/** The languages whose month names are recognised. All use the Gregorian calendar. */
 const LANGUAGES =
   'en de de-AT fr es it nl pt sv da pl nb fi is et lv lt cs sk sl hr bs sr sr-Latn hu ro bg el tr ru uk ca id'.split(
     ' ',
@@ -43,7 +43,7 @@ function namesIn(language: string | undefined): MonthNames {
 
 type Spelling = readonly [word: string, month: number];
 
-/** Many languages inflect a month's name after a day. */
+/** Returns a language's month names, both alone and after a day, because many languages inflect them there. */
 function spellingsIn(language: string): Spelling[] {
   const formats = (['short', 'long'] as const).flatMap((month) =>
     ([undefined, 'numeric'] as const).map(

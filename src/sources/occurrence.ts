@@ -2,11 +2,14 @@ import { UNDATED_AT_MS } from '../lib/undated.js';
 
 export interface Occurrence {
   readonly atMs: number;
-  /** The record is no order, payment or registration, so it does not let a removed person begin anew. */
+  /** Set unless the record is an order, a payment or a registration. Only those bring a removed person back. */
   readonly isPassive: boolean;
 }
 
-/** A later refund does not make an old order new, so the order's time counts for the whole record. */
+/**
+ * Returns the time of a record, for comparison with a removal. The order's time counts, so a later refund does not make
+ * an old order new.
+ */
 export function occurrenceIn(
   events: readonly { type: string; occurredAt?: Date | string | number }[],
 ): Occurrence {

@@ -8,26 +8,32 @@ import { EMAIL } from './cells.js';
 import type { MappedRecord } from './mapped-record.js';
 import type { NamedMapping } from './ready/index.js';
 
-/** Fewer digits are a placeholder or an extension. */
+/** A phone number with fewer digits is taken to be a placeholder or an extension. */
 export const PHONE_DIGITS_MIN = 7;
-/** Other texts, such as `N/A` and `NULL`, stand for a missing number, and must not join their records. */
+/** Matches a real customer number. Texts like `N/A` and `NULL` must not make their records one customer. */
 const VENDOR_NUMBER = /\d|cus_/;
 
 /** What a record says about who its customer is. All appends of the record share one such object. */
 export interface Person {
-  /** In the normal forms of the built-in indexes; empty if the record has none. */
+  /**
+   * The email address and the phone number are normalised as in the built-in indexes. They are empty if the record has
+   * none.
+   */
   readonly email: string;
   readonly phone: string;
-  /** Set if the record's address is only a contact beside an account. `email` is that address too, except after `asAccount`. */
+  /**
+   * The sale's email address, if it is not that of the buyer's shop account. `email` has the same value until
+   * `asAccount` replaces it.
+   */
   readonly contact?: string;
-  /** Beside a contact: the account's own address as the record spells it, or empty. */
+  /** If `contact` is set: the shop account's own email address as the record spells it, or an empty string. */
   readonly ownEmail?: string;
   /** The phone number as the file spells it. */
   readonly writtenPhone: string;
   readonly name: string;
   /** The shop's own id of the customer; empty if the record has none. */
   readonly number: string;
-  /** Set if the store has the number as an identifier only in this form. */
+  /** Shopify's global id for `number`, if the store has the identifier only in that form. */
   readonly globalId?: string;
   /** `shopify`, `stripe`, …; undefined for a user's own mapping. */
   readonly vendor: string | undefined;
@@ -37,12 +43,15 @@ export interface Person {
   readonly isIdChosen: boolean;
 }
 
-/** The person's account as an identifier. Each `--source` is a shop, and so a kind, of its own. */
+/**
+ * Returns the person's shop account as an identifier, such as `{ shopify: '7' }`. Each `--source` has its own kind of
+ * identifier.
+ */
 export function accountOf(person: Person): Record<string, string> | undefined {
   return vendorOf(person.vendor).numbers === 'account' ? numberOf(person) : undefined;
 }
 
-/** A provider's id of the payer as an identifier. */
+/** Returns the payment provider's id of the payer as an identifier, such as `{ stripe: 'cus_1' }`. */
 export function payerOf(person: Person): Record<string, string> | undefined {
   return vendorOf(person.vendor).numbers === 'payer' ? numberOf(person) : undefined;
 }
@@ -52,12 +61,12 @@ function numberOf({ vendor = '', source, number, globalId }: Person): Record<str
   return kind === undefined ? undefined : { [kind]: globalId ?? number };
 }
 
-/** Returns the person as its account names it: with its own address or none, in place of a contact. */
+/** Replaces a contact address in `email` with the shop account's own address, which may be empty. */
 export function asAccount(person: Person): Person {
   return person.contact === undefined ? person : { ...person, email: normalEmail(person.ownEmail ?? '') };
 }
 
-/** After `asAccount`: returns the contact if it may stand in for the account's address. */
+/** Returns the contact address if the shop account has no address of its own. Call it on the result of `asAccount`. */
 export function standInOf({ contact, email }: Person): string | undefined {
   return email === '' ? contact : undefined;
 }
@@ -72,7 +81,7 @@ export function derivedCustomerId(...facts: readonly unknown[]): string {
   return `cus_${hexText(shortSha256(utf8Bytes(JSON.stringify(facts))))}`;
 }
 
-/** Only the ready mappings have known names for these columns. */
+/** Reads who a record's customer is. A user's own mapping gives at most an email address, from the customer id. */
 export function readPerson(
   record: MappedRecord,
   named: NamedMapping,
@@ -86,7 +95,7 @@ export function readPerson(
   const number = vendor === undefined || cell('customerNumber') === '' ? '' : record.code('customerNumber');
   const person: Person = {
     email: normalEmail(EMAIL.exec(cell('email') || customerId)?.[0] ?? ''),
-    // Colleagues share a number and differ in the extension, which the index drops.
+    // Ignore a number with an extension. The index drops extensions, so colleagues would look like one person.
     phone: phone.length >= PHONE_DIGITS_MIN && !/[\p{L}#]/u.test(writtenPhone) ? phone : '',
     writtenPhone,
     name:
@@ -99,7 +108,7 @@ export function readPerson(
     source,
     isIdChosen: vendor === undefined || named.isIdChosen === true,
   };
-  // Only the sales of these vendors can have a contact beside the address of their account.
+  // Only a mapping with the column `ownEmail` can distinguish a contact address from the account's own.
   if (vendor === undefined || !Object.hasOwn(named.mapping.columns, 'ownEmail')) return person;
   const { address } = buyerNames({
     hasAccount: (accountOf(person) ?? payerOf(person)) !== undefined,

@@ -1,3 +1,16 @@
+/**
+ * This directory turns a record of another system, such as a shop's order, into Ringfold's events. Imports and webhooks
+ * share it. A record is a small table (`MappedRecord`); JSON is flattened into one first. A mapping (`mapping.ts`) says
+ * which columns make which events. The mappings in `ready/` also have code for what that language cannot express.
+ *
+ * Invariants:
+ * - The code does no I/O. The events depend only on the record, the mapping and the file's formats.
+ * - Every event has a key, from which its append id is derived. A released key must never change, or the next import
+ *   would store the event again.
+ * - Amounts are calculated with decimals, never with floating-point numbers.
+ * - An unreadable total or customer id refuses the record (`BadLine`). An unreadable optional field is left out with a
+ *   remark.
+ */
 import { isOfErasedBuyer } from '../core/email-address.js';
 import { normalEmail } from '../core/model/normal-forms.js';
 import { shorten } from '../lib/shorten.js';
@@ -19,16 +32,17 @@ export const ERASED_BUYER = 'of a buyer whom the shop has erased';
 
 export type RecordEvents =
   | { readonly customerId: string; readonly events: readonly KeyedEvent[]; readonly isRowOfList: boolean }
-  /** `leftOut` is a reason that reads well after "3 rows". `events` are what the record would have produced. */
+  /** `leftOut` is the reason, as a phrase that follows "3 rows". `events` are what the record would have produced. */
   | { readonly leftOut: string; readonly events: readonly KeyedEvent[] };
 
-/** @throws BadLine */
+/** Returns a record's customer id and events, or the reason to leave it out. @throws BadLine */
 export function recordEventsOf(scope: Scope, chosen: NamedMapping): RecordEvents {
   const { record } = scope;
   const { mapping, sales } = chosen;
   const reason = chosen.reasonToLeaveOut?.(record);
   if (reason !== undefined) return { leftOut: reason, events: [] };
-  // The name is a placeholder too, but each language has its own.
+  // An erased buyer is recognised by the placeholder email address. The placeholder name varies with the shop's
+  // language.
   if (sales !== undefined && isOfErasedBuyer(normalEmail(record.text('email'))))
     return { leftOut: ERASED_BUYER, events: readableEventsOf(scope, chosen) };
   const customerId = customerIdOf(record, chosen);
@@ -49,7 +63,7 @@ function customerIdOf(record: MappedRecord, { mapping, sales }: NamedMapping): s
   return customerId === sales?.guestId ? '' : customerId;
 }
 
-/** An email address may appear beside a name, and in any case: `Ann.Lee@…` or `ann.lee@…`. */
+/** Extracts an email address in lower case from a text like `Ann <Ann.Lee@example.com>`. Other ids stay as they are. */
 function addressOrCode(code: string): string {
   return EMAIL.exec(code)?.[0].toLowerCase() ?? code;
 }
@@ -75,7 +89,9 @@ function eventsOf(scope: Scope, { mapping, sales }: NamedMapping): KeyedEvent[] 
   });
 }
 
-/** A record without a customer never stops the import, even if it cannot be read. */
+/**
+ * Returns the events of a record that is left out, or none if it is unreadable. Such a record must not stop the import.
+ */
 function readableEventsOf(scope: Scope, chosen: NamedMapping): KeyedEvent[] {
   try {
     return eventsOf(scope, chosen);

@@ -1,9 +1,12 @@
-/** A side field decides neither money, consent nor identity. If it is unusable, its record is stored without it. */
+/**
+ * A side field is an optional field that affects neither money, consent nor identity. If it is unusable, the record is
+ * stored without it.
+ */
 import { counted } from '../lib/printable.js';
 import { BadCell, type MappedRecord } from './mapped-record.js';
 import type { Remark } from './remark.js';
 
-/** By the type of the built-in customer's event. */
+/** The side fields of each event type of the built-in customer model. */
 export const SIDE_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
   ['registered', ['name', 'email', 'phone', 'address', 'channel']],
   ['name-changed', ['name']],

@@ -22,7 +22,7 @@ export interface Item {
   readonly text: string;
 }
 
-/** What the values of a mapping are computed from. */
+/** The context in which a mapping's values are evaluated. */
 export interface Scope {
   readonly record: MappedRecord;
   /** Whether a column has a number for each row or one for the record. Undefined if the file does not show it. */
@@ -33,7 +33,7 @@ export interface Scope {
   readonly isInList?: boolean;
   /** The record is a row of a customer list, and withdraws a consent. */
   readonly optsOut?: boolean;
-  /** The side field that the value is a part of. */
+  /** The path of the optional field that is being evaluated, such as `address.country`. */
   readonly sideField?: string;
   /** Reads as earlier versions did: they took an amount from the first row and dropped objects. */
   readonly isFormer?: boolean;
@@ -102,7 +102,7 @@ export function evaluateAll(
   return fields;
 }
 
-/** @throws BadLine if it holds for some rows and not for others */
+/** Whether the record meets a condition. @throws BadLine if only some of its rows do */
 export function holds(condition: Condition, { record, perOf }: Scope): boolean {
   const cells = record.cells(condition.column);
   if ('given' in condition) return (cells !== undefined) === condition.given;
@@ -196,7 +196,7 @@ function count(record: MappedRecord, names: Names, negate = false): number | und
   return sum && (negate ? sum.neg() : sum).toNumber() + 0;
 }
 
-/** One object for each row that has a cell for it. */
+/** Evaluates a `list`: returns an object for each row that has data for it. */
 function list(values: Readonly<Record<string, Value>>, scope: Scope): object[] | undefined {
   const isConstant = (value: Value) => typeof value !== 'string' && 'value' in value;
   const objects = scope.record.rows

@@ -29,7 +29,7 @@ const NO = new Set([
   'nao',
 ]);
 
-/** @returns undefined for other words */
+/** Reads yes or no in several languages. Returns undefined for any other word. */
 export function yesOrNo(text: string): boolean | undefined {
   const word = plainWord(text);
   if (YES.has(word)) return true;

@@ -6,7 +6,7 @@ const metadata = {
   customerNumber: { column: 'customerNumber', as: 'code' },
 } as const;
 
-/** A spreadsheet translates `true`. */
+/** The translations of `true` that spreadsheets write when they save a file. */
 const TRUE = 'true wahr vrai verdadero verdadeiro vero waar sant sand sann tosi prawda pravda igaz'.split(
   ' ',
 );

@@ -7,8 +7,8 @@ import { sideField } from '../side-fields.js';
 import type { NamedMapping } from './index.js';
 
 /**
- * Returns the record with the cells that name its customer in their usual form. An unusable email address, customer
- * number or phone number is a side field if another cell names the customer.
+ * Normalises the cells that identify the record's customer. An unusable email address, customer number or phone number
+ * is left out with a remark, if another cell identifies the customer.
  */
 export function withUsableIds(given: MappedRecord, chosen: NamedMapping): MappedRecord {
   if (chosen.vendor === undefined) return given;
@@ -19,7 +19,7 @@ export function withUsableIds(given: MappedRecord, chosen: NamedMapping): Mapped
 }
 
 function withUsableEmail(record: MappedRecord, { mapping, sales, isIdChosen }: NamedMapping): MappedRecord {
-  // A mapping that stores no address accepts any text as an id, and stores have such customers.
+  // If the mapping stores no email address, any text is a valid id, and earlier imports have created such customers.
   const storesEmail = mapping.events.some(({ data }) => 'email' in data);
   if (!storesEmail || isIdChosen || ['', sales?.guestId].includes(record.text('customerNumber')))
     return record;

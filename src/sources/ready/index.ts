@@ -1,3 +1,11 @@
+/**
+ * The ready mappings read the exports and API records of known vendors without a mapping file. Each is a mapping in the
+ * language of `../mapping.ts`, plus the hooks of `VendorHooks`. A file gets the first mapping that recognises its
+ * columns.
+ *
+ * A mapping is named `VENDOR-KIND`. Its name, its vendor and the keys of its events end up in stored events, so they
+ * must not change after a release. docs/internals/add-a-vendor.md shows how to add one.
+ */
 import type { Columns, Names } from '../columns.js';
 import { MAPPING, type Mapping } from '../mapping.js';
 import { HUBSPOT_CONTACTS } from './hubspot-contacts.js';
@@ -12,7 +20,7 @@ import { WOOCOMMERCE_ORDERS } from './woocommerce-orders.js';
 
 export interface NamedMapping extends VendorRules {
   readonly name: string;
-  /** The source in its metadata. A user's own mapping has none. */
+  /** The vendor of a ready mapping, such as `shopify`. A user's own mapping has none. */
   readonly vendor?: string;
   readonly mapping: Mapping;
   /** The columns that identify its files, or that it cannot work without. */
@@ -37,7 +45,7 @@ let parsed: readonly NamedMapping[] | undefined;
 
 export const READY_MAPPING_NAMES: readonly string[] = Object.keys(READY);
 
-/** A ready mapping may leave all events to its code. */
+/** Unlike a user's mapping, a ready one may list no events, because its `sales` hook can produce them all. */
 const READY_MAPPING = MAPPING.extend({ events: MAPPING.shape.events.element.array() });
 
 /** A table with one of these has a row for each sale or ticket, even if it has all columns of a customer list. */

@@ -2,7 +2,7 @@ import { Columns } from '../columns.js';
 import type { NamedMapping } from './index.js';
 
 const SPELLINGS_SHOWN_MAX = 3;
-/** Fewer known columns are a coincidence. */
+/** A mapping counts as similar only if it knows at least this many of the file's columns. */
 const KNOWN_COLUMNS_MIN = 3;
 
 /** Returns a sentence that says what the most similar mapping lacks, or an empty string if none is similar. */

@@ -8,13 +8,19 @@ import type { MAPPING } from '../mapping.js';
 export type ReadyMapping = z.input<typeof MAPPING> &
   VendorRules & { readonly recognisedBy: readonly Names[] };
 
-/** What a ready mapping knows beyond the mapping language. */
+/** The code and data that a ready mapping can have in addition to the mapping language. */
 export interface VendorRules {
   /** Returns the object to read in place of a JSON record, if there is one. */
   unwrap?(object: object): object | undefined;
-  /** Says why a record is not of the mapping's kind, in words that read well after "3 rows". @throws BadLine */
+  /**
+   * Returns the reason to skip a record, as a phrase that follows "3 rows", such as `with a test order`. @throws
+   * BadLine
+   */
   reasonToLeaveOut?(record: MappedRecord): string | undefined;
-  /** For each column about consent, the known answers besides no, in the form of `plainWord`. */
+  /**
+   * For each consent column, the expected answers other than "no", normalised by `plainWord`. Any other answer causes a
+   * warning.
+   */
   readonly consentWords?: Readonly<Record<string, readonly string[]>>;
   readonly sales?: SalesReader;
 }
@@ -23,17 +29,20 @@ export interface VendorRules {
 export interface SalesReader {
   /** Returns the events that come after the ones that the mapping describes. @throws BadLine */
   eventsOf(record: MappedRecord): KeyedEvent[];
-  /** Whether a row is a refund of the order with its number. Its dates are then not those of the order. */
+  /** Whether a row describes a refund of the order. Its dates are then the refund's, and not the order's. */
   isRefundRow?(row: MappedRecord): boolean;
   /** The customer id that the shop gives to all guests. */
   readonly guestId?: string;
-  /** The columns that show how the file writes amounts. */
+  /** The columns with amounts, from which the file's decimal sign is inferred. */
   readonly amounts: readonly string[];
-  /** The columns that show how the file writes dates. */
+  /** The columns with dates, from which the order of day and month is inferred. The first has the time of the sale. */
   readonly dates: readonly string[];
-  /** The columns that describe the order as a whole. Distant rows that differ here are two versions of it. */
+  /**
+   * The columns that describe the whole order. Rows that are not adjacent and differ here are two versions of the
+   * order.
+   */
   readonly facts?: readonly string[];
-  /** Matches the columns that it reads besides the mapping's own. */
+  /** Matches numbered columns like `line_item_1`, which the reader uses although the mapping does not list them. */
   readonly numberedColumns?: RegExp;
   /** The columns that describe an item. */
   readonly lines?: readonly string[];

@@ -12,7 +12,7 @@ import type { Remark } from '../remark.js';
 import { sideField } from '../side-fields.js';
 import { labelOf } from '../words.js';
 
-/** A number, or the end of a global id. A spreadsheet may have damaged it. */
+/** Extracts the digits of a plain or global id. An id that a spreadsheet has turned into `6.01E+12` does not match. */
 const INTERNAL_ID = /(?:^|\/)(\d{1,20})$/;
 const SKU_LENGTH_MAX = 256;
 const QUANTITY_MAX = customerEvents.orderPlaced.shape.itemCount.maxValue!;
@@ -43,7 +43,7 @@ export interface ShopOrder {
   readonly total: Money;
   /** What earlier versions read from the same record. */
   readonly formerTotal?: Money;
-  /** The total may include items that were removed, and the record cannot show that. */
+  /** Set if the total may still include items that an edit has removed, and the record does not say. */
   readonly hidesEdits?: boolean;
   readonly items: readonly ShopItem[];
   /** Default: the sum of the items' quantities. */
@@ -135,7 +135,7 @@ export function totalOf(record: MappedRecord): Money {
   return total;
 }
 
-/** An amount of the record as a whole. */
+/** Reads an amount that applies to the whole record. All rows that have it must agree. */
 export function moneyIn(record: MappedRecord, names: Names, currency: string): Money | undefined {
   const amountMinor = record.agreed(
     names,
@@ -211,7 +211,7 @@ function itemData(
   };
 }
 
-/** An unknown status does not imply a payment. */
+/** Returns the warning that an order with an unknown status counts as unpaid. */
 export function unknownStatus(status: string): Remark {
   return {
     code: 'unknown-status',

@@ -1,6 +1,7 @@
 /**
- * Shopify's `total_price` and `quantity` keep everything that an order has ever had. Ringfold's total is before refunds: what
- * was removed without money being returned lowers it, and a refund never does.
+ * Works out the total and the items of an edited Shopify order. Shopify's `total_price` and `quantity` still include
+ * removed items. Ringfold's total excludes the items that were removed without a refund, and includes the refunded
+ * ones.
  */
 import Big from 'big.js';
 import type { Money } from '../../core/shop/customer-events.js';
@@ -27,7 +28,7 @@ const REFUND_AFTER_EDIT: Remark = {
 
 /** The order as its record states it. */
 export interface StatedOrder {
-  /** The total with everything that was removed. */
+  /** The total, including all items that were removed later. */
   readonly gross: Money;
   readonly status: string;
   readonly refundedMinor: number;
@@ -40,7 +41,7 @@ export interface StatedOrder {
 
 export interface EditedOrder {
   readonly totalMinor: number;
-  /** Undefined unless an edit has made it differ from what the status and the total say. */
+  /** The paid amount, if an edit means that it does not follow from the status and the total. */
   readonly paidMinor?: number;
   readonly items: readonly ShopItem[];
 }
@@ -64,7 +65,10 @@ export function afterEdits(record: MappedRecord, order: StatedOrder): EditedOrde
     : byCurrentTotal(record, order, currentMinor, outstandingMinor);
 }
 
-/** The CSV export has no current total. Its balance is the total less what was received, so it has the removed items. */
+/**
+ * Infers edits from the CSV export, which has no current total. If no payment is due, the outstanding balance is the
+ * price of the removed items.
+ */
 function byBalance(
   record: MappedRecord,
   { gross, status, refundedMinor }: StatedOrder,
@@ -87,7 +91,7 @@ function byBalance(
   return { totalMinor, paidMinor: totalMinor, items: isProven ? others : items };
 }
 
-/** The current total lacks both the removed and the refunded items. */
+/** Infers edits from the API's current total, which excludes both the removed and the refunded items. */
 function byCurrentTotal(
   record: MappedRecord,
   order: StatedOrder,
@@ -101,7 +105,7 @@ function byCurrentTotal(
   if (isRefundUnknown) return { totalMinor: grossMinor, items };
 
   const entries = refundEntriesOf(record);
-  // A cancellation removes all items in a last entry, and the cancelled order keeps them.
+  // Shopify records a cancellation as a last refund entry that removes all items. That entry is not an edit.
   const isEmptied = isCancelled && currentMinor === 0;
   const removed = removedLinesOf(entries, isEmptied);
   const keptMinor = Math.max(0, minorOf(sumOf(entries.map(({ kept }) => kept)), currency));
@@ -119,7 +123,7 @@ function byCurrentTotal(
   const owedMinor = Math.max(-outstandingMinor, returnedMinor === 0 && isLowered ? failedMinor : 0, 0);
   const receivedMinor = Math.min(grossMinor, currentMinor + refundedMinor + keptMinor + owedMinor);
   const mayBePaidInPart = isEmptied && status === 'refunded';
-  // The removal of a free item lowers nothing.
+  // Items may have been removed although the total is unchanged, if they were free.
   const mayLackItems = isLowered || (returnedMinor === 0 && currentMinor === grossMinor);
   return {
     totalMinor: isLowered ? Math.max(0, editedMinor) : grossMinor,
@@ -141,7 +145,10 @@ function priceOfLines(lines: readonly RefundLine[], record: MappedRecord): Big {
   return sumOf(lines.flatMap((line) => fields.map((field) => numberIn(line[field]))));
 }
 
-/** Returns undefined if no item remains. Returned and refunded items stay, if the record tells them from the removed ones. */
+/**
+ * Returns the items that no edit has removed, or undefined if there are none. Refunded items stay if the record
+ * distinguishes them.
+ */
 function remainingItems(
   record: MappedRecord,
   currency: string,

@@ -120,7 +120,10 @@ const REFUND_CONVERTED: Remark = {
     `${counted(orders, 'order')} had refunds in the buyer's currency. They were converted to the shop's currency at the rate of the order.`,
 };
 
-/** An order that was migrated into the shop has the time of its migration as `created_at`. */
+/**
+ * Dates an order by `processed_at` if that differs from `created_at`, which for a migrated order is the time of the
+ * migration.
+ */
 export function withTimeOfSale(order: Readonly<Record<string, unknown>>): typeof order {
   const [created, processed] =
     'created_at' in order ? ['created_at', 'processed_at'] : ['createdAt', 'processedAt'];
@@ -139,7 +142,9 @@ function reasonToLeaveOut(record: MappedRecord): string | undefined {
   return isCheckout(record) ? 'with an abandoned checkout' : undefined;
 }
 
-/** A completed draft is in the export of orders, under another name. */
+/**
+ * Whether the record is a draft. Even a completed one is skipped, because its order is exported under another number.
+ */
 function isDraft(record: MappedRecord): boolean {
   return (
     record.text(GLOBAL_ID).startsWith('gid://shopify/DraftOrder/') ||
@@ -209,7 +214,7 @@ function paidOf(
     return undefined;
   }
   if (status === 'voided' && refunded === undefined) return undefined;
-  // Only a partial balance outranks the status, because an app's paid order has the whole total as its balance.
+  // A partial balance overrides the status. A full one does not, because apps create paid orders with a full balance.
   if (outstanding !== undefined && outstanding > 0 && outstanding < total.amountMinor) {
     record.remark(BALANCE_UNPAID);
     const provenMinor = Math.min(refunded?.amountMinor ?? 0, total.amountMinor);
@@ -222,7 +227,7 @@ function paidOf(
   return undefined;
 }
 
-/** A refund of the REST API may only restock items. Money has moved if it has a successful transaction. */
+/** Adds up the refund transactions with this status. A refund without transactions only restocks items. */
 function transactionsOf(
   record: MappedRecord,
   total: Money,

@@ -20,12 +20,12 @@ export function objectInEvent(outer: StripeEvent, types: RegExp): object {
   return isRead && data?.object instanceof Object ? data.object : outer;
 }
 
-/** Adds what only the event says about its charge: the version of the API, and when the refunds had this sum. */
+/** Copies the event's API version and time onto its charge. Both are needed to interpret the refunded amount. */
 export function withEventFacts(charge: object, { api_version, created }: StripeEvent) {
   return { ...charge, event: { api_version, created } };
 }
 
-/** A log of events has many types. Returns the reason to leave out one that was not unwrapped. */
+/** Returns the reason to leave out a Stripe event that `objectInEvent` did not unwrap. */
 export function otherEvent(record: MappedRecord): string | undefined {
   if (record.text('object') !== 'event') return undefined;
   return record.text('account') === ''

@@ -13,7 +13,7 @@ import { moneyIn, withFormerAmount } from './shop-order.js';
 import { objectInEvent, otherEvent, withEventFacts } from './stripe-events.js';
 
 const RECEIVED = ['paid', 'succeeded', 'refunded', 'partiallyrefunded', 'partialrefund', 'disputed'];
-/** The ends of a dispute that take no money: https://docs.stripe.com/api/disputes/object. */
+/** The outcomes of a dispute that cost the shop no further money: https://docs.stripe.com/api/disputes/object. */
 const DISPUTE_CLOSED = ['won', 'warningclosed', 'chargerefunded', 'prevented'];
 
 /**
@@ -179,7 +179,7 @@ function eventsOf(record: MappedRecord): KeyedEvent[] {
   const former = formerMinor > 0 ? { ...paid, amountMinor: formerMinor } : undefined;
   const refund = withFormerAmount(event('payment-refunded', 'refund', returnedAt, { amount }), former);
   if (lostMinor === 0) return [payment, refund];
-  // A webhook may report the same dispute by itself, or that it was won after all.
+  // Store the sum with and without the dispute, because a webhook may report the dispute again, or that it was won.
   const sums = {
     sumWithDispute: amount.amountMinor,
     ...(refundedMinor > 0 && { sumWithoutDispute: refundedMinor }),
@@ -203,7 +203,10 @@ function lostMinorOf(record: MappedRecord, kept: Money): number {
   return Math.max(0, Math.min(Math.abs(disputed.amountMinor), kept.amountMinor));
 }
 
-/** `formerMinor` is the refund that earlier releases read, which guessed without the version of the API. */
+/**
+ * Reads a charge's paid and refunded amounts. `formerMinor` is the refund as earlier releases read it, without the API
+ * version.
+ */
 function amountsOf(record: MappedRecord): { paid: Money; refundedMinor: number; formerMinor: number } {
   const currency = record.currency('amount', 'currency');
   if (currency === undefined) throw new BadLine('it has no amount');

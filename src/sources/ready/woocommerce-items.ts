@@ -9,9 +9,9 @@ import { itemsOfRows, moneyIn, priceIn, quantityIn, type ShopItem } from './shop
 
 /** PHP wrote these numbers, so they have a decimal point whatever the rest of the file has. */
 const PLAIN_NUMBER = /^-?\d{1,12}(?:\.\d{1,20})?$/;
-/** Between two entries of a cell, not inside a name or a reason. */
+/** Matches the semicolon between two entries of a cell, but not one inside a name or a reason. */
 const ENTRY_SEPARATOR = /;(?=(?:id|name|amount|product_id):)/;
-/** Between the products in the Analytics report: `2× Notebook, 1× Pen`. */
+/** Matches the comma between two products in the Analytics report: `2× Notebook, 1× Pen`. */
 const PRODUCT_SEPARATOR = /, (?=\d+× )/;
 
 type Entry = Readonly<Record<string, unknown>>;
@@ -91,7 +91,7 @@ function entriesOf(text: string): Entry[] {
   if (!text.includes(':')) return [];
   return text.split(ENTRY_SEPARATOR).map((entry) => {
     const fields = entry.split(/\|(?=[\w ]{1,50}:)/).map((field) => field.split(/:(.*)/s, 2));
-    // The product's own attributes come last and may reuse a name.
+    // The first field with a name wins, because the product's custom attributes come last and may reuse it.
     return Object.fromEntries(fields.toReversed());
   });
 }

@@ -284,7 +284,7 @@ function orderOf(record: MappedRecord): ShopOrder {
   };
 }
 
-/** The currency stands before both amounts, or after both. */
+/** Matches a cell with two amounts, such as `€40.00 €30.00` or `40,00 € 30,00 €`. */
 const TWO_AMOUNTS = [
   /^(?<total>(?<sign>[^\d\s.,'-]{1,4}) ?\d[\d.,' ]{0,30}?) ?(?<net>\k<sign> ?\d[\d.,' ]{0,30})$/,
   /^(?<total>\d[\d.,' ]{0,30}(?<sign>[^\d\s.,'-]{1,4})) ?(?<net>\d[\d.,' ]{0,30}\k<sign>)$/,
@@ -303,7 +303,7 @@ function totalsOf(record: MappedRecord): { total: Money; deducted?: Money } {
   return { total, deducted: refundOf([{ ...total, amountMinor }]) };
 }
 
-/** An order is processed once it is paid, unless it is paid on delivery. */
+/** Whether the status implies a payment. `processing` does, except for cash on delivery. */
 function isPaidByStatus(record: MappedRecord, status: Status | undefined): boolean {
   if (status === 'processing') return !PAID_ON_DELIVERY.test(plainWord(record.text('method')));
   return status === 'completed' || status === 'refunded';

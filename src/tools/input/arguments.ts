@@ -1,3 +1,4 @@
+/** Parsers for command-line options. Commander turns what they throw into a usage error that names the option. */
 import { InvalidArgumentError } from 'commander';
 import type { Expected } from '../../client/types.js';
 import type { ExpectedVersion } from '../../client/value-types.js';
@@ -7,9 +8,6 @@ import { keyedUuid } from '../../lib/keyed-uuid.js';
 import { MomentError, parseMoment } from '../../lib/moment.js';
 import { uuidText } from '../../lib/uuid.js';
 
-/**
- * Parsers for options. Commander turns what they throw into a usage error that names the option.
- */
 export function parseDeadline(text: string): number {
   const deadlineMs = parseDurationMs(text);
   if (deadlineMs === undefined || deadlineMs < 1 || deadlineMs > TIMER_MS_MAX) {
@@ -79,7 +77,7 @@ export function parseTime(text: string): Date {
   }
 }
 
-/** Returns the UUID that is stored. */
+/** Converts an append id, which may be any text, to the UUID under which the node stores it. */
 export function parseAppendId(text: string): string {
   const uuid = keyedUuid(Buffer.from(text), LIMITS.appendKeyBytesMax);
   if (uuid === undefined)
@@ -87,7 +85,7 @@ export function parseAppendId(text: string): string {
   return uuidText(uuid);
 }
 
-/** For options that may be given several times. */
+/** Collects the values of an option that may be given several times. */
 export function collect(text: string, before: readonly string[] = []): string[] {
   return [...before, text];
 }

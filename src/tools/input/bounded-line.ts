@@ -2,9 +2,9 @@ import { utf8Text } from '../../lib/bytes.js';
 import type { LineDecoder } from './line-decoder.js';
 
 export interface Line {
-  /** Starts at 1. */
+  /** The line number, starting at 1. */
   number: number;
-  /** Without the line end. Invalid bytes are replaced. */
+  /** The text without its line end. Invalid bytes are replaced. */
   text: string;
   /** Why the text cannot be used. */
   problem?: string;

@@ -1,3 +1,9 @@
+/**
+ * This directory reads what a user gives to a command: arguments, files and the standard input. Small inputs are read
+ * whole, up to a size limit. A large one is opened here and streamed through `decompressed`, `utf8Input` and
+ * `LineReader`, none of which keeps more than a chunk or a bounded line. Input is never damaged silently: invalid text,
+ * and JSON numbers that would lose digits, are refused with a message that names the file, line or argument.
+ */
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { addAbortSignal, type Readable } from 'node:stream';
@@ -7,7 +13,7 @@ import { fileError } from './text-file.js';
 
 /** A stream of bytes that is read once, from start to end. */
 export interface InputSource {
-  /** For messages. */
+  /** The path, or `stdin`, for use in messages. */
   name: string;
   input: AsyncIterable<Uint8Array>;
   /** The bytes read so far, counted before decompression. */

@@ -33,7 +33,7 @@ export async function readJsonArgument(argument: string, name: string, stdin: In
   return parseJson(argument, name, `In a shell, quote it: '{"key":"value"}'`);
 }
 
-/** @param advice without it, the error has the parser's message, which names the place */
+/** @param advice the second line of the error; default: the parser's own message */
 function parseJson(text: string, what: string, advice?: string): unknown {
   try {
     checkInputDepth(text);

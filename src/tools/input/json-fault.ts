@@ -1,6 +1,6 @@
 /** Where a text stops being JSON, and why. */
 export interface JsonFault {
-  /** Starts at 1. */
+  /** Lines and columns start at 1. */
   readonly line: number;
   readonly column: number;
   readonly reason: string;

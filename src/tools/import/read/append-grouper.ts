@@ -1,7 +1,9 @@
 import { LIMITS } from '../../../core/limits.js';
 import type { NumberedAppend } from '../imported-append.js';
 
-/** Counts the bytes of the lines, which are far larger than the append's data. */
+/**
+ * Limits the text of one append's lines. It exceeds the request limit, because lines are far larger than their data.
+ */
 const GROUP_BYTES_MAX = 4 * LIMITS.requestBytesMax;
 
 /**

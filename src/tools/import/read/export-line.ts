@@ -39,7 +39,7 @@ function checkVersions({ values = [], knownAppends = [] }: CustomerHistory): voi
     );
 }
 
-/** Used if the cluster cannot restore histories yet, or if the event is to be appended again. */
+/** Converts an exported event for an ordinary append, which is used when the event cannot be restored as it was. */
 function newEventOf({ type, version, data, metadata, occurredAtMs }: RecordedEvent): NewEvent {
   const event: NewEvent = {
     type,

@@ -11,7 +11,7 @@ export class FileNotes {
   readonly columns = new ColumnUse();
   /** The lines taken from the input, including lines that were read ahead and are not imported yet. */
   linesRead = 0;
-  /** The words in which an API response says that more pages follow. */
+  /** The field with which an API response announces more pages, such as `"has_more": true`. */
   nextPageMark: string | undefined;
   /** Further lists of records in a JSON file, which are not read. */
   otherLists: readonly string[] = [];
@@ -19,7 +19,7 @@ export class FileNotes {
   legacyLine: number | undefined;
   /** The mapping's time zone. Set once it was applied to a time without a zone. */
   assumedZone: string | undefined;
-  /** What the mapping had to decide about records. */
+  /** Remarks about values that the mapping had to guess or leave out. */
   readonly remarks = new Remarks();
   /** The first lines of a table, up to and including the column names. */
   header: string | undefined;

@@ -18,7 +18,7 @@ const BLANKS: ReadonlySet<number> = new Set([0x20, 0x09, NEWLINE, RETURN, 0x1e, 
  * inside an object, or consecutive objects. Each is returned as a `Line` with the number of its first line.
  */
 export class JsonElements implements AsyncIterable<Line[]> {
-  /** How the last envelope says that more pages follow, such as `"has_more": true`. */
+  /** The field with which the last API response in the file announces more pages, such as `"has_more": true`. */
   nextPageMark: string | undefined;
   /** Lists of records other than the one that is read. */
   readonly otherLists = new Set<string>();
@@ -29,7 +29,7 @@ export class JsonElements implements AsyncIterable<Line[]> {
   #depth = 0;
   /** The nesting depth of the elements: inside one array, or in an array inside an object. */
   #elementDepth = 0;
-  /** The line on which the open envelope begins, until its list is found. */
+  /** The first line of the current API response. Undefined once its list of records has been found. */
   #listlessLine: number | undefined;
   #isInString = false;
   #isEscaped = false;

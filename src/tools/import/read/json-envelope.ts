@@ -8,13 +8,13 @@ export interface Envelope {
   readonly depth: number;
 }
 
-/** Lists inside a record can have these names too, so they count only in the outermost object. */
+/** Generic names for a list of records. They count only in the outermost object, because records use them too. */
 const GENERAL_FIELDS = ['data', 'results', 'result', 'records', 'items', 'value', 'batch'];
 export const RECORD_FIELDS = [
   ...['orders', 'customers', 'contacts', 'deals', 'payments', 'charges', 'transactions'],
   ...['edges', 'nodes'],
 ];
-/** An object with such a field is a record itself. */
+/** Matches field names which show that an object is a record, and not a wrapper around records. */
 const RECORD_MARK =
   /^(?:id|type|key|number|email|appendId|(?:order|customer|user|invoice)[_ -]?(?:id|no|number|email))$/i;
 const SINGLE_RECORD = /^\s*\{\s*"(?:order|customer|contact|deal|payment|charge|node|cursor)"\s*:/;

@@ -58,7 +58,7 @@ function withPlainTime<Line extends { occurredAt?: unknown }>(line: Line, { occu
   return plain === line.occurredAt ? line : { ...line, occurredAt: plain };
 }
 
-/** Spares most lines `toISOString`, which is slow. */
+/** Whether a time is already in normal form. This avoids the slow `toISOString` for most lines. */
 function isPlainTime(written: unknown): boolean {
   return typeof written === 'string' && !written.endsWith('.000Z') && utcMoment(written) !== undefined;
 }

@@ -1,3 +1,15 @@
+/**
+ * The read stage turns a file into appends. It unpacks and decodes the bytes, detects the format, and splits the text
+ * into lines or JSON elements. Ringfold's own events are parsed directly. Tables, workbooks and the JSON of other
+ * systems become rows, which `rows/` groups into records and converts with a mapping from `sources`.
+ *
+ * Invariants:
+ * - The stage never calls a node. The same file and options give the same append ids, so a second import stores nothing
+ *   twice.
+ * - Every record yields appends, a `LeftOut` or a `RefusedLine`. The appends of one record are adjacent.
+ * - Memory is bounded. Text is streamed, and rows that wait for their record spill to a temporary file. Only a workbook
+ *   is loaded whole, up to a limit.
+ */
 import { RingfoldError } from '../../../core/errors.js';
 import { utf8Text } from '../../../lib/bytes.js';
 import { BadLine } from '../../../sources/bad-line.js';
@@ -20,7 +32,7 @@ import { type ReadLines, readLines } from './read-lines.js';
 import type { WorkbookOptions } from './workbook/read-workbook.js';
 
 export interface FileOptions extends WorkbookOptions {
-  /** Guessed if undefined. */
+  /** The file's format. It is detected if this is undefined. */
   format?: ImportFormat;
   /** A name like `windows-1251`. Detected if undefined. */
   encoding?: string;
@@ -79,7 +91,7 @@ async function* readText(options: FileOptions, notes: FileNotes): AsyncGenerator
   yield* await linesOf(recorded(), format, options, notes);
 }
 
-/** The code for mapped files is loaded only when it is needed. */
+/** Chooses the reader for a format. The code for mappings is loaded only if the file needs it. */
 async function linesOf(
   lines: AsyncIterable<Line[]>,
   format: ImportFormat,

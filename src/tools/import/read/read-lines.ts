@@ -27,7 +27,7 @@ export class RefusedLine {
 /** A valid record that produces no event. It is counted and reported, and does not stop the import. */
 export class LeftOut {
   readonly lineNumber: number;
-  /** Reads well after "3 rows", like `without a customer`. */
+  /** Why it was left out, as a phrase that follows "3 rows", such as `without a customer`. */
   readonly reason: string;
   readonly rowCount: number;
   /** The events that it would have produced, used to sum their money. */
@@ -49,7 +49,7 @@ export class LeftOut {
   }
 }
 
-/** The order that a record would have produced with another status. */
+/** Identifies the order in a record that was left out, for example because its status is `failed`. */
 export interface UnplacedOrder {
   readonly orderId: string;
   readonly appendId: string;

@@ -22,7 +22,7 @@ const FIRST_RECORDS = 1000;
 const FIRST_RECORDS_LENGTH_MAX = 16 * 1024 * 1024;
 
 export interface MappedOptions extends MappingOptions {
-  /** The mapping that `mapping` names. */
+  /** The loaded mapping, if `--mapping` was given. */
   named?: NamedMapping;
 }
 
@@ -92,7 +92,10 @@ function firstColumns({ seen }: Seen, chosen: NamedMapping): Columns {
   );
 }
 
-/** Records without a customer are left out, so a misspelt field would leave out all of them. @throws INVALID_ARGUMENT */
+/**
+ * Checks that the first records have the customer's field. A misspelt name would leave out every record.
+ * @throws INVALID_ARGUMENT
+ */
 function checkCustomerField(seen: Seen, chosen: NamedMapping, options: MappingOptions): void {
   if (options.customerId === undefined && READY_MAPPING_NAMES.includes(chosen.name)) return;
   const columns = firstColumns(seen, chosen);
@@ -115,7 +118,7 @@ export function mappingsFor({ named: given, customerId }: MappedOptions): readon
   const mappings = given === undefined ? readyMappings() : [given];
   if (customerId === undefined) return mappings;
   return mappings.map((named) => {
-    // Shopify's order export lacks this column of its customer export. Its orders find their customers in the store.
+    // Shopify exports "Customer ID" with customers but not with orders, so orders fall back to their other identifiers.
     const hasAccounts = named.sales !== undefined && vendorOf(named.vendor).numbers === 'account';
     if (hasAccounts && plainWord(customerId) === 'customerid') {
       const columns = [customerId, 'customerNumber', 'email', 'phone'];

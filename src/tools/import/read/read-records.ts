@@ -46,7 +46,7 @@ export function mappingOf(
   sample: readonly Line[],
   mappings: readonly NamedMapping[],
 ): NamedMapping | undefined {
-  // A log of Stripe's events may begin with any type.
+  // The first of Stripe's events may have a type that no mapping reads, so try the whole sample.
   const texts = STRIPE_EVENT.test(first) ? sample.map(({ text }) => text) : [first];
   return mappings.find((named) => texts.some((text) => isRecognised(named, columnsOfRecords([text], named))));
 }

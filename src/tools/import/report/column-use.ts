@@ -1,6 +1,6 @@
 import { shorten } from '../../../lib/shorten.js';
 
-/** JSON records can have any number of field names. */
+/** Limits the tracked columns, because JSON records can have any number of field names. */
 const COLUMNS_MAX = 10_000;
 const EXAMPLES_MAX = 3;
 const EXAMPLE_LENGTH_MAX = 20;
@@ -35,7 +35,7 @@ export class ColumnUse {
   readonly #used = new Set<string>();
   readonly #examples = new Map<string, Set<string>>();
 
-  /** @param name as the file spells it */
+  /** Records that the mapping reads the column with this header. */
   markUsed(name: string): void {
     if (this.#used.size < COLUMNS_MAX) this.#used.add(name);
   }
@@ -60,13 +60,13 @@ export class ColumnUse {
     if (cell === '') return;
     const examples = this.#examples.get(name) ?? new Set();
     if (examples.size === EXAMPLES_MAX || examples.has(cell)) return;
-    // Zero is no money, but it is an answer.
+    // Ignore zero amounts. In a consent column, however, 0 means no.
     if (NO_VALUE.test(cell) && (cell !== '0' || !isAboutConsent(name))) return;
     examples.add(shorten(cell.trim(), EXAMPLE_LENGTH_MAX));
     if (this.#examples.size < COLUMNS_MAX) this.#examples.set(name, examples);
   }
 
-  /** The most important ones first. */
+  /** The unused columns, sorted by the importance of their topic. */
   get unused(): UnusedColumn[] {
     return [...this.#examples]
       .filter(([name]) => !this.#used.has(name.replace(PAIR_SUFFIX, '.value')))
@@ -78,7 +78,7 @@ export class ColumnUse {
   }
 }
 
-/** Returns -1 for a column about something else. */
+/** Returns the rank of the column's topic, or -1 if it is not about consent, status or money. */
 function topicOf({ name, examples }: UnusedColumn): number {
   const words = wordsOf(name);
   const topic = TOPICS.findIndex((pattern) => pattern.test(words));

@@ -4,7 +4,7 @@ import type { NumberedAppend } from '../imported-append.js';
 
 export type CountedFate = Exclude<Fate, RingfoldError> | 'repeatInFile';
 
-/** Counts events by their fate. */
+/** Counts events by their outcome, such as written or repeated. */
 export class FateCounts {
   /** Appends whose values were converted to fit the model. */
   mendedCount = 0;

@@ -21,13 +21,13 @@ export interface LeftOutRows {
   readonly sums: MoneySums;
 }
 
-/** Accounts for every row of a file (it is used, left out for a reason, or bad), and for the money in the rows used. */
+/** Counts a file's rows as used, left out or bad, and adds up the money and the customers in the used ones. */
 export class FileAccount {
   rowsRead = 0;
   rowsBad = 0;
   eventsRead = 0;
   readonly leftOut = new Map<string, LeftOutRows>();
-  /** Includes the events that the store already has. */
+  /** The money in the used rows, including events that the store already has. */
   readonly sums = new MoneySums();
   readonly heads = new HeadCounts();
   readonly #balances = new OrderBalances();
@@ -87,7 +87,7 @@ export class FileAccount {
     }
   }
 
-  /** Call it at the end of the file. */
+  /** Returns the number of orders and their net sales. Call it at the end of the file. */
   sales(): FileSales {
     return this.#balances.sales();
   }
@@ -105,7 +105,7 @@ export class FileAccount {
     return [...total, ...this.#balances.warnings()];
   }
 
-  /** Several rows may state the same fact, such as the name in each order of a customer. */
+  /** Whether an earlier row had the same event, as when each order of a customer repeats the name. */
   #isRepeat({ isNamed, stored, exportedRevision, customerId, appendId }: NumberedAppend): boolean {
     // The lines of one exported append share their id.
     if (!isNamed || stored !== undefined || exportedRevision !== undefined || this.#keyCount === KEYS_MAX)

@@ -2,20 +2,20 @@ import { fieldOf, GIVEN, WITHDRAWN } from '../../../core/shop/profile/lists/list
 import type { Head, NumberedAppend, SourceRecord } from '../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
 
-/** A mapping can take the purpose from a column, so a file can have any number of them. */
+/** Limits the counted consent purposes. A mapping can read them from a column, so a file can have any number. */
 const PURPOSES_MAX = 20;
 
-/** Counts the distinct customers of a file's used rows, as figures that the shop shows too. */
+/** Counts the distinct customers in a file's used rows, so that the user can compare the counts with the shop's. */
 export class HeadCounts {
-  /** In the rows of a customer list. */
+  /** The customers that have a row in a customer list. */
   readonly persons = { count: 0 };
-  /** With an order or a payment. */
+  /** The customers that have an order or a payment. */
   readonly buyers = { count: 0 };
   readonly #consents = new Map<string, Record<'yes' | 'no', { count: number }>>();
   readonly #added = new OccurrenceCounter(Number.POSITIVE_INFINITY);
   readonly #refused = new OccurrenceCounter(Number.POSITIVE_INFINITY);
 
-  /** In the rows of a customer list, sorted by purpose. */
+  /** How many customers of a list say yes and no to each consent purpose, sorted by purpose. */
   get consents() {
     return [...this.#consents].sort(([a], [b]) => (a < b ? -1 : 1));
   }
@@ -42,7 +42,7 @@ export class HeadCounts {
     }
   }
 
-  /** Takes back what a bad record has added. Its customer still counts if another record has it. */
+  /** Subtracts a refused record from the counts. Its customer still counts if it has another record. */
   refuse({ heads = [] }: SourceRecord): void {
     for (const { figure, digest } of heads)
       if (this.#refused.next(digest) === this.#added.countOf(digest)) figure.count--;

@@ -30,7 +30,10 @@ export class ImportAudience {
     this.#notify = notify;
   }
 
-  /** Export lines are restored with their existing marks, so that a copy equals its original. */
+  /**
+   * Wraps the store, so that appends are marked as imported and consumers are announced. Restored events keep the marks
+   * that they have.
+   */
   around(store: ImportStore, client: Client, callOptions: CallOptions): ImportStore {
     let cluster: Promise<Cluster> | undefined;
     const announce = async (events: readonly FilteredEvent[]) => {
@@ -60,7 +63,7 @@ export class ImportAudience {
           ...(report.import.tags ? TAG_EVENTS : []),
         ];
         const possible = types.map((type) => importedEvent(type));
-        // Most statements write nothing, so the node is asked before a consumer is named.
+        // Most rows change nothing, so a dry run of the report shows first whether the consumer gets any event.
         if ([...(await cluster).unnamed].some((consumer) => firstFor(consumer, possible))) {
           const { events } = await store.report(
             { ...report, import: { ...report.import, isDryRun: true } },
@@ -92,7 +95,7 @@ export class ImportAudience {
       const text = announcementOf(name, event, marksImports);
       this.#notified = this.#notified.then(() => this.#notify(text));
     }
-    // Other batches in flight must wait for the announcement too.
+    // Wait for announcements that other batches have started too.
     await this.#notified;
   }
 

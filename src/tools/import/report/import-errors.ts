@@ -5,7 +5,7 @@ import type { ImportTotals } from './import-totals.js';
 
 const AGAIN = 'import the file again: nothing is stored twice.';
 
-/** The import stopped at a bad line. */
+/** Returns the error for an import that has stopped at a bad line. */
 export function stopError(stoppedAt: BadLineReport, fileName: string, totals: ImportTotals): RingfoldError {
   const { lineNumber, error, text } = stoppedAt;
   const message = `${fileName} line ${lineNumber}: ${error.message}\n${text}\n${outcomeBefore(stoppedAt, totals)}`;
@@ -29,7 +29,7 @@ export function foreseenStopError({ lineNumber, error }: BadLineReport, fileName
   return new RingfoldError(error.code, message, { details, cause: error });
 }
 
-/** The import failed for a reason other than a bad line. */
+/** Returns the error for an import that has failed for another reason than a bad line. */
 export function failureError(
   failure: unknown,
   fileName: string,

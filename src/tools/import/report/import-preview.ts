@@ -17,10 +17,10 @@ export interface PreviewedEvent {
 /** Counts the events that a dry run would have written, and keeps the first of them. */
 export class ImportPreview {
   customers = 0;
-  /** In file order. */
+  /** The first events, in file order. */
   readonly #first: { lineNumber: number; event: PreviewedEvent }[] = [];
   readonly #counts = new Map<string, number>();
-  /** By event type and currency, in minor units. */
+  /** The sums by event type and currency, in minor units. */
   readonly #sums = new Map<string, number>();
   readonly #seen = new OccurrenceCounter();
 
@@ -31,7 +31,7 @@ export class ImportPreview {
         this.#counts.set(type, (this.#counts.get(type) ?? 0) + 1);
       }
       this.#addSum(type, data);
-      // Batches are answered in any order.
+      // Insert by line number, because batches are answered in any order.
       const place = this.#first.findLastIndex((other) => other.lineNumber <= lineNumber) + 1;
       if (place === EVENTS_SHOWN_MAX) continue;
       const event = {

@@ -25,27 +25,27 @@ export function emptyResults(): StageResults {
 /** The counts of an import at one moment. */
 export interface ImportTotals {
   readonly lines: number;
-  /** Written by this import. */
+  /** Events that this import has written. */
   readonly events: number;
-  /** In the store before this import. */
+  /** Events that were already stored. */
   readonly repeatedEvents: number;
   /** Repeats of an earlier row of the file. They are stored once. */
   readonly repeatsInFile: number;
   /** Acknowledged events, written or repeated. */
   readonly doneEvents: number;
-  /** Not written, for a reason that one of the remarks gives. */
+  /** Events that were skipped for a reason that a remark explains. */
   readonly skippedEvents: number;
-  /** Dropped by a filter of the model. */
+  /** Events that a filter of the model has dropped. */
   readonly filteredEvents: number;
-  /** Written to correct recorded events whose lines have changed. */
+  /** Events that were written to correct stored events whose lines have changed. */
   readonly correctedEvents: number;
-  /** Recorded in another version, which was kept. */
+  /** Events that differ from their stored version, which was kept. */
   readonly changedEvents: number;
   /** Events of customers who were removed after an earlier import. */
   readonly removedEvents: number;
   /** The part of `removedEvents` that belongs to removed persons. */
   readonly suppressedEvents: number;
-  /** Written events of an export that hold identifiers and links. No other count has such events. */
+  /** Events with identifiers and links that were restored from an export. The other counts exclude them. */
   readonly identityEvents: number;
   readonly failed: number;
   readonly stoppedAt: BadLineReport | undefined;

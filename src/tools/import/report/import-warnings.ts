@@ -71,7 +71,7 @@ export function warningsOf({
   return warnings.filter((warning) => typeof warning === 'string');
 }
 
-/** Says why, and gives advice only where the file may have been misread. */
+/** Explains why no row was used. It gives advice only if the file may have been misread. */
 function nothingUsed({ leftOut, rowsBad }: FileAccount, mapping = ''): string {
   const reasons = [...leftOut.keys()];
   const isReady = READY_MAPPING_NAMES.includes(mapping);

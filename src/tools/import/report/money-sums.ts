@@ -12,7 +12,7 @@ const DIGITS = /^\s*\d+\s*$/;
 
 export const MONEY_KINDS = ['placed', 'cancelled', 'paid', 'refunded'] as const;
 export type MoneyKind = (typeof MONEY_KINDS)[number];
-/** In the minor unit of one currency. */
+/** The sum of each kind of amount, in the minor unit of one currency. */
 export type Sums = Record<MoneyKind, bigint>;
 export type MoneyEvent = Pick<NewEvent, 'type' | 'data'>;
 

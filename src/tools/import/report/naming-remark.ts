@@ -4,7 +4,7 @@ import type { Remark } from '../../../sources/remark.js';
 const NAMES_SHOWN_MAX = 12;
 const NAME_LENGTH_MAX = 50;
 
-/** A remark that lists the columns or fields that it is about. Each import needs its own. */
+/** A remark that lists the columns or fields that it is about. It collects their names, so imports cannot share one. */
 export class NamingRemark {
   readonly #names = new Set<string>();
   readonly #remark: Remark;

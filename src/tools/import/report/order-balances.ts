@@ -16,7 +16,7 @@ interface Balance extends Partial<Record<MoneyKind, number>> {
   readonly lineNumber: number;
 }
 
-/** `more` can never exceed `than`. */
+/** Warns about an order whose sum of the kind `more` exceeds its sum of the kind `than`. */
 interface Rule {
   readonly more: MoneyKind;
   readonly than: MoneyKind;
@@ -34,9 +34,9 @@ const RULES: readonly Rule[] = [
 ];
 
 export interface FileSales {
-  /** Includes cancelled orders. */
+  /** The number of orders, including cancelled ones. */
   readonly orderCount: number;
-  /** By currency, in minor units. */
+  /** The net sales by currency, in minor units. */
   readonly netSales: ReadonlyMap<string, bigint>;
 }
 
@@ -64,7 +64,7 @@ export class OrderBalances {
     balance[kind] = (balance[kind] ?? 0) + amountMinor;
   }
 
-  /** Takes back a movement of a bad record. */
+  /** Subtracts an amount of a record that was refused. */
   remove(customerId: string, movement: Movement): void {
     const { kind, amountMinor, currency, orderId } = movement;
     if (orderId === undefined) return;
@@ -72,7 +72,7 @@ export class OrderBalances {
     const balance = this.#balances.get(key);
     const before = balance?.[kind];
     if (balance === undefined || before === undefined) {
-      // The order has been added up already, so its opposite is added up too.
+      // The order is already part of the totals, so remember the amount and subtract it at the next check.
       const late = this.#lateRefusals.get(key) ?? { orderId, currency, lineNumber: 0 };
       this.#lateRefusals.set(key, { ...late, [kind]: (late[kind] ?? 0) + amountMinor });
     } else balance[kind] = before === amountMinor ? undefined : before - amountMinor;
@@ -116,7 +116,7 @@ export class OrderBalances {
   }
 
   #breaks(balance: Balance, { more, than }: Rule): boolean {
-    // A file of payments has no orders. A lone refund may belong to a payment that was checked and dropped earlier.
+    // Skip the check if the other sum may be elsewhere: in another file, or among the orders that were checked earlier.
     const isComparable =
       balance[than] !== undefined ||
       (than === 'paid' && (balance.placed !== undefined || !this.#hasForgotten));

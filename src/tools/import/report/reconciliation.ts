@@ -1,4 +1,15 @@
-/** The report at the end of an import, as text and as JSON. */
+/**
+ * The report at the end of an import, as text and as JSON. It lets the user reconcile the import with the file and with
+ * the shop's own figures. The classes of this directory count while the file streams by, and its functions format the
+ * counts. Only `cli` prints.
+ *
+ * Invariants:
+ * - Every row that was read is used, left out for a stated reason, or bad.
+ * - The sums describe the used rows, whether or not the store already had them. A record that a later stage refuses is
+ *   subtracted again.
+ * - Money is added in minor units, separately for each currency.
+ * - If the import ends before the file does, the report has no row counts and no sums of the file.
+ */
 
 import { groupBy } from '../../../lib/group-by.js';
 import { moneyText } from '../../../lib/money.js';
@@ -120,7 +131,10 @@ export function remarkText({ remark, count, firstLine, firstCustomerId, sums }: 
   return `${remark.text(count)} ${place}${money.length === 0 ? '' : ` In all: ${money.join(', ')}.`}`;
 }
 
-/** An API's order has dozens of nested amounts. After the first few columns, the fields of one object share an entry. */
+/**
+ * Lists unused columns. After the first few, the fields of a nested object share one entry, because an order can have
+ * dozens.
+ */
 function unusedTexts(columns: readonly UnusedColumn[]): string[] {
   const sampleCount = Math.max(
     UNUSED_SAMPLES_MAX,
@@ -164,7 +178,7 @@ function exact(sum: bigint): number | string {
   return Number.isSafeInteger(Number(sum)) ? Number(sum) : String(sum);
 }
 
-/** In minor units. */
+/** Returns the sums by currency, in minor units. */
 function sumsJson({ byCurrency }: MoneySums): object {
   return Object.fromEntries(
     byCurrency.map(([currency, sums]) => [

@@ -5,7 +5,7 @@ import { AtomicFile } from '../../atomic-file.js';
 import type { FileNotes } from '../read/file-notes.js';
 
 const NAMES_TRIED_MAX = 1000;
-/** Elements of an array and rows of a workbook are written as lines. */
+/** Refused records are saved one per line, so these formats get the extension of a line-based one. */
 const EXTENSIONS: ReadonlyMap<string, string> = new Map([
   ['.json', '.jsonl'],
   ['.xlsx', '.csv'],

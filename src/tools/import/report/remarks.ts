@@ -39,7 +39,7 @@ export class Remarks {
       firstLine,
       firstCustomerId,
     };
-    // Batches are answered in any order.
+    // Keep the lowest line number, because batches are answered in any order.
     if (firstLine < counted.firstLine) Object.assign(counted, { remark, firstLine, firstCustomerId });
     counted.count += count;
     this.#byCode.set(remark.code, counted);

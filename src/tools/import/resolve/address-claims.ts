@@ -24,8 +24,9 @@ import {
 const REMEMBERED_MAX = 200_000;
 
 /**
- * Keeps an import without `--identify` in step with the node's `identify`. A customer whose id is an email address holds
- * it without a claim, so only dated rows, and addresses of customers with other ids, need a call.
+ * Claims email addresses as identifiers in an import without `--identify`, so that tracking and reports find the same
+ * customers. A customer whose id is an email address holds that address without a claim. So a call is needed only for a
+ * customer with another id, and for the rows of a list with `--as-of`.
  */
 export class AddressClaims {
   readonly #identities: Identities;
@@ -41,7 +42,7 @@ export class AddressClaims {
     this.#isDated = isDated;
   }
 
-  /** Adds the holder of each address that would become a new customer's id. */
+  /** If a record's email address would become a new customer's id, adds the customer that has it as an identifier. */
   async withHolders(
     evidence: readonly Evidence[],
     records: readonly PersonRecord[],
@@ -59,7 +60,10 @@ export class AddressClaims {
     }));
   }
 
-  /** Call it before the records are written, so that the next import finishes an interrupted one. */
+  /**
+   * Claims the identifiers of the records. Call it before they are written, so that a second import can complete an
+   * interrupted one.
+   */
   async claim(all: readonly ResolvedRecord[]): Promise<void> {
     const order = new OrderedCalls();
     const calls = all.flatMap((resolved) => {
@@ -76,7 +80,7 @@ export class AddressClaims {
       await unlessDenied(Promise.all(all.map((one) => this.#joinAccount(one))));
   }
 
-  /** A webhook may have come first, and have given the vendor's number to a customer with another address. */
+  /** Links the record's customer to another one that already has its customer number, for example from a webhook. */
   async #joinAccount({ record, resolution: { customerId } }: ResolvedRecord): Promise<void> {
     const { person } = record;
     const account = accountOf(person) ?? payerOf(person);
@@ -91,8 +95,8 @@ export class AddressClaims {
   }
 
   /**
-   * A dated row is identified as a report is. That links an account to the guest with its address, and a new customer
-   * to one that a report has created since the lookup. Empty if the row needs no call.
+   * Returns the email address to claim for a list's row with `--as-of`, or an empty string if there is none. The claim
+   * links the row's customer to a guest with that address, even to one that a report has created since the lookup.
    */
   #datedAddress({ record, evidence, resolution }: ResolvedRecord): string {
     const { own } = evidence;
@@ -106,7 +110,10 @@ export class AddressClaims {
     return own === undefined ? addressOf(record) : '';
   }
 
-  /** Concurrent imports miss each other's customer numbers in the feed, but meet at the identifier. */
+  /**
+   * Returns the shop account to claim for a list's row with `--as-of`. Concurrent imports do not see each other's
+   * customers, but both claim this identifier, which links them.
+   */
   #datedAccount(record: PersonRecord): Identifiers | undefined {
     return this.#isDated && isListRow(record) && !record.person.isIdChosen
       ? accountOf(record.person)
@@ -122,7 +129,7 @@ export class AddressClaims {
       : undefined;
     if (isClaimed === undefined && (customerId !== email || evidence.addressHolder !== undefined))
       this.#remarks.add(NOT_CLAIMED, { ...record.appends[0]!, customerId });
-    // A later record of a removed person may still be accepted.
+    // Do not remember a refused claim: a later record of a removed person may be accepted.
     if (isClaimed !== false) this.#claimed.set(key, true);
   }
 
@@ -131,7 +138,7 @@ export class AddressClaims {
     { customerId, doubleIds = [], hasForeignId }: Resolution,
     email: string,
   ): Promise<boolean> {
-    // The customer's id is about to become a former address. Only a dated export keeps it as an identifier.
+    // The customer's id is its previous email address. With `--as-of`, keep that address as an identifier too.
     const former =
       this.#isDated &&
       customerId !== email &&
@@ -161,7 +168,10 @@ export class AddressClaims {
   }
 }
 
-/** Whether the record's address would not lead `identify` to the customer that gets the record. */
+/**
+ * Whether the chosen customer must claim the record's email address, because `identify` would not find it by that
+ * address.
+ */
 function needsClaim(
   record: PersonRecord,
   evidence: Evidence,
@@ -173,7 +183,7 @@ function needsClaim(
   if (claimsAddress) return true;
   if (own !== undefined) return doubleIds.length > 0;
   if (customerId === email) return addressHolder !== undefined;
-  // Only an address that this import brings is its to claim. A program or an earlier version may have stored it.
+  // Claim only an address that is new to this customer, not one that a program or an earlier import has stored.
   const knowing = [
     ...byEmail,
     ...customersIn(evidence).filter(({ storedEmails }) => storedEmails.includes(email)),
@@ -181,14 +191,17 @@ function needsClaim(
   return !knowing.some((customer) => customer.customerId === customerId);
 }
 
-/** Returns the account's own address if its customer has the sale's contact as its id. Only a claim then leads there. */
+/**
+ * Returns the buyer's own email address if the buyer's customer id is the sale's contact address, or else an empty
+ * string. Without a claim, the own address would not find that customer.
+ */
 function addressUnderContact({ record: { person }, resolution }: ResolvedRecord): string {
   return resolution.buyer === 'account' && resolution.customerId === person.contact
     ? asAccount(person).email
     : '';
 }
 
-/** Empty unless the file names the customer by an email address. */
+/** Returns the record's email address if the file uses it as the customer id, or else an empty string. */
 function addressOf(record: PersonRecord): string {
   return idOf(record) === record.person.email ? record.person.email : '';
 }

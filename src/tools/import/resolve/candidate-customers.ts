@@ -19,7 +19,7 @@ export interface Evidence {
   /** Other customers who have an order with the same number. */
   readonly byOrder: readonly KnownCustomer[];
   readonly byNumber: KnownCustomer | undefined;
-  /** Other customers with the number that the record's own customer has too. */
+  /** Other customers that have the same customer number as `own`. */
   readonly doubles: readonly KnownCustomer[];
   readonly byEmail: readonly KnownCustomer[];
   /** The customer who has the email address as an identifier, if none has it as its id. */
@@ -58,7 +58,7 @@ export function customersIn({
 
 /** Looks up what the store knows about the persons of many records at once. */
 export class EvidenceFinder {
-  /** Whether the account could not see all evidence. */
+  /** Whether a lookup was incomplete, because the import lacks a right or has reached a limit. */
   #isIncomplete = false;
   readonly #client: Pick<Client, 'find' | 'subscribe'>;
   readonly #callOptions: CallOptions;
@@ -150,7 +150,7 @@ export class EvidenceFinder {
             isNamedByNumber(customer, records[at]!.person),
         ),
       doubles: doubles.flatMap(found),
-      // A stand-in may be somebody else's address, so only the identifier may lead to its holder.
+      // Skip a profile that has only borrowed a sale's contact address, which may belong to somebody else.
       byEmail: email.flatMap(found).filter(({ hasStandIn }) => !hasStandIn),
       byPhone: phone.flatMap(found),
     }));
@@ -174,7 +174,7 @@ export class EvidenceFinder {
   }
 }
 
-/** A customer without events is in the result too. The result is empty for an account that may not read. */
+/** Reads customers by id, including ones without events. Returns an empty map if the import lacks the right to read. */
 export async function readCustomers(
   streams: StoredStreams,
   customerIds: readonly string[],
@@ -190,18 +190,21 @@ export async function readCustomers(
   );
 }
 
-/** Other ids are not looked up. The node refuses their lines when they are sent, and says why. */
+/** Whether the text is a valid customer id. An invalid one is not looked up; the node refuses its line later. */
 function isCustomerId(text: string): boolean {
   return text !== '' && Buffer.byteLength(text) <= LIMITS.customerIdBytesMax && !/\p{Cc}/u.test(text);
 }
 
-/** A key is empty if the record's own customer makes its lookup unnecessary. */
+/**
+ * Returns the keys to look up for a record. A key is empty if the customer with the record's id makes its lookup
+ * unnecessary.
+ */
 function keysToLookUp(record: PersonRecord, own: KnownCustomer | undefined) {
   const { email, phone, number } = record.person;
   const order = orderOf(record);
   const orderId = order && fieldOf(order.events[0]!, 'orderId');
   const hasOrder = own?.orderIds?.has(orderId);
-  // Older versions did not mark their events, and did not look for the customer under other ids.
+  // Events without the `imported` mark may come from an old release, which could store one person under two ids.
   const mayBeDouble = own?.events[0] !== undefined && !own.events[0].imported;
   const key = (text: unknown) => (typeof text === 'string' && isCustomerId(text) ? text : '');
   return {

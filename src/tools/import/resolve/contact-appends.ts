@@ -1,4 +1,4 @@
-/** Adapts a sale's events about the profile to the customer that gets them. */
+/** Adds, replaces and removes the events with contact data that accompany a sale, to suit the customer that gets it. */
 import type { NewEvent } from '../../../client/types.js';
 import { customerEvents } from '../../../core/shop/customer-events.js';
 import { UNDER_CONTACT } from '../../../core/shop/imported-numbers.js';
@@ -24,12 +24,13 @@ export function phoneAppends(record: PersonRecord): NumberedAppend[] {
 }
 
 /**
- * Returns a sale that has a contact beside an account with the account's own address, or with none.
- * @param customerId default: the id that the file would give it without the contact
+ * Rewrites a sale that has a contact address for its shop account. The account's own email address replaces the contact
+ * address. If the account has none, the sale stores no address.
+ * @param customerId default: the id that the file would give the sale without its contact address
  */
 export function forAccount(appends: readonly NumberedAppend[], customerId?: string): NumberedAppend[] {
   const { customerId: fileId, person: written } = appends[0]!;
-  // The column that the user has chosen for the id may be that of the contact.
+  // Ignore `--customer-id` if its column holds the contact address.
   const isIdChosen = written!.isIdChosen && (customerId !== undefined || fileId !== written!.contact);
   const person = { ...asAccount(written!), isIdChosen };
   const { ownEmail: email, source } = person;
@@ -44,7 +45,10 @@ export function forAccount(appends: readonly NumberedAppend[], customerId?: stri
   });
 }
 
-/** Returns a sale for the customer of its contact, who gets neither the buyer's name nor the buyer's number. */
+/**
+ * Rewrites a sale for the customer with its contact address, who must get neither the buyer's name nor the buyer's
+ * number.
+ */
 export function forContact(appends: readonly NumberedAppend[]): NumberedAppend[] {
   const person = { ...appends[0]!.person!, number: '', name: '', phone: '' };
   return appends
@@ -70,7 +74,10 @@ export function omitsEmail(record: PersonRecord): boolean {
   );
 }
 
-/** Stores the address of a customer without one. A receipt can go anywhere, so any other statement takes precedence. */
+/**
+ * Returns an append that gives the payer's email address to a customer without one. A receipt may go to somebody else,
+ * so the event is undated, and any dated address overrides it.
+ */
 export function emailAppends(record: PersonRecord): NumberedAppend[] {
   const { email, vendor } = record.person;
   const data = { email };

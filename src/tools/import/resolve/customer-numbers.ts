@@ -19,7 +19,7 @@ export interface CustomerNumbers {
   readonly customerIds: ReadonlyMap<string, string>;
   /** A second customer with the same number. Earlier versions created one when the email address changed. */
   readonly doubles: ReadonlyMap<string, string>;
-  /** False if the account may not read the feed, or there are too many numbers. */
+  /** False if the import lacks the right to read the feed, or if there are too many numbers. */
   readonly isComplete: boolean;
 }
 
@@ -31,7 +31,7 @@ export async function readCustomerNumbers(
   const customerIds = new Map<string, string>();
   const doubles = new Map<string, string>();
   const ids = new AppendIds(source);
-  // Stripe's payments come without an event about the profile.
+  // Stripe's payments write no `email-changed`, so their customer numbers are read from the payments themselves.
   const eventTypes = ['registered', isProvider(vendor) ? 'payment-received' : 'email-changed'];
   const isComplete = await readStoredFeed(client, callOptions, eventTypes, (event) => {
     const { metadata, customerId, type } = event;

@@ -3,7 +3,7 @@ import { type KnownCustomer, united } from './known-customer.js';
 import { phoneEnding } from './phone-numbers.js';
 
 const REMEMBERED_MAX = 200_000;
-/** More customers than this share only a shop's own number, which identifies nobody. */
+/** A phone number that more customers share is probably the shop's own, and identifies nobody. */
 const CUSTOMERS_PER_PHONE_MAX = 20;
 
 /** What earlier records of the file have said about their customers. The store may not show it yet. */
@@ -11,7 +11,7 @@ export class CustomersInFile {
   readonly #byId = recentEntries<KnownCustomer>(REMEMBERED_MAX);
   readonly #idsByNumber = recentEntries<string>(REMEMBERED_MAX);
   readonly #idsByOrder = recentEntries<string>(REMEMBERED_MAX);
-  /** By the ending of the number. */
+  /** Maps the last digits of a phone number to the customers that have it. */
   readonly #idsByPhone = recentEntries<readonly string[]>(REMEMBERED_MAX);
 
   /** @param orderKey empty unless the record is an order */
@@ -29,7 +29,7 @@ export class CustomersInFile {
     }
   }
 
-  /** Adds what the file has said to what is stored. */
+  /** Returns the customer with this id, combining its stored data with the data from earlier records. */
   withId(customerId: string, stored?: KnownCustomer): KnownCustomer | undefined {
     const inFile = this.#byId.get(customerId);
     return stored && inFile ? united(stored, inFile) : (stored ?? inFile);

@@ -28,13 +28,13 @@ const NOT_CLAIMED: Remark = {
 };
 
 /**
- * Claims the identifiers of the customers in an export, once it is stored. An export of one customer has no claims, and
- * in another cluster an identifier may belong to somebody already.
+ * Claims the identifiers of the customers in a Ringfold export after it has been stored. An export of one customer
+ * lacks the streams that map identifiers to it, and in this cluster an identifier may already belong to somebody else.
  */
 export class ExportedIdentities {
   readonly #remarks: Remarks;
   readonly #identities: Identities;
-  /** By customer: the first line with an identifier. */
+  /** Maps a customer id to the first line that gives it an identifier. */
   readonly #lineNumbers = new Map<string, number>();
   #omitted: NumberedAppend | undefined;
   #hasClaims = false;
@@ -70,7 +70,7 @@ export class ExportedIdentities {
   async #claim(customerId: string, lineNumber: number): Promise<void> {
     const identities = this.#identities;
     const remarks = this.#remarks;
-    // The customer's lines were not stored if it has been removed here, and `identify` would create it again.
+    // Skip a customer that this cluster has removed, because `identify` would create it again.
     const own = await identities.ask({ customerId });
     if (!isUsable(own) || own.status !== 'found') return;
     const before = await identities.identifiersOf(customerId);
@@ -78,7 +78,7 @@ export class ExportedIdentities {
     const after = await identities.identifiersOf(customerId);
     for (const { kind, value } of before) {
       if (after.some((kept) => kept.kind === kind && kept.value === value)) continue;
-      // Another customer has the identifier. The guards decide whether the two are one person.
+      // Another customer has the identifier. The node's rules for links decide whether the two are one person.
       const answer = await identities.reclaim({ customerId, [kind]: value });
       if (answer instanceof RingfoldError) throw answer;
       if (answer.linked.length > 0) remarks.add(LINKED, { lineNumber, customerId });

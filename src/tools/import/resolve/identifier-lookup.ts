@@ -16,24 +16,26 @@ import { isGuestId, mainAppendOf, type PersonRecord, PHONE_ID, personOf } from '
 
 const REMEMBERED_MAX = 200_000;
 
-/** A record whose appends have the id of the customer that its identifiers name, or else a provisional id. */
+/** A record after the lookup. Its appends have the id of the customer that was found, or else an id for a new one. */
 export interface LookedUpRecord extends PersonRecord {
   /** The customer id in the file. */
   readonly fileId: string;
-  /** The id only stands for a new customer, which gets its real id from the node. */
+  /** Whether the customer id is a placeholder for the opaque id that the node generates. */
   readonly isProvisional: boolean;
   /** When the person with the file's id was removed; 0 if never. */
   readonly removedAtMs: number;
   /** The customer that has the phone number. Empty if it is free. */
   readonly phoneHolderId: string;
-  /** That customer, if the record has no email address. Its profile may lack the number. */
+  /**
+   * The customer with `phoneHolderId`, if the record has no email address. Its `phones` include the record's number.
+   */
   readonly phoneHolder: KnownCustomer | undefined;
 }
 
-/** What the node knows about the ids of a record. Each id is empty if nobody has it. */
+/** The customers that hold the ids of a record. A customer id is empty if nobody holds that identifier. */
 interface Holders {
   readonly appends: NumberedAppend[];
-  /** Without the identifiers that are junk or blocked. */
+  /** The record's person, without the identifiers that the node refuses as junk or blocked. */
   readonly person: Person;
   readonly ofId: Answer;
   readonly ownId: string;
@@ -42,18 +44,18 @@ interface Holders {
   readonly byPayer: string;
   readonly byPhone: string;
   readonly removedAtMs: number;
-  /** A ready mapping has made the file's id from an address or a phone number that identifies nobody. */
+  /** Set if a ready mapping has taken the customer id from an email address or phone number that the node refuses. */
   readonly isIdUnusable: boolean;
   readonly refusal: RingfoldError | undefined;
 }
 
-/** Looks up the customers that the ids and identifiers of records name. It stores nothing. */
+/** For `--identify`: asks the node which customers hold the ids and identifiers of records. It stores nothing. */
 export class IdentifierLookup {
   readonly #identities: Identities;
   readonly #streams: StoredStreams;
   readonly #remarks: Remarks;
   readonly #source: string;
-  /** By customer: the first shop account that the file gives it. */
+  /** Maps a customer id to the first shop account that the file gives it. */
   readonly #accounts = recentEntries<string>(REMEMBERED_MAX);
 
   constructor(identities: Identities, streams: StoredStreams, remarks: Remarks, source: string) {
@@ -101,7 +103,7 @@ export class IdentifierLookup {
     });
   }
 
-  /** Whether the shop knows the customer under another account than the record's. */
+  /** Whether the customer belongs to a different shop account than the record does. */
   isRival({ customerId, numbers }: Pick<KnownCustomer, 'customerId' | 'numbers'>, person: Person): boolean {
     if (accountOf(person) === undefined) return false;
     const all = [...numbers, this.#accounts.get(customerId) ?? []].flat();
@@ -160,7 +162,10 @@ export class IdentifierLookup {
     return await readCustomers(this.#streams, ids, all[0]!.person.vendor);
   }
 
-  /** The customer with the file's own id comes first, because an earlier import has stored the record there. */
+  /**
+   * Returns the stored customer that the record's ids find. The file's own id takes precedence, because an earlier
+   * import would have stored the record there.
+   */
   #holderOf(holders: Holders, stored: ReadonlyMap<string, KnownCustomer>): string | undefined {
     const { appends, person, byAccount, byEmail, byPayer, byPhone } = holders;
     // An earlier import may have stored many people under one placeholder. Only their stored records stay there.
@@ -168,7 +173,7 @@ export class IdentifierLookup {
     const ownId = shared === undefined || hasRecord(shared, holders) ? holders.ownId : '';
     const fileId = appends[0]!.customerId;
     if (!isGuestId(fileId, person)) return ownId || undefined;
-    // The resolver decides on a phone number by the name, unless the number is all that names its holder.
+    // A phone number suffices only if neither side has another identifier. Otherwise the resolver compares the names.
     const ofPhone = stored.get(byPhone);
     const isPhoneAlone = person.number === '' && ofPhone?.hasEmail === false && ofPhone.numbers.length === 0;
     const fits = (id: string) =>
@@ -178,7 +183,7 @@ export class IdentifierLookup {
     );
   }
 
-  /** Undefined if the file's id is kept, or if nothing names the customer. */
+  /** Returns a provisional id for a new customer. Undefined if it keeps the file's id, or has no usable identifier. */
   #newId({ appends, person }: Holders, stored: ReadonlyMap<string, KnownCustomer>): string | undefined {
     const fileId = appends[0]!.customerId;
     const hasAccount = accountOf(person) !== undefined;
@@ -211,7 +216,7 @@ function withoutEmail(appends: readonly NumberedAppend[]): NumberedAppend[] {
     }));
 }
 
-/** The customer of a record without any usable identifier. The next import derives the same id. */
+/** Derives a customer id for a record without a usable identifier. The next import derives the same id. */
 function unnamedCustomerId(record: PersonRecord): string {
   const { vendor, source, number } = record.person;
   if (number !== '') return derivedCustomerId(vendor, source, number);

@@ -8,21 +8,23 @@ import { recentEntries } from '../recent-entries.js';
 
 const CALLS_AT_ONCE_MAX = 256;
 const REMEMBERED_MAX = 200_000;
-/** Any valid id shows whether the cluster has identifiers. */
+/** Every answer of `identify` says whether the cluster has identifiers, so any valid id serves to ask. */
 const ANY_ID = { customerId: 'import' };
 
-/** An error means that the node cannot use these ids. Ids of other records may be fine. */
+/** The node's answer to `identify`. An error concerns only the ids of that call, not the whole import. */
 export type Answer = Identified | RingfoldError;
 
-/** An import's calls about people, of which many run at once. In a dry run they store nothing. */
+/**
+ * Makes an import's `identify` and `person` calls, and limits how many run at once. In a dry run they store nothing.
+ */
 export class Identities {
   readonly isDryRun: boolean;
-  /** The account may not ask whether the cluster has identifiers. */
+  /** Set if the import lacks the right to ask whether the cluster has identifiers. */
   isDenied = false;
   readonly #client: Pick<Client, 'identify' | 'person' | 'featureLevel'>;
   readonly #callOptions: CallOptions;
   readonly #calls = new Semaphore(CALLS_AT_ONCE_MAX);
-  /** Removed persons who have begun anew in this dry run, which the node cannot know. */
+  /** Removed persons whom a newer record has brought back in this dry run. The node does not know of them. */
   readonly #begunAnew = recentEntries<true>(REMEMBERED_MAX);
   readonly #linkedIds = recentEntries<true>(REMEMBERED_MAX);
   #hasProfiles: Promise<boolean> | undefined;
@@ -35,18 +37,26 @@ export class Identities {
     this.isDryRun = isDryRun;
   }
 
-  /** Whether the cluster had identifiers or removed persons at the first call. False if the account may not ask. */
+  /**
+   * Whether the cluster had identifiers or removed persons when this was first called. False without the right to ask.
+   */
   existed(): Promise<boolean> {
     this.#existed ??= this.exist();
     return this.#existed;
   }
 
-  /** Stores nothing. The status is `suppressed` if the person was removed and has not begun anew. */
+  /**
+   * Looks up ids without storing anything. The status is `suppressed` if their person was removed and has not returned.
+   */
   ask(ids: Identifiers): Promise<Answer> {
     return this.#identify(ids, { dryRun: true, passive: true });
   }
 
-  /** @param name the same for all records of a customer */
+  /**
+   * Finds or creates the customer with these ids, and claims them.
+   * @param name a key that all records of the customer share. A dry run remembers under it that a removed person has
+   * returned.
+   */
   async identify(
     ids: Identifiers,
     guest: boolean,
@@ -76,8 +86,9 @@ export class Identities {
   }
 
   /**
-   * Returns the ids for a call after which a customer keeps the address that is its id, whatever its profile says later.
-   * If the address has a holder, the node's own rule decides. Undefined if the address cannot be used.
+   * For a customer whose id is an email address, returns the arguments of an `identify` call that makes this address an
+   * identifier. The customer then keeps it when its profile changes. If the address already finds a customer, the call
+   * names only the address. Returns undefined if the address is refused or suppressed.
    */
   async idsToKeepAddress(email: string): Promise<Identifiers | undefined> {
     const holder = await this.ask({ email });
@@ -85,7 +96,9 @@ export class Identities {
     return { customerId: holder.status === 'found' ? undefined : email, email };
   }
 
-  /** Records that a sale has named the customer, although another one holds it. A customer without data needs no record. */
+  /**
+   * Records that a sale mentions this customer but is stored under another one. Skips a customer that does not exist.
+   */
   async recordNamedSale(customerId: string, namedSale: string): Promise<void> {
     if (this.isDryRun || !(await this.knowsContacts()) || this.isDenied) return;
     if (holderIdOf(await this.ask({ customerId })) !== '')
@@ -97,7 +110,7 @@ export class Identities {
     return this.#identify(ids, {});
   }
 
-  /** The customers of this customer's person. */
+  /** Returns this customer and all customers that are linked to it. */
   async customersOf(customerId: string): Promise<readonly PersonCustomer[]> {
     const person = await this.#calls.run(() => this.#client.person(customerId, this.#callOptions));
     return person?.customers ?? [];
@@ -130,13 +143,19 @@ export class Identities {
     return !this.isDryRun && (await this.#hasLevel(FEATURE_LEVELS.removalGuards));
   }
 
-  /** Whether every node lets a customer hold the address that is its id, and a person have several ids at Stripe. */
+  /**
+   * Whether the cluster's feature level treats an email address in a customer id as an identifier, and allows several
+   * Stripe ids per person.
+   */
   hasProfiles(): Promise<boolean> {
     this.#hasProfiles ??= this.#hasLevel(FEATURE_LEVELS.profiles);
     return this.#hasProfiles;
   }
 
-  /** Whether every node lets a contact stand in for an address, and records a sale's payer. */
+  /**
+   * Whether the cluster's feature level lets an account borrow a sale's contact address, and records the payers of
+   * sales.
+   */
   knowsContacts(): Promise<boolean> {
     this.#hasContacts ??= this.#hasLevel(FEATURE_LEVELS.provisionalLinks);
     return this.#hasContacts;
@@ -146,12 +165,12 @@ export class Identities {
     return (await this.#client.featureLevel(this.#callOptions)) >= level;
   }
 
-  /** As `existed`, but asks again. */
+  /** Whether the cluster has identifiers or removed persons. Unlike `existed`, it asks the node each time. */
   async exist(): Promise<boolean> {
     try {
       if (!(await this.#hasLevel(FEATURE_LEVELS.reservedAggregates))) return false;
       const answer = await this.ask(ANY_ID);
-      // Only a block list can refuse that id.
+      // Only a block list can refuse this id, and a cluster with a block list needs the checks too.
       return answer instanceof RingfoldError || answer.hasIdentities;
     } catch (thrown) {
       if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
@@ -165,7 +184,7 @@ export function isUsable(answer: Answer): answer is Identified {
   return !(answer instanceof RingfoldError) && answer.status !== 'suppressed';
 }
 
-/** The customer that the ids name; empty if there is none. */
+/** Returns the id of the existing customer that `identify` has found, or an empty string. */
 export function holderIdOf(answer: Answer | undefined): string {
   return answer instanceof RingfoldError || answer?.status !== 'found' ? '' : answer.customerId;
 }

@@ -42,8 +42,8 @@ export class IndexLookup {
   }
 
   /**
-   * @param readsAll whether to read the whole index, so that keys are compared only in the form that `normalize` gives
-   * @returns customer ids by key. Customers of the running import may be missing.
+   * Returns the customer ids for each key. Customers that the running import has written may be missing.
+   * @param readsAll whether to scan the whole index. Only a scan finds the keys that are equal after `normalize`.
    */
   async find(keys: readonly string[], readsAll = false): Promise<Map<string, readonly string[]>> {
     const found = new Map<string, readonly string[]>();

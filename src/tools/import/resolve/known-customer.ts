@@ -10,7 +10,7 @@ import type { StoredStream } from '../compare/stored-streams.js';
 import { isListRow, mainAppendOf, type PersonRecord } from './person-record.js';
 import { mayBeSamePhone } from './phone-numbers.js';
 
-/** A till's customer may have a new name and phone number in each of a million orders. */
+/** Limits the values kept per customer. A shop's walk-in customer can have another name in each of a million orders. */
 const UNITED_VALUES_MAX = 100;
 
 /** A customer that a record may belong to: a stored one, or one from an earlier record of the file. */
@@ -24,7 +24,7 @@ export interface KnownCustomer {
   readonly storedEmails: readonly string[];
   /** The current address in normal form, or empty. */
   readonly email: string;
-  /** The current address only stands in for one, and may be a contact. */
+  /** Set if the current email address is only borrowed from a sale's contact, and so may be somebody else's. */
   readonly hasStandIn?: boolean;
   /** Whether a list or a program has registered the customer. */
   readonly isRegistered: boolean;
@@ -51,7 +51,7 @@ export function storedCustomer(
   const merge = events.findLast(({ type }) => type === 'merged-into');
   return {
     customerId,
-    // As another name, a redacted one would make its record a second customer.
+    // Ignore redacted names. They would differ from the record's name, and the record would get a second customer.
     names: texts(profile.map((event) => fieldOf(event, 'name'))).filter(
       (name) => JSON.stringify(name) !== REDACTED,
     ),
@@ -105,12 +105,15 @@ export function united(known: KnownCustomer, later: KnownCustomer): KnownCustome
   };
 }
 
-/** Whether the customer's id is an address that it has never had, because a sale's contact has named it. */
+/** Whether the customer's id is an email address that its profile has never had, such as a sale's contact address. */
 export function hasForeignId({ customerId, storedEmails }: KnownCustomer): boolean {
   return customerId.includes('@') && storedEmails.length > 0 && !storedEmails.includes(customerId);
 }
 
-/** Whether an earlier import has stored the record for this customer. All rows of a list have one key, so the name counts. */
+/**
+ * Whether an earlier import has stored the record for this customer. A list's rows all have the same append id, so they
+ * are compared by name.
+ */
 export function hasRecord(customer: KnownCustomer, record: PersonRecord): boolean {
   const { appendId, row } = mainAppendOf(record);
   if (row === undefined) return customer.events.some((event) => event.appendId === appendId);
@@ -136,7 +139,10 @@ export function mayHaveName(customer: KnownCustomer, person: Person): boolean {
   return person.name === '' || customer.names.length === 0 || hasName(customer, person);
 }
 
-/** Without its country code, a number may be that of a stranger abroad. The name must then agree. */
+/**
+ * Whether the customer has the person's phone number. If they match only without the country code, the names must match
+ * too.
+ */
 export function hasPhone(customer: KnownCustomer, person: Person): boolean {
   const isLike = (phone: string) => mayBeSamePhone(phone, person.phone);
   return (

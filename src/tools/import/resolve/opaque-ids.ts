@@ -40,13 +40,13 @@ type Resolved = ResolvedRecord<LookedUpRecord>;
 /** What the resolver has decided for a record. */
 interface Choice {
   readonly record: LookedUpRecord;
-  /** It may be provisional. */
+  /** The id of the chosen customer, which may be provisional. */
   readonly customerId: string;
   /** Other customers that are the same person. */
   readonly doubleIds: readonly string[];
   /** The record's identifiers that may link customers. */
   readonly ids: Identifiers;
-  /** An address among the ids of these customers is not theirs. */
+  /** Set if one of these customer ids is somebody else's email address, so that it must not be claimed. */
   readonly hasForeignId: boolean;
 }
 
@@ -57,22 +57,23 @@ type Identification =
   | RingfoldError;
 
 /**
- * Runs `--identify`. The resolver chooses each record's customer, as it does without that option. `identify` then
- * adopts a stored customer or creates one with an opaque id, claims the identifiers, and links (decision 46).
+ * Assigns customer ids with `--identify`. The node's `identify` finds the chosen customer or creates it with an opaque
+ * id, claims the record's identifiers, and links customers. The resolver runs before that call, so it knows a new
+ * customer under a provisional id, such as its email address.
  */
 export class OpaqueIds implements IdScheme<LookedUpRecord> {
   readonly #parts: Parts;
-  /** By provisional id: the real one, or empty until the node has given it. */
+  /** Maps a provisional id to the real one, which is empty until the node has answered. */
   readonly #realIds = recentEntries<string>(REMEMBERED_MAX);
-  /** By the real id of a customer that this import has created. */
+  /** Maps the real id of each customer that this import has created to its provisional id. */
   readonly #provisionalIds = recentEntries<string>(REMEMBERED_MAX);
-  /** By phone number: the first customer of the file with it. */
+  /** Maps a phone number to the first customer of the file that has it. */
   readonly #phoneHolderIds = recentEntries<string>(REMEMBERED_MAX);
-  /** The answers to calls that need no repeat. */
+  /** Caches the answers of `identify`, so that records with the same ids share one call. */
   readonly #answers = recentEntries<Answer>(REMEMBERED_MAX);
-  /** The stored customers that imports have named by their numbers in a shop. */
+  /** The stored customers whose id is their customer number in a shop. */
   readonly #guestIds = recentEntries<true>(REMEMBERED_MAX);
-  /** The customers that have an email address, or have got a payer's from this import. */
+  /** The customers whose profile has an email address, or is getting one from this import. */
   readonly #addressedIds = recentEntries<true>(REMEMBERED_MAX);
   #storesPayers = false;
   #plannedCount = 0;
@@ -126,7 +127,7 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
     });
   }
 
-  /** An opaque id does not show how to reach the customer, so the profile must. */
+  /** Returns appends that put the email address or phone number into the profile, since an opaque id shows neither. */
   #contactsOf(record: LookedUpRecord, { customerId, isNew }: Resolution): NumberedAppend[] {
     const { finder } = this.#parts;
     const lacksEmail = omitsEmail(record) && finder.hasEmailIndex && !this.#addressedIds.has(customerId);
@@ -139,7 +140,10 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
     return isNew && finder.hasPhoneIndex ? phoneAppends(record) : [];
   }
 
-  /** The resolver knows the customers of this import by their provisional ids, and must not meet them twice. */
+  /**
+   * Removes the candidates that this import has created, which the resolver already knows by their provisional ids.
+   * Also removes matches by email address that belong to another shop account.
+   */
   #narrowed(
     evidence: Evidence,
     { person, isProvisional, removedAtMs, phoneHolder }: LookedUpRecord,
@@ -166,7 +170,9 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
     if (!this.#realIds.has(customerId)) this.#realIds.set(customerId, '');
   }
 
-  /** A family shares a phone number, so it links nobody whom the resolver keeps apart. */
+  /**
+   * Selects the identifiers to claim. Families share phone numbers, so only the first customer with a number claims it.
+   */
   #choiceOf(
     record: LookedUpRecord,
     { customerId, doubleIds = [], isAddressOfOther, hasForeignId = false, claimsAddress }: Resolution,
@@ -228,7 +234,10 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
     return isGuestId(chosenId, person) || this.#guestIds.has(chosenId);
   }
 
-  /** A stored customer gets the address that is its id before any link, so that the address stays with it after an unlink. */
+  /**
+   * Claims the email address that is a stored customer's id. This precedes any link, so that it keeps the address after
+   * an unlink.
+   */
   async #claimId(record: LookedUpRecord, customerId: string): Promise<void> {
     const ids = await this.#parts.identities.idsToKeepAddress(customerId);
     if (ids !== undefined) await this.#call(record, customerId, ids);
@@ -241,7 +250,7 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
     if (earlier !== undefined) return earlier;
     const { identities } = this.#parts;
     const realId = this.#realIds.get(chosenId);
-    // A dry run has not created its customers.
+    // A dry run creates no customers, so it has no real id to send for a new one.
     const customerId =
       realId === undefined ? chosenId : (!identities.isDryRun && realId) || idUnlessNamed(ids, person);
     const answer = await identities.identify(
@@ -270,7 +279,10 @@ function skipsIdentify({ record, evidence, resolution }: Resolved): boolean {
   );
 }
 
-/** An order that an earlier import has stored under its contact stays there, and brings nothing of its buyer along. */
+/**
+ * Returns the appends of a record that skips `identify`. A sale under its contact address loses the buyer's profile
+ * data.
+ */
 function unidentified(
   { appends }: LookedUpRecord,
   { buyer, customerId }: Resolution,
@@ -280,8 +292,8 @@ function unidentified(
 }
 
 /**
- * The node makes the id of a customer with an identifier. A relative may hold the only one that the record has. The id is
- * then all that a removal can suppress, so the next import must derive the same.
+ * Derives a customer id for a record without identifiers, as when a relative holds its phone number. A removal can then
+ * suppress only this id, so every import must derive the same. For other records the node generates the id.
  */
 function idUnlessNamed(
   ids: Identifiers,

@@ -19,17 +19,23 @@ export function hasLostOrder({ events }: KnownCustomer, { appendId }: NumberedAp
   return statements.findLast(({ id, by }) => id === appendId && by !== 'ledger')?.move === 'out';
 }
 
-/** An order under a new address is still the holder's if it has the holder's account or name, unless the address names the buyer. */
+/**
+ * Whether the record gives a stored order to a different buyer. A new email address alone does not, if the customer
+ * number or the name still matches. WooCommerce is the exception, because there the billing email identifies the buyer.
+ */
 export function namesOtherBuyer(person: Person, holder: KnownCustomer): boolean {
   const { vendor, number, email, isIdChosen } = person;
   const hasNumbers = number !== '' && holder.numbers.length > 0;
   if (hasNumbers && !holder.numbers.includes(number)) return true;
-  // Another column of ids is more likely a mistake than another buyer.
+  // A different id from `--customer-id` is more likely a wrong column than a new buyer, so the names decide.
   if (isIdChosen || email === '' || holder.storedEmails.includes(email)) return !mayHaveName(holder, person);
   return vendorOf(vendor).numbers === 'site' || !(hasNumbers || hasName(holder, person));
 }
 
-/** Empty unless the record is a shop's order. */
+/**
+ * Returns a key that finds the same order again in the file. Empty if there is no order, or if the user chose the id
+ * column.
+ */
 export function orderKeyOf(record: PersonRecord): string {
   const order = record.person.isIdChosen ? undefined : orderOf(record);
   return order === undefined ? '' : lineKey(order.appendId, lineOf(order));

@@ -26,13 +26,13 @@ export interface Resolution {
   readonly isAddressOfOther?: boolean;
   /** The customer's id is an address that it has never had, so it must not claim that address. */
   readonly hasForeignId?: boolean;
-  /** The record's address is another customer's id only, so this customer needs to claim it. */
+  /** Set if the customer must claim the record's email address, which another customer has merely as its id. */
   readonly claimsAddress?: boolean;
-  /** For a sale with a contact beside an account: which of the two the customer is. */
+  /** For a sale with both a shop account and a contact address: which of the two the chosen customer belongs to. */
   readonly buyer?: 'account' | 'contact';
 }
 
-/** A phone number that became the customer id of an order without an email address. Customer numbers have only digits. */
+/** Matches a customer id that is a phone number. Unlike a customer number, it begins with `+`, `(` or `0`. */
 export const PHONE_ID = /^[+(0][\d ()./-]+$/;
 /** The form of the ids that `identify` makes for known customers. */
 const OPAQUE_ID = /^cus_[0-9a-f]{32}$/;
@@ -63,7 +63,10 @@ export function occurrenceOf(appends: readonly NumberedAppend[]): Occurrence {
   return occurrenceIn(appends.flatMap((append) => append.events));
 }
 
-/** Without a ready mapping, only the customer id and the profile events say who the person is. */
+/**
+ * Returns the record's person. Without a ready mapping, only its email address is known, from the id or a profile
+ * event.
+ */
 export function personOf(appends: readonly NumberedAppend[], source: string): Person {
   const { person, customerId } = appends[0]!;
   if (person?.vendor !== undefined) return person;
@@ -84,12 +87,15 @@ export function personOf(appends: readonly NumberedAppend[], source: string): Pe
   };
 }
 
-/** Whether the id stands for an email address, rather than for an account. */
+/** Whether the id is an email address, or an opaque id that `identify` has generated. */
 export function standsForAddress(customerId: string): boolean {
   return customerId.includes('@') || OPAQUE_ID.test(customerId);
 }
 
-/** Whether an import has made the id from an address, a phone number or a shop's number. Other ids are accounts. */
+/**
+ * Whether the id is a guest's: it is opaque, or was taken from an email address, a phone number or a customer number.
+ * Any other id is the user's own account id.
+ */
 export function isGuestId(customerId: string, { number, isIdChosen }: Person): boolean {
   return (
     standsForAddress(customerId) ||

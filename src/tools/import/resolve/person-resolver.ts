@@ -66,7 +66,7 @@ export class PersonResolver {
   readonly #remarks: Remarks;
   readonly #identities: Identities | undefined;
   readonly #options: ResolverOptions;
-  /** By the id that the file gives: the customer who got its records. */
+  /** Maps a customer id in the file to the customer that was chosen for it. */
   readonly #decided = recentEntries<string>(REMEMBERED_MAX);
   readonly #file = new CustomersInFile();
 
@@ -129,7 +129,10 @@ export class PersonResolver {
     return { ...resolution, buyer };
   }
 
-  /** Returns another customer if the record's address is only the id of somebody who gave it as a contact. */
+  /**
+   * The record's email address may be the id of a buyer who only gave it as a contact address. If so, returns a
+   * separate customer for the real owner of the address.
+   */
   #besideForeignId(record: PersonRecord, { own, byNumber, byEmail }: Evidence): Resolution | undefined {
     const { person } = record;
     const { number, email } = person;
@@ -147,7 +150,10 @@ export class PersonResolver {
     };
   }
 
-  /** A contact says nothing about the other records with that address. */
+  /**
+   * Remembers the choice for later records with the same id, unless that id is only the contact address of another
+   * buyer's sale.
+   */
   #decide(record: PersonRecord, customerId: string): void {
     const isByContact = record.person.contact === idOf(record);
     if (!isByContact || customerId === idOf(record)) this.#decided.set(idOf(record), customerId);
@@ -175,7 +181,7 @@ export class PersonResolver {
     return resolution;
   }
 
-  /** Earlier versions did not look for a customer under other ids. */
+  /** Returns other stored customers that are the same person as `own`. Earlier releases could store a person twice. */
   #doublesOf(
     record: PersonRecord,
     own: KnownCustomer,
@@ -206,14 +212,14 @@ export class PersonResolver {
     const { customerId } = order;
     const { person } = record;
     const atHolder = { customerId: holder.customerId };
-    // A contact links nobody, whichever of the two an earlier import has given the order.
+    // If the order is stored under its contact address, it stays there, and the contact is not linked to the buyer.
     if (person.ownEmail && buyerOf(person, holder.customerId, holder) === 'contact')
       return { ...atHolder, buyer: 'contact' };
     if (own !== undefined && hasForeignId(own)) return atHolder;
     if (person.contact === customerId && holder.numbers.includes(person.number)) return atHolder;
     const decided = this.#decided.get(customerId);
     if (decided === holder.customerId || (own !== undefined && areMerged(own, holder))) return atHolder;
-    // The order says nothing about other records with a phone number that a family shares, or with a reused address.
+    // A phone number may be shared, and an address reused. The stored order then decides only for this one record.
     const isShared =
       hasOnlyPhone(person) ||
       (own !== undefined &&
@@ -241,7 +247,10 @@ export class PersonResolver {
     return atHolder;
   }
 
-  /** Whether the customer has the record's order, and the file does not give it to somebody else. The ledger would then move it. */
+  /**
+   * Whether the customer has the record's order and keeps it. With `--as-of` and `--on-change correct`, an order can
+   * move to a new buyer.
+   */
   #mayBeBuyer(customer: KnownCustomer, record: PersonRecord): boolean {
     const order = orderOf(record)!;
     if (!hasOrder(customer, order) || hasLostOrder(customer, order)) return false;
@@ -252,7 +261,8 @@ export class PersonResolver {
 
   #provesOrder(holder: KnownCustomer, record: PersonRecord): boolean {
     const { person } = record;
-    // Orders that only a phone number has brought together may turn out to have different addresses.
+    // A customer known only by phone may hold several people's orders. Only the first email address in the file joins
+    // it.
     const { email } = this.#file.withId(holder.customerId, holder)!;
     if (!holder.hasEmail && holder.numbers.length === 0 && email !== '' && email !== person.email)
       return false;
@@ -262,12 +272,18 @@ export class PersonResolver {
     return mayHaveName(holder, person) && (!person.isIdChosen || isNewAddress);
   }
 
-  /** With `--identify`, the order is still a reason to link the two customers. */
+  /**
+   * Whether the sales ledger decides who keeps the order, so that two candidates are no conflict. `--identify` links
+   * them instead.
+   */
   #isLeftToLedger(holder: KnownCustomer, order: NumberedAppend): boolean {
     return !this.#options.identify && hasOrder(holder, order, isPlacedByLedger);
   }
 
-  /** A file that joins two exports may have one order under an old and a new email address. */
+  /**
+   * Finds the customer of the same order earlier in the file. Concatenated exports may list it under two email
+   * addresses.
+   */
   #holderInFile(record: PersonRecord, { own }: Evidence): Resolution | undefined {
     const holder = this.#file.withOrder(orderKeyOf(record));
     if (holder === undefined || own !== undefined || !mayHaveName(holder, record.person)) return undefined;
@@ -283,7 +299,7 @@ export class PersonResolver {
       return byNumber === undefined ? { customerId } : this.#ownOrOther(record, own, byNumber);
     const decided = this.#decided.get(customerId);
     if (decided !== undefined) return { customerId: decided };
-    // As in a report, the account gets the statement, and its address only links it to a guest.
+    // With `--as-of`, a row keeps the user's own customer id. A guest with its email address is linked to it later.
     if (this.#options.asOf !== undefined && isAccountRow(record) && byNumber === undefined)
       return { customerId };
     if (this.#staysRemoved(evidence)) return this.#ownerOfEmail(record, evidence) ?? { customerId };
@@ -294,7 +310,10 @@ export class PersonResolver {
     return chosen;
   }
 
-  /** If so, weaker evidence must not bring the removed events back under another id. */
+  /**
+   * Whether the record's customer was removed and is not to be restored. A weak match must then not store it under
+   * another id.
+   */
   #staysRemoved({ own }: Evidence): boolean {
     return own === 'removed' && this.#options.onRemoved !== 'restore';
   }
@@ -320,7 +339,7 @@ export class PersonResolver {
     );
   }
 
-  /** The record's id and its customer number lead to two stored customers. */
+  /** Chooses between two stored customers: one has the record's id, and the other has its customer number. */
   #ownOrOther(record: PersonRecord, own: KnownCustomer, other: KnownCustomer): Decision {
     const { person, appends } = record;
     if (areMerged(own, other))
@@ -329,7 +348,7 @@ export class PersonResolver {
       this.#remarks.add(PERHAPS_ONE, appends[0]!);
       return { customerId: own.customerId };
     }
-    // The row stays with its earlier versions, because it may withdraw a consent that they gave.
+    // Prefer the customer that got this row in earlier imports, because the row may withdraw a consent stored there.
     const isSameAddress = !other.hasEmail || other.email === person.email;
     if (this.#options.identify || (!person.isIdChosen && (isSameAddress || this.#options.asOf !== undefined)))
       return { customerId: other.customerId, doubleIds: [own.customerId] };
@@ -362,7 +381,10 @@ export class PersonResolver {
     return undefined;
   }
 
-  /** The address may be a former one of its holder, so a single profile that has it now takes precedence. */
+  /**
+   * Prefers the one customer whose profile has this email address. The customer that claimed it may have changed it
+   * since.
+   */
   #ownerOfEmail(record: PersonRecord, { byEmail, addressHolder }: Evidence): Decision | undefined {
     const isAnyId = !record.person.isIdChosen || (this.#options.identify && idOf(record).includes('@'));
     const fits = ({ customerId, mergedInto }: KnownCustomer) =>
@@ -379,14 +401,15 @@ export class PersonResolver {
 }
 
 /**
- * Says whose customer gets a sale with a contact. An order's contact is most often the account's former address, so a new
- * customer is the account's, whatever its id.
+ * For a sale with a contact address, says whether the chosen customer is the buyer's account or the contact. If the
+ * account has an address of its own, a new customer counts as the account, because the contact is most often its former
+ * address.
  */
 function buyerOf(person: Person, customerId: string, known: KnownCustomer | undefined): Resolution['buyer'] {
   const { contact, ownEmail, vendor = '', number } = person;
   const isEmpty =
     known !== undefined && !known.hasEmail && known.numbers.length === 0 && person.email === contact;
-  // A guest without events has only claimed the contact.
+  // A customer without an email address or a number was found only by its claim of the contact address.
   if (customerId !== contact && known?.email !== contact)
     return isEmpty && !person.isIdChosen ? 'contact' : 'account';
   if (!ownEmail) return customerId !== contact && known?.numbers.includes(number) ? 'account' : 'contact';
@@ -410,7 +433,7 @@ function provesNumber(customer: KnownCustomer, person: Person): boolean {
   )
     return false;
   if (hasUniqueNumbers(vendorOf(person.vendor)) || hasName(customer, person)) return true;
-  // One of the two has nothing but the number.
+  // The number also suffices if one side has no email address and the names do not conflict.
   return (person.email === '' || !customer.hasEmail) && mayHaveName(customer, person);
 }
 

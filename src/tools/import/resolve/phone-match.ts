@@ -1,4 +1,7 @@
-/** What a phone number proves. Families share numbers, and nothing can split a stream again. */
+/**
+ * Matches records to customers by phone number. The rules are strict, because families share numbers and a wrong match
+ * cannot be undone.
+ */
 
 import type { Person } from '../../../sources/person.js';
 import { hasName, hasPhone, type KnownCustomer, mayHaveName } from './known-customer.js';
@@ -8,16 +11,15 @@ export function sharesPhone(customer: KnownCustomer, person: Person): boolean {
   return (
     customer.mergedInto === undefined &&
     hasPhone(customer, person) &&
-    // The shop itself keeps them apart.
+    // If both have a customer number, the shop treats them as two customers.
     (person.number === '' || customer.numbers.length === 0) &&
     (!person.isIdChosen || PHONE_ID.test(customer.customerId))
   );
 }
 
 /**
- * Whether the record may join a customer with the same phone number. If one of them has an email address, the other
- * must be nothing but orders under the same name. A list's row would bring its consents to that address, and a customer
- * number could later bring a second address.
+ * Whether the record may join a customer with the same phone number. If one side has an email address, the other must
+ * consist only of orders under the same name. Otherwise a relative's consents or address could end up in that profile.
  */
 export function mayJoinByPhone(customer: KnownCustomer, record: PersonRecord): boolean {
   const { person } = record;
@@ -45,7 +47,7 @@ export function ownerByPhone(
   return [isOpen ? [] : possible, named, phoneOnly].find(({ length }) => length === 1)?.[0];
 }
 
-/** Earlier versions let every address with one phone number join a customer who began with only that number. */
+/** Detects a customer in which an earlier release may have mixed up several people who share a phone number. */
 export function mayBeSeveralPeople(customer: KnownCustomer, person: Person): boolean {
   const { customerId, storedEmails, names } = customer;
   return (

@@ -3,7 +3,7 @@ import { PHONE_DIGITS_MIN } from '../../../sources/person.js';
 
 const COUNTRY_CODE_DIGITS_MAX = 3;
 
-/** What all spellings of a number have in common, with or without its country code. */
+/** Returns the last digits of a phone number, which are the same with and without its country code. */
 export function phoneEnding(text: string): string {
   return normalPhone(text).slice(-PHONE_DIGITS_MIN);
 }

@@ -9,7 +9,10 @@ export function currentAddresses(records: readonly PersonRecord[]): ReadonlyMap<
   return new Map(records.filter(isListRow).map(({ person }) => [person.number, person.email]));
 }
 
-/** One email address is often billed under several names, so the customer number must differ too. */
+/**
+ * Whether a list's row is about somebody else. Both the name and the customer number must differ, because one buyer
+ * often uses several names.
+ */
 export function isOtherAccount(customer: KnownCustomer, record: PersonRecord): boolean {
   const { person } = record;
   return (

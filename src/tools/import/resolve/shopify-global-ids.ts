@@ -9,8 +9,9 @@ import type { Identities } from './identities.js';
 const SHOPIFY_NUMBER = /^\d{1,20}$/;
 
 /**
- * Earlier versions used Shopify's global ids as customer ids and as identifiers. Where the store knows a number only in
- * that form, the record takes it too. So it finds its customer, and a removal still holds.
+ * Earlier releases stored Shopify's global ids, such as `gid://shopify/Customer/7`, as customer ids and identifiers. If
+ * the store knows a customer number only in that form, the record uses it too, so that it finds its customer or its
+ * removal.
  */
 export class ShopifyGlobalIds {
   readonly #identities: Identities;
@@ -65,7 +66,7 @@ export class ShopifyGlobalIds {
   }
 }
 
-/** @returns the global ids by their numbers */
+/** Finds the numbers that the store knows only as global ids, and maps each to its global id. */
 async function knownOnlyAsGlobal(
   numbers: readonly string[],
   areKnown: (ids: readonly string[]) => Promise<boolean[]>,

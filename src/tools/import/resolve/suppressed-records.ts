@@ -20,7 +20,7 @@ export class SuppressedRecords {
     this.#remarks = remarks;
   }
 
-  /** @param appends those of one record */
+  /** Counts one dropped record, given as its appends. */
   add(appends: readonly NumberedAppend[]): void {
     const first = appends[0]!;
     if (isReserved(first.aggregate)) return;

@@ -27,7 +27,7 @@ import { type Answer, holderIdOf, type Identities, isUsable, removedAtMs } from 
 import { hasRecord } from './known-customer.js';
 import { idOf, isGuestId, occurrenceOf, type PersonRecord, personOf } from './person-record.js';
 
-/** The cluster's first removal of a person may come during the import. */
+/** How often a cluster without identifiers is asked again, because its first removal may happen during the import. */
 const PROBE_INTERVAL_MS = 100;
 
 const NOT_CHECKED: Remark = {
@@ -50,9 +50,9 @@ const IDS_ONLY: Remark = {
     'phone numbers, use an account that is not masked.',
 };
 
-/** The finding that a record may be stored. */
+/** Shows that a record has passed the check for removed persons. */
 export interface Clearance {
-  /** The last removal of its person that the finding takes into account, or 0. */
+  /** The time of the latest removal that the check has seen for this person, or 0. */
   readonly followsRemovalAtMs: number;
   /** With `--identify`: gives the customer its identifiers again after a removal, unless its person is suppressed. */
   readonly identifyAgain?: () => Promise<'identified' | 'suppressed'>;
@@ -157,13 +157,17 @@ export class Suppressions {
       ? identities.existed()
       : identities.exist());
     if (identities.isDenied) this.#remarks.add(NOT_CHECKED, { ...append, customerId: '' });
-    // An export brings identifiers of its own. Its lines name customers only by id, which their guards cover.
+    // Stop asking during a Ringfold export, whose own identifiers would change the answer. Its lines have only customer
+    // ids, and the guard on each write checks those.
     const isFinal = identities.isDenied || append.stored !== undefined;
     this.#probeAtMs = isFinal ? Number.POSITIVE_INFINITY : performance.now() + PROBE_INTERVAL_MS;
     return this.#hasIdentities;
   }
 
-  /** A payment for a removed order does not bring its payer back. Below feature level 9, any payment may be one. */
+  /**
+   * Whether the record is a removed person's payment for a removed order, which must not bring that person back. Below
+   * feature level 9 removed orders are unknown, so every payment of a removed person counts.
+   */
   async #isLatePayment(appends: readonly NumberedAppend[]): Promise<boolean> {
     const sales = appends.filter(isSale);
     if (sales[0]?.events[0]?.type !== 'payment-received' || !(await this.#identities.existed())) return false;
@@ -174,7 +178,10 @@ export class Suppressions {
     return Object(answer).status === 'suppressed';
   }
 
-  /** Whether a removal has suppressed a record under any buyer. @param namesOf is called only if there can be removals */
+  /**
+   * Whether a removal has suppressed one of the names of a sale or shop account.
+   * @param namesOf called only if the cluster can have such removals
+   */
   async #hasRemovedName(namesOf: () => readonly string[], append: NumberedAppend): Promise<boolean> {
     if (!(await this.#identities.existed()) || !(await this.#identities.knowsContacts())) return false;
     const timesMs = await Promise.all(
@@ -189,7 +196,10 @@ export class Suppressions {
     return answer === undefined ? 0 : removedAtMs(answer);
   }
 
-  /** Undefined for a line of an export that has no personal data. */
+  /**
+   * Returns the ids under which the record's person may be suppressed. Undefined for an export's line without personal
+   * data.
+   */
   #idsOf(appends: readonly NumberedAppend[]) {
     const { customerId, stored, aggregate, events } = appends[0]!;
     if (stored === undefined) {
@@ -202,7 +212,7 @@ export class Suppressions {
         ...payerOf(person),
       };
     }
-    // The claim of an identifier and the record of a removal name their customer.
+    // These streams have internal ids. The customer that they are about is in the event's data.
     if (aggregate === '$claim' || aggregate === '$removal')
       return { customerId: String(Object(events[0]?.data).customerId) };
     const hasData = events.length > 0 || stored.values !== undefined;
@@ -213,7 +223,7 @@ export class Suppressions {
     return (await this.#search(ids, append)) ?? (await this.#identities.ask({ customerId: ids.customerId }));
   }
 
-  /** Undefined if the account may ask only by customer ids. */
+  /** Looks up identifiers. Returns undefined if the import has only the right to look up customer ids. */
   async #search(ids: Identifiers, append: NumberedAppend): Promise<Answer | undefined> {
     try {
       if (this.#maySearch) return await this.#identities.ask(ids);
@@ -238,12 +248,14 @@ export class Suppressions {
   async #isSuppressed(appends: readonly NumberedAppend[], answer: Answer): Promise<boolean> {
     const sinceMs = removedAtMs(answer);
     const { customerId, stored } = appends[0]!;
-    // An export may have the events of a person who began anew, whenever they occurred. A value has no time.
+    // An exported event stays out if it was recorded before the removal. A value has no time, so it stays out while its
+    // person is suppressed.
     if (stored !== undefined)
       return stored.events[0] === undefined ? !isUsable(answer) : stored.events[0].recordedAtMs <= sinceMs;
     if (precedesRemoval(appends, sinceMs)) return true;
     if (isUsable(answer)) return false;
-    // Only `identify` lets the person begin anew. Without it, the payment of this order would be dropped later.
+    // The record is newer than the removal. `identify` ends the suppression, so that later records of this order are
+    // kept too.
     const person = personOf(appends, this.#source);
     const ids = { customerId, email: person.email, phone: person.email === '' ? person.phone : '' };
     const when = occurrenceOf(appends);
@@ -273,7 +285,10 @@ function namesOf(appends: readonly NumberedAppend[]): string[] {
   return isAccount ? [accountNameOf(vendorNumber(vendor!, source, number), occurrenceOf(appends).atMs)] : [];
 }
 
-/** A removal does not suppress a number that may have come with a contact, and earlier releases none from orders. */
+/**
+ * Whether the record has only a Shopify customer number that finds nobody. It may still be a removed person's, because
+ * a removal suppresses a number only if it knows whose it is.
+ */
 function isUnknownNumber({ person, customerId }: NumberedAppend, answer: Answer | undefined): boolean {
   if (person === undefined || person.isIdChosen || accountOf(person) === undefined) return false;
   return customerId === person.number && person.phone === '' && holderIdOf(answer) === '';

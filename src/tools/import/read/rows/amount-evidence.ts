@@ -8,7 +8,7 @@ const LINE_HEADER = /line|item|\brow|position|extended|zeile|ligne/i;
 const RECORD_HEADER = /order|invoice|grand|bestell|rechnung|commande|facture/i;
 const QUANTITY_HEADER = /quantit|qty|units|menge|anzahl|cantidad|aantal/i;
 const PRICE_HEADER = /price|cost|rate|preis|prix|precio|prezzo|prijs/i;
-/** This many records with equal rows, and none with unequal rows, are not a coincidence. */
+/** If this many records repeat one amount in all their rows, and none differs, the column is taken to be a total. */
 const CONVINCING_RECORDS = 3;
 
 interface Evidence {
@@ -16,9 +16,9 @@ interface Evidence {
   differing: number;
   /** Records whose rows all have the same amount. The next two counts are among these. */
   equal: number;
-  /** The amount of each row is its quantity times its price. */
+  /** Records in which each row's amount is its quantity times its price. */
   products: number;
-  /** Quantity or price changes from row to row, and the amount does not. */
+  /** Records whose rows differ in quantity or price, but not in the amount. */
   independent: number;
 }
 
@@ -42,7 +42,7 @@ export class AmountEvidence {
     }
   }
 
-  /** @returns undefined if the file can be read both ways */
+  /** Says whether the column has an amount per row or per record. Undefined if the file allows both readings. */
   perOf(column: string): Per | undefined {
     const evidence = this.#byColumn.get(column);
     if (evidence === undefined) return undefined;

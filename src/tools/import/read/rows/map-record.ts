@@ -18,7 +18,7 @@ const ORDER_ID_LENGTH_MAX = 256;
 
 export type MappedAppends =
   | { readonly appends: readonly ImportedAppend[] }
-  /** `leftOut` is a reason that reads well after "3 rows". `events` are what the record would have produced. */
+  /** `leftOut` is the reason, as a phrase that follows "3 rows". `events` are what the record would have produced. */
   | { readonly leftOut: string; readonly events: readonly NewEvent[]; readonly order?: UnplacedOrder };
 
 /** Returns the events of a record, each as an append with its own key. @throws BadLine */
@@ -63,7 +63,7 @@ export function mapRecord(
   };
 }
 
-/** A record that is left out may be stored as an order, from an earlier export or by an earlier version. */
+/** Identifies the order of a record that is left out, because an earlier import may have stored that order. */
 function unplacedOrder(
   record: MappedRecord,
   { vendor: source, mapping, sales }: NamedMapping,
@@ -77,7 +77,7 @@ function unplacedOrder(
   return { orderId, source, placedAtMs, isErased, appendId: ids.ofKey('customer', `order-${orderId}`) };
 }
 
-/** A record that is left out never stops the import. */
+/** Returns undefined for an unreadable time, because a record that is left out must not stop the import. */
 function readableTimeOf(record: MappedRecord, column: string): number | undefined {
   try {
     return record.date(column)?.getTime();

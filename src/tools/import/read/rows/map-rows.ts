@@ -49,7 +49,7 @@ async function* mapGathered(
   try {
     for await (const chunk of chunks) {
       for (const row of chunk.rows) {
-        // The rest of such a line may be endless, and earlier records may have more rows after it.
+        // Stop at once: an overlong line may never end, and no earlier record is known to be complete.
         if (row.isPartial && options.keepGoing !== true)
           throw new RingfoldError('INVALID_ARGUMENT', `line ${row.lineNumber}: ${row.problem}`);
         const name = nameOf(row, rowsOf, mapper);
@@ -63,7 +63,7 @@ async function* mapGathered(
       lineCount = chunk.lineCount;
       let refusal: ReadItem | undefined;
       if (mayRefuseEarly) {
-        // A wrong option shows in the first record. No earlier record needs importing, so it can be refused at once.
+        // Refuse a bad first record without reading the whole file. The usual cause is a wrong option.
         const { rows, isClosed } = gatherer.beginning;
         refusal = rows.length === 0 ? undefined : mapper.certainRefusalOf(rows);
         mayRefuseEarly = !isClosed && rows.length < ROWS_PER_CHUNK;

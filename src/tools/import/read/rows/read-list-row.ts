@@ -44,7 +44,7 @@ export function listAppend(
   return { customerId, aggregate, appendId, isNamed: true, events, sizeBytes, row };
 }
 
-/** The event comes last, because it has no key. */
+/** Adds the row's traits as an event. It goes last, because it has no entry in the row's `appendIds`. */
 export function withTraitsEvent(append: ImportedAppend, read: RowTraits | undefined): ImportedAppend {
   if (read === undefined || Object.keys(read.traits).length === 0) return append;
   const { traits, texts } = read;

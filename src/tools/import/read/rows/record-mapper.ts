@@ -14,7 +14,7 @@ import type { TraitColumns } from './trait-columns.js';
 
 /** What differs between tables and JSON. */
 export interface RowFormat {
-  /** Whether a row is a JSON object, whose lists never repeat a total. */
+  /** Whether each row is a JSON object. Unlike the rows of a table, the items of its lists never repeat a total. */
   readonly isJson: boolean;
   /** Why a row cannot be used. */
   problemOf(row: Row): string | undefined;
@@ -60,7 +60,10 @@ export class RecordMapper {
     return new MappedRecord(this.#format.tableOf(rows), this.#options.spelling);
   }
 
-  /** @param perOf what the file shows about amounts for which the mapping has no `per` */
+  /**
+   * Maps one record.
+   * @param perOf says whether a column has an amount per row or per record, if the mapping does not
+   */
   itemsOf({ rows, rowCount }: GatheredRecord, perOf: PerOf = () => undefined): ReadItem[] {
     const { lineNumber } = rows[0]!;
     const text = textOf(rows);

@@ -22,7 +22,7 @@ export interface Row {
   readonly isPartial?: boolean;
 }
 
-/** Adjacent rows with the same name. */
+/** Adjacent rows with the same record name, such as an order number. */
 export type Run = readonly Row[];
 
 export interface GatheredRecord {
@@ -31,7 +31,9 @@ export interface GatheredRecord {
   readonly rowCount: number;
 }
 
-/** Groups the runs of one name into records, as lists of their indexes. The first list starts with 0. */
+/**
+ * Divides the runs with one name among records. Returns the indexes of each record's runs; the first record has run 0.
+ */
 export type Splitter = (runs: readonly Run[]) => number[][];
 
 type SpooledRow = [
@@ -42,16 +44,18 @@ type SpooledRow = [
   isPartial?: boolean,
 ];
 
-/** Groups the rows that have the same name, wherever they are in the file. Only the names stay in memory. */
+/**
+ * Groups rows by their record's name, such as an order number, wherever they are in the file. The rows wait in a spool.
+ */
 export class RowGatherer {
   readonly #split: Splitter;
   readonly #recordsMax: number;
   readonly #spool = new Spool();
   readonly #firstRunByName = new Map<string, number>();
-  /** All runs of the records that have several, by the first run. */
+  /** For each record with several runs, maps the number of its first run to the numbers of all. */
   readonly #runsByFirst = new Map<number, number[]>();
   readonly #rowCounts: number[] = [];
-  /** By run: whether it continues a record. */
+  /** For each run, whether it belongs to a record that began in an earlier run. */
   readonly #continues: boolean[] = [];
   readonly #alreadySplit = new Set<number>();
   #open: { name: string; rows: Row[]; rowCount: number } | undefined;
@@ -68,8 +72,8 @@ export class RowGatherer {
   }
 
   /**
-   * Whether a row with this name needs a new gatherer, after this one's records have been read.
-   * @throws INVALID_ARGUMENT if that could split a record
+   * Whether the gatherer has no room for a record with this name. The caller then reads it out and starts a new one.
+   * @throws INVALID_ARGUMENT if it is full and the file is unsorted, because a record could then be split
    */
   isFullFor(name: string): boolean {
     const isNew = name !== '' && name !== this.#open?.name && !this.#firstRunByName.has(name);

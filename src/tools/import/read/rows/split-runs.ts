@@ -5,13 +5,13 @@ import type { Run, Splitter } from './row-gatherer.js';
 
 interface Group {
   readonly indexes: number[];
-  /** The customer and the facts of the order, as far as its runs have them. */
+  /** The customer id, followed by the cells that describe the whole order. A cell is empty if no run has it. */
   facts: readonly string[];
 }
 
 /**
- * Runs with the same name are usually parts of one record. They are not if they belong to different customers, or if
- * the file has a record twice, as when two exports were joined: adding those up would double it.
+ * Decides whether separate runs of rows with the same order number are one record. They usually are. They are not if
+ * they differ in the customer or the order's own cells, or if they repeat each other, as in two concatenated exports.
  */
 export function runSplitter(
   { mapping, sales }: NamedMapping,
@@ -45,7 +45,7 @@ export function runSplitter(
   };
 }
 
-/** @param factsOfRuns each starts with the customer */
+/** Groups the runs whose non-empty cells agree. The first cell of each run is its customer id. */
 function groupsOf(factsOfRuns: readonly (readonly string[])[]): Group[] {
   const groups: Group[] = [];
   const lastByCustomer = new Map<string, Group>();

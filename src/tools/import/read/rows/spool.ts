@@ -58,7 +58,7 @@ export class Spool {
   }
 }
 
-/** The file holds customers' data. Without a name it is gone when the process ends, however that happens. */
+/** Opens a temporary file and unlinks it, so that the customers' data in it is gone however the process ends. */
 function openNamelessFile(): number {
   const path = join(tmpdir(), `ringfold-import-${randomUUID()}`);
   const file = openSync(path, 'wx+', 0o600);

@@ -1,4 +1,4 @@
-/** Tells the numbers and dates in a trait's column from text. Only a mapping says what a column holds, so here the form decides. */
+/** Decides from its text whether a trait's cell is a number, a date or text. No mapping states the types of traits. */
 import { fieldKindOf, isQuantity } from '../../../../core/model/field-kinds.js';
 import { MomentError, parseMoment } from '../../../../lib/moment.js';
 import { timeZone } from '../../../../lib/time-zone.js';
@@ -12,22 +12,25 @@ const UTC = timeZone('UTC');
 const BOOLEAN = /^(?:true|false)$/i;
 /** A double keeps this many digits exactly. */
 const DIGITS_MAX = 15;
-/** No amount is longer. */
+/** A longer text is not tried as a number. */
 const NUMBER_LENGTH_MAX = 40;
-/** With this many decimals, a sign before three digits is not assumed to separate thousands. */
+/** Traits may have decimals, so `1.250` is ambiguous and is not assumed to mean 1250. */
 const DECIMALS = 6;
-/** A leading zero, a plus sign and uneven groups mark a code. */
+/** Matches the digits of a number. A leading zero, a plus sign or uneven groups suggest a code, and do not match. */
 const DIGITS =
   /^(?=.?\d)(?:0|[1-9]\d*|[1-9]\d{0,2}(?:(?:[.,'’ ]\d{3})+|(?:,\d\d)+,\d{3}))?(?:[.,](?:\d+|[-–—]{1,2}))?$/;
-/** Accountants write `(5.00)` and `5.00-`. Without decimals or a currency, those are area codes and ranges. */
+/**
+ * Matches negative amounts like `(5.00)` and `5.00-`. Without decimals or a currency, these may be area codes or
+ * ranges.
+ */
 const ACCOUNTING_MINUS = /^\((.+)\)$|^(.+\d) ?-$/;
-/** As spreadsheets write it. `1E5` is a code. */
+/** Matches scientific notation as spreadsheets write it, such as `1.5E+07`. `1E5` is treated as text. */
 const SCIENTIFIC = /^-?\d[.,](\d{1,14})E([-+]\d\d)$/i;
 const NO_NUMBER = /^-0$|^\d{1,3}(?:\.\d{3}){3}$/;
-/** Spreadsheets mark text with an apostrophe. Before a minus sign, shops write it to prevent a formula. */
+/** A leading apostrophe marks a cell as text. The exception is `'-5`, where shops add it only to prevent a formula. */
 const TEXT_MARK = /^'(?!-)/;
 
-/** As in `Phone 2` and `Version (iOS)`. */
+/** Matches the suffix of a column name like `Phone 2` or `Version (iOS)`. */
 const QUALIFIER = /[ _-]*(?:\d{1,2}|\([^(]*\))$/;
 const SHORT_FOR_NUMBER = /[ _-]n[or]\.?$/i;
 
@@ -38,7 +41,7 @@ export interface TraitCell {
   readonly kind: 'number' | 'date' | 'text';
   /** The sign or code beside an amount. */
   readonly currency?: string | undefined;
-  /** Why a cell that looks like a number or a date stays text. It follows the cell's text. */
+  /** Why a cell that looks like a number or a date stays text. A message shows this after the cell's text. */
   readonly problem?: string;
 }
 

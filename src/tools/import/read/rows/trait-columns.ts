@@ -26,11 +26,11 @@ import { givesThreeDecimals } from './trait-cells.js';
 import { TraitReader } from './trait-reader.js';
 
 const ALL = '*';
-/** JSON records can have any number of field names. */
+/** Limits the cached readers, because JSON records can have any number of field names. */
 const READERS_MAX = 1000;
-/** Exports of user tables have password hashes and session keys. */
+/** Matches the columns with passwords and tokens, which `--traits '*'` leaves out. */
 const SECRET = /passw|user.?pass|secret(?!ar)|token$|session.?token|(?:api|activation).?key/i;
-/** JSON has numbers and booleans of its own, so such a string is meant as text. */
+/** Matches strings like `"12"` and `"true"`. In JSON they stay text, because the writer chose to quote them. */
 const JSON_SCALAR = /^(?:-?\d+(?:\.\d+)?|true|false)$/i;
 const UTC = timeZone('UTC')!;
 const NAME_RULE = `at most ${TRAIT_NAME_LENGTH_MAX} characters, none of . * [ ], and is not __proto__`;
@@ -45,9 +45,9 @@ interface TraitColumn {
 }
 
 export interface RowTraits {
-  /** Null for an empty cell. */
+  /** The traits by name. An empty cell gives null. */
   readonly traits: TraitChanges;
-  /** The text of each cell that was read as something else. */
+  /** The original text of each cell that was converted, for example to a number or a date. */
   readonly texts: ReadonlyMap<string, string>;
 }
 
@@ -59,7 +59,7 @@ export class TraitColumns {
   readonly #stated: Spelling;
   readonly #readers = new Map<string, TraitReader>();
   #agreed: Spelling | undefined;
-  /** The rows of a table share their columns. */
+  /** Caches the chosen columns, which are the same for all rows of a table. */
   #last: { columns: Columns; chosen: TraitColumn[] } | undefined;
 
   readonly #unusable = new NamingRemark(
@@ -143,7 +143,9 @@ export class TraitColumns {
     return { traits, texts };
   }
 
-  /** An option takes precedence over the column's own cells, and those over the other columns. */
+  /**
+   * Parses a cell. Its format comes from an option, or else from the column's other cells, or else from other columns.
+   */
   #valueIn(
     name: string,
     cell: string,
@@ -224,7 +226,7 @@ function checkColumn(name: string, columns: Columns): void {
   throw new RingfoldError('INVALID_ARGUMENT', message);
 }
 
-/** The mapping's own names for columns do not apply. */
+/** Finds a column by its header in the file, ignoring the mapping's aliases. */
 function placeOf(name: string, { names }: Columns): number | undefined {
   return names.includes(name) ? names.indexOf(name) : new Columns(names, { columns: {} }).placesOf(name)[0];
 }

@@ -18,7 +18,7 @@ const KIND_WORDS = { number: 'numbers', date: 'dates', text: 'text' } as const;
 
 /** Reads the cells of one trait, and reports cells of another kind than the rest. */
 export class TraitReader {
-  /** What the column's own cells prove. */
+  /** The date order and the decimal sign that the cells of this column have shown. */
   order: DateOrder | undefined;
   decimal: DecimalSign | undefined;
   readonly #name: string;
@@ -31,7 +31,7 @@ export class TraitReader {
     this.#holdsQuantities = holdsQuantities(name);
   }
 
-  /** Call it for a sample of the cells before `read`. */
+  /** Infers the column's formats from a cell. Call it for a sample of the cells before `read`. */
   learn(cell: string): void {
     if (!this.#holdsQuantities || !/\d[.,/-]/.test(cell)) return;
     const text = textOf(cell);

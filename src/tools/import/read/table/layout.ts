@@ -7,7 +7,7 @@ import type { Line } from '../../../input/line-reader.js';
 import { type TableRecord, TableRecords } from './table-records.js';
 
 const SEPARATORS = [',', ';', '\t', '|'] as const;
-/** Titles, dates and filters may come before the header. */
+/** How many lines are searched for the header. Titles, dates and filters may come before it. */
 const LINES_ABOVE_MAX = 50;
 /** @limit import Columns of a table. The file is refused. */
 const COLUMNS_MAX = 16_384;
@@ -44,7 +44,7 @@ export function layoutOf(
   for (const { separator, records } of tables) {
     for (const { cells, lastLineNumber, problem } of records) {
       if (problem !== undefined || cells.length < 2 || cells.length > COLUMNS_MAX) continue;
-      // A mapping that the user has named only needs its columns.
+      // A mapping from `--mapping` is accepted whenever its required columns exist.
       const fits = mappings.length === 1 ? hasNeededColumns : isRecognised;
       const chosen = mappings.find((named) => fits(named, new Columns(cells, named.mapping)));
       if (chosen === undefined) continue;

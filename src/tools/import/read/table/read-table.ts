@@ -24,7 +24,7 @@ import { TableRecords } from './table-records.js';
  * formats.
  */
 const SAMPLE_LENGTH = 16 * 1024 * 1024;
-/** Each line costs memory, however short it is. */
+/** Also limits the sample by lines, because even a short line costs memory. */
 const SAMPLE_LINES_MAX = 400_000;
 /** After this many lines of the sample, the event loop gets a turn to handle signals and the progress bar. */
 const LINES_PER_CHUNK = 2000;
@@ -65,7 +65,7 @@ export async function* readTable(
   yield* mapRows(rowsOf(layout, body, rest), format, { ...options, chosen, spelling, traitColumns });
 }
 
-/** Sales without a customer are left out, but a whole file of them is a mistake. @throws INVALID_ARGUMENT */
+/** Refuses a table without a column for the customer, whose rows would all be left out. @throws INVALID_ARGUMENT */
 function checkCustomerColumn({ columns, chosen }: Layout, fileName: string): void {
   if (columns.has(chosen.mapping.customerId)) return;
   const [name] = ['name', 'billingName'].flatMap((alias) =>
@@ -97,7 +97,7 @@ async function* rowsOf(
   yield { rows: records.end(), lineCount };
 }
 
-/** Includes the `sep=` line, if there is one. */
+/** Returns the text of the header, with Excel's `sep=` line if there is one. */
 function headerOf(sample: readonly Line[], { headerLine, separator }: Layout): string {
   const lines = sample.filter(({ number }) => number <= headerLine).map(({ text }) => text);
   const [first = ''] = lines;

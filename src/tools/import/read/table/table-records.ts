@@ -25,7 +25,7 @@ const RECORD_LENGTH_MAX = 1024 * 1024;
 const CODE_FENCE = /^```\w*$/;
 const NEVER_CLOSED = 'a quote in it is never closed; a quote inside of quotes is written twice';
 
-/** What lines add to a row when they continue its quoted cell. */
+/** Counts for the lines that continue a quoted cell. They show whether its quote was left open by mistake. */
 interface Continuation {
   length: number;
   separators: number;
@@ -47,7 +47,7 @@ export class TableRecords {
   readonly #parser: Papa.Parser;
   /** The first line of a row whose quote is open. */
   #first: { line: Line; scan: QuoteScan } | undefined;
-  /** The lines after it, from `#next` on. Only the last one can close the quote. */
+  /** The lines after `#first`, starting at index `#next`. Only the last of them can close the quote. */
   #waiting: { line: Line; adds: Continuation }[] = [];
   #next = 0;
   #sums = noContinuation();
@@ -70,7 +70,7 @@ export class TableRecords {
     return records;
   }
 
-  /** The file has ended. */
+  /** Returns the remaining rows at the end of the file. */
   end(): TableRecord[] {
     const records: TableRecord[] = [];
     while (this.#first !== undefined) this.#giveUp(records);

@@ -115,7 +115,7 @@ function digitWidthsOf(styles: string): number[] {
   return Array.from(cellStyles.matchAll(/<(?:\w+:)?xf\b[^<>]*>/g), ([tag]) => formats.get(idOf(tag)) ?? 0);
 }
 
-/** 28 for `AB7`. */
+/** Returns the column number of a cell address: 28 for `AB7`. */
 function columnOf(address: string): number {
   let column = 0;
   for (let at = 0; at < 4 && address.charCodeAt(at) >= 65; at++)

@@ -18,13 +18,15 @@ import { type Cell, readSheets, type Sheet } from './sheets.js';
 const DIGITS_MAX = 15;
 const DECIMALS_MAX = 10;
 
-/** Refused rows are saved as these lines, and a spreadsheet must not take their text for a formula. */
+/**
+ * Matches cells that must be escaped, so that a spreadsheet does not run them when it opens the file of refused rows.
+ */
 const FORMULA = /^(?:[=@]|[-+](?![\d.,]+$))/;
 
 export interface WorkbookOptions extends MappedOptions {
   input: AsyncIterable<Uint8Array>;
   fileName: string;
-  /** Keeps derived append ids of different files apart. */
+  /** The value of `--source`, which keeps the append ids of different shops apart. */
   source: string;
   /** If undefined, the sheet that a mapping recognises is used. */
   sheet?: string;
@@ -139,7 +141,7 @@ function numberText(written: string): string {
   const number = Number(written);
   if (digits !== undefined || !Number.isFinite(number)) return digits ?? written;
   if (Number.isSafeInteger(number)) return String(number);
-  // The last digits of such a number are lost. In this form it is refused as an id.
+  // Such a large number has lost its last digits. Scientific notation makes sure that it is refused as an id.
   if (Number.isInteger(number)) return number.toExponential(DIGITS_MAX - 1).toUpperCase();
   return String(Number(Number(number.toPrecision(DIGITS_MAX)).toFixed(DECIMALS_MAX)));
 }
