@@ -1,11 +1,6 @@
 import type { ReadyMapping } from './ready-mapping.js';
 import { REGISTERED } from './registered.js';
 
-const metadata = {
-  source: { value: 'hubspot' },
-  customerNumber: { column: 'customerNumber', as: 'code' },
-} as const;
-
 /** The translations of `true` that spreadsheets write when they save a file. */
 const TRUE = 'true wahr vrai verdadero verdadeiro vero waar sant sand sann tosi prawda pravda igaz'.split(
   ' ',
@@ -57,7 +52,6 @@ export const HUBSPOT_CONTACTS: ReadyMapping = {
   },
   customerId: ['email', 'customerNumber'],
   timeZone: 'UTC',
-  metadata,
   consentWords: { unsubscribed: YES, optedOut: YES },
   events: [
     REGISTERED,

@@ -1,10 +1,5 @@
 import type { ReadyMapping } from './ready-mapping.js';
 
-const metadata = {
-  source: { value: 'hubspot' },
-  customerNumber: { column: 'customerNumber', as: 'code' },
-} as const;
-
 /** A deal that was won is an order. */
 export const HUBSPOT_DEALS: ReadyMapping = {
   recognisedBy: ['number', 'dealName', 'stage', 'amount', 'closedAt', 'contact'],
@@ -25,7 +20,6 @@ export const HUBSPOT_DEALS: ReadyMapping = {
   },
   customerId: ['contact'],
   timeZone: 'UTC',
-  metadata,
   events: [
     {
       type: 'order-placed',

@@ -65,19 +65,28 @@ const NOT_IN_CUSTOMER_LISTS = [
 ];
 
 export function readyMappings(): readonly NamedMapping[] {
-  parsed ??= Object.entries(READY).map(
-    ([name, { recognisedBy, unwrap, reasonToLeaveOut, consentWords, sales, ...mapping }]) => ({
-      name,
-      vendor: name.split('-')[0]!,
-      needs: recognisedBy,
-      unwrap,
-      reasonToLeaveOut,
-      consentWords,
-      sales,
-      mapping: READY_MAPPING.parse(mapping),
-    }),
-  );
+  parsed ??= Object.entries(READY).map(([name, ready]) => namedMapping(name, ready));
   return parsed;
+}
+
+function namedMapping(name: string, ready: ReadyMapping): NamedMapping {
+  const { recognisedBy, unwrap, reasonToLeaveOut, consentWords, unneededColumns, sales, ...described } =
+    ready;
+  const vendor = name.split('-')[0]!;
+  // Later imports find the vendor's customers and sales by these two fields.
+  const metadata = { source: { value: vendor }, customerNumber: { column: 'customerNumber', as: 'code' } };
+  const mapping = READY_MAPPING.parse({ metadata, ...described });
+  return {
+    name,
+    vendor,
+    mapping,
+    needs: recognisedBy,
+    unwrap,
+    reasonToLeaveOut,
+    consentWords,
+    unneededColumns,
+    sales,
+  };
 }
 
 export function hasNeededColumns({ needs }: NamedMapping, columns: Columns): boolean {

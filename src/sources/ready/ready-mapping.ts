@@ -22,6 +22,11 @@ export interface VendorRules {
    * warning.
    */
   readonly consentWords?: Readonly<Record<string, readonly string[]>>;
+  /**
+   * Patterns for the columns that the summary does not list as unused. They look like money, a status or a consent, but
+   * change none, as with a subtotal. A header is matched in lower case, with single spaces between its words.
+   */
+  readonly unneededColumns?: readonly string[];
   readonly sales?: SalesReader;
 }
 

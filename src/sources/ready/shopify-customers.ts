@@ -1,11 +1,6 @@
 import type { ReadyMapping } from './ready-mapping.js';
 import { REGISTERED } from './registered.js';
 
-const metadata = {
-  source: { value: 'shopify' },
-  customerNumber: { column: 'customerNumber', as: 'code' },
-} as const;
-
 const YES = ['yes', 'true', 'subscribed'];
 const ANSWERS = [...YES, 'pending', 'invalid', 'redacted'];
 
@@ -89,7 +84,6 @@ export const SHOPIFY_CUSTOMERS: ReadyMapping = {
     tags: 'Tags',
   },
   customerId: ['email', 'customerNumber', 'phone'],
-  metadata,
   consentWords: { acceptsEmail: ANSWERS, acceptsSms: ANSWERS },
   events: [
     REGISTERED,
@@ -102,5 +96,9 @@ export const SHOPIFY_CUSTOMERS: ReadyMapping = {
       data: { tag: { item: true } },
     },
     { type: 'note-added', key: 'note', when: [{ column: 'note', given: true }], data: { text: 'note' } },
+  ],
+  unneededColumns: [
+    'total (?:spent|orders)|amount spent.*|tax exempt.*|tax settings.*',
+    '.* opt in level|.* consent collected from|.* marketing collected from',
   ],
 };

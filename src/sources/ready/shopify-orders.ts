@@ -67,7 +67,6 @@ export const SHOPIFY_ORDERS: ReadyMapping = {
   },
   customerId: ['email', 'customerNumber', 'phone'],
   rowsOf: 'number',
-  metadata: { source: { value: 'shopify' }, customerNumber: { column: 'customerNumber', as: 'code' } },
   events: [
     {
       type: 'name-changed',
@@ -93,6 +92,14 @@ export const SHOPIFY_ORDERS: ReadyMapping = {
     facts: ['total', 'status', 'refunded', 'createdAt'],
     lines: ['quantity', 'sku', 'itemName', 'itemPrice'],
   },
+  unneededColumns: [
+    '(?:current )?(?:total )?(?:subtotal|tax|taxes|discounts?|shipping|duties|additional fees|line items price|tip received|weight)(?: price)?(?: set .*)?',
+    'tax \\d+ (?:name|value)|tax exempt|(?:taxes|duties) included|estimated taxes|discount (?:code|amount)',
+    '(?:tax lines|discount codes|discount applications|shipping lines|fulfillments|total price set) .*',
+    '(?:display )?fulfillment status|order status url|cancel reason|total price usd',
+    '(?:lineitem|line items) (?:.* )?(?:compare at price|discount|discounts|tax|fulfillment status|price set)(?: .*)?',
+    'refunds (?:refund line items|duties|total duties set|note|restock).*|customer (?:total spent|tax exempt.*)',
+  ],
 };
 
 const NO_ITEMS: Remark = {

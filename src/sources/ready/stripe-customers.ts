@@ -27,4 +27,5 @@ export const STRIPE_CUSTOMERS: ReadyMapping = {
   events: [REGISTERED],
   unwrap: (outer) => objectInEvent(outer, /^customer\.(?:created|updated)$/),
   reasonToLeaveOut: otherEvent,
+  unneededColumns: ['total spend|average order|refunded volume|dispute losses|tax exempt|tax location.*'],
 };

@@ -75,6 +75,9 @@ export const STRIPE_PAYMENTS: ReadyMapping = {
     amounts: ['amount', 'refunded', 'disputedAmount'],
     dates: ['createdAt', 'refundedAt', 'disputedAt'],
   },
+  unneededColumns: [
+    'converted amount(?: refunded)?|fee|taxes on fee|paid|refunded|balance transaction|refunds url',
+  ],
 };
 
 const INTENT_WITHOUT_REFUNDS: Remark = {

@@ -1,11 +1,6 @@
 import type { ReadyMapping } from './ready-mapping.js';
 import { REGISTERED } from './registered.js';
 
-const metadata = {
-  source: { value: 'woocommerce' },
-  customerNumber: { column: 'customerNumber', as: 'code' },
-} as const;
-
 /** Customers as WooCommerce's own reports and its export extensions write them, and those of the REST API. */
 export const WOOCOMMERCE_CUSTOMERS: ReadyMapping = {
   recognisedBy: ['email', 'createdAt'],
@@ -35,6 +30,6 @@ export const WOOCOMMERCE_CUSTOMERS: ReadyMapping = {
   },
   customerId: ['email', 'customerNumber'],
   timeZone: 'UTC',
-  metadata,
   events: [REGISTERED],
+  unneededColumns: ['total spen[dt]|aov'],
 };

@@ -18,11 +18,6 @@ import {
 } from './shop-order.js';
 import { itemsOf, packedRefunds } from './woocommerce-items.js';
 
-const metadata = {
-  source: { value: 'woocommerce' },
-  customerNumber: { column: 'customerNumber', as: 'code' },
-} as const;
-
 /** WooCommerce's statuses as its translations and common extensions write them. */
 const STATUS_WORDS = {
   completed:
@@ -189,7 +184,6 @@ export const WOOCOMMERCE_ORDERS: ReadyMapping = {
   customerId: ['email', 'customerNumber'],
   rowsOf: 'number',
   timeZone: 'UTC',
-  metadata,
   events: [
     {
       type: 'name-changed',
@@ -221,6 +215,10 @@ export const WOOCOMMERCE_ORDERS: ReadyMapping = {
     facts: ['total', 'status', 'refunded', 'date', 'paidAt'],
     lines: ['quantity', 'sku', 'itemName', 'itemPrice'],
   },
+  unneededColumns: [
+    '(?:order |cart )?(?:subtotal|discount|shipping|tax|fee)(?: total| amount)?(?: tax)?|total tax|prices include tax',
+    '(?:tax lines|shipping lines|fee lines|coupon lines) .*|line items (?:subtotal|taxes|total tax).*|refunds (?:id|reason|total tax)',
+  ],
 };
 
 const PAID_PART_UNKNOWN: Remark = {

@@ -15,7 +15,7 @@ import { groupBy } from '../../../lib/group-by.js';
 import { moneyText } from '../../../lib/money.js';
 import { counted, printable } from '../../../lib/printable.js';
 import { shorten } from '../../../lib/shorten.js';
-import { unneededColumnsOf } from '../../../sources/ready/unneeded-columns.js';
+import { readyMappings } from '../../../sources/ready/index.js';
 import type { FileNotes } from '../read/file-notes.js';
 import { isAboutConsent, type UnusedColumn } from './column-use.js';
 import type { FileAccount } from './file-account.js';
@@ -121,8 +121,18 @@ function figuresJson(account: FileAccount): object {
 }
 
 function unusedColumnsOf({ mapping, columns }: FileNotes): UnusedColumn[] {
-  const isUnneeded = unneededColumnsOf(mapping);
-  return columns.unused.filter(({ name }) => !isUnneeded(name));
+  const unneeded = mapping && readyMappings().find(({ name }) => name === mapping)?.unneededColumns;
+  if (!unneeded) return columns.unused;
+  const pattern = new RegExp(`^(?:${unneeded.join('|')})$`);
+  return columns.unused.filter(({ name }) => !pattern.test(lowerCaseWords(name)));
+}
+
+/** Returns `total spent` for `totalSpent`, `total_spent` and `Total Spent`. */
+function lowerCaseWords(header: string): string {
+  return header
+    .replace(/(?<=[a-z])(?=[A-Z])|[^\p{L}\d]+/gu, ' ')
+    .trim()
+    .toLowerCase();
 }
 
 export function remarkText({ remark, count, firstLine, firstCustomerId, sums }: CountedRemark): string {
