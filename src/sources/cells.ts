@@ -8,6 +8,9 @@ const EXPONENT = /^(\d)(?:[.,](\d{1,40}))?E\+(\d{1,2})$/i;
 const FORMULA_ERROR = /^#(?:N\/A|NV|NAME\?|(?:REF|VALUE|NUM|NULL|DIV\/0|SPILL|WERT|BEZUG)!)$/;
 const NEEDS_CLEANING = /^'|[^ -~]/;
 
+/** The text that stands for a workbook's cell whose formula has no saved result. */
+export const NOT_CALCULATED = '#NOT_CALCULATED!';
+
 /** An unreadable cell. The message is shown after the cell's text: `"maybe" is neither yes nor no`. */
 export class CellError extends Error {}
 

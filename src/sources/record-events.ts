@@ -13,6 +13,7 @@
  */
 import { isOfErasedBuyer } from '../core/email-address.js';
 import { normalEmail } from '../core/model/normal-forms.js';
+import { counted } from '../lib/printable.js';
 import { shorten } from '../lib/shorten.js';
 import { BadLine } from './bad-line.js';
 import { codeOf, EMAIL } from './cells.js';
@@ -22,9 +23,9 @@ import { isList } from './list-cells.js';
 import { mappedEvent, withWholeCharacters } from './mapped-event.js';
 import type { MappedRecord } from './mapped-record.js';
 import type { MappedEvent } from './mapping.js';
-import { checkConsentWords } from './ready/consent-words.js';
 import type { NamedMapping } from './ready/index.js';
 import { evaluateAll, holds, type Item, type Scope } from './values.js';
+import { plainWord, yesOrNo } from './words.js';
 
 const SHOWN_MAX = 30;
 export const NO_CUSTOMER = 'without a customer';
@@ -116,4 +117,19 @@ function itemsOf(record: MappedRecord, { forEach }: MappedEvent): (Item | undefi
   const { column = '', texts = [] } = record.cells(forEach.column) ?? {};
   const items = partsOf(column, texts, forEach.separator);
   return [...new Set(items.map((item) => item.trim()).filter(Boolean))].map((text) => ({ column, text }));
+}
+
+/** Remarks on answers about consent that a ready mapping does not know. */
+function checkConsentWords(record: MappedRecord, { consentWords = {} }: NamedMapping): void {
+  for (const [name, words] of Object.entries(consentWords)) {
+    const cells = record.cells(name);
+    if (cells === undefined) continue;
+    const [text] = cells.texts;
+    if (yesOrNo(text) === false || words.includes(plainWord(text))) continue;
+    record.remark({
+      code: `unknown-consent:${cells.column}`,
+      text: (count) =>
+        `${counted(count, 'record')} had an unknown answer in column "${cells.column}", such as "${shorten(text, SHOWN_MAX)}". It counted as no. If it means yes, write yes and import the file again, with a later --as-of if it had one.`,
+    });
+  }
 }

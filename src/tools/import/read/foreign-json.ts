@@ -1,19 +1,24 @@
 import { shorten } from '../../../lib/shorten.js';
 
 const EVENT_FIELDS: ReadonlySet<string> = new Set([
-  ...[
-    'customerId',
-    'aggregate',
-    'appendId',
-    'key',
-    'expected',
-    'events',
-    'type',
-    'data',
-    'version',
-    'metadata',
-  ],
-  ...['occurredAt', 'revision', 'recordedAt', 'actor', 'isTimeGiven', 'stateBefore', 'removed', 'value'],
+  'customerId',
+  'aggregate',
+  'appendId',
+  'key',
+  'expected',
+  'events',
+  'type',
+  'data',
+  'version',
+  'metadata',
+  'occurredAt',
+  'revision',
+  'recordedAt',
+  'actor',
+  'isTimeGiven',
+  'stateBefore',
+  'removed',
+  'value',
 ]);
 
 /**

@@ -11,8 +11,15 @@ export interface Envelope {
 /** Generic names for a list of records. They count only in the outermost object, because records use them too. */
 const GENERAL_FIELDS = ['data', 'results', 'result', 'records', 'items', 'value', 'batch'];
 export const RECORD_FIELDS = [
-  ...['orders', 'customers', 'contacts', 'deals', 'payments', 'charges', 'transactions'],
-  ...['edges', 'nodes'],
+  'orders',
+  'customers',
+  'contacts',
+  'deals',
+  'payments',
+  'charges',
+  'transactions',
+  'edges',
+  'nodes',
 ];
 /** Matches field names which show that an object is a record, and not a wrapper around records. */
 const RECORD_MARK =

@@ -11,17 +11,16 @@ import {
 import { counted } from '../../../../lib/printable.js';
 import { shorten } from '../../../../lib/shorten.js';
 import { timeZone } from '../../../../lib/time-zone.js';
-import { textOf } from '../../../../sources/cells.js';
+import { NOT_CALCULATED, textOf } from '../../../../sources/cells.js';
 import { columnsOf } from '../../../../sources/column-roles.js';
 import { Columns } from '../../../../sources/columns.js';
 import { isList, SHORT_ROW } from '../../../../sources/list-cells.js';
 import type { MappedRecord, RecordTable, Spelling } from '../../../../sources/mapped-record.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
+import type { Remark } from '../../../../sources/remark.js';
 import { TRAITS_NEED_LIST } from '../../choices.js';
 import { isAboutConsent } from '../../report/column-use.js';
-import { NamingRemark } from '../../report/naming-remark.js';
 import type { FileNotes } from '../file-notes.js';
-import { NOT_CALCULATED } from '../workbook/not-calculated.js';
 import { givesThreeDecimals } from './trait-cells.js';
 import { TraitReader } from './trait-reader.js';
 
@@ -41,7 +40,7 @@ interface TraitColumn {
   /** False for a column that `*` does not take. */
   readonly isTaken: boolean;
   /** Reported for each row that has a value. */
-  readonly remark?: NamingRemark;
+  readonly remark?: ColumnsRemark;
 }
 
 export interface RowTraits {
@@ -62,19 +61,19 @@ export class TraitColumns {
   /** Caches the chosen columns, which are the same for all rows of a table. */
   #last: { columns: Columns; chosen: TraitColumn[] } | undefined;
 
-  readonly #unusable = new NamingRemark(
+  readonly #unusable = new ColumnsRemark(
     'unusable-trait',
     (count, names) =>
       `${counted(count, 'trait')} left out: ${names}. A value is a number, a boolean, text of at most ` +
       `${TRAIT_TEXT_LENGTH_MAX} characters, or a list of at most ${TRAIT_ITEMS_MAX} of those. A name has ${NAME_RULE}.`,
   );
-  readonly #withheld = new NamingRemark(
+  readonly #withheld = new ColumnsRemark(
     'trait-not-taken',
     (count, names) =>
       `${counted(count, 'cell')} left out, because --traits '*' takes no column about consent or secrets: ${names}. ` +
       `Read a consent with --mapping. To store a column as a trait, name it: --traits '*,NAME'.`,
   );
-  readonly #noConsent = new NamingRemark(
+  readonly #noConsent = new ColumnsRemark(
     'trait-is-no-consent',
     (_, names) => `A trait neither gives nor withdraws a consent: ${names}. Read a consent with --mapping.`,
   );
@@ -252,4 +251,28 @@ function isObject(value: unknown): boolean {
 function onlyOne<Value>(values: readonly (Value | undefined)[]): Value | undefined {
   const given = new Set(values.filter((value) => value !== undefined));
   return given.size === 1 ? [...given][0] : undefined;
+}
+
+const NAMES_SHOWN_MAX = 12;
+const SHOWN_NAME_LENGTH_MAX = 50;
+
+/** A remark that lists the columns or fields that it is about. It collects their names, so imports cannot share one. */
+class ColumnsRemark {
+  readonly #names = new Set<string>();
+  readonly #remark: Remark;
+
+  constructor(code: string, text: (count: number, names: string) => string) {
+    this.#remark = { code, text: (count) => text(count, this.#listed()) };
+  }
+
+  about(name: string): Remark {
+    if (this.#names.size <= NAMES_SHOWN_MAX) this.#names.add(name);
+    return this.#remark;
+  }
+
+  #listed(): string {
+    return [...this.#names]
+      .map((name, at) => (at < NAMES_SHOWN_MAX ? `"${shorten(name, SHOWN_NAME_LENGTH_MAX)}"` : '…'))
+      .join(', ');
+  }
 }

@@ -3,8 +3,8 @@
  * correctly. The XML is handled as Latin-1, which leaves every byte as it is.
  */
 import { setImmediate } from 'node:timers/promises';
+import { NOT_CALCULATED } from '../../../../sources/cells.js';
 import { workbookError } from './archive.js';
-import { NOT_CALCULATED } from './not-calculated.js';
 
 /**
  * The library fills the whole rectangle, however few of its cells have values.

@@ -2,6 +2,7 @@ import Papa from 'papaparse';
 import { RingfoldError } from '../../../../core/errors.js';
 import { shorten } from '../../../../lib/shorten.js';
 import { decimalSignOf } from '../../../../sources/amounts.js';
+import { NOT_CALCULATED } from '../../../../sources/cells.js';
 import type { DecimalSign } from '../../../../sources/notation.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
 import type { Line } from '../../../input/line-reader.js';
@@ -11,7 +12,6 @@ import type { ReadLines } from '../read-lines.js';
 import { type MappedOptions, mappingsFor, readMappedTable } from '../read-mapped.js';
 import { type Layout, layoutOf } from '../table/layout.js';
 import { workbookError } from './archive.js';
-import { NOT_CALCULATED } from './not-calculated.js';
 import { type Cell, readSheets, type Sheet } from './sheets.js';
 
 /** Spreadsheets calculate with this many digits. Further digits are floating-point noise. */
