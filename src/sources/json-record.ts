@@ -2,7 +2,7 @@ import { hasLongNumber, InexactJsonError, isExactNumber, parseExactJson } from '
 import { BadLine } from './bad-line.js';
 
 /** Matches a string, which is kept, or a trailing comma. */
-const STRING_OR_LOOSE_COMMA = /("[^"\\]*(?:\\.[^"\\]*)*"?)|,(?=\s*[}\]])/g;
+const STRING_OR_TRAILING_COMMA = /("[^"\\]*(?:\\.[^"\\]*)*"?)|,(?=\s*[}\]])/g;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"?|-?\d[\d.eE+-]*/g;
 /** RFC 7464 puts this before each JSON text. */
 export const RECORD_SEPARATOR = '\u001e';
@@ -49,7 +49,7 @@ function parse(text: string): unknown {
     if (thrown instanceof InexactJsonError) throw new BadLine(thrown.message);
     try {
       const mended = withoutLastCommas(text.replaceAll(RECORD_SEPARATOR, '')).replace(
-        STRING_OR_LOOSE_COMMA,
+        STRING_OR_TRAILING_COMMA,
         (_, string = '') => string,
       );
       return parseExactJson(mended);

@@ -11,7 +11,7 @@ const ABBREVIATION_LENGTH_MIN = 3;
 type MonthNames = ReadonlyMap<string, ReadonlySet<number>>;
 
 /** Usual spellings that `Intl` lacks. German Excel writes `Mrz`. */
-const OTHER_SPELLINGS: readonly Spelling[] = [
+const OTHER_SPELLINGS: readonly MonthName[] = [
   ['mrz', 3],
   ['maerz', 3],
   ['setiembre', 9],
@@ -41,30 +41,30 @@ function namesIn(language: string | undefined): MonthNames {
   return namesByLanguage.get(language)!;
 }
 
-type Spelling = readonly [word: string, month: number];
+type MonthName = readonly [word: string, month: number];
 
 /** Returns a language's month names, both alone and after a day, because many languages inflect them there. */
-function spellingsIn(language: string): Spelling[] {
+function spellingsIn(language: string): MonthName[] {
   const formats = (['short', 'long'] as const).flatMap((month) =>
     ([undefined, 'numeric'] as const).map(
       (day) => new Intl.DateTimeFormat(language, { day, month, timeZone: 'UTC' }),
     ),
   );
   return formats.flatMap((format) =>
-    Array.from({ length: 12 }, (_, at): Spelling => {
+    Array.from({ length: 12 }, (_, at): MonthName => {
       const part = format.formatToParts(Date.UTC(2025, at)).find(({ type }) => type === 'month');
       return [plainWord(part!.value), at + 1];
     }),
   );
 }
 
-function abbreviationsOf([word, month]: Spelling): Spelling[] {
-  return Array.from(word, (_, length): Spelling => [word.slice(0, length), month]).slice(
+function abbreviationsOf([word, month]: MonthName): MonthName[] {
+  return Array.from(word, (_, length): MonthName => [word.slice(0, length), month]).slice(
     ABBREVIATION_LENGTH_MIN,
   );
 }
 
-function grouped(spellings: readonly Spelling[]): MonthNames {
+function grouped(spellings: readonly MonthName[]): MonthNames {
   const months = new Map<string, Set<number>>();
   for (const [word, month] of spellings) months.set(word, (months.get(word) ?? new Set<number>()).add(month));
   return months;

@@ -77,8 +77,8 @@ export function hasOnlyPhone({ email, number, phone, isIdChosen }: Person): bool
 }
 
 /** An id for a customer who cannot have the record's id. Ids are stored, so the derivation cannot change. */
-export function derivedCustomerId(...facts: readonly unknown[]): string {
-  return `cus_${hexText(shortSha256(utf8Bytes(JSON.stringify(facts))))}`;
+export function derivedCustomerId(...parts: readonly unknown[]): string {
+  return `cus_${hexText(shortSha256(utf8Bytes(JSON.stringify(parts))))}`;
 }
 
 /** Reads who a record's customer is. A user's own mapping gives at most an email address, from the customer id. */

@@ -10,7 +10,7 @@ import type { Columns, Names } from '../columns.js';
 import { MAPPING, type Mapping } from '../mapping.js';
 import { HUBSPOT_CONTACTS } from './hubspot-contacts.js';
 import { HUBSPOT_DEALS } from './hubspot-deals.js';
-import type { ReadyMapping, VendorRules } from './ready-mapping.js';
+import type { ReadyMapping, VendorHooks } from './ready-mapping.js';
 import { SHOPIFY_CUSTOMERS } from './shopify-customers.js';
 import { SHOPIFY_ORDERS } from './shopify-orders.js';
 import { STRIPE_CUSTOMERS } from './stripe-customers.js';
@@ -18,7 +18,7 @@ import { STRIPE_PAYMENTS } from './stripe-payments.js';
 import { WOOCOMMERCE_CUSTOMERS } from './woocommerce-customers.js';
 import { WOOCOMMERCE_ORDERS } from './woocommerce-orders.js';
 
-export interface NamedMapping extends VendorRules {
+export interface NamedMapping extends VendorHooks {
   readonly name: string;
   /** The vendor of a ready mapping, such as `shopify`. A user's own mapping has none. */
   readonly vendor?: string;

@@ -6,7 +6,7 @@ const SPELLINGS_SHOWN_MAX = 3;
 const KNOWN_COLUMNS_MIN = 3;
 
 /** Returns a sentence that says what the most similar mapping lacks, or an empty string if none is similar. */
-export function nearMissOf(names: readonly string[], mappings: readonly NamedMapping[]): string {
+export function missingColumnsHint(names: readonly string[], mappings: readonly NamedMapping[]): string {
   const [nearest] = mappings
     .map((named) => {
       const columns = new Columns(names, named.mapping);

@@ -6,10 +6,10 @@ import type { MAPPING } from '../mapping.js';
 
 /** A mapping that is chosen automatically when a file has the columns in `recognisedBy`. */
 export type ReadyMapping = z.input<typeof MAPPING> &
-  VendorRules & { readonly recognisedBy: readonly Names[] };
+  VendorHooks & { readonly recognisedBy: readonly Names[] };
 
 /** The code and data that a ready mapping can have in addition to the mapping language. */
-export interface VendorRules {
+export interface VendorHooks {
   /** Returns the object to read in place of a JSON record, if there is one. */
   unwrap?(object: object): object | undefined;
   /**
@@ -46,7 +46,7 @@ export interface SalesReader {
    * The columns that describe the whole order. Rows that are not adjacent and differ here are two versions of the
    * order.
    */
-  readonly facts?: readonly string[];
+  readonly orderColumns?: readonly string[];
   /** Matches numbered columns like `line_item_1`, which the reader uses although the mapping does not list them. */
   readonly numberedColumns?: RegExp;
   /** The columns that describe an item. */

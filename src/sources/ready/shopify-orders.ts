@@ -89,7 +89,7 @@ export const SHOPIFY_ORDERS: ReadyMapping = {
     eventsOf: (record) => orderEvents(record, orderOf(record), ['reference', 'paymentId', 'references']),
     amounts: ['total', 'refunded', 'outstanding', 'itemPrice'],
     dates: ['createdAt', 'paidAt', 'cancelledAt'],
-    facts: ['total', 'status', 'refunded', 'createdAt'],
+    orderColumns: ['total', 'status', 'refunded', 'createdAt'],
     lines: ['quantity', 'sku', 'itemName', 'itemPrice'],
   },
   unneededColumns: [

@@ -154,12 +154,12 @@ function eventsOf(record: MappedRecord): KeyedEvent[] {
   const paidAt = record.date(['createdAt', 'createdSeconds']);
   const method = labelOf(record.text('method'));
   const references = [id, record.text(isIntent ? 'id' : 'intent'), record.text('shopPayment')];
-  const facts = {
+  const details = {
     paymentReference: [...new Set(references.filter(Boolean))].join(' '),
     orderReference: record.text('order'),
     description: shorten(record.text('description'), 200),
   };
-  const metadata = Object.fromEntries(Object.entries(facts).filter(([, text]) => text !== ''));
+  const metadata = Object.fromEntries(Object.entries(details).filter(([, text]) => text !== ''));
   const event = (type: string, key: string, at: Date | undefined, data: object): KeyedEvent => ({
     type,
     key: `${key}-${id}`,

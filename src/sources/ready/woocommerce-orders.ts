@@ -212,7 +212,7 @@ export const WOOCOMMERCE_ORDERS: ReadyMapping = {
     numberedColumns: /^line_item_\d+$|^Product Item \d+ (?:Name|SKU|Quantity|Total)$/i,
     amounts: ['total', 'refunded', 'itemPrice'],
     dates: ['date', 'paidAt'],
-    facts: ['total', 'status', 'refunded', 'date', 'paidAt'],
+    orderColumns: ['total', 'status', 'refunded', 'date', 'paidAt'],
     lines: ['quantity', 'sku', 'itemName', 'itemPrice'],
   },
   unneededColumns: [

@@ -75,7 +75,7 @@ export class FileImport {
 
   /** @param file the path of the source, or `-` */
   constructor(connection: Connection, file: string, source: InputSource, options: ImportOptions) {
-    const { notes, account } = this.#results.read;
+    const { notes, tally } = this.#results.read;
     const isDryRun = options.dryRun === true;
     this.#connection = connection;
     this.#source = source;
@@ -83,7 +83,7 @@ export class FileImport {
     this.#preview = isDryRun ? new ImportPreview() : undefined;
     this.#refused = refusedFile(options, file, notes);
     this.#badLines = new BadLines(keepsGoing(options) || isDryRun, ({ record, text, isPartial }) => {
-      account.refuse(record);
+      tally.refuse(record);
       if (isPartial !== true) this.#refused?.add(text);
     });
   }
@@ -97,8 +97,8 @@ export class FileImport {
    * and thousands of events wait for the node.
    */
   get importedShare(): number | undefined {
-    const { lines, notes, account } = this.#results.read;
-    if (account.rowsRead === 0) return undefined;
+    const { lines, notes, tally } = this.#results.read;
+    if (tally.rowsRead === 0) return undefined;
     const {
       doneEvents,
       filteredEvents,
@@ -111,8 +111,7 @@ export class FileImport {
     const answered =
       doneEvents + filteredEvents + correctedEvents + changedEvents + removedEvents + skippedEvents + failed;
     return (
-      Math.min(lines / Math.max(notes.linesRead, 1), 1) *
-      Math.min((answered + 1) / (account.eventsRead + 1), 1)
+      Math.min(lines / Math.max(notes.linesRead, 1), 1) * Math.min((answered + 1) / (tally.eventsRead + 1), 1)
     );
   }
 
@@ -187,10 +186,10 @@ export class FileImport {
 
   #reconciliation(isWhole: boolean): Reconciliation {
     const { read, resolved, compared, written } = this.#results;
-    const { notes, account } = read;
+    const { notes, tally } = read;
     return {
       notes,
-      account: isWhole ? account : undefined,
+      tally: isWhole ? tally : undefined,
       remarks: Remarks.merged([notes.remarks, resolved.remarks, compared.remarks, written.remarks]),
     };
   }

@@ -48,11 +48,11 @@ export interface SourceRecord {
   /** The money that it has added to the file's sums. It is subtracted if the store refuses the record. */
   movements?: (Movement & { readonly customerId: string })[];
   /** Likewise, what it has added to the counts of persons. */
-  heads?: Head[];
+  countedCustomers?: CountedCustomer[];
 }
 
 /** A figure of the import's summary, and the customer who counts for it. */
-export interface Head {
+export interface CountedCustomer {
   readonly figure: { count: number };
   readonly digest: string;
 }

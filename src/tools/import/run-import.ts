@@ -36,21 +36,21 @@ export async function runImport(options: FileOptions, parts: ImportParts): Promi
 /** Adds the appends to the target in file order. Stops at the first bad line, unless the import keeps going. */
 async function addAppends(options: FileOptions, parts: ImportParts): Promise<void> {
   const { target, read, badLines } = parts;
-  const { account, notes, times } = read;
+  const { tally, notes, times } = read;
   const grouper = new AppendGrouper();
   for await (const { items, lineCount } of readFile(options, notes)) {
     for (const item of items) {
       read.lines = item.lineNumber;
       if (item instanceof LeftOut) {
-        account.leaveOut(item);
+        tally.leaveOut(item);
         await parts.leftOutOrders.add(item);
         continue;
       }
       if (item instanceof RefusedLine) {
-        account.addUnreadable(item);
+        tally.addUnreadable(item);
         badLines.add(item);
       } else {
-        account.use(item);
+        tally.use(item);
         if (item.exportedRevision === undefined) times.add(item, notes.mapping !== undefined);
         for (const append of grouper.add(item)) {
           const room = target.add(append);

@@ -36,7 +36,7 @@ export class JsonElements implements AsyncIterable<Line[]> {
   /** The last string outside the elements, which may be the name of the next field. */
   #name: number[] = [];
   readonly #bytes: BoundedLine;
-  #element: { lineNumber: number; isLoose: boolean } | undefined;
+  #element: { lineNumber: number; isScalar: boolean } | undefined;
 
   /** @param envelope undefined if the records are not inside an object */
   constructor(
@@ -54,7 +54,7 @@ export class JsonElements implements AsyncIterable<Line[]> {
     for await (const chunk of this.#input) yield this.#elementsOf(chunk);
     if (this.#element !== undefined) {
       const last: Line[] = [];
-      this.#bytes.end(this.#element.lineNumber, this.#element.isLoose, last);
+      this.#bytes.end(this.#element.lineNumber, this.#element.isScalar, last);
       yield last;
     }
     if (this.#depth > 0) {
@@ -71,7 +71,7 @@ export class JsonElements implements AsyncIterable<Line[]> {
       const byte = chunk[at]!;
       if (byte === NEWLINE ? !this.#isAfterReturn : byte === RETURN) this.#lineNumber++;
       this.#isAfterReturn = byte === RETURN;
-      if (this.#element?.isLoose && (byte === COMMA || byte === CLOSE_ARRAY || BLANKS.has(byte))) {
+      if (this.#element?.isScalar && (byte === COMMA || byte === CLOSE_ARRAY || BLANKS.has(byte))) {
         this.#endElement(chunk.subarray(start, at), elements);
       }
       if (this.#isInString) {
@@ -79,8 +79,8 @@ export class JsonElements implements AsyncIterable<Line[]> {
         continue;
       }
       if (this.#element === undefined && this.#isElementStart(byte)) {
-        const isLoose = byte !== OPEN_OBJECT && byte !== OPEN_ARRAY;
-        this.#element = { lineNumber: this.#lineNumber, isLoose };
+        const isScalar = byte !== OPEN_OBJECT && byte !== OPEN_ARRAY;
+        this.#element = { lineNumber: this.#lineNumber, isScalar };
         start = at;
       }
       if (this.#passToken(byte)) {
@@ -120,7 +120,7 @@ export class JsonElements implements AsyncIterable<Line[]> {
       if (this.#element === undefined) this.#enter(byte);
     } else if (byte === CLOSE_OBJECT || byte === CLOSE_ARRAY) {
       this.#depth = Math.max(0, this.#depth - 1);
-      if (this.#element !== undefined) return !this.#element.isLoose && this.#depth === this.#elementDepth;
+      if (this.#element !== undefined) return !this.#element.isScalar && this.#depth === this.#elementDepth;
       if (this.#depth < this.#elementDepth) this.#elementDepth = 0;
     } else if (this.#element === undefined && byte === TRUE && HAS_MORE.test(this.#field())) {
       this.nextPageMark = `"${this.#field()}": true`;

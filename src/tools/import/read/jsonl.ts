@@ -11,7 +11,7 @@ import type { AppendIds } from '../append-ids.js';
 import type { ImportedAppend, LineParser } from '../imported-append.js';
 import { storedAppend } from './export-line.js';
 import { foreignJsonReason } from './foreign-json.js';
-import { plainLine, withPlainTimes } from './plain-line.js';
+import { coercedLine, withNormalTimes } from './plain-line.js';
 
 const KEY_LENGTH_MAX = 512;
 const revision = z.int().min(0);
@@ -114,7 +114,7 @@ function identityOf(append: Unidentified, value: object, appendIds: AppendIds): 
   const ownKey = ownKeyOf(append);
   if (ownKey !== undefined)
     return { appendId: appendIds.ofKey(aggregate, ownKey), isNamed: true, contentAppendId };
-  const sameInstants = withPlainTimes(value, append.events);
+  const sameInstants = withNormalTimes(value, append.events);
   if (sameInstants === value) return { appendId: contentAppendId, isNamed: false };
   return { appendId: appendIds.next(contentOf(sameInstants)).appendId, isNamed: false, contentAppendId };
 }
@@ -150,7 +150,7 @@ function checked<Schema extends z.ZodType>(
     const result = schema.safeParse(value);
     if (result.success) return result.data;
   }
-  const plain = plainLine(value, dates);
+  const plain = coercedLine(value, dates);
   const again = schema.safeParse(plain);
   if (again.success) return again.data;
   throw new BadLine(foreignJsonReason(value) ?? firstIssue(again.error));

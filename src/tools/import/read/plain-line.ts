@@ -13,7 +13,7 @@ const SHOWN_MAX = 60;
  * people write it.
  * @throws BadLine for an ambiguous time
  */
-export function plainLine(value: object, dates: DateRules): object {
+export function coercedLine(value: object, dates: DateRules): object {
   const { customerId, events, ...line } = withTime(value as Fields, dates, '');
   const plainEvents = Array.isArray(events)
     ? events.map((event, at) => (isObject(event) ? withTime(event, dates, `events.${at}.`) : event))
@@ -45,21 +45,21 @@ function withTime(event: Fields, dates: DateRules, path: string): Fields {
  * any zone. Returns the same object if nothing needs to change.
  * @param events the events that were read from the line
  */
-export function withPlainTimes(value: object, events: readonly NewEvent[]): object {
+export function withNormalTimes(value: object, events: readonly NewEvent[]): object {
   const line = value as { occurredAt?: unknown; events?: readonly { occurredAt?: unknown }[] };
-  if (line.events === undefined) return withPlainTime(line, events[0]!);
-  const plain = line.events.map((event, at) => withPlainTime(event, events[at]!));
+  if (line.events === undefined) return withNormalTime(line, events[0]!);
+  const plain = line.events.map((event, at) => withNormalTime(event, events[at]!));
   return plain.every((event, at) => event === line.events![at]) ? value : { ...line, events: plain };
 }
 
-function withPlainTime<Line extends { occurredAt?: unknown }>(line: Line, { occurredAt }: NewEvent): Line {
-  if (!(occurredAt instanceof Date) || isPlainTime(line.occurredAt)) return line;
+function withNormalTime<Line extends { occurredAt?: unknown }>(line: Line, { occurredAt }: NewEvent): Line {
+  if (!(occurredAt instanceof Date) || isNormalTime(line.occurredAt)) return line;
   const plain = occurredAt.toISOString().replace('.000Z', 'Z');
   return plain === line.occurredAt ? line : { ...line, occurredAt: plain };
 }
 
 /** Whether a time is already in normal form. This avoids the slow `toISOString` for most lines. */
-function isPlainTime(written: unknown): boolean {
+function isNormalTime(written: unknown): boolean {
   return typeof written === 'string' && !written.endsWith('.000Z') && utcMoment(written) !== undefined;
 }
 

@@ -5,7 +5,7 @@ import { type TimeZone, timeZone } from '../../../lib/time-zone.js';
 import type { Columns } from '../../../sources/columns.js';
 import type { Spelling } from '../../../sources/mapped-record.js';
 import { type NamedMapping, READY_MAPPING_NAMES, readyMappings } from '../../../sources/ready/index.js';
-import { nearMissOf } from '../../../sources/ready/near-miss.js';
+import { missingColumnsHint } from '../../../sources/ready/near-miss.js';
 import { plainWord } from '../../../sources/words.js';
 import type { Line } from '../../input/line-reader.js';
 import type { AppendIds } from '../append-ids.js';
@@ -108,7 +108,7 @@ function checkCustomerField(seen: Seen, chosen: NamedMapping, options: MappingOp
 /** Returns a sentence that names the fields that a record lacks for a ready mapping, or an empty string. */
 export function missingFieldsOf(text: string, options: MappedOptions): string {
   const mappings = mappingsFor(options);
-  return nearMissOf(
+  return missingColumnsHint(
     [...new Set(mappings.flatMap((named) => columnsOfRecords([text], named).names))],
     mappings,
   );

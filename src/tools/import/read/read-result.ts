@@ -1,4 +1,4 @@
-import { FileAccount } from '../report/file-account.js';
+import { FileTally } from '../report/file-tally.js';
 import { FileNotes } from './file-notes.js';
 import { TimeOrder } from './time-order.js';
 
@@ -7,6 +7,6 @@ export class ReadResult {
   /** The lines that were passed on to the next stage. */
   lines = 0;
   readonly notes = new FileNotes();
-  readonly account = new FileAccount();
+  readonly tally = new FileTally();
   readonly times = new TimeOrder(Date.now());
 }

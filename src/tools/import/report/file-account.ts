@@ -2,7 +2,7 @@ import { moneyText } from '../../../lib/money.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
 import type { LeftOut, RefusedLine } from '../read/read-lines.js';
-import { HeadCounts } from './head-counts.js';
+import { CustomerCounts } from './head-counts.js';
 import { MoneySums, movementOf } from './money-sums.js';
 import { type FileSales, OrderBalances } from './order-balances.js';
 
@@ -22,14 +22,14 @@ export interface LeftOutRows {
 }
 
 /** Counts a file's rows as used, left out or bad, and adds up the money and the customers in the used ones. */
-export class FileAccount {
+export class FileTally {
   rowsRead = 0;
   rowsBad = 0;
   eventsRead = 0;
   readonly leftOut = new Map<string, LeftOutRows>();
   /** The money in the used rows, including events that the store already has. */
   readonly sums = new MoneySums();
-  readonly heads = new HeadCounts();
+  readonly customers = new CustomerCounts();
   readonly #balances = new OrderBalances();
   readonly #keys = new OccurrenceCounter();
   #keyCount = 0;
@@ -51,7 +51,7 @@ export class FileAccount {
     this.eventsRead += append.events.length;
     if (this.#isRepeat(append)) append.isRepeatInFile = true;
     if (append.aggregate !== 'customer' || this.#refused.has(record)) return;
-    this.heads.add(append);
+    this.customers.add(append);
     if (append.isRepeatInFile) return;
     for (const event of append.events) {
       const movement = movementOf(event);
@@ -80,7 +80,7 @@ export class FileAccount {
   refuse(record: SourceRecord): void {
     this.#refused.add(record);
     this.rowsBad += record.rowCount;
-    this.heads.refuse(record);
+    this.customers.refuse(record);
     for (const movement of record.movements ?? []) {
       this.sums.addMovement(movement, -1n);
       this.#balances.remove(movement.customerId, movement);
@@ -93,7 +93,7 @@ export class FileAccount {
   }
 
   /** Returns warnings about sums that cannot be right. Call it at the end of the file. */
-  impossibilities(): string[] {
+  sumWarnings(): string[] {
     const inTotal = this.sums.byCurrency
       .filter(([, { paid, refunded }]) => refunded > paid)
       .map(

@@ -1,12 +1,12 @@
 import { fieldOf, GIVEN, WITHDRAWN } from '../../../core/shop/profile/lists/list-history.js';
-import type { Head, NumberedAppend, SourceRecord } from '../imported-append.js';
+import type { CountedCustomer, NumberedAppend, SourceRecord } from '../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
 
 /** Limits the counted consent purposes. A mapping can read them from a column, so a file can have any number. */
 const PURPOSES_MAX = 20;
 
 /** Counts the distinct customers in a file's used rows, so that the user can compare the counts with the shop's. */
-export class HeadCounts {
+export class CustomerCounts {
   /** The customers that have a row in a customer list. */
   readonly persons = { count: 0 };
   /** The customers that have an order or a payment. */
@@ -43,15 +43,15 @@ export class HeadCounts {
   }
 
   /** Subtracts a refused record from the counts. Its customer still counts if it has another record. */
-  refuse({ heads = [] }: SourceRecord): void {
-    for (const { figure, digest } of heads)
+  refuse({ countedCustomers = [] }: SourceRecord): void {
+    for (const { figure, digest } of countedCustomers)
       if (this.#refused.next(digest) === this.#added.countOf(digest)) figure.count--;
   }
 
-  #count(figure: Head['figure'], name: string, { customerId, record }: NumberedAppend): void {
+  #count(figure: CountedCustomer['figure'], name: string, { customerId, record }: NumberedAppend): void {
     const digest = digestOf(`${name}\0${customerId}`);
     if (this.#added.next(digest) - this.#refused.countOf(digest) === 1) figure.count++;
-    record.heads ??= [];
-    record.heads.push({ figure, digest });
+    record.countedCustomers ??= [];
+    record.countedCustomers.push({ figure, digest });
   }
 }

@@ -15,7 +15,7 @@ const LIST_DEADLINE_MS = 5000;
 interface Cluster {
   readonly marksImports: boolean;
   /** The consumers that have not been announced yet. */
-  readonly unnamed: Set<ConsumerStatus>;
+  readonly unannounced: Set<ConsumerStatus>;
 }
 
 /** Marks an import's appends as imported, and announces each consumer before the first event for it is written. */
@@ -64,7 +64,7 @@ export class ImportAudience {
         ];
         const possible = types.map((type) => importedEvent(type));
         // Most rows change nothing, so a dry run of the report shows first whether the consumer gets any event.
-        if ([...(await cluster).unnamed].some((consumer) => firstFor(consumer, possible))) {
+        if ([...(await cluster).unannounced].some((consumer) => firstFor(consumer, possible))) {
           const { events } = await store.report(
             { ...report, import: { ...report.import, isDryRun: true } },
             options,
@@ -81,16 +81,16 @@ export class ImportAudience {
     };
   }
 
-  async #announce(events: readonly FilteredEvent[], { marksImports, unnamed }: Cluster): Promise<void> {
+  async #announce(events: readonly FilteredEvent[], { marksImports, unannounced }: Cluster): Promise<void> {
     if (!marksImports && events.some(({ isImported }) => isImported))
       this.#warn(
         'The events are not marked as imported, so consumers cannot leave them out. The cluster keeps such marks after `ringfold upgrade`.',
       );
-    for (const consumer of unnamed) {
+    for (const consumer of unannounced) {
       const { name } = consumer;
       const event = firstFor(consumer, events);
       if (event === undefined) continue;
-      unnamed.delete(consumer);
+      unannounced.delete(consumer);
       this.consumers.push(name);
       const text = announcementOf(name, event, marksImports);
       this.#notified = this.#notified.then(() => this.#notify(text));
@@ -106,7 +106,7 @@ export class ImportAudience {
         ...callOptions,
         deadlineMs: LIST_DEADLINE_MS,
       });
-      return { marksImports, unnamed: new Set(consumers) };
+      return { marksImports, unannounced: new Set(consumers) };
     } catch (thrown) {
       const { code } = RingfoldError.from(thrown);
       if (code === 'CANCELLED') throw thrown;
@@ -115,7 +115,7 @@ export class ImportAudience {
           ? 'this account may not list them'
           : `they could not be listed (${code})`;
       await this.#notify(`Consumers may get the events of this import; ${reason}.`);
-      return { marksImports, unnamed: new Set() };
+      return { marksImports, unannounced: new Set() };
     }
   }
 

@@ -3,7 +3,7 @@ import { counted } from '../../../lib/printable.js';
 import { shorten } from '../../../lib/shorten.js';
 import { READY_MAPPING_NAMES } from '../../../sources/ready/index.js';
 import { NO_CUSTOMER } from '../../../sources/record-events.js';
-import type { FileAccount } from './file-account.js';
+import type { FileTally } from './file-tally.js';
 import type { StageResults } from './import-totals.js';
 import { type Reconciliation, remarkText } from './reconciliation.js';
 import type { RefusedFile } from './refused-file.js';
@@ -20,7 +20,7 @@ interface Imported {
 
 /** Returns the warnings of an import. Each says what was done and how to change it. */
 export function warningsOf({
-  reconciliation: { account, remarks },
+  reconciliation: { tally, remarks },
   results: { read, compared, written },
   refused,
   refusedFailure,
@@ -34,9 +34,9 @@ export function warningsOf({
   const mendedEvents = compared.unsent.mendedCount + fates.mendedCount;
   const removedEvents = fates.of('removed');
   const warnings: (string | false | undefined)[] = [
-    ...(account?.impossibilities() ?? []),
-    account?.rowsUsed === 0 && account.leftOut.size > 0 && nothingUsed(account, notes.mapping),
-    account?.rowsRead === 0 && 'The file has no records.',
+    ...(tally?.sumWarnings() ?? []),
+    tally?.rowsUsed === 0 && tally.leftOut.size > 0 && nothingUsed(tally, notes.mapping),
+    tally?.rowsRead === 0 && 'The file has no records.',
     ...notes.otherLists.map((name) => `The list "${name}" was not imported. Put it into a file of its own.`),
     ...remarks.map(remarkText),
     otherSheets.length > 0 &&
@@ -72,7 +72,7 @@ export function warningsOf({
 }
 
 /** Explains why no row was used. It gives advice only if the file may have been misread. */
-function nothingUsed({ leftOut, rowsBad }: FileAccount, mapping = ''): string {
+function nothingUsed({ leftOut, rowsBad }: FileTally, mapping = ''): string {
   const reasons = [...leftOut.keys()];
   const isReady = READY_MAPPING_NAMES.includes(mapping);
   const records = `${rowsBad > 0 ? 'readable ' : ''}${isReady ? mapping.split('-')[1] : 'rows'}`;

@@ -17,13 +17,13 @@ interface Balance extends Partial<Record<MoneyKind, number>> {
 }
 
 /** Warns about an order whose sum of the kind `more` exceeds its sum of the kind `than`. */
-interface Rule {
+interface SumCheck {
   readonly more: MoneyKind;
   readonly than: MoneyKind;
   readonly advice: string;
 }
 
-const RULES: readonly Rule[] = [
+const SUM_CHECKS: readonly SumCheck[] = [
   {
     more: 'refunded',
     than: 'paid',
@@ -44,7 +44,7 @@ export interface FileSales {
 export class OrderBalances {
   readonly #balances = new Map<string, Balance>();
   readonly #lateRefusals = new Map<string, Balance>();
-  readonly #broken = new Map<Rule, { count: number; first: Balance }>();
+  readonly #failed = new Map<SumCheck, { count: number; first: Balance }>();
   readonly #netSales = new Map<string, bigint>();
   #orderCount = 0;
   #hasForgotten = false;
@@ -87,7 +87,7 @@ export class OrderBalances {
   /** Call this at the end of the file. */
   warnings(): string[] {
     this.#check();
-    return [...this.#broken].map(([{ more, than, advice }, { count, first }]) => {
+    return [...this.#failed].map(([{ more, than, advice }, { count, first }]) => {
       const sum = (kind: MoneyKind) => `${kind} ${moneyText(first[kind] ?? 0, first.currency)}`;
       const example = `${shorten(first.orderId, 40)} in line ${first.lineNumber}: ${sum(more)}, ${sum(than)}`;
       return `More ${more} than ${than} in ${counted(count, 'order')}, first ${example}. ${advice}`;
@@ -99,10 +99,10 @@ export class OrderBalances {
     this.#lateRefusals.clear();
     for (const balance of this.#balances.values()) {
       this.#addSales(balance, 1);
-      for (const rule of RULES) {
-        if (!this.#breaks(balance, rule)) continue;
-        const { count = 0, first = balance } = this.#broken.get(rule) ?? {};
-        this.#broken.set(rule, { count: count + 1, first });
+      for (const check of SUM_CHECKS) {
+        if (!this.#fails(balance, check)) continue;
+        const { count = 0, first = balance } = this.#failed.get(check) ?? {};
+        this.#failed.set(check, { count: count + 1, first });
       }
     }
     this.#balances.clear();
@@ -115,7 +115,7 @@ export class OrderBalances {
     this.#netSales.set(currency, (this.#netSales.get(currency) ?? 0n) + BigInt(sign * netMinor));
   }
 
-  #breaks(balance: Balance, { more, than }: Rule): boolean {
+  #fails(balance: Balance, { more, than }: SumCheck): boolean {
     // Skip the check if the other sum may be elsewhere: in another file, or among the orders that were checked earlier.
     const isComparable =
       balance[than] !== undefined ||

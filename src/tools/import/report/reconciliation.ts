@@ -18,7 +18,7 @@ import { shorten } from '../../../lib/shorten.js';
 import { readyMappings } from '../../../sources/ready/index.js';
 import type { FileNotes } from '../read/file-notes.js';
 import { isAboutConsent, type UnusedColumn } from './column-use.js';
-import type { FileAccount } from './file-account.js';
+import type { FileTally } from './file-tally.js';
 import { MONEY_KINDS, type MoneySums, type Sums } from './money-sums.js';
 import type { CountedRemark } from './remarks.js';
 
@@ -31,15 +31,15 @@ const COLUMN_NAME_LENGTH_MAX = 120;
 export interface Reconciliation {
   readonly notes: FileNotes;
   /** Undefined when the import ended before the file did. */
-  readonly account: FileAccount | undefined;
+  readonly tally: FileTally | undefined;
   readonly remarks: readonly CountedRemark[];
 }
 
-export function reconciliationLines({ notes, account }: Reconciliation): string[] {
+export function reconciliationLines({ notes, tally }: Reconciliation): string[] {
   const { mapping, sheet } = notes;
   const chosen = [mapping ?? 'none', ...(sheet === undefined ? [] : [`sheet "${sheet}"`])];
-  if (account === undefined) return mapping === undefined ? [] : section('Mapping', [chosen]);
-  const leftOut = [...account.leftOut].map(([reason, { rowCount, firstLine, sums }]) => {
+  if (tally === undefined) return mapping === undefined ? [] : section('Mapping', [chosen]);
+  const leftOut = [...tally.leftOut].map(([reason, { rowCount, firstLine, sums }]) => {
     const rows = `${numberText(rowCount)} ${rowCount === 1 ? 'row' : 'rows'} ${reason} (first in line ${firstLine})`;
     return [rows, ...sumTexts(sums)];
   });
@@ -47,36 +47,36 @@ export function reconciliationLines({ notes, account }: Reconciliation): string[
   const more = unused.splice(UNUSED_COLUMNS_SHOWN_MAX).length;
   return [
     ...section('Mapping', [chosen]),
-    ...section('Rows', [[rowsText(account)]]),
+    ...section('Rows', [[rowsText(tally)]]),
     ...section('Left out', leftOut),
     ...section(
       'Sums',
-      account.sums.byCurrency.map(([currency, sums]) => allSumTexts(currency, sums)),
+      tally.sums.byCurrency.map(([currency, sums]) => allSumTexts(currency, sums)),
     ),
-    ...figureLines(account),
+    ...figureLines(tally),
     ...section('Not used', [more === 0 ? unused : [...unused, `and ${more} more (--json lists all)`]]),
   ];
 }
 
-export function reconciliationJson({ notes, account, remarks }: Reconciliation): object {
+export function reconciliationJson({ notes, tally, remarks }: Reconciliation): object {
   return {
     mapping: notes.mapping ?? null,
     sheet: notes.sheet,
-    ...(account && {
+    ...(tally && {
       rows: {
-        read: account.rowsRead,
-        used: account.rowsUsed,
-        leftOut: rowsLeftOut(account),
-        bad: account.rowsBad,
+        read: tally.rowsRead,
+        used: tally.rowsUsed,
+        leftOut: rowsLeftOut(tally),
+        bad: tally.rowsBad,
       },
-      leftOut: [...account.leftOut].map(([reason, { rowCount, firstLine, sums }]) => ({
+      leftOut: [...tally.leftOut].map(([reason, { rowCount, firstLine, sums }]) => ({
         reason,
         rows: rowCount,
         firstLine,
         sums: sumsJson(sums),
       })),
-      sums: sumsJson(account.sums),
-      ...figuresJson(account),
+      sums: sumsJson(tally.sums),
+      ...figuresJson(tally),
       unusedColumns: unusedColumnsOf(notes),
     }),
     remarks: remarks.map(({ remark, count, firstLine, sums }) => ({
@@ -89,9 +89,9 @@ export function reconciliationJson({ notes, account, remarks }: Reconciliation):
 }
 
 /** The figures that a shop's owner can compare with those of the shop. */
-function figureLines(account: FileAccount): string[] {
-  const { persons, buyers, consents } = account.heads;
-  const { orderCount, netSales } = account.sales();
+function figureLines(tally: FileTally): string[] {
+  const { persons, buyers, consents } = tally.customers;
+  const { orderCount, netSales } = tally.sales();
   const orders = orderCount === 0 ? '' : `, with ${counted(orderCount, 'order')}`;
   return [
     ...section('Persons', persons.count === 0 ? [] : [[numberText(persons.count)]]),
@@ -106,9 +106,9 @@ function figureLines(account: FileAccount): string[] {
   ];
 }
 
-function figuresJson(account: FileAccount): object {
-  const { persons, buyers, consents } = account.heads;
-  const { orderCount, netSales } = account.sales();
+function figuresJson(tally: FileTally): object {
+  const { persons, buyers, consents } = tally.customers;
+  const { orderCount, netSales } = tally.sales();
   return {
     persons: persons.count,
     consents: Object.fromEntries(
@@ -158,14 +158,14 @@ function unusedTexts(columns: readonly UnusedColumn[]): string[] {
   ];
 }
 
-function rowsLeftOut({ rowsRead, rowsUsed, rowsBad }: FileAccount): number {
+function rowsLeftOut({ rowsRead, rowsUsed, rowsBad }: FileTally): number {
   return rowsRead - rowsUsed - rowsBad;
 }
 
-function rowsText(account: FileAccount): string {
-  const { rowsRead, rowsUsed, rowsBad } = account;
+function rowsText(tally: FileTally): string {
+  const { rowsRead, rowsUsed, rowsBad } = tally;
   const bad = rowsBad === 0 ? '' : ` + ${numberText(rowsBad)} bad`;
-  return `${numberText(rowsRead)} read = ${numberText(rowsUsed)} used + ${numberText(rowsLeftOut(account))} left out${bad}`;
+  return `${numberText(rowsRead)} read = ${numberText(rowsUsed)} used + ${numberText(rowsLeftOut(tally))} left out${bad}`;
 }
 
 /** Includes zeros, because the user should see that nothing was paid. */

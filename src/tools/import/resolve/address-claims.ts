@@ -135,7 +135,7 @@ export class AddressClaims {
 
   async #claim(
     record: PersonRecord,
-    { customerId, doubleIds = [], hasForeignId }: Resolution,
+    { customerId, duplicateIds = [], hasForeignId }: Resolution,
     email: string,
   ): Promise<boolean> {
     // The customer's id is its previous email address. With `--as-of`, keep that address as an identifier too.
@@ -147,7 +147,7 @@ export class AddressClaims {
       isEmail(customerId) &&
       (await this.#identities.idsToKeepAddress(customerId));
     if (former) await this.#identify(record, customerId, former);
-    for (const id of doubleIds) await this.#identify(record, id, { customerId: id, email });
+    for (const id of duplicateIds) await this.#identify(record, id, { customerId: id, email });
     return await this.#identify(record, customerId, { ...this.#datedAccount(record), customerId, email });
   }
 
@@ -175,13 +175,13 @@ export class AddressClaims {
 function needsClaim(
   record: PersonRecord,
   evidence: Evidence,
-  { customerId, doubleIds = [], isAddressOfOther, claimsAddress }: Resolution,
+  { customerId, duplicateIds = [], isAddressOfOther, claimsAddress }: Resolution,
 ): boolean {
   const email = addressOf(record);
   const { own, addressHolder, byEmail } = evidence;
   if (email === '' || isAddressOfOther || addressHolder?.customerId === customerId) return false;
   if (claimsAddress) return true;
-  if (own !== undefined) return doubleIds.length > 0;
+  if (own !== undefined) return duplicateIds.length > 0;
   if (customerId === email) return addressHolder !== undefined;
   // Claim only an address that is new to this customer, not one that a program or an earlier import has stored.
   const knowing = [

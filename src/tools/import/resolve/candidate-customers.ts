@@ -20,7 +20,7 @@ export interface Evidence {
   readonly byOrder: readonly KnownCustomer[];
   readonly byNumber: KnownCustomer | undefined;
   /** Other customers that have the same customer number as `own`. */
-  readonly doubles: readonly KnownCustomer[];
+  readonly duplicates: readonly KnownCustomer[];
   readonly byEmail: readonly KnownCustomer[];
   /** The customer who has the email address as an identifier, if none has it as its id. */
   readonly addressHolder?: KnownCustomer;
@@ -38,7 +38,7 @@ export const NO_EVIDENCE: Evidence = {
   own: undefined,
   byOrder: [],
   byNumber: undefined,
-  doubles: [],
+  duplicates: [],
   byEmail: [],
   byPhone: [],
 };
@@ -47,11 +47,11 @@ export function customersIn({
   own,
   byNumber,
   byOrder,
-  doubles,
+  duplicates,
   byEmail,
   byPhone,
 }: Evidence): KnownCustomer[] {
-  return [own, byNumber, ...byOrder, ...doubles, ...byEmail, ...byPhone].filter(
+  return [own, byNumber, ...byOrder, ...duplicates, ...byEmail, ...byPhone].filter(
     (one) => typeof one === 'object',
   );
 }
@@ -130,7 +130,10 @@ export class EvidenceFinder {
         email: others(emails.get(email)),
         phone: others(phoneIds),
         number: others([this.#numbers?.customerIds.get(number) ?? number]),
-        doubles: others([this.#numbers?.customerIds.get(ownNumber), this.#numbers?.doubles.get(ownNumber)]),
+        duplicates: others([
+          this.#numbers?.customerIds.get(ownNumber),
+          this.#numbers?.duplicates.get(ownNumber),
+        ]),
       };
     });
     await this.#load(
@@ -139,7 +142,7 @@ export class EvidenceFinder {
       customers,
     );
     if (this.#isIncomplete) this.#remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
-    return candidates.map(({ order, email, phone, number, doubles }, at) => ({
+    return candidates.map(({ order, email, phone, number, duplicates }, at) => ({
       own: customers.get(idOf(records[at]!)),
       byOrder: order.flatMap(found),
       byNumber: number
@@ -149,7 +152,7 @@ export class EvidenceFinder {
             this.#numbers?.customerIds.has(wanted[at]!.number) ||
             isNamedByNumber(customer, records[at]!.person),
         ),
-      doubles: doubles.flatMap(found),
+      duplicates: duplicates.flatMap(found),
       // Skip a profile that has only borrowed a sale's contact address, which may belong to somebody else.
       byEmail: email.flatMap(found).filter(({ hasStandIn }) => !hasStandIn),
       byPhone: phone.flatMap(found),
@@ -205,13 +208,14 @@ function keysToLookUp(record: PersonRecord, own: KnownCustomer | undefined) {
   const orderId = order && fieldOf(order.events[0]!, 'orderId');
   const hasOrder = own?.orderIds?.has(orderId);
   // Events without the `imported` mark may come from an old release, which could store one person under two ids.
-  const mayBeDouble = own?.events[0] !== undefined && !own.events[0].imported;
+  const mayBeDuplicate = own?.events[0] !== undefined && !own.events[0].imported;
   const key = (text: unknown) => (typeof text === 'string' && isCustomerId(text) ? text : '');
   return {
-    order: hasOrder && !mayBeDouble ? '' : key(orderId),
+    order: hasOrder && !mayBeDuplicate ? '' : key(orderId),
     email: own?.email === email ? '' : key(email),
-    phone: own === undefined || mayBeDouble || (hasOnlyPhone(record.person) && !hasOrder) ? key(phone) : '',
+    phone:
+      own === undefined || mayBeDuplicate || (hasOnlyPhone(record.person) && !hasOrder) ? key(phone) : '',
     number: own?.numbers.includes(number) ? '' : number,
-    ownNumber: mayBeDouble && own.numbers.includes(number) ? number : '',
+    ownNumber: mayBeDuplicate && own.numbers.includes(number) ? number : '',
   };
 }

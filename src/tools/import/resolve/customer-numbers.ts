@@ -18,7 +18,7 @@ const NUMBERS_MAX = 2_000_000;
 export interface CustomerNumbers {
   readonly customerIds: ReadonlyMap<string, string>;
   /** A second customer with the same number. Earlier versions created one when the email address changed. */
-  readonly doubles: ReadonlyMap<string, string>;
+  readonly duplicates: ReadonlyMap<string, string>;
   /** False if the import lacks the right to read the feed, or if there are too many numbers. */
   readonly isComplete: boolean;
 }
@@ -29,7 +29,7 @@ export async function readCustomerNumbers(
   { vendor, source }: Person,
 ): Promise<CustomerNumbers> {
   const customerIds = new Map<string, string>();
-  const doubles = new Map<string, string>();
+  const duplicates = new Map<string, string>();
   const ids = new AppendIds(source);
   // Stripe's payments write no `email-changed`, so their customer numbers are read from the payments themselves.
   const eventTypes = ['registered', isProvider(vendor) ? 'payment-received' : 'email-changed'];
@@ -38,12 +38,12 @@ export async function readCustomerNumbers(
     const number = holderNumberIn(metadata);
     if (typeof number !== 'string' || metadata.source !== vendor || !isOfSource(event, ids)) return true;
     const other = customerIds.get(number) ?? customerId;
-    if (other !== customerId) doubles.set(number, type === 'registered' ? other : customerId);
+    if (other !== customerId) duplicates.set(number, type === 'registered' ? other : customerId);
     // Prefer a customer list, because an order may be billed to somebody else.
     if (type === 'registered' || !customerIds.has(number)) customerIds.set(number, customerId);
     return customerIds.size <= NUMBERS_MAX;
   });
-  return { customerIds, doubles, isComplete };
+  return { customerIds, duplicates, isComplete };
 }
 
 /** Whether this customer was created by orders without an email address, with the person's number as its id. */

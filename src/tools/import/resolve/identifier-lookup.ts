@@ -104,7 +104,10 @@ export class IdentifierLookup {
   }
 
   /** Whether the customer belongs to a different shop account than the record does. */
-  isRival({ customerId, numbers }: Pick<KnownCustomer, 'customerId' | 'numbers'>, person: Person): boolean {
+  hasOtherAccount(
+    { customerId, numbers }: Pick<KnownCustomer, 'customerId' | 'numbers'>,
+    person: Person,
+  ): boolean {
     if (accountOf(person) === undefined) return false;
     const all = [...numbers, this.#accounts.get(customerId) ?? []].flat();
     return all.length > 0 && !all.includes(person.number);
@@ -177,7 +180,7 @@ export class IdentifierLookup {
     const ofPhone = stored.get(byPhone);
     const isPhoneAlone = person.number === '' && ofPhone?.hasEmail === false && ofPhone.numbers.length === 0;
     const fits = (id: string) =>
-      id === byAccount || !this.isRival(stored.get(id) ?? { customerId: id, numbers: [] }, person);
+      id === byAccount || !this.hasOtherAccount(stored.get(id) ?? { customerId: id, numbers: [] }, person);
     return [ownId, byAccount, byEmail, byPayer, person.email === '' && isPhoneAlone ? byPhone : ''].find(
       (id) => id !== '' && fits(id),
     );
@@ -190,7 +193,7 @@ export class IdentifierLookup {
     if (!isAddress(fileId, person))
       return (hasAccount || person.contact !== undefined) && !person.isIdChosen ? fileId : undefined;
     const isUsable = isEmail(fileId) ? person.email !== '' : person.phone !== '';
-    if (isUsable && !this.isRival(stored.get(fileId) ?? { customerId: fileId, numbers: [] }, person))
+    if (isUsable && !this.hasOtherAccount(stored.get(fileId) ?? { customerId: fileId, numbers: [] }, person))
       return fileId;
     if (hasAccount) return `${person.vendor} ${person.number}`;
     return person.email || (person.number === '' && person.phone) || undefined;

@@ -43,7 +43,7 @@ interface Choice {
   /** The id of the chosen customer, which may be provisional. */
   readonly customerId: string;
   /** Other customers that are the same person. */
-  readonly doubleIds: readonly string[];
+  readonly duplicateIds: readonly string[];
   /** The record's identifiers that may link customers. */
   readonly ids: Identifiers;
   /** Set if one of these customer ids is somebody else's email address, so that it must not be claimed. */
@@ -109,8 +109,8 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
       accepted.map((resolved) => {
         if (skipsIdentify(resolved)) return undefined;
         const choice = this.#choiceOf(resolved.record, resolved.resolution);
-        const { customerId, doubleIds, ids, record } = choice;
-        const keys = [customerId, ...doubleIds, ...Object.values(ids), record.person.contact];
+        const { customerId, duplicateIds, ids, record } = choice;
+        const keys = [customerId, ...duplicateIds, ...Object.values(ids), record.person.contact];
         return calls.run(keys, () => this.#identify(choice));
       }),
     );
@@ -149,7 +149,7 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
     { person, isProvisional, removedAtMs, phoneHolder }: LookedUpRecord,
   ): Evidence {
     const isOlder = ({ customerId }: KnownCustomer) => !this.#provisionalIds.has(customerId);
-    const { own, byOrder, byNumber, doubles, byEmail, byPhone } = evidence;
+    const { own, byOrder, byNumber, duplicates, byEmail, byPhone } = evidence;
     for (const customer of customersIn(evidence))
       if (!person.isIdChosen && customer.numbers.includes(customer.customerId))
         this.#guestIds.set(customer.customerId, true);
@@ -158,8 +158,8 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
       own: beginsAnew || (isProvisional && own !== 'removed') ? undefined : own,
       byOrder: byOrder.filter(isOlder),
       byNumber: byNumber && isOlder(byNumber) ? byNumber : undefined,
-      doubles: doubles.filter(isOlder),
-      byEmail: byEmail.filter((one) => isOlder(one) && !this.#parts.identifiers.isRival(one, person)),
+      duplicates: duplicates.filter(isOlder),
+      byEmail: byEmail.filter((one) => isOlder(one) && !this.#parts.identifiers.hasOtherAccount(one, person)),
       byPhone: byPhone
         .concat(phoneHolder !== undefined && own === undefined ? phoneHolder : [])
         .filter(isOlder),
@@ -175,7 +175,7 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
    */
   #choiceOf(
     record: LookedUpRecord,
-    { customerId, doubleIds = [], isAddressOfOther, hasForeignId = false, claimsAddress }: Resolution,
+    { customerId, duplicateIds = [], isAddressOfOther, hasForeignId = false, claimsAddress }: Resolution,
   ): Choice {
     const { person } = record;
     const holderId = record.phoneHolderId || (this.#phoneHolderIds.get(person.phone) ?? customerId);
@@ -184,20 +184,20 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
       ...accountOf(person),
       ...(this.#storesPayers && payerOf(person)),
       email: isAddressOfOther ? '' : person.email,
-      phone: [customerId, ...doubleIds].includes(holderId) ? person.phone : '',
+      phone: [customerId, ...duplicateIds].includes(holderId) ? person.phone : '',
     };
-    return { record, customerId, doubleIds, ids, hasForeignId: hasForeignId || claimsAddress === true };
+    return { record, customerId, duplicateIds, ids, hasForeignId: hasForeignId || claimsAddress === true };
   }
 
   async #identify({
     record,
     customerId: chosenId,
-    doubleIds,
+    duplicateIds,
     ids,
     hasForeignId,
   }: Choice): Promise<Identification> {
     if (precedesRemoval(record.appends, record.removedAtMs)) return 'suppressed';
-    for (const id of hasForeignId ? [] : new Set([record.appends[0]!.customerId, chosenId, ...doubleIds]))
+    for (const id of hasForeignId ? [] : new Set([record.appends[0]!.customerId, chosenId, ...duplicateIds]))
       if (isEmail(id) && !this.#realIds.has(id) && (id !== chosenId || id !== ids.email))
         await this.#claimId(record, id);
     const answer = await this.#call(record, chosenId, ids);
@@ -209,8 +209,8 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
       this.#realIds.set(chosenId, customerId);
       if (answer.status === 'created') this.#provisionalIds.set(customerId, chosenId);
     }
-    for (const doubleId of doubleIds)
-      if (this.#realIds.get(doubleId) !== '') await this.#call(record, doubleId, ids);
+    for (const duplicateId of duplicateIds)
+      if (this.#realIds.get(duplicateId) !== '') await this.#call(record, duplicateId, ids);
     const customerId = this.#realIds.get(chosenId) ?? chosenId;
     for (const reason of new Set(answer.refusals.map((refusal) => refusal.reason)))
       this.#parts.remarks.add(refusedIdentifier(reason), { ...record.appends[0]!, customerId });

@@ -21,7 +21,7 @@ export interface Resolution {
   /** The customer is not stored, and has its id from this record. */
   readonly isNew?: boolean;
   /** Other customers that are the same person, and are to be linked. */
-  readonly doubleIds?: readonly string[];
+  readonly duplicateIds?: readonly string[];
   /** Somebody else has or had the record's email address, so it must link nobody. */
   readonly isAddressOfOther?: boolean;
   /** The customer's id is an address that it has never had, so it must not claim that address. */

@@ -49,7 +49,7 @@ const OTHER_BUYER_ADVICE = '; if the order has another buyer now, use --as-of an
 interface Conflict {
   readonly reason: string;
   /** If these customers are linked, there is no conflict, and the record belongs to the first. */
-  readonly rivalIds?: readonly string[];
+  readonly conflictingIds?: readonly string[];
 }
 
 type Decision = Resolution | Conflict;
@@ -86,10 +86,10 @@ export class PersonResolver {
     const decisions = records.map((record, at) => this.#holderOfOrder(record, evidence[at]!));
     const addresses = currentAddresses(records);
     // Records with weak evidence come last, so that they see all their candidates in any order of the rows.
-    const turns = [...records.keys()].sort(
+    const strongestFirst = [...records.keys()].sort(
       (a, b) => weaknessOf(records[a]!.person) - weaknessOf(records[b]!.person),
     );
-    for (const at of turns) {
+    for (const at of strongestFirst) {
       const [record, found] = [records[at]!, evidence[at]!];
       const decision =
         decisions[at] ??
@@ -102,9 +102,9 @@ export class PersonResolver {
     return Promise.all(decisions.map((one) => ('reason' in one! ? this.#unlessLinked(one) : one!)));
   }
 
-  async #unlessLinked({ reason, rivalIds }: Conflict): Promise<Resolution | RingfoldError> {
-    if (rivalIds !== undefined && (await this.#identities?.areLinked(rivalIds)))
-      return { customerId: rivalIds[0]! };
+  async #unlessLinked({ reason, conflictingIds }: Conflict): Promise<Resolution | RingfoldError> {
+    if (conflictingIds !== undefined && (await this.#identities?.areLinked(conflictingIds)))
+      return { customerId: conflictingIds[0]! };
     return new RingfoldError('APPEND_ID_REUSED', reason);
   }
 
@@ -142,9 +142,9 @@ export class PersonResolver {
     const hasNumbers = number !== '' && known.numbers.length > 0;
     if (hasNumbers ? known.numbers.includes(number) : mayHaveName(known, person)) return undefined;
     const other = byNumber ?? this.#file.withNumber(number) ?? byEmail[0];
-    const facts = number === '' ? [email] : [person.vendor, person.source, number];
+    const idParts = number === '' ? [email] : [person.vendor, person.source, number];
     return {
-      customerId: other?.customerId ?? derivedCustomerId(...facts),
+      customerId: other?.customerId ?? derivedCustomerId(...idParts),
       isNew: other === undefined,
       claimsAddress: true,
     };
@@ -160,7 +160,7 @@ export class PersonResolver {
   }
 
   #remember(record: PersonRecord, evidence: Evidence, resolution: Resolution): Resolution {
-    const { customerId, isNew, isAddressOfOther, doubleIds = [] } = resolution;
+    const { customerId, isNew, isAddressOfOther, duplicateIds = [] } = resolution;
     const where = { lineNumber: record.appends[0]!.lineNumber, customerId };
     const { own } = evidence;
     const earlier = this.#file.withId(customerId);
@@ -174,24 +174,27 @@ export class PersonResolver {
     const known = own ?? earlier;
     if (known !== undefined && isOtherAccount(known, record)) this.#remarks.add(SHARED_ID, where);
     if (own === undefined) return { ...resolution, isNew: true };
-    const doubles = this.#doublesOf(record, own, evidence);
+    const duplicates = this.#duplicatesOf(record, own, evidence);
     if (this.#options.identify)
-      return { ...resolution, doubleIds: [...doubleIds, ...doubles.map((double) => double.customerId)] };
-    if (doubles.some((double) => !areMerged(own, double))) this.#remarks.add(STORED_TWICE, where);
+      return {
+        ...resolution,
+        duplicateIds: [...duplicateIds, ...duplicates.map((duplicate) => duplicate.customerId)],
+      };
+    if (duplicates.some((duplicate) => !areMerged(own, duplicate))) this.#remarks.add(STORED_TWICE, where);
     return resolution;
   }
 
   /** Returns other stored customers that are the same person as `own`. Earlier releases could store a person twice. */
-  #doublesOf(
+  #duplicatesOf(
     record: PersonRecord,
     own: KnownCustomer,
-    { doubles, byOrder, byPhone }: Evidence,
+    { duplicates, byOrder, byPhone }: Evidence,
   ): KnownCustomer[] {
     const { person } = record;
     const order = orderOf(record);
     const isOld = own.events[0]?.imported !== true;
     return [
-      ...doubles.filter((one) => provesNumber(one, person)),
+      ...duplicates.filter((one) => provesNumber(one, person)),
       ...byOrder.filter(
         (one) =>
           order !== undefined &&
@@ -228,17 +231,17 @@ export class PersonResolver {
         !mayHaveName(own, person));
     if (isShared && mayHaveName(holder, person))
       return { ...atHolder, isAddressOfOther: person.email !== '' };
-    const fact = `order ${fieldOf(order.events[0]!, 'orderId')} is stored for customer ${holder.customerId}, but here it belongs to ${customerId}`;
+    const conflict = `order ${fieldOf(order.events[0]!, 'orderId')} is stored for customer ${holder.customerId}, but here it belongs to ${customerId}`;
     const isProven = this.#provesOrder(holder, record);
     if (own !== undefined || decided !== undefined) {
       if (this.#isLeftToLedger(holder, order)) return undefined;
       if (!this.#options.identify || !isProven)
-        return bothExist(fact, decided ?? customerId, holder, OTHER_BUYER_ADVICE);
-      return { ...atHolder, doubleIds: [decided ?? customerId] };
+        return bothExist(conflict, decided ?? customerId, holder, OTHER_BUYER_ADVICE);
+      return { ...atHolder, duplicateIds: [decided ?? customerId] };
     }
     if (!isProven) {
       const reason =
-        `${fact}, and nothing shows that they are one person. Keep the stored customer in the line and use the same ` +
+        `${conflict}, and nothing shows that they are one person. Keep the stored customer in the line and use the same ` +
         `--customer-id for all files of a shop; if the file is from another shop, name that with --source${OTHER_BUYER_ADVICE}`;
       return { reason };
     }
@@ -351,9 +354,9 @@ export class PersonResolver {
     // Prefer the customer that got this row in earlier imports, because the row may withdraw a consent stored there.
     const isSameAddress = !other.hasEmail || other.email === person.email;
     if (this.#options.identify || (!person.isIdChosen && (isSameAddress || this.#options.asOf !== undefined)))
-      return { customerId: other.customerId, doubleIds: [own.customerId] };
-    const fact = `customer number ${person.number} is stored for customer ${other.customerId}, but here it belongs to ${own.customerId}`;
-    return bothExist(fact, own.customerId, other);
+      return { customerId: other.customerId, duplicateIds: [own.customerId] };
+    const conflict = `customer number ${person.number} is stored for customer ${other.customerId}, but here it belongs to ${own.customerId}`;
+    return bothExist(conflict, own.customerId, other);
   }
 
   #ownerOfNumber(
@@ -396,7 +399,7 @@ export class PersonResolver {
     const reason =
       `its email address is that of several customers: ${ids.join(', ')}. If they are one person, join them with ` +
       '`ringfold link`; otherwise name the column with the customer id with --customer-id';
-    return { reason, rivalIds: ids.sort() };
+    return { reason, conflictingIds: ids.sort() };
   }
 }
 
@@ -441,9 +444,9 @@ function areMerged(one: KnownCustomer, other: KnownCustomer): boolean {
   return one.mergedInto === other.customerId || other.mergedInto === one.customerId;
 }
 
-function bothExist(fact: string, customerId: string, other: KnownCustomer, advice = ''): Conflict {
+function bothExist(conflict: string, customerId: string, other: KnownCustomer, advice = ''): Conflict {
   const reason =
-    `${fact}, and both customers exist. If they are one person, join them with \`ringfold link\`; ` +
+    `${conflict}, and both customers exist. If they are one person, join them with \`ringfold link\`; ` +
     `if the file is from another shop, name that with --source${advice}`;
-  return { reason, rivalIds: [other.customerId, customerId] };
+  return { reason, conflictingIds: [other.customerId, customerId] };
 }

@@ -102,7 +102,7 @@ export class RecordMapper {
     const { chosen, appendIds, spelling } = this.#options;
     const table = this.#format.tableOf(rows);
     const { columns } = table;
-    this.#account(table);
+    this.#recordColumnUse(table);
     const isOneObject = this.#format.isJson && rows.length === 1;
     const isSummed = (column: string) =>
       this.#summedColumns.some((name) =>
@@ -114,7 +114,7 @@ export class RecordMapper {
     return { mapped: mapRecord({ record, perOf }, chosen, appendIds, traits), remarks: record.remarks };
   }
 
-  #account({ columns, rows, values }: RecordTable): void {
+  #recordColumnUse({ columns, rows, values }: RecordTable): void {
     const use = this.#options.notes.columns;
     for (const cells of rows) {
       if (values === undefined) use.see(columns.names, cells);

@@ -6,7 +6,7 @@ import type { Run, Splitter } from './row-gatherer.js';
 interface Group {
   readonly indexes: number[];
   /** The customer id, followed by the cells that describe the whole order. A cell is empty if no run has it. */
-  facts: readonly string[];
+  cells: readonly string[];
 }
 
 /**
@@ -17,7 +17,7 @@ export function runSplitter(
   { mapping, sales }: NamedMapping,
   recordOf: (run: Run) => MappedRecord,
 ): Splitter {
-  const factColumns = [mapping.customerId, ...(sales?.facts ?? [])];
+  const orderColumns = [mapping.customerId, ...(sales?.orderColumns ?? [])];
   const addsLines = recordAmountsOf(mapping).some(({ per, times }) => per === 'row' || times !== undefined);
   const linesOf = (run: Run) =>
     JSON.stringify(
@@ -31,33 +31,33 @@ export function runSplitter(
     const first = linesOf(runs[0]!);
     return runs.every((run) => linesOf(run) === first);
   };
-  const factsOf = (record: MappedRecord) => {
+  const orderCellsOf = (record: MappedRecord) => {
     const hasRefund = sales?.isRefundRow !== undefined && record.rows.some(sales.isRefundRow);
-    return factColumns.map((names) =>
+    return orderColumns.map((names) =>
       hasRefund && sales.dates.includes(String(names)) ? '' : record.text(names).toLowerCase(),
     );
   };
   return (runs) => {
-    const facts = runs.map(recordOf).map(factsOf);
-    return groupsOf(facts).flatMap(({ indexes }) =>
+    const cells = runs.map(recordOf).map(orderCellsOf);
+    return groupsOf(cells).flatMap(({ indexes }) =>
       isRepeated(indexes.map((index) => runs[index]!)) ? indexes.map((index) => [index]) : [indexes],
     );
   };
 }
 
 /** Groups the runs whose non-empty cells agree. The first cell of each run is its customer id. */
-function groupsOf(factsOfRuns: readonly (readonly string[])[]): Group[] {
+function groupsOf(cellsOfRuns: readonly (readonly string[])[]): Group[] {
   const groups: Group[] = [];
   const lastByCustomer = new Map<string, Group>();
-  for (const [index, facts] of factsOfRuns.entries()) {
-    let group = lastByCustomer.get(facts[0]!) ?? groups.at(-1);
-    if (group === undefined || group.facts.some((fact, at) => fact && facts[at] && fact !== facts[at])) {
-      group = { indexes: [], facts };
+  for (const [index, cells] of cellsOfRuns.entries()) {
+    let group = lastByCustomer.get(cells[0]!) ?? groups.at(-1);
+    if (group === undefined || group.cells.some((cell, at) => cell && cells[at] && cell !== cells[at])) {
+      group = { indexes: [], cells };
       groups.push(group);
     }
     group.indexes.push(index);
-    group.facts = group.facts.map((fact, at) => fact || facts[at]!);
-    if (facts[0] !== '') lastByCustomer.set(facts[0]!, group);
+    group.cells = group.cells.map((cell, at) => cell || cells[at]!);
+    if (cells[0] !== '') lastByCustomer.set(cells[0]!, group);
   }
   return groups;
 }

@@ -2,7 +2,7 @@ import { RingfoldError } from '../../../../core/errors.js';
 import { shorten } from '../../../../lib/shorten.js';
 import { Columns } from '../../../../sources/columns.js';
 import { hasNeededColumns, isRecognised, type NamedMapping } from '../../../../sources/ready/index.js';
-import { nearMissOf } from '../../../../sources/ready/near-miss.js';
+import { missingColumnsHint } from '../../../../sources/ready/near-miss.js';
 import type { Line } from '../../../input/line-reader.js';
 import { type TableRecord, TableRecords } from './table-records.js';
 
@@ -105,6 +105,6 @@ function unknownTable(
   const advice = 'Describe them in a file for --mapping, as docs/guides/import-files.md shows';
   return new RingfoldError(
     'INVALID_ARGUMENT',
-    `${fileName}: unknown kind of table; ${shown}. ${advice}${nearMissOf(header, mappings)}`,
+    `${fileName}: unknown kind of table; ${shown}. ${advice}${missingColumnsHint(header, mappings)}`,
   );
 }

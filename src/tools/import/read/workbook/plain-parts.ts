@@ -22,7 +22,7 @@ const ROW_OR_CELL =
 const ATTRIBUTES = { r: /\sr=["'](\w+)/, s: /\ss=["'](\d+)/, t: /\st=["'](\w+)/ };
 
 /** @throws INVALID_ARGUMENT for sheets that are truncated or too large */
-export async function plainParts(
+export async function normalizedParts(
   parts: ReadonlyMap<string, Buffer>,
   fileName: string,
   stopped: AbortSignal,
@@ -34,7 +34,7 @@ export async function plainParts(
     if (!SHEET_START.test(xml.toString('latin1', 0, 1000))) continue;
     if (!SHEET_END.test(xml.subarray(-100).toString('latin1')))
       throw workbookError(fileName, 'the workbook is damaged: copy or download it again');
-    const sheet = new PlainSheet(widths);
+    const sheet = new SheetNormalizer(widths);
     const slices: Buffer[] = [];
     for (let start = 0, end = 0; start < xml.length; start = end) {
       end = xml.indexOf('row>', start + SLICE_BYTES) + 4;
@@ -55,7 +55,7 @@ export async function plainParts(
   return plain;
 }
 
-class PlainSheet {
+class SheetNormalizer {
   rowCount = 0;
   readonly #widths: readonly number[];
   #row = 0;

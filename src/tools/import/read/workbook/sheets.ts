@@ -5,7 +5,7 @@ import { Worker } from 'node:worker_threads';
 import { zipSync } from 'fflate';
 import { shorten } from '../../../../lib/shorten.js';
 import { workbookError, workbookParts } from './archive.js';
-import { plainParts } from './plain-parts.js';
+import { normalizedParts } from './plain-parts.js';
 
 /** A number keeps its digits from the file. A date is the local clock time, represented as UTC. */
 export type Cell = string | boolean | Date | [digits: string] | null;
@@ -35,7 +35,7 @@ export async function readSheets(
   fileName: string,
   stopped: AbortSignal,
 ): Promise<Sheet[]> {
-  const bytes = zipSync(await plainParts(await workbookParts(input, fileName), fileName, stopped), {
+  const bytes = zipSync(await normalizedParts(await workbookParts(input, fileName), fileName, stopped), {
     level: 0,
   });
   const library = createRequire(import.meta.url).resolve('read-excel-file/universal');
