@@ -3,10 +3,10 @@ import type { ListRow } from '../core/shop/profile/lists/list-row.js';
 import { isSame } from '../lib/is-same.js';
 import { counted } from '../lib/printable.js';
 import { BadLine } from './bad-line.js';
+import { evaluate, holds } from './evaluate-mapping.js';
 import type { MappedRecord } from './mapped-record.js';
 import type { MappedEvent, Mapping } from './mapping.js';
 import type { Remark } from './remark.js';
-import { evaluate, holds } from './values.js';
 
 const LIST_TYPES = ['registered', 'consent-given', 'consent-withdrawn', 'tagged', 'note-added'];
 const REGISTRATION_FIELDS = ['name', 'email', 'phone', 'address', 'channel'];

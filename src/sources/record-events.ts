@@ -17,6 +17,7 @@ import { counted } from '../lib/printable.js';
 import { shorten } from '../lib/shorten.js';
 import { BadLine } from './bad-line.js';
 import { codeOf, EMAIL } from './cells.js';
+import { evaluateAll, holds, type Item, type Scope } from './evaluate-mapping.js';
 import { partsOf } from './item-limits.js';
 import type { KeyedEvent } from './keyed-event.js';
 import { isList } from './list-cells.js';
@@ -24,7 +25,6 @@ import { mappedEvent, withWholeCharacters } from './mapped-event.js';
 import type { MappedRecord } from './mapped-record.js';
 import type { MappedEvent } from './mapping.js';
 import type { NamedMapping } from './ready/index.js';
-import { evaluateAll, holds, type Item, type Scope } from './values.js';
 import { plainWord, yesOrNo } from './words.js';
 
 const SHOWN_MAX = 30;

@@ -1,5 +1,5 @@
 import type { ReadyMapping } from './ready-mapping.js';
-import { REGISTERED } from './registered.js';
+import { REGISTERED } from './registered-event.js';
 
 /** The translations of `true` that spreadsheets write when they save a file. */
 const TRUE = 'true wahr vrai verdadero verdadeiro vero waar sant sand sann tosi prawda pravda igaz'.split(

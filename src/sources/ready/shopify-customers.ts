@@ -1,5 +1,5 @@
 import type { ReadyMapping } from './ready-mapping.js';
-import { REGISTERED } from './registered.js';
+import { REGISTERED } from './registered-event.js';
 
 const YES = ['yes', 'true', 'subscribed'];
 const ANSWERS = [...YES, 'pending', 'invalid', 'redacted'];

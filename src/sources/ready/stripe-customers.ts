@@ -1,5 +1,5 @@
 import type { ReadyMapping } from './ready-mapping.js';
-import { REGISTERED } from './registered.js';
+import { REGISTERED } from './registered-event.js';
 import { objectInEvent, otherEvent } from './stripe-events.js';
 
 const metadata = { source: { value: 'stripe' }, customerNumber: 'customerNumber' } as const;

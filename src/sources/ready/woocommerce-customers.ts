@@ -1,5 +1,5 @@
 import type { ReadyMapping } from './ready-mapping.js';
-import { REGISTERED } from './registered.js';
+import { REGISTERED } from './registered-event.js';
 
 /** Customers as WooCommerce's own reports and its export extensions write them, and those of the REST API. */
 export const WOOCOMMERCE_CUSTOMERS: ReadyMapping = {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { BadLine } from '../../../src/sources/bad-line.js';
 import { AppendIds } from '../../../src/tools/import/append-ids.js';
 import type { ImportedAppend } from '../../../src/tools/import/imported-append.js';
-import { cdnowParser, parseCdnowRow, parseMinorUnits } from '../../../src/tools/import/read/cdnow.js';
+import { cdnowParser, parseCdnowRow, parseMinorUnits } from '../../../src/tools/import/read/cdnow-dataset.js';
 import { LineReader } from '../../../src/tools/input/line-reader.js';
 import { CDNOW_FILE, hasCdnow } from './cdnow.js';
 

@@ -7,7 +7,7 @@ import { FileNotes } from '../../../src/tools/import/read/file-notes.js';
 import { readFile } from '../../../src/tools/import/read/read-file.js';
 import { RefusedLine } from '../../../src/tools/import/read/read-lines.js';
 import { TableRecords } from '../../../src/tools/import/read/table/table-records.js';
-import { jsonFaultOf } from '../../../src/tools/input/json-fault.js';
+import { jsonFaultOf } from '../../../src/tools/input/json-syntax-error.js';
 import { run } from '../../support/command-line.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 

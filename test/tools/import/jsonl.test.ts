@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { AppendIds } from '../../../src/tools/import/append-ids.js';
 import type { NumberedAppend } from '../../../src/tools/import/imported-append.js';
 import { AppendGrouper } from '../../../src/tools/import/read/append-grouper.js';
-import { guessFormat } from '../../../src/tools/import/read/format.js';
+import { guessFormat } from '../../../src/tools/import/read/detect-format.js';
 import { jsonlParser } from '../../../src/tools/import/read/jsonl.js';
 
 const APPEND_ID = '7c0e6a3e-52a1-4f7e-9a39-0f6d5c1e2b11';

@@ -8,7 +8,7 @@ import { AppendIds } from '../../../src/tools/import/append-ids.js';
 import { FileNotes } from '../../../src/tools/import/read/file-notes.js';
 import { jsonlParser } from '../../../src/tools/import/read/jsonl.js';
 import { readLines } from '../../../src/tools/import/read/read-lines.js';
-import { AmountEvidence } from '../../../src/tools/import/read/rows/amount-evidence.js';
+import { AmountEvidence } from '../../../src/tools/import/read/rows/detect-repeated-totals.js';
 import { mapRows } from '../../../src/tools/import/read/rows/map-rows.js';
 import { RecordMapper, type RowFormat } from '../../../src/tools/import/read/rows/record-mapper.js';
 import { collect } from '../../support/collect.js';

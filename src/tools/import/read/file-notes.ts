@@ -1,5 +1,5 @@
-import { ColumnUse } from '../report/column-use.js';
 import { Remarks } from '../report/remarks.js';
+import { ColumnUse } from '../report/unused-columns.js';
 
 /** What the reader assumed or left out, to be reported to the user. */
 export class FileNotes {

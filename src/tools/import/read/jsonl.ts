@@ -9,9 +9,9 @@ import { parseRecord } from '../../../sources/json-record.js';
 import { EVENT_INPUT, EVENT_INPUT_SHAPE, firstIssue, newEventOf } from '../../input/event-input.js';
 import type { AppendIds } from '../append-ids.js';
 import type { ImportedAppend, LineParser } from '../imported-append.js';
+import { coercedLine, withNormalTimes } from './coerce-event-line.js';
 import { storedAppend } from './export-line.js';
-import { foreignJsonReason } from './foreign-json.js';
-import { coercedLine, withNormalTimes } from './plain-line.js';
+import { foreignJsonReason } from './unrecognised-json.js';
 
 const KEY_LENGTH_MAX = 512;
 const revision = z.int().min(0);

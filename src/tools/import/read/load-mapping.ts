@@ -5,7 +5,7 @@ import { columnsOf } from '../../../sources/column-roles.js';
 import { MAPPING, type Mapping } from '../../../sources/mapping.js';
 import { type NamedMapping, READY_MAPPING_NAMES, readyMappings } from '../../../sources/ready/index.js';
 import { firstIssue } from '../../input/event-input.js';
-import { jsonFaultOf } from '../../input/json-fault.js';
+import { jsonFaultOf } from '../../input/json-syntax-error.js';
 import { readTextFile } from '../../input/text-file.js';
 
 /** @limit import Size of a mapping file. The file is refused. */

@@ -20,15 +20,15 @@ import { type Line, LineReader } from '../../input/line-reader.js';
 import { checkEncoding, utf8Input } from '../../input/utf8-input.js';
 import { AppendIds } from '../append-ids.js';
 import { type ImportFormat, TRAITS_NEED_LIST } from '../choices.js';
-import { cdnowParser } from './cdnow.js';
+import { cdnowParser } from './cdnow-dataset.js';
+import { cleaned, guessFormat } from './detect-format.js';
 import type { FileNotes } from './file-notes.js';
-import { foreignJsonReason } from './foreign-json.js';
-import { cleaned, guessFormat } from './format.js';
 import { JsonElements } from './json-elements.js';
 import { envelopeOf, unwrapped } from './json-envelope.js';
 import { jsonlParser } from './jsonl.js';
 import { allOf, lookAhead } from './look-ahead.js';
 import { type ReadLines, readLines } from './read-lines.js';
+import { foreignJsonReason } from './unrecognised-json.js';
 import type { WorkbookOptions } from './workbook/read-workbook.js';
 
 export interface FileOptions extends WorkbookOptions {
@@ -104,13 +104,13 @@ async function linesOf(
     return readLines(lines, cdnowParser(appendIds));
   }
   if (format === 'csv') {
-    const { readMappedTable } = await import('./read-mapped.js');
+    const { readMappedTable } = await import('./read-with-mapping.js');
     return await readMappedTable(lines, options, appendIds, notes);
   }
   const seen = await lookAhead(lines, (newest) => newest.some(isRecord));
   const first = seen.seen.find(isRecord)?.text;
   if (options.mapping !== undefined || (first !== undefined && !OWN_FIELD.test(first))) {
-    const { readMappedRecords } = await import('./read-mapped.js');
+    const { readMappedRecords } = await import('./read-with-mapping.js');
     const mapped = await readMappedRecords(seen, first ?? '', options, appendIds, notes);
     if (mapped !== undefined) return mapped;
   }
@@ -158,7 +158,7 @@ async function refuseForeignJson(lines: readonly Line[], options: FileOptions): 
   };
   const [first] = lines;
   if (first === undefined || !lines.every(reasonOf)) return;
-  const { missingFieldsOf } = await import('./read-mapped.js');
+  const { missingFieldsOf } = await import('./read-with-mapping.js');
   throw new RingfoldError(
     'INVALID_ARGUMENT',
     `${options.fileName} line ${first.number}: ${reasonOf(first)}${missingFieldsOf(first.text, options)}`,

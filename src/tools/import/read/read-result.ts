@@ -1,6 +1,6 @@
 import { FileTally } from '../report/file-tally.js';
+import { TimeOrder } from './event-time-checks.js';
 import { FileNotes } from './file-notes.js';
-import { TimeOrder } from './time-order.js';
 
 /** What the file contains, as far as it has been read. */
 export class ReadResult {

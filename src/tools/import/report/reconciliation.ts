@@ -17,10 +17,10 @@ import { counted, printable } from '../../../lib/printable.js';
 import { shorten } from '../../../lib/shorten.js';
 import { readyMappings } from '../../../sources/ready/index.js';
 import type { FileNotes } from '../read/file-notes.js';
-import { isAboutConsent, type UnusedColumn } from './column-use.js';
 import type { FileTally } from './file-tally.js';
 import { MONEY_KINDS, type MoneySums, type Sums } from './money-sums.js';
 import type { CountedRemark } from './remarks.js';
+import { isAboutConsent, type UnusedColumn } from './unused-columns.js';
 
 const COLUMNS = 80;
 const INDENT = ' '.repeat(10);

@@ -1,9 +1,9 @@
 import { isEmail, isJunkEmail } from '../../../core/email-address.js';
 import type { NumberedAppend } from '../imported-append.js';
 import type { Remarks } from '../report/remarks.js';
-import type { AddressClaims } from './address-claims.js';
 import { type EvidenceFinder, NO_EVIDENCE, type ResolvedRecord } from './candidate-customers.js';
 import { forAccount, forContact, phoneAppends } from './contact-appends.js';
+import type { AddressClaims } from './email-claims.js';
 import type { AssignedRecord, Candidates, IdScheme } from './id-scheme.js';
 import { PLACEHOLDER } from './match-remarks.js';
 import type { PersonRecord } from './person-record.js';

@@ -40,7 +40,7 @@ import {
   standsForAddress,
 } from './person-record.js';
 import { mayBeSeveralPeople, mayJoinByPhone, ownerByPhone, sharesPhone } from './phone-match.js';
-import { currentAddresses, isOtherAccount, successorOf } from './reused-addresses.js';
+import { currentAddresses, isOtherAccount, successorOf } from './reused-email-addresses.js';
 
 const REMEMBERED_MAX = 200_000;
 const OTHER_BUYER_ADVICE = '; if the order has another buyer now, use --as-of and --on-change correct';

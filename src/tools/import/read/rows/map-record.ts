@@ -1,11 +1,11 @@
 import type { NewEvent } from '../../../../client/types.js';
 import { BadLine } from '../../../../sources/bad-line.js';
+import type { Scope } from '../../../../sources/evaluate-mapping.js';
 import { undeniedTypesOf } from '../../../../sources/keyed-event.js';
 import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import { readPerson } from '../../../../sources/person.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
 import { ERASED_BUYER, NO_CUSTOMER, recordEventsOf } from '../../../../sources/record-events.js';
-import type { Scope } from '../../../../sources/values.js';
 import type { AppendIds } from '../../append-ids.js';
 import type { ImportedAppend } from '../../imported-append.js';
 import type { UnplacedOrder } from '../read-lines.js';

@@ -5,10 +5,10 @@ import { recordAmountsOf, termsOf } from '../../../../sources/column-roles.js';
 import type { Names } from '../../../../sources/columns.js';
 import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import type { ReadItem, ReadLines } from '../read-lines.js';
-import { AmountEvidence } from './amount-evidence.js';
+import { AmountEvidence } from './detect-repeated-totals.js';
 import { type MapperOptions, RecordMapper, type RowFormat } from './record-mapper.js';
 import { type GatheredRecord, type Row, RowGatherer } from './row-gatherer.js';
-import { runSplitter } from './split-runs.js';
+import { runSplitter } from './split-repeated-records.js';
 
 /** After this many gathered rows, the event loop gets a turn to handle signals and the node's answers. */
 const ROWS_PER_CHUNK = 1000;

@@ -19,7 +19,7 @@ import type { MappedRecord, RecordTable, Spelling } from '../../../../sources/ma
 import type { NamedMapping } from '../../../../sources/ready/index.js';
 import type { Remark } from '../../../../sources/remark.js';
 import { TRAITS_NEED_LIST } from '../../choices.js';
-import { isAboutConsent } from '../../report/column-use.js';
+import { isAboutConsent } from '../../report/unused-columns.js';
 import type { FileNotes } from '../file-notes.js';
 import { givesThreeDecimals } from './trait-cells.js';
 import { TraitReader } from './trait-reader.js';

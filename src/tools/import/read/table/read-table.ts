@@ -16,7 +16,7 @@ import { mapRows, type TableChunk } from '../rows/map-rows.js';
 import type { MapperOptions, RowFormat } from '../rows/record-mapper.js';
 import type { Row } from '../rows/row-gatherer.js';
 import { TraitColumns } from '../rows/trait-columns.js';
-import { type Layout, layoutOf } from './layout.js';
+import { type Layout, layoutOf } from './detect-header.js';
 import { TableRecords } from './table-records.js';
 
 /**

@@ -9,8 +9,8 @@ import type { Line } from '../../../input/line-reader.js';
 import { AppendIds } from '../../append-ids.js';
 import type { FileNotes } from '../file-notes.js';
 import type { ReadLines } from '../read-lines.js';
-import { type MappedOptions, mappingsFor, readMappedTable } from '../read-mapped.js';
-import { type Layout, layoutOf } from '../table/layout.js';
+import { type MappedOptions, mappingsFor, readMappedTable } from '../read-with-mapping.js';
+import { type Layout, layoutOf } from '../table/detect-header.js';
 import { workbookError } from './archive.js';
 import { type Cell, readSheets, type Sheet } from './sheets.js';
 

@@ -5,7 +5,7 @@ import { Worker } from 'node:worker_threads';
 import { zipSync } from 'fflate';
 import { shorten } from '../../../../lib/shorten.js';
 import { workbookError, workbookParts } from './archive.js';
-import { normalizedParts } from './plain-parts.js';
+import { normalizedParts } from './normalize-sheet-xml.js';
 
 /** A number keeps its digits from the file. A date is the local clock time, represented as UTC. */
 export type Cell = string | boolean | Date | [digits: string] | null;

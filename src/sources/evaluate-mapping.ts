@@ -11,7 +11,7 @@ import type { Names } from './columns.js';
 import { parseDate } from './dates.js';
 import { type MappedRecord, parsed, sumOf } from './mapped-record.js';
 import type { AmountValue, CellKind, Condition, Per, Value } from './mapping.js';
-import { checkAmount } from './mapping-hints.js';
+import { checkAmount } from './mapping-warnings.js';
 import { moneyOf, priceOf, roundedMoneyOf } from './minor-units.js';
 import { fieldLeftOut, sideField } from './side-fields.js';
 import { labelOf, plainWord, yesOrNo } from './words.js';

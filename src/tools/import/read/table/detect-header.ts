@@ -2,7 +2,7 @@ import { RingfoldError } from '../../../../core/errors.js';
 import { shorten } from '../../../../lib/shorten.js';
 import { Columns } from '../../../../sources/columns.js';
 import { hasNeededColumns, isRecognised, type NamedMapping } from '../../../../sources/ready/index.js';
-import { missingColumnsHint } from '../../../../sources/ready/near-miss.js';
+import { missingColumnsHint } from '../../../../sources/ready/missing-columns-hint.js';
 import type { Line } from '../../../input/line-reader.js';
 import { type TableRecord, TableRecords } from './table-records.js';
 

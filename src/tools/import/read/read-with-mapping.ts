@@ -5,15 +5,15 @@ import { type TimeZone, timeZone } from '../../../lib/time-zone.js';
 import type { Columns } from '../../../sources/columns.js';
 import type { Spelling } from '../../../sources/mapped-record.js';
 import { type NamedMapping, READY_MAPPING_NAMES, readyMappings } from '../../../sources/ready/index.js';
-import { missingColumnsHint } from '../../../sources/ready/near-miss.js';
+import { missingColumnsHint } from '../../../sources/ready/missing-columns-hint.js';
 import { plainWord } from '../../../sources/words.js';
 import type { Line } from '../../input/line-reader.js';
 import type { AppendIds } from '../append-ids.js';
 import type { MappingOptions } from '../choices.js';
 import type { FileNotes } from './file-notes.js';
 import { allOf, lookAhead, type Seen } from './look-ahead.js';
+import { columnsOfRecords, mappingOf, readRecords } from './read-json-records.js';
 import type { ReadLines } from './read-lines.js';
-import { columnsOfRecords, mappingOf, readRecords } from './read-records.js';
 import { TraitColumns } from './rows/trait-columns.js';
 import { readTable } from './table/read-table.js';
 

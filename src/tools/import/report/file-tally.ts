@@ -2,7 +2,7 @@ import { moneyText } from '../../../lib/money.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
 import type { LeftOut, RefusedLine } from '../read/read-lines.js';
-import { CustomerCounts } from './head-counts.js';
+import { CustomerCounts } from './customer-counts.js';
 import { MoneySums, movementOf } from './money-sums.js';
 import { type FileSales, OrderBalances } from './order-balances.js';
 
