@@ -80,6 +80,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'command',
     codec: checkAppendsCodec,
     route: { ...READ_AT_OWNER, skipsCopies: () => true, followsSplit: true },
+    needs: [{ level: FEATURE_LEVELS.appendChecks, to: 'check appends' }],
     right: (caller) => caller.needAny('append'),
     rightToSend: (caller) => caller.needAny('append'),
     filter: filterAppends,
