@@ -38,7 +38,10 @@ export class BadLines {
     }
     const shown = { ...report, text: shorten(report.text, TEXT_SHOWN_MAX) };
     if (report.lineNumber < (this.#first?.lineNumber ?? Number.POSITIVE_INFINITY)) this.#first = shown;
-    if (this.keepsGoing && this.#reports.length < REPORTS_MAX) this.#reports.push(shown);
+    if (!this.keepsGoing) return;
+    // Batches are answered in any order.
+    this.#reports.push(shown);
+    this.#reports.sort((a, b) => a.lineNumber - b.lineNumber).splice(REPORTS_MAX);
   }
 
   /** A record counts once, however many of its events are refused. */
@@ -46,7 +49,7 @@ export class BadLines {
     return this.#count;
   }
 
-  /** The first few refusals, if the import keeps going. */
+  /** The first few refusals in the order of the file, if the import keeps going. */
   get reports(): readonly BadLineReport[] {
     return this.#reports;
   }

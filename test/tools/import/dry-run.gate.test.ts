@@ -160,6 +160,13 @@ describe('import --dry-run', () => {
     expect(await probeAppends(client, items)).toMatchObject(checks);
   });
 
+  it('lists the first bad lines in the order of the file', async () => {
+    const lines = Array.from({ length: 30 }, (_, at) => tag(`bad-${at}`, { data: {} }));
+    const { printed } = await files.import([...lines, '{'], '--dry-run', '--keep-going');
+    const listed = Array.from(printed.matchAll(/"line":(\d+)/g), ([, line]) => Number(line));
+    expect(listed).toEqual(Array.from({ length: 20 }, (_, at) => at + 1));
+  });
+
   it('works for an account that may not read', async () => {
     const client = new FakeClient();
     client.getMany = () => Promise.reject(new RingfoldError('PERMISSION_DENIED', 'it may only append'));
