@@ -10,6 +10,8 @@ const METADATA_FIELDS = [
   'paymentReference',
   'orderReference',
   'sumWithDispute',
+  'sumWithoutDispute',
+  'createdAtMs',
   'description',
   'productIds',
   SAME_AS,
