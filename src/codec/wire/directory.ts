@@ -67,9 +67,6 @@ const SPEND = plain(v1.ListPersonsResponse.Spend, {
 
 const LISTED_PERSON = reshaped(
   plain(v1.ListPersonsResponse.Person, {
-    name: ABSENT_IF_EMPTY,
-    email: ABSENT_IF_EMPTY,
-    phone: ABSENT_IF_EMPTY,
     traits: jsonText<Traits>(),
     spend: each(SPEND),
   }),
@@ -85,6 +82,9 @@ const LISTED_PERSON = reshaped(
   ({ personId, isAnonymous, isUnreadable, lastSeenAtMs, lastOrderAtMs, spend, ...person }) => ({
     id: personId,
     ...person,
+    name: person.name || undefined,
+    email: person.email || undefined,
+    phone: person.phone || undefined,
     anonymous: isAnonymous || undefined,
     unreadable: isUnreadable || undefined,
     lastSeenAt: lastSeenAtMs === undefined ? undefined : momentText(lastSeenAtMs),
