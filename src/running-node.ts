@@ -13,7 +13,7 @@ export interface RunningNode extends AsyncDisposable {
   readonly metricsAddress: string;
   /** The URL of the HTTP API and the console, such as `http://127.0.0.1:7405`. Undefined: that port is not served. */
   readonly httpUrl?: string;
-  /** The same for operators. */
+  /** The URL of the operators' HTTP port. Undefined if that port is not served. */
   readonly controlHttpUrl?: string;
   /** The URL of the tracking API. Undefined: that port is not served. */
   readonly trackingUrl?: string;

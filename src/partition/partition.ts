@@ -228,7 +228,7 @@ export class Partition {
     this.copy.checkServing();
   }
 
-  /** As `PartitionCopy.report`. */
+  /** Quarantines the copy if the error shows damage. Returns the error for the caller. */
   reportDamage(thrown: unknown): RingfoldError {
     return this.copy.report(thrown);
   }
@@ -246,7 +246,7 @@ export class Partition {
     return this.copy.log.marks;
   }
 
-  /** As `PartitionCopy.readIndex`. */
+  /** Resolves with an index that covers all writes committed before the call, once they are readable here. */
   readIndex(): Promise<number> {
     return this.copy.readIndex();
   }
@@ -256,7 +256,7 @@ export class Partition {
     await this.copy.log.whenApplied(index);
   }
 
-  /** As `PartitionCopy.followEntries`. */
+  /** Calls `listener` after each batch that feeds must see, and when the copy ends. */
   follow(listener: () => void): Cancel {
     return this.copy.followEntries(listener);
   }

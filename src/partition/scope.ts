@@ -226,7 +226,7 @@ export class PartitionScope implements RowReader {
     return this.copy.restoration.restoredAtIndex;
   }
 
-  /** As in `PartitionCopy`. */
+  /** The index of the last published redaction. Data that was read before it must not be cached. */
   get lastRedactionIndex(): number {
     return this.copy.lastRedactionIndex;
   }
@@ -235,7 +235,10 @@ export class PartitionScope implements RowReader {
     return this.copy.log.marks;
   }
 
-  /** As `Journal.hashesBetween`. */
+  /**
+   * Returns the sorted hashes of the customers that changed between two indexes. Undefined if the journal has a gap
+   * there.
+   */
   changedHashes(afterIndex: number, throughIndex: number): Uint32Array | undefined {
     return this.read(() => this.copy.journal.hashesBetween(afterIndex, throughIndex));
   }
@@ -271,7 +274,7 @@ export class PartitionScope implements RowReader {
     return this.perform('propose', () => this.untilEnd(this.copy.log.propose(entry, { deadlineMs, signal })));
   }
 
-  /** As `LogErasure.dropApplied`. */
+  /** Drops the applied entries from the log. Resolves with false if the caller must try again later. */
   dropLog(): Promise<boolean> {
     return this.perform('write', () => this.copy.logErasure.dropApplied(this.partition));
   }
@@ -312,17 +315,17 @@ export class PartitionScope implements RowReader {
     );
   }
 
-  /** As in `Storage`. */
+  /** Clears the range's overwritten and deleted rows from disk (see `Storage.compact`). */
   compact(range: ByteRange, skipsLog?: boolean): Promise<void> {
     return this.perform('compact', () => this.copy.storage.compact(range, skipsLog));
   }
 
-  /** As in `Storage`. */
+  /** The number of scans begun since the store was opened. */
   get scansBegun(): number {
     return this.copy.storage.scansBegun;
   }
 
-  /** As in `Storage`. */
+  /** The number of scans before the oldest open one. */
   get scansEnded(): number {
     return this.copy.storage.scansEnded;
   }
@@ -407,7 +410,7 @@ export class PartitionScope implements RowReader {
     const address = customerAddress(stream.space, stream.customerId, stream.hash);
     const customer = this.customer(address);
     if (headOf(customer, stream.aggregateType) === undefined) return true;
-    // A redaction keeps the revisions, so a state that is written in its batch would pass for a current one.
+    // A redaction keeps the revisions, so a state that is written in its batch would look current.
     const { customers } = this.copy;
     const latest = customers.latest(address)?.hasTombstone ? customers.latestTombstone(address) : undefined;
     if (redactedAtIndex(latest, stream.aggregateType) > index) return true;

@@ -11,7 +11,7 @@ export const AFTER_LOGIN = 'after the login';
 /** Beside those for reads, one each for leases, writes and the watchdog. */
 const NODE_SESSIONS = READ_CONNECTIONS + 3;
 
-/** What to do about errors that waiting does not mend, by SQLSTATE. */
+/** What to do about errors that waiting does not resolve, by SQLSTATE. */
 const MISCONFIGURATIONS: Readonly<Record<string, string>> = {
   [NOT_ADMITTED]: "Check the user, sslmode and sslcert in --postgres, and the server's pg_hba.conf",
   '28P01': 'Check the password in --postgres, PGPASSWORD or ~/.pgpass',

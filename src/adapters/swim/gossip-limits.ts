@@ -37,7 +37,7 @@ export interface SwimOptions {
   suspectTimeoutMs: number;
   /** How often lost nodes and seeds are contacted, with a jitter of 25 %. */
   seekIntervalMs: number;
-  /** The same while no other node is known. */
+  /** How often lost nodes and seeds are contacted while no other node is known. */
   lonelySeekIntervalMs: number;
   /** How long failed and departed nodes are remembered. Failed ones are contacted for as long. */
   rememberGoneMs: number;

@@ -36,7 +36,7 @@ const COLUMNS: readonly Column[] = [
   { head: 'state' },
 ];
 
-/** Enough to tell clusters apart. */
+/** This many characters of an id are enough to distinguish clusters. */
 const CLUSTER_ID_LENGTH = 8;
 
 async function list(

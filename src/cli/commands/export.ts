@@ -144,7 +144,7 @@ async function writeAll(
   } finally {
     progress?.stop();
   }
-  // A misspelt id or aggregate must not pass for an empty result.
+  // A misspelt id or aggregate must not look like an empty result.
   if (isEmpty && (customerId ?? aggregates) !== undefined && !session.settings.json)
     await session.notes.prose(printable(emptyText(options)));
   return { events, values, identityEvents, doubtful };

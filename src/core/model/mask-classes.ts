@@ -7,7 +7,7 @@ import { orderVerbOf } from '../order-event-names.js';
 export const ORDER_EVENTS = '[order events]';
 /** Every property that the order's events in `customer` do not show. */
 export const OTHER_PROPERTIES = '[other properties]';
-/** The same for a product. */
+/** Every field of a product that the order's events in `customer` do not show. */
 export const OTHER_PRODUCT_FIELDS = '[other product fields]';
 
 const PROPERTIES = new Set([

@@ -4,7 +4,10 @@ import { RingfoldError } from '../errors.js';
 /** The functions whose failure makes an event invalid. Such an `INVALID_EVENT` names one in its detail `failedIn`. */
 export type FailedIn = 'upcaster' | 'schema' | 'stage';
 
-/** The same event can be stored once the model, or a service that it calls, is mended. */
+/**
+ * Whether an error is the model's fault. The same event can be stored once the model, or a service that it calls, is
+ * fixed.
+ */
 export function isModelFault(thrown: unknown): thrown is RingfoldError {
   return thrown instanceof RingfoldError && failedPartOf(thrown) !== undefined;
 }

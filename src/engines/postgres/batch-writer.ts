@@ -181,7 +181,7 @@ export class BatchWriter implements BackgroundWrites {
       return tenure.stopped;
     }
     if (answer.failure.isRolledBack) return answer;
-    // The commit may still land. A takeover waits for it or fences it out, and then reads what is there.
+    // The commit may still land. A takeover waits for it or fences it out, and then reads the stored rows.
     onLost(tenure, `the outcome of a write is unknown (${answer.message})`);
     const message = `${answer.message}. The write may or may not be done: an append is safe to repeat with the same append id`;
     return new RingfoldError('UNAVAILABLE', message, { retryAfterMs: answer.retryAfterMs });

@@ -54,7 +54,7 @@ export interface ClusterRows {
   readonly changed: StoredRecord | undefined;
 }
 
-/** This many random characters at the end of a node's id tell it from the others. */
+/** This many random characters at the end of a node's id distinguish it from the others. */
 const SHORT_ID_LENGTH = 8;
 
 /** The statements on the tables `cluster`, `nodes` and `partitions`. All throw UNAVAILABLE or STORAGE_FULL. */

@@ -32,7 +32,7 @@ export interface CoordinatorOptions {
   logger: Logger;
   makeRing: MakeRing;
   confirmEveryRead: boolean;
-  /** Called with an error that waiting cannot mend. */
+  /** Called with an error that waiting cannot resolve. */
   onFatal(error: RingfoldError): void;
 }
 

@@ -10,7 +10,7 @@ import { kindOf, slotOf } from './stored-rows.js';
 /** A value as `latin1Text` makes it, which takes less memory than a buffer. Null: the database has no such row. */
 type Cached = string | null;
 
-/** About what an entry takes in the heap, besides its key and value. */
+/** The approximate heap size of an entry, besides its key and value. */
 const ENTRY_OVERHEAD_BYTES = 120;
 /** Every append writes these, and none is likely to be read: partitions cache their customers themselves. */
 const UNREAD_KINDS: ReadonlySet<number> = new Set([ROW_KINDS.appendId, ROW_KINDS.customer]);

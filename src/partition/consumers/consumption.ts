@@ -164,7 +164,7 @@ export class Consumption {
     }
   }
 
-  /** As `Dispatcher.giveBack`. */
+  /** Takes back the task of a process that is gone (see `Dispatcher.giveBack`). */
   giveBack(task: Task, isLost: boolean): void {
     this.dispatcher!.giveBack(task, isLost);
   }

@@ -87,7 +87,7 @@ function isConditional({ streams, values }: WriteRequest): boolean {
   );
 }
 
-/** A version 8 UUID. It must not pass for version 7, whose time the store uses to recognize new append ids. */
+/** A version 8 UUID. It must not look like version 7, whose time the store uses to recognize new append ids. */
 function asUuid(bytes: Uint8Array): Uint8Array {
   const id = Uint8Array.from(bytes);
   id[6] = (id[6]! & 0x0f) | 0x80;

@@ -47,7 +47,7 @@ export class PassedBeforeRestore {
     this.cursors = cursors;
   }
 
-  /** As `passedEndOf`. */
+  /** Returns the revision below which the reader had passed a restored commit's events. */
   endOf(commit: Omit<CommitPlace, 'index'>, originIndex: number | undefined): number {
     if (originIndex === undefined) return 0;
     const place = { ...commit, index: originIndex };

@@ -48,7 +48,7 @@ export interface FeedStepSource {
 /** About the size of a step's message. The event that passes it is the last one. */
 const STEP_BYTES_MAX = 256 * 1024;
 
-/** About what a removal takes in a message. */
+/** The approximate size of a removal in a message. */
 const REMOVAL_BYTES = 100;
 
 /** What one step of a feed brings: about one message. Removals come before events. */

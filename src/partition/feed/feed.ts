@@ -87,7 +87,7 @@ export class Feed {
   private releaseTail: (() => void) | undefined;
   /** The names of the wanted event types. Empty when all are wanted. */
   private readonly wantedNames: readonly Buffer[];
-  /** The same for aggregates. */
+  /** The names of the wanted aggregates. Empty when all are wanted. */
   private readonly wantedAggregates: readonly Buffer[];
   /** The last index that was applied when the feed began. */
   private readonly beganAtIndex: number;
@@ -173,7 +173,7 @@ export class Feed {
     return step;
   }
 
-  /** Lets go of the tail. The feed can go on all the same. */
+  /** Releases the tail. The feed can still be read afterwards. */
   close(): void {
     this.releaseTail?.();
     this.releaseTail = undefined;

@@ -12,7 +12,7 @@ import {
 
 /** A held tail may grow to this many times its size. */
 const HELD_SIZE_FACTOR = 16;
-/** About what an entry occupies besides its row, with the spare room of the buffer. */
+/** The approximate memory of an entry besides its row, including the buffer's spare room. */
 const ENTRY_OVERHEAD_BYTES = 200;
 
 /**

@@ -41,7 +41,7 @@ export interface HistorySource {
 /** About the size of a message. */
 const CHUNK_BYTES_MAX = 256 * 1024;
 const REMOVED_APPEND_BYTES = 50;
-/** About what a value takes in a message besides its bytes. */
+/** The approximate size of a value in a message, besides its bytes. */
 const VALUE_BYTES = 200;
 /** Append ids in one chunk. A customer may have had any number. */
 const REMOVED_APPENDS_MAX = 4096;

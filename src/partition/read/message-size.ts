@@ -5,7 +5,7 @@ const FIXED_BYTES = 80;
 /** The most UTF-8 bytes that one UTF-16 unit takes. */
 const BYTES_PER_UNIT_MAX = 3;
 
-/** About what an event takes in a message: with small events the names are more than the data. */
+/** Estimates the size of an event in a message. For a small event, the names outweigh the data. */
 export function messageSizeBytes(event: RecordedEvent): number {
   const { customerId, aggregateType, type, data, metadata, stateBefore, actor = '' } = event;
   const names = (customerId.length + aggregateType.length + type.length + actor.length) * BYTES_PER_UNIT_MAX;

@@ -1,6 +1,6 @@
 import type { CustomerRecord } from '../../core/stream/records.js';
 
-/** About what a cached record occupies besides its texts. */
+/** The approximate memory of a cached record, besides its texts. */
 const RECORD_OVERHEAD_BYTES = 320;
 const STREAM_OVERHEAD_BYTES = 100;
 const VALUE_OVERHEAD_BYTES = 80;

@@ -117,7 +117,7 @@ type OnSplit =
 type OnRecover =
   /** The rows say how the store is laid out or replicated. Each has a rule of its own in `engines/raft/recovery`. */
   | 'layout'
-  /** A customer's rows of these kinds are checked against each other, and mended. */
+  /** A customer's rows of these kinds are checked against each other, and repaired. */
   | 'judged'
   /** Intact rows are kept. */
   | 'kept'

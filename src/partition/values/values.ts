@@ -64,7 +64,7 @@ export function readValues(
   return values.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Expects the rows that `readValues` reads. Of many values, it stops soon after those that fill an answer. */
+/** Prefetches the rows that `readValues` reads. It stops soon after it has enough values to fill an answer. */
 export function expectValues(
   source: RowReader,
   address: CustomerAddress,

@@ -8,7 +8,7 @@ import { customerPart } from '../write/apply-set.js';
 
 /** After this many changed customers in a row, the next ones are taken to have changed too. */
 const STREAK_MIN = 8;
-/** One in this many is compared all the same, to notice the end of the streak. */
+/** During a streak, one customer in this many is still compared, to detect its end. */
 const STREAK_SAMPLE = 32;
 
 /** Collects one step's changes to an index whose keys come from states. */

@@ -59,7 +59,10 @@ export interface DeriveContext {
 const DERIVE_MS_MAX = 50;
 /** The event that takes an entry past this size is its last one. */
 const ENTRY_BYTES_MAX = 512 * 1024;
-/** Likewise for keys of indexes. Each reads and writes rows when the entry is applied, while all requests wait. */
+/**
+ * The event that takes an entry past this many index keys is its last one. Applying each key reads and writes rows,
+ * while all requests wait.
+ */
 const ENTRY_KEYS_MAX = 1024;
 /**
  * Steps on a node that scan the store at a time, until their entries are applied. So a build takes the same memory, and
@@ -290,7 +293,8 @@ export class DeriveStep {
         return late.then(
           (state) => countWith(() => state),
           (thrown) => {
-            // Inside the author's function, a failed query would pass for its failure, and the event would never count.
+            // Inside the author's function, a failed query would look like a failure of that function, and the event
+            // would never count.
             if (RingfoldError.from(thrown).retryable) throw thrown;
             return countWith(() => {
               throw thrown;

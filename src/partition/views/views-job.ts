@@ -126,12 +126,12 @@ export class ViewsJob implements Job {
     }
   }
 
-  /** As `Deriver.compactTotals`. */
+  /** Deletes the expired runs of these keys, and joins the runs that count together. */
   async compactTotals(projection: Projection, lifetimes: readonly KeyLifetime[]): Promise<void> {
     await new PartitionScope(this.copy).read(() => this.deriver.compactTotals(projection, lifetimes));
   }
 
-  /** As `Deriver.progress`. */
+  /** Returns the share of the partition's past that each loaded view has counted, from 0 to 1. */
   progress(): ReadonlyMap<Derived, number> {
     return this.latest?.progress() ?? new Map();
   }

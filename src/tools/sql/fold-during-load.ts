@@ -47,8 +47,9 @@ export interface FoldTables {
 }
 
 /**
- * Folds the `customer` streams that a first load receives in one piece, so that nobody reads them again. It fills `states`
- * and the temporary table `folded_orders`. `loadStates` and `readLedgers` do the rest, and replace what is outdated.
+ * Folds the `customer` streams that a first load receives without interruption, so that nobody reads them again. It
+ * fills `states` and the temporary table `folded_orders`. `loadStates` and `readLedgers` do the rest, and replace what
+ * is outdated.
  */
 export class FeedFolds {
   readonly #tables: FoldTables;

@@ -4,7 +4,7 @@ import { jsonText, type Workspace } from './update-context.js';
 const BATCH_ROWS = 512;
 /** Batches wait for one statement until their texts are about this long. */
 const TEXT_LENGTH_MAX = 8 * 1024 * 1024;
-/** About what a number takes, or the quotes and comma of a text. */
+/** The approximate length of a number, or of the quotes and comma around a text. */
 const CELL_LENGTH = 8;
 /** JSON never has this character unescaped. */
 const SEPARATOR = '\x1f';

@@ -24,8 +24,8 @@ export function findingOnAnyRow(file: string, what: string, offset = 0): Finding
 }
 
 /**
- * Whether a failed read says something about the file. A missing permission does not, and must not pass for damage: a
- * recovery would leave the file out.
+ * Whether a failed read says something about the file. A missing permission does not, and must not be mistaken for
+ * damage: a recovery would leave the file out.
  */
 export function isReadFailure(thrown: unknown): thrown is NodeJS.ErrnoException {
   return thrown instanceof Error && 'syscall' in thrown && systemFailureOf(thrown) === undefined;
