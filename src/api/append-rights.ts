@@ -21,5 +21,11 @@ export const filterAppends: Filter<CheckAppendsRequest, Promise<CheckAppendsResu
         ? { lastRevision: undefined, hasEvents: false, checks: [] }
         : await check({ ...request, appends }, context);
     let next = 0;
-    return { ...result, checks: refusals.map((refusal) => refusal ?? result.checks[next++]!) };
+    // As in a conflict, a removed stream looks like a new one to a caller who may not read it.
+    const showsHead = result.hasEvents || (caller?.has('read', request.aggregateType) ?? true);
+    return {
+      hasEvents: result.hasEvents,
+      lastRevision: showsHead ? result.lastRevision : undefined,
+      checks: refusals.map((refusal) => refusal ?? result.checks[next++]!),
+    };
   };

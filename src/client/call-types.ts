@@ -406,7 +406,7 @@ export interface StreamHead {
 
 /** What an append would do, apart from its expected revision. */
 export type AppendCheck =
-  /** The append is invalid or not permitted, or the check itself has failed. */
+  /** The append is invalid or not permitted. */
   | { readonly status: 'refused'; readonly error: RingfoldError }
   /** The append is valid, and its id is unused. `rules` is undefined if no rule has judged it. */
   | { readonly status: 'new'; readonly head: StreamHead; readonly rules: RuleCheck | undefined }
@@ -420,6 +420,6 @@ export type AppendCheck =
 export interface RuleCheck {
   /** Undefined if they allow it. */
   readonly error: RingfoldError | undefined;
-  /** False if some earlier items of the stream went into another request, because they were too many or too large. */
+  /** False if some earlier items of the stream went into another request, as happens with many or large ones. */
   readonly sawEarlierItems: boolean;
 }

@@ -10,6 +10,7 @@ import type { BackupRestores } from '../core/backup-restore.js';
 import type { ClusterAdmin } from '../core/cluster-admin.js';
 import type { EventConsumers } from '../core/consumers.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
+import { RingfoldError } from '../core/errors.js';
 import type { Model } from '../core/model/model.js';
 import { readableModel } from '../core/readable-model.js';
 import {
@@ -127,9 +128,14 @@ export function withoutReserved(handlers: ReturnType<typeof handlersOf>): Handle
   return {
     ...handlers,
     append: checked(handlers.append, checkOrdinaryAppend),
-    checkAppends(request, context) {
-      for (const append of request.appends) checkOrdinaryAppend(append);
-      return handlers.checkAppends(request, context);
+    async checkAppends(request, context) {
+      try {
+        for (const append of request.appends) checkOrdinaryAppend(append);
+      } catch (thrown) {
+        const refusal = { status: 'refused', error: RingfoldError.from(thrown) } as const;
+        return { lastRevision: undefined, hasEvents: false, checks: request.appends.map(() => refusal) };
+      }
+      return await handlers.checkAppends(request, context);
     },
     find(request, context) {
       checkOrdinaryIndex(request.index);

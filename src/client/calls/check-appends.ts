@@ -1,6 +1,6 @@
 import { batchOfEncoded } from '../../codec/wire/batch.js';
 import type * as domain from '../../core/append-checks.js';
-import { RingfoldError } from '../../core/errors.js';
+import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { mapInBatches } from '../../lib/batches.js';
 import { asBuffer } from '../../lib/bytes.js';
 import { groupBy } from '../../lib/group-by.js';
@@ -14,7 +14,13 @@ import { appendResult } from './results.js';
 
 const STREAMS_AT_ONCE_MAX = 128;
 
-/** Sends one request for each stream, or several if its items do not fit into one. */
+/** The failures of a request that its appends would get too. */
+const REFUSAL_CODES: readonly ErrorCode[] = ['PERMISSION_DENIED', 'REQUEST_TOO_LARGE'];
+
+/**
+ * Sends one request for each stream, or several if its items do not fit into one.
+ * @throws if a request fails. That says nothing about its items, so it must not look like their refusal.
+ */
 export async function checkAppends(
   nodes: ClusterConnections,
   items: readonly AppendItem[],
@@ -24,7 +30,7 @@ export async function checkAppends(
   const refuse = (at: number, error: RingfoldError) => {
     checks[at] = { status: 'refused', error };
   };
-  const send = async (batch: readonly BatchItem[], isFirst: boolean) => {
+  const send = async (batch: readonly BatchItem[], isFirst: boolean): Promise<void> => {
     const request = asBuffer(batchOfEncoded(batch.map(({ encoded }) => encoded)));
     try {
       await callOwner(nodes, batch[0]!.customerId, 'checkAppends', { request, bounds }, (result) => {
@@ -33,8 +39,12 @@ export async function checkAppends(
           checks[at] = publicCheck(result.checks[index]!, items[at]!, head, isFirst);
       });
     } catch (thrown) {
-      for (const { at } of batch) refuse(at, RingfoldError.from(thrown));
+      const error = RingfoldError.from(thrown);
+      if (!REFUSAL_CODES.includes(error.code)) throw error;
+      for (const { at } of batch) refuse(at, error);
     }
+    const retryFrom = batch.findIndex(({ at }) => isRetryable(checks[at]!));
+    if (retryFrom > 0) await send(batch.slice(retryFrom), false);
   };
   const streams = groupBy([...encodedItems(items, [...items.keys()], refuse)], ({ at, customerId }) =>
     JSON.stringify([customerId, items[at]!.aggregate || 'customer']),
@@ -43,6 +53,10 @@ export async function checkAppends(
     for (const batch of batchesOf(own)) await send(batch, batch[0] === own[0]);
   });
   return checks;
+}
+
+function isRetryable(check: AppendCheck): boolean {
+  return check.status === 'refused' && check.error.retryable;
 }
 
 function headOf({ lastRevision, hasEvents }: domain.CheckAppendsResult): StreamHead {

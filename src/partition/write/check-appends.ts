@@ -2,17 +2,14 @@
  * Answers `checkAppends`. Each append takes the steps of a real write in the same order, up to the point where its entry
  * would be proposed. Nothing enters the log, and no write waits for a check.
  */
+import { type OrError, orThrow } from '../../codec/method.js';
 import type { AppendCheck, CheckAppendsRequest, CheckAppendsResult } from '../../core/append-checks.js';
 import type { AppendRequest, AppendResult, CallContext, WriteRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import type { AppendEntry } from '../../core/stream/log-entry.js';
-import { mapInBatches } from '../../lib/batches.js';
 import type { CustomerWrites } from './customer-writes.js';
 import { IncomingWrite, meetsStages } from './incoming-write.js';
-
-/** Together they stay below the limit of events that may wait for stages. */
-const APPENDS_AT_ONCE_MAX = 8;
 
 /** The failures that concern one append. Any other failure ends the whole call. */
 const REFUSAL_CODES: readonly ErrorCode[] = [
@@ -23,6 +20,7 @@ const REFUSAL_CODES: readonly ErrorCode[] = [
   'REQUEST_TOO_LARGE',
   'MODEL_OUTDATED',
   'STAGE_FAILED',
+  'STAGE_UNAVAILABLE',
 ];
 
 export interface CheckParts {
@@ -32,7 +30,7 @@ export interface CheckParts {
   readonly context: CallContext;
   /** Undefined if the model has no stages. */
   readonly stages:
-    | { preview(incoming: IncomingWrite, context: CallContext): Promise<WriteRequest> }
+    | { preview(writes: readonly IncomingWrite[], context: CallContext): Promise<OrError<WriteRequest>[]> }
     | undefined;
 }
 
@@ -46,9 +44,11 @@ export async function checkAppends(
 ): Promise<CheckAppendsResult> {
   const { writes, hash, context } = parts;
   await writes.catchUp(hash);
-  const prepared = await mapInBatches(appends, APPENDS_AT_ONCE_MAX, (append) =>
-    prepare(parts, append).catch(preparedFrom),
-  );
+  const unstaged = await Promise.all(appends.map((append) => prepare(parts, append).catch(preparedFrom)));
+  const prepared = await afterStages(parts, unstaged);
+  // A client asks again from the first append that a stage could not answer. Without any progress, it has to back off.
+  const [first] = prepared;
+  if (first !== undefined && 'error' in first && first.error.retryable) throw first.error;
   const entries = prepared.flatMap((one) => ('entry' in one ? one.entry : []));
   const ruleErrors = await writes.rules?.preview(entries, hash, context);
   const { firstRevision, lastRevision } = await writes.revisionsOf(customerId, aggregateType, hash);
@@ -65,10 +65,11 @@ export async function checkAppends(
   return { lastRevision, hasEvents: firstRevision !== undefined, checks };
 }
 
+/** Returns an `IncomingWrite` for a new append that has to pass stages. */
 async function prepare(
-  { model, writes, hash, context, stages }: CheckParts,
+  { model, writes, hash, context }: CheckParts,
   append: AppendRequest,
-): Promise<Prepared> {
+): Promise<Prepared | IncomingWrite> {
   const request = { customerId: append.customerId, appendId: append.appendId, streams: [append], values: [] };
   // A real write is validated before its id is looked up, unless stages must see it first.
   const unstaged = meetsStages(model, request) ? undefined : writes.checkedEntry(request, context);
@@ -76,9 +77,24 @@ async function prepare(
   const first = await writes.recall(incoming, hash);
   if (first !== undefined)
     return { answer: { ...first.streams[0]!, sessionToken: first.sessionToken, repeated: true } };
-  return {
-    entry: unstaged ?? writes.stagedEntry(incoming, await stages!.preview(incoming, context), context),
-  };
+  return unstaged === undefined ? incoming : { entry: unstaged };
+}
+
+async function afterStages(
+  { writes, context, stages }: CheckParts,
+  appends: readonly (Prepared | IncomingWrite)[],
+): Promise<Prepared[]> {
+  const incoming = appends.filter((one) => one instanceof IncomingWrite);
+  const passed = incoming.length === 0 ? [] : await stages!.preview(incoming, context);
+  let next = 0;
+  return appends.map((one) => {
+    if (!(one instanceof IncomingWrite)) return one;
+    try {
+      return { entry: writes.stagedEntry(one, orThrow(passed[next++]!), context) };
+    } catch (thrown) {
+      return preparedFrom(thrown);
+    }
+  });
 }
 
 function preparedFrom(thrown: unknown): Prepared {

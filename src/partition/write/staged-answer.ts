@@ -1,5 +1,7 @@
 /** The answer to a write that has passed stages, the first time and at each retry. See ADR 23. */
+
 import type { WriteRequest, WriteResult } from '../../core/customer-store.js';
+import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import { type AppendRecord, valueVersionOf } from '../../core/stream/records.js';
 import { utf8Bytes } from '../../lib/bytes.js';
 import type { Digest } from '../../ports/digest.js';
@@ -67,7 +69,8 @@ function appendedStream({ firstRevision, lastRevision, beganStream }: AppendReco
  */
 export function answeredStreams({ streams }: WriteRequest, kept: KeptStreams): WriteResult['streams'] {
   return streams.map(({ expected, events }, at) => {
-    const lastRevision = expected.kind === 'exact' ? expected.revision : 0;
+    const lastRevision =
+      expected.kind === 'exact' && expected.revision < IMPOSSIBLE_REVISION ? expected.revision : 0;
     const stream = kept[at] ?? { firstRevision: lastRevision + 1, lastRevision, beganStream: false };
     const filteredEvents = events.length - (stream.lastRevision - stream.firstRevision + 1);
     return filteredEvents > 0 ? { ...stream, filteredEvents } : stream;

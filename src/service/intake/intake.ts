@@ -3,6 +3,7 @@
  * requests may pass them at the same time, but reach the log in the order of their arrival (customer-order.ts). The
  * number of waiting events is bounded, and a stage that is down delays only the customers whose events need it.
  */
+import type { OrError } from '../../codec/method.js';
 import type {
   AppendRequest,
   AppendResult,
@@ -16,6 +17,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Model } from '../../core/model/model.js';
 import type { IncomingEvent, Stage } from '../../core/model/stage.js';
+import { mapInBatches } from '../../lib/batches.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { promised, relay } from '../../lib/reply.js';
 import type { CustomerWrites } from '../../partition/write/customer-writes.js';
@@ -89,9 +91,18 @@ export class Intake {
     return await this.unstaged(REMOVE, request, context);
   }
 
-  /** Runs the stages for a write that is only checked. It takes no place in its customer's order. */
-  preview(incoming: IncomingWrite, context: CallContext): Promise<WriteRequest> {
-    return this.withRoom(eventCountOf(incoming.request), () => this.passStages(incoming, context));
+  /**
+   * Runs the stages for writes that are only checked. They take no place in their customer's order. Room is reserved
+   * once, so a busy node refuses them before any stage has run.
+   */
+  preview(writes: readonly IncomingWrite[], context: CallContext): Promise<OrError<WriteRequest>[]> {
+    const eventsMax = Math.max(...writes.map(({ request }) => eventCountOf(request)));
+    const atOnce = Math.min(writes.length, Math.floor(LIMITS.eventsPerAppendMax / eventsMax));
+    return this.withRoom(atOnce * eventsMax, () =>
+      mapInBatches(writes, atOnce, (incoming) =>
+        this.passStages(incoming, context).catch(RingfoldError.from),
+      ),
+    );
   }
 
   /** Requests that are in a stage fail with UNAVAILABLE. */
