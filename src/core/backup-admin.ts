@@ -23,7 +23,10 @@ export interface OpenPart extends KeyRange, MarkedPosition {
   readonly nodeId: string;
   /** By that node's clock. */
   readonly takenAtMs: number;
-  /** Its rows fit those of the other partitions at this moment only, because effects may be under way. */
+  /**
+   * If true, the part must be of the same moment as all others, because a consumer's write may be in flight between
+   * them.
+   */
   readonly hasConsumers: boolean;
 }
 
@@ -41,7 +44,7 @@ export interface BackupMoment {
 export interface ReadBackupRequest {
   readonly clusterId: string;
   readonly momentId: string;
-  /** These two are as in the part. */
+  /** `partition` and the next field are copied from the part. */
   readonly partition: number;
   readonly nodeId: string;
   /** Sends only what is new since then. */
@@ -65,7 +68,7 @@ export interface RowChunk {
 export interface PartSummary {
   readonly kind: 'summary';
   readonly marks: readonly HistoryMark[];
-  /** Both are 0 unless the partition was restored. */
+  /** This field and the next are 0 unless the partition was restored. */
   readonly restoredAtIndex: number;
   readonly indexBase: number;
   /** No value has ever had a higher version. */

@@ -40,7 +40,7 @@ export type PartitionRestoreStep = StepBase & { readonly hash: number } & (
 export const PARTITION_ACTIONS = ['inspect', 'reserve', 'release', 'open'] as const;
 export type PartitionAction = (typeof PARTITION_ACTIONS)[number];
 
-/** The numbers that the target continues from. */
+/** The highest index and value version of the backup. The restored cluster continues above them. */
 export interface RestoreBases {
   /** No restored commit has a higher origin index. */
   readonly indexBase: number;

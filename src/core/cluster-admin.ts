@@ -158,7 +158,7 @@ export interface ModelFault {
   readonly lostSinceMs: number;
 }
 
-/** Stored data that a recent lookup through this node has met, and that its model or the owner's could not read. */
+/** Stored data that this node's model, or the owner's, failed to read in a recent lookup through this node. */
 export interface UnreadableData {
   readonly aggregate: string;
   /** Empty for the state of a truncated stream. */
@@ -183,7 +183,7 @@ export interface DatabaseStatus {
 export interface ConsumerProgress {
   readonly name: string;
   readonly processes: number;
-  /** These four are as in ConsumerView. */
+  /** This field and the next three mean the same as in `ConsumerView`. */
   readonly appendsBehind: number;
   readonly behindMs: number;
   readonly waitingCount: number;

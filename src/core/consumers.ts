@@ -105,7 +105,10 @@ export interface TimerRequest {
   readonly data: Uint8Array;
 }
 
-/** A delay between attempts that stands for "until an operator retries it". Older nodes take it for 95 years. */
+/**
+ * A delay between attempts that stands for "until an operator retries it". Older nodes treat it as a real delay of 95
+ * years.
+ */
 export const UNTIL_RETRIED_MS = 3e12;
 
 export interface DeliveryFailed {

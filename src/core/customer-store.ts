@@ -1,3 +1,10 @@
+/**
+ * The contract of the data plane. A customer has streams of events, and named values. A write changes one customer
+ * atomically. Revisions have no gaps and are never reused, and an append id takes effect at most once.
+ *
+ * Everything in `core` is pure: it has no I/O, clock or random numbers, so nodes, clients and the simulator share it.
+ */
+
 import type { CancelSignal } from '../lib/cancellation.js';
 import type { RequestTrace } from '../lib/request-trace.js';
 import type { Budgeted } from './attempts.js';
@@ -134,7 +141,7 @@ export interface WriteRequest extends RemovalGuarded {
   streams: readonly StreamEvents[];
   /** Each name at most once. */
   values: readonly ValueChange[];
-  /** As in AppendRequest. With several streams or with values, it counts from feature level 8 on. */
+  /** Marks the events as imported. A write with several streams or with values keeps the mark from feature level 8 on. */
   isImported?: boolean;
 }
 
@@ -204,7 +211,7 @@ export interface FoldedAnswer {
   isMasked?: boolean;
 }
 
-/** First the answer to a lookup before the stream's first stored event, then the events as they are stored. */
+/** A part of a stream that another node folds. The state before the first stored event comes first, then the events. */
 export type StoredStreamPart = GetResult | ReadBatch;
 
 export interface GetRequest extends FoldedRequest {
@@ -361,7 +368,7 @@ export interface ExportRequest {
   customerId?: string;
   /** The cursor of the last chunk received. Empty starts at the beginning. */
   after: Uint8Array;
-  /** The last hash of the partition, as the caller believes. If it was split since, the caller must route again. */
+  /** The last hash of the partition in the caller's routing table. After a split, the caller must route again. */
   lastHash?: number;
 }
 
@@ -394,7 +401,7 @@ export interface CustomerHistory extends RemovalGuarded {
   knownAppends?: readonly KnownAppend[];
   /** Also store values that were deleted or removed here. From feature level 7 on. */
   revivesValues?: boolean;
-  /** Only in lists of removals, for the backups that were taken earlier. */
+  /** Only lists of removals have this field, so that the redactions can be applied to earlier backups. */
   redactions?: readonly Redaction[];
 }
 

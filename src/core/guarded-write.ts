@@ -10,8 +10,8 @@ import { NEVER_REMOVED, type RemovalGuarded, removalPositionOf } from './stream/
 export interface Recipient extends RemovalGuarded {
   readonly customerId: string;
   /**
-   * Set if this call has begun the customer. While its `$identity` has this revision, a decision may take it for the only
-   * customer of its person with a profile.
+   * Set if this call has created the customer. While its `$identity` has this revision, a writer may assume that no
+   * linked customer has a profile.
    */
   readonly aloneAt?: number | undefined;
   /** Set if the cluster has no guards. The writer calls it for each stream that it has begun. */

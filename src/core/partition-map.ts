@@ -46,7 +46,7 @@ export class PartitionMap {
     const founded = this.founded[number];
     if (founded !== undefined) return this.numbersIn(founded);
     if (this.rangeOf(number) === undefined) return [];
-    // The range that it was given ended where an older partition begins.
+    // The partition's original range ended where the next older partition begins.
     const following = this.inOrder.slice(this.inOrder.indexOf(number));
     const olderAt = following.findIndex((other) => other < number);
     return olderAt === -1 ? following : following.slice(0, olderAt);
@@ -57,10 +57,7 @@ export class PartitionMap {
     return this.inOrder.filter((_, at) => this.ordered[at]!.start < end && this.ordered[at]!.end > start);
   }
 
-  /**
-   * The range that a position means if it names none. Positions in partitions that were split, or split off, name their
-   * range.
-   */
+  /** Returns the partition's range at the cluster's founding. A position without a range of its own refers to this one. */
   foundedRange(number: number): KeyRange | undefined {
     return this.founded[number];
   }

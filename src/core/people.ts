@@ -25,7 +25,7 @@ export interface IdentifyRequest {
   readonly identifiers: readonly Identifier[];
   /** An email address that is only written on a sale. It stands in while the account has no own address. */
   readonly contact?: string | undefined;
-  /** A sale that has named this customer, although another one holds it. A removal of either then names the other. */
+  /** A sale that names this customer but is stored under another one. Removing either customer then reports the other. */
   readonly namedSale?: string | undefined;
   /** `customerId` is not an account: it was made from an email address or a phone number. */
   readonly isGuest?: boolean;
@@ -114,7 +114,7 @@ export interface Person {
   /** Known customers first, each group by age. */
   readonly customers: readonly PersonCustomer[];
   readonly links: readonly Link[];
-  /** Guards that concurrent calls have passed, as sentences. */
+  /** Describes each guard that the person violates because links were made concurrently. */
   readonly conflicts: readonly string[];
   /** JSON in UTF-8. Empty if no customer has events, or the aggregate is not merged. */
   readonly state: Uint8Array;

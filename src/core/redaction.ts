@@ -63,7 +63,7 @@ export function isOfSameEvent(one: Redaction, other: Redaction): boolean {
   return isSamePlace && one.appendIds[0] === other.appendIds[0];
 }
 
-/** Whether `known` leaves nothing for `other` to do. */
+/** Whether `known` already includes every replacement of `other`, and is at least as recent. */
 export function includesRedaction(known: Redaction, other: Redaction): boolean {
   const isCovered = ({ path }: Replacement) => known.replacements.some((one) => beginsWith(path, one.path));
   return isOfSameEvent(known, other) && known.atMs >= other.atMs && other.replacements.every(isCovered);

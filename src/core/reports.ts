@@ -61,7 +61,7 @@ export interface OrdersPage {
   readonly personId: string;
   /** Newest first. */
   readonly orders: readonly ListedOrder[];
-  /** It covers all pages, as `netSales` does. */
+  /** The number of orders on all pages. `netSales` covers all pages too. */
   readonly orderCount: number;
   readonly netSales: readonly { readonly currency: string; readonly amountMinor: number }[];
   /** On the first page: events that do not count, because they were taken back or another customer has the same. */

@@ -1,6 +1,6 @@
 import type { BackfillCause } from './model/segment-events.js';
 
-/** What was already true at `untilMs` has this cause. */
+/** Marks a change of membership as a backfill with this cause, if the new result already held at `untilMs`. */
 export interface Backfill {
   readonly cause: BackfillCause;
   readonly untilMs: number;
@@ -23,7 +23,7 @@ export interface Trigger {
   readonly leavings?: readonly Leaving[];
 }
 
-/** One evaluation for two triggers. */
+/** Merges two triggers, so that one evaluation serves both. */
 export function joinTriggers(earlier: Trigger, later: Trigger): Trigger {
   const sinceMs = Math.min(earlier.sinceMs, later.sinceMs);
   const leavings = [...(earlier.leavings ?? []), ...(later.leavings ?? [])];

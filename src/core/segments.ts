@@ -117,7 +117,7 @@ export interface PartProgress {
   readonly end: number;
   /** The segments that were defined up to this revision of the definitions are built. -1: none is. */
   readonly builtRevision: number;
-  /** The build of later segments has covered as many hashes as the range has before this one. */
+  /** The progress of building the later segments: the distance from the range's start is the number of hashes covered. */
   readonly nextHash: number;
   /** The segments that were defined up to this revision began earlier, and have come to `earlierNextHash`. */
   readonly earlierRevision?: number;

@@ -1,3 +1,12 @@
+/**
+ * Features, such as identity and segments, are built on the store's ordinary calls. They keep their data in reserved
+ * aggregates, whose names begin with `$`, and in hidden customers. So they work on every engine, and need no
+ * replication or backup of their own.
+ *
+ * There are no transactions across customers. A feature reads at one moment (`reading/`), writes with expected
+ * revisions (`updates.ts`), and orders its writes so that a retry finishes what a failure has left.
+ */
+
 import type { Calls } from '../api/calls.js';
 import { AttemptBudget, unlessConflict } from '../core/attempts.js';
 import type { FindRequest, FoundCustomer } from '../core/customer-queries.js';
@@ -25,7 +34,10 @@ type FeatureCallName =
   | 'subscribe'
   | 'find';
 
-/** @param calls is asked at each call */
+/**
+ * Returns calls that delegate to `calls()`, which is evaluated anew for each call.
+ * @param calls is asked at each call
+ */
 export function featureCalls(calls: () => FeatureCalls): FeatureCalls {
   return {
     get: (request, context) => calls().get(request, context),
@@ -52,7 +64,7 @@ export type ReadCopies = <Defined extends Aggregate>(
   aggregate: Defined,
 ) => Promise<Revised<StateOf<Defined>> | undefined>;
 
-/** As `Readings.peek`. */
+/** Asks a customer's owner once, without a full reading (see `Readings.peek`). */
 type Peek = (
   wanted: WantedCustomer,
   context: CallContext,
@@ -60,7 +72,7 @@ type Peek = (
 
 type Found<Defined extends Aggregate> = Revised<StateOf<Defined>> | undefined;
 
-/** Some states of one customer. */
+/** Several states of one customer, fetched in one call. */
 export interface CustomerStates {
   /** Whether the customer never had an event. Undefined if one call cannot tell. */
   readonly isBlank: boolean | undefined;

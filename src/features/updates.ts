@@ -73,7 +73,7 @@ export class Updates {
         revisions.set(type, (await reading.head(customerId, type))?.lastRevision);
       return { facts, write: (change) => this.#write(customerId, revisions, change, context) };
     };
-    // A write checks only the streams that it appends to, so the others must have held together with those.
+    // A write checks only the revisions of the streams that it appends to, so all streams must be read at one moment.
     return untilDecided('the customer', context, async () => {
       const { result, isOfOneMoment } = await this.#readings.attempt(context, work, () => true);
       return isOfOneMoment ? result : undefined;

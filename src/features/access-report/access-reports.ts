@@ -1,3 +1,11 @@
+/**
+ * The access report is an HTML document of what is stored about one person. `person-records.ts` reads the data with the
+ * caller's own rights, and `sections.ts` lays it out.
+ *
+ * The document loads nothing from elsewhere, and stored text is always escaped (`markup.ts`). A part that cannot be
+ * read is named in the document, so an incomplete report never looks complete.
+ */
+
 import type { Calls, Composite } from '../../api/calls.js';
 import type { AccessReport, CustomerRequest } from '../../core/access-report.js';
 import type { CallContext } from '../../core/customer-store.js';

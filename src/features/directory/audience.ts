@@ -14,7 +14,7 @@ export interface Audience {
   readonly ids: IdSource;
   /** The segment's condition, whose consents decide which addresses are listed. */
   readonly rule?: Rule | undefined;
-  /** Whether a person of the count still belongs to it. */
+  /** Whether a person who was counted earlier is still in the audience. */
   has(personId: string, reading: Reading): boolean | Promise<boolean>;
 }
 

@@ -18,7 +18,7 @@ const ATTEMPTS_MAX = 10;
 const RETRY_MS = 500;
 /** The console opens with the list, and most visitors go on to search. Their visit must not cost a whole count. */
 const UNWATCHED_MS_MAX = 5000;
-/** A pass for a later page selects this many further places, or an export would pass over everybody for each page. */
+/** Sorting for a later page caches this many further places. Otherwise an export would scan all persons for each page. */
 const PLACES_AHEAD = 8000;
 
 /**
@@ -33,7 +33,7 @@ export class Census {
   readonly persons = new PackedFigures();
   /** Never rejects. */
   readonly ended: Promise<void>;
-  /** Undefined while it runs. `atMs` is on the monotonic clock. Both leave out the pauses, which only age a count. */
+  /** The result, or undefined while the count runs. `atMs` is on the monotonic clock. Both times exclude the pauses. */
   end: { atMs: number; durationMs: number; error?: RingfoldError } | undefined;
   percent = 0;
   /** The ids that are still to be read, in pages. */
@@ -181,7 +181,7 @@ export class Census {
       const page = await this.retried((context) => source(pageToken, context));
       const { ids, figures = [], coveredShare = 0 } = page;
       for (const person of figures) {
-        // A link may join it to a customer that is read later.
+        // Remember the id, because a new link may lead to this person again from a customer that is read later.
         this.seen.add(person.id);
         this.add(person);
       }

@@ -1,3 +1,12 @@
+/**
+ * The list of persons and the search (docs/internals/decisions/0049-the-list-of-persons-is-counted.md). Neither stores
+ * anything. The list is sorted from a count in memory (`census.ts`), and the search asks the model's indexes
+ * (`search.ts`).
+ *
+ * All callers share a count, so it holds only ids and figures that no mask covers. The rows of a page are read again as
+ * the caller, so rights, masks and the read log apply.
+ */
+
 import type { Composite } from '../../api/calls.js';
 import type { ListPersonsRequest, PersonPage, SearchRequest, SearchResult } from '../../core/directory.js';
 import { Censuses } from './censuses.js';

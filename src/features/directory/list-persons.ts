@@ -111,7 +111,7 @@ async function readRows(
   return { persons: [...rows.values()], readCount };
 }
 
-/** It names a place and not a count, so any node can continue from it. */
+/** Encodes a page token. It holds a place in the sort order, so any node can continue from it with its own count. */
 function tokenOf({ sort, descending, currency }: Order, { value, id }: Place, countedAtMs: number): string {
   return Buffer.from(JSON.stringify([sort, descending, currency, value, id, countedAtMs])).toString(
     'base64url',

@@ -14,7 +14,7 @@ export type IdSource = (pageToken: string, context: CallContext) => Promise<IdPa
 
 interface IdPage {
   readonly ids: readonly string[];
-  /** Further persons, who have one customer each and need not be read. */
+  /** The figures of further persons. Each has only one customer, so its row need not be read. */
   readonly figures?: readonly Figures[];
   /** The share of all customers that the pages so far have covered, from 0 to 1. */
   readonly coveredShare?: number;
@@ -31,7 +31,7 @@ export interface DirectoryParts {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits: DirectoryLimits;
-  /** The scan at the owners. Without its source, all customers are listed and read one by one. */
+  /** Lets the owners scan their partitions. Without a source, all customers are listed and read one by one. */
   readonly scan?: { readonly source: IdSource | undefined };
 }
 

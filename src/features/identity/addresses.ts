@@ -9,7 +9,7 @@ import type { Links } from './links.js';
 import { areLinked, halfOf, type Member } from './members.js';
 import type { OwnAddresses } from './own-addresses.js';
 
-/** The link only records what stored data already implies, so segments take it for a backfill. */
+/** The link only records what stored data already implies, so segments treat it as a backfill. */
 export const SAME_ADDRESS = { by: EMAIL, evidence: '', isImported: true } as const;
 
 interface Parts extends AdoptionParts {
@@ -66,8 +66,8 @@ export class Addresses {
   }
 
   /**
-   * Stores what the rule implies: the customer with the address as its id gets the claim, or a link to the claim's holder.
-   * Returns the ids of the two customers if it has linked them.
+   * Stores what an address as id implies: the customer with the address as its id gets the claim, or a link to the
+   * claim's holder. Returns the ids of the two customers if it has linked them.
    * @throws CUSTOMER_REMOVED
    */
   async settle(

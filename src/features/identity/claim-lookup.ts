@@ -7,14 +7,14 @@ export interface StoredClaim extends Revised<Claim> {
 }
 
 interface ClaimReader {
-  /** @param isFirst the call has not changed the claim, so what it has read before will do */
+  /** @param isFirst true until this call changes the claim, so an earlier read can be reused */
   claim(isFirst: boolean): Promise<StoredClaim | undefined>;
   holder(claim: Claim, isFirst: boolean): Promise<Member | undefined>;
 }
 
 /** Reads an identifier's claim and its holder once, for all steps of a call. */
 export class ClaimLookup {
-  /** As `HiddenIds.of` gives them. */
+  /** The ids of the identifier's hidden customers, one for each digest key. */
   readonly hiddenIds: readonly string[];
   /** The call has seen that no customer holds the address as its id. */
   lacksHolderById = false;

@@ -52,7 +52,7 @@ export class Claims {
     this.random = random;
   }
 
-  /** Only reads, so an unfinished claim does not count. */
+  /** Returns the identifier's holder. It writes nothing, so it ignores an unfinished claim. */
   holder(identifier: Identifier, context: CallContext): Promise<Member | undefined> {
     return this.lookUp(identifier, context).holder();
   }
@@ -126,7 +126,7 @@ export class Claims {
     });
   }
 
-  /** Claims what the customer's stream has and no claim backs, as after an import of this customer alone. */
+  /** Recreates the missing claims for a customer's identifiers, for example after an import of this customer alone. */
   async restore(member: Member, context: CallContext): Promise<void> {
     for (const { claimId, ...identifier } of member.identifiers) {
       const checked = await this.ruleOf(identifier, context);
@@ -361,7 +361,7 @@ export class Claims {
   }
 }
 
-/** Returns the second write of a claim. */
+/** Returns the append that completes a claim, by adding the identifier to its customer's stream. */
 export function completionOf({ kind, value }: Identifier, { claimId, beginning }: Claim) {
   const added = { type: 'identifier-added', data: { kind, value, claimId } } as const;
   const events = beginning ? [{ type: 'began', data: inStoredOrder(beginning) } as const, added] : [added];

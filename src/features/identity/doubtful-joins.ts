@@ -37,7 +37,7 @@ function isAccount(member: Member): boolean {
   );
 }
 
-/** Whether a vendor's number has linked the customer, although only imported sales have stored it there. */
+/** Whether the customer is linked by a vendor's customer number that only imported sales have stored under it. */
 async function isFoundBySales(
   parts: IdentityParts,
   { customerId, links }: Member,
@@ -102,7 +102,7 @@ function isVouchedFor(one: readonly Member[], other: readonly Member[]): boolean
   );
 }
 
-/** One account and one guest need no review: that is how a contact stands in for an address. */
+/** Lists the doubtful links by a shared contact. One account with one guest is the normal case, and is not listed. */
 async function sharedContacts(
   parts: IdentityParts,
   known: readonly Member[],

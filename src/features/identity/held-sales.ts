@@ -63,7 +63,10 @@ export async function salesToSuppress(
   return [...new Set(held.flatMap(namesToSuppress))].map(recordIdentifier);
 }
 
-/** Returns the customers who hold a named order now. @throws UNAVAILABLE while an index is */
+/**
+ * Returns the customers who currently hold the order.
+ * @throws UNAVAILABLE while an index is unavailable
+ */
 export async function holdersOfOrder(
   parts: IdentityParts,
   order: string,
@@ -87,7 +90,7 @@ export function candidatesForSale(
   return searchSale({ calls, model, catalog }, searchKeysOfSale(sale), context);
 }
 
-/** Keeps a sale out that no customer holds. A repeat adds nothing. */
+/** Suppresses a sale that no customer holds, so that it is not stored later. Idempotent. */
 export async function suppressSale(
   { hiddenIds, claims, catalog, clock }: IdentityParts,
   sale: string,

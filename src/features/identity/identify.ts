@@ -44,7 +44,9 @@ const CONTACT_GROUNDS = { by: EMAIL, evidence: CONTACT_EVIDENCE };
 /** An identifier that no guard has refused, with its rule. */
 type Usable = Identifier & CheckedRule & { readonly lookup: ClaimLookup };
 
-/** The customer that a new customer is linked to by its first entry. It exists, or a claim will begin it. */
+/**
+ * The customer to which a new customer's first entry links it: an existing device, or one that a pending claim creates.
+ */
 type Partner = { readonly name: Usable; readonly customerId: string } & (
   | { readonly device: Member; readonly stake?: undefined }
   | { readonly stake: Stake }
@@ -52,9 +54,9 @@ type Partner = { readonly name: Usable; readonly customerId: string } & (
 
 /** One attempt of `identify`. Every step can be repeated, so a retry finishes what a failure has left. */
 export class Identification {
-  /** A customer of each person in which a link of this call, or of an earlier try, may have brought profiles together. */
+  /** One customer of each person whose profiles this call, or an earlier try of it, may have linked. */
   readonly joinedIds = new Set<string>();
-  /** As in `Recipient`. */
+  /** The revision of `$identity`, if this call has created the customer (see `Recipient.aloneAt`). */
   aloneAt: number | undefined;
   private readonly parts: IdentityParts;
   private readonly guards: RemovalGuards;
@@ -65,7 +67,7 @@ export class Identification {
   /** A removal does not reach a customer that is not linked to the person yet, so no guard protects its writes. */
   readonly #takeBack = new TakeBack<ReadonlySet<string>>();
   private usable: readonly Usable[] = [];
-  /** Undefined beside an own address. */
+  /** The request's contact. Undefined if the request also has an own address. */
   private contact: Usable | undefined;
   private usesContact = false;
   /** This attempt has given the customer an identifier, or has linked a known customer to it. */
@@ -116,7 +118,7 @@ export class Identification {
   /** Call it for each customer whose identity this attempt has begun. */
   private markBegun(customerId: string): void {
     this.#takeBack.add(async (suppressed) => {
-      // As in `attempt`, a removed person's device says nothing about a customer that has another name.
+      // As in `attempt`, a suppressed device alone does not suppress a customer that has a stronger name.
       const isOnlyDevice = this.checkedNames.every(
         (one, at) => !suppressed.has(nameOf(one)) || (at > 0 && one.kind === ANONYMOUS),
       );
@@ -151,7 +153,8 @@ export class Identification {
       found = await this.find(naming);
     }
     const isNew = found === undefined || (await parts.members.presence(found, context)) !== 'found';
-    // A stranger who shares a removed person's address or device is not that person. A new customer may be.
+    // An existing customer who shares a removed person's address or device is somebody else. A new one may be that
+    // person.
     const shared = others.filter((one) => one.kind !== ANONYMOUS && one.removedAtMs > 0);
     const mayBeRemoved = shared.length > 0 && (isNew || (await this.isBare(found!, naming)));
     const deciding = mayBeRemoved ? [naming, ...shared] : [naming];
@@ -204,7 +207,7 @@ export class Identification {
     const { customerId, beginning } = claimant;
     const isBlank = !isNamed || (await this.#readNamed()).isBlank;
     if (isBlank === false) return undefined;
-    // Any caller can complete a claim, so one must not begin a customer that may have a past.
+    // Any caller can complete a claim. So a claim may create a named customer only if that never had an event.
     const takesName = isBlank && parts.catalog.featureLevel >= FEATURE_LEVELS.namedClaims;
     const name = isNamed ? others.find(({ kind }) => takesName && kind !== ANONYMOUS) : naming;
     const stake = name && (await this.#stake(name, claimant));
@@ -237,8 +240,8 @@ export class Identification {
       subject = { ...subject, links: [] };
       this.#isSubjectStale = true;
     }
-    // A rule guards its claim, and a new device was never without its link. So a removal that has suppressed one of the
-    // other names, and that concerns the customer, has suppressed this one too.
+    // Only the strongest name needs the final check for a removal. The other names were claimed under a guard, and a
+    // new device was linked from the start, so a removal of this customer has suppressed this name too.
     if (rest.length === 0) this.usable = [naming];
     await this.attachAll(subject, rest);
     await this.#refusals.store(subject);
@@ -392,7 +395,7 @@ export class Identification {
     const names = identifiers.filter(({ kind }) => kind !== ANONYMOUS);
     for (const identifier of names) await this.attach(subject, identifier);
     if (this.contact !== undefined && !this.usesContact) await this.attachContact(subject, this.contact);
-    // A link that ends here no longer makes the device that of the subject's own person.
+    // End disproved links first, because they decide whether a device already belongs to the subject's person.
     if (names.length > 0 || this.contact !== undefined) await this.endDisproved(subject);
     for (const device of identifiers.slice(names.length)) await this.attach(subject, device);
   }
@@ -404,20 +407,20 @@ export class Identification {
   /** If two calls add an address and a provisional link at once, at least one of them sees both here. */
   private async endDisproved(subject: Member): Promise<void> {
     if (this.marksLinks && (this.hasNewNames || subject.links.some(({ isAnonymous }) => !isAnonymous))) {
-      // An own address that a guard has refused must count too.
+      // Store the refusals first, because a refused own address can disprove a link too.
       await this.#refusals.store(subject);
       await endDisprovedLinks(this.parts, subject.customerId, this.context);
     }
   }
 
-  /** Whether the customer has an own address, or a customer does that more than a provisional link joins to it. */
+  /** Whether the customer, or one that is linked to it without a provisional link, has an own address. */
   private async hasOwnAddress(customerId: string): Promise<boolean> {
     const { members, ownAddresses } = this.parts;
     const person = await members.walkKnown(await members.read(customerId, this.context), this.context);
     return await ownAddresses.existFor(sideOf(person[0]!, person), this.context);
   }
 
-  /** While a contact stands in for the account's address, its suppression does too. The account does not inherit it. */
+  /** Whether a suppressed contact keeps the data out. It does so only while the account has no own address. */
   private async hasRemovedContact(found: Member | undefined): Promise<boolean> {
     const { contact } = this;
     if (!contact?.removedAtMs || (found !== undefined && (await this.hasOwnAddress(found.customerId))))
@@ -426,12 +429,12 @@ export class Identification {
     return this.request.isPassive === true && (await this.find(contact)) === undefined;
   }
 
-  /** The contact belongs to a guest of its own, so that there is a link to end. */
+  /** Gives the contact to a separate guest and links that, so that the link can be ended if it proves wrong. */
   private async attachContact(subject: Member, contact: Usable): Promise<void> {
     if (!this.isAfter(contact.removedAtMs) || (await this.hasOwnAddress(subject.customerId))) return;
     await this.parts.addresses.settle(contact, this.context, contact.lookup);
     const { subject: guest, isCreated } = await this.holderOrNew(contact);
-    // A guard would have to read the whole person for each further account.
+    // Check the limit here, because the link's guard would read the whole person for each further account.
     const isFull =
       guest.links.filter(({ isAnonymous }) => !isAnonymous).length + 1 >= IDENTITY_LIMITS.knownCustomersMax;
     const outcome =
@@ -491,7 +494,7 @@ export class Identification {
     if (!isJoined(outcome)) this.#refusals.add(evidence, outcome);
   }
 
-  /** Weak evidence yields: provisional links end if only they have made a guard refuse. */
+  /** Ends the provisional links that alone have made a guard refuse a stronger link. Returns whether there were any. */
   private async makesWay(subject: Member, other: Member, by: string, outcome: JoinOutcome): Promise<boolean> {
     const isContested = outcome === 'shared-identifier' || outcome === 'too-many-customers';
     if (!isContested || !this.marksLinks || by === PHONE) return false;
@@ -506,7 +509,8 @@ export class Identification {
     const outcome = isSettled
       ? 'unchanged'
       : await this.parts.links.join(subject.customerId, other.customerId, grounds, this.context);
-    // An earlier try may have failed after the link. Devices are named too often to check for that.
+    // An existing link counts too, because an earlier try may have failed just after it. For devices that would cost
+    // too much.
     const isNew = outcome === 'linked' || outcome === 'confirmed';
     if ((isNew || (outcome === 'unchanged' && isKnown(other))) && (await this.mayHaveProfile(other)))
       this.joinedIds.add(subject.customerId);
@@ -526,7 +530,7 @@ export class Identification {
 
   private markOf(other: Pick<Member, 'links'>): string {
     if (this.request.isFromBrowser) return BROWSER_EVIDENCE;
-    // Whoever was logged in on the device before the guest came is somebody else.
+    // A user who was logged in on the device before the guest came is another person.
     return this.request.isFromContext && !other.links.some(isByBrowser) ? CONTEXT_EVIDENCE : '';
   }
 
@@ -542,7 +546,10 @@ export class Identification {
     return (await ownAddresses.existFor(person, this.context)) ? undefined : owners[0];
   }
 
-  /** Few devices have a profile, and restating a person's reads all of its devices. */
+  /**
+   * Whether the customer may have a profile. Few devices do, and this check is cheaper than restating the person's
+   * profile.
+   */
   private async mayHaveProfile(member: Member): Promise<boolean> {
     if (isKnown(member)) return true;
     if (this.request.isFromBrowser) return false;

@@ -19,7 +19,7 @@ const NO_PROFILE: readonly StreamGuard[] = [{ aggregateType: CUSTOMER, expected:
 
 /** A new link to a device. */
 export interface DeviceLink {
-  /** If false, the device had none when the link was made. */
+  /** False if the device had no profile when the link was made. */
   readonly mayHaveProfile: boolean;
 }
 
@@ -39,7 +39,7 @@ export interface Grounds extends Pick<LinkHalf, 'by' | 'evidence'> {
 export type LinkRecord = Omit<LinkHalf, 'customerId' | 'isAnonymous'> & Pick<Grounds, 'isImported'>;
 
 /**
- * Makes and cuts links. A link exists while both customers have its half, so its second write makes it, either
+ * Makes and ends links. A link exists while both customers have its half, so its second write makes it, either
  * customer's removal ends it, and a crash leaves at most a half that nobody follows.
  */
 export class Links {
@@ -47,7 +47,7 @@ export class Links {
   private readonly members: Members;
   private readonly clock: Clock;
   private readonly random: Random;
-  /** Joins of one customer would only make each other start over. */
+  /** Runs the joins of one customer in turn, because concurrent ones would only conflict. */
   readonly #joins = new KeyedQueue();
 
   constructor(streams: OwnStreams, members: Members, clock: Clock, random: Random) {
@@ -100,7 +100,7 @@ export class Links {
     record: LinkRecord,
     context: CallContext,
   ): Promise<DeviceLink | undefined> {
-    // Few devices have a profile, so a guard costs less than a read after each link.
+    // Try with the guard "no profile" first. Few devices have one, so this is cheaper than a read after each link.
     for (const guards of [NO_PROFILE, undefined])
       if ((await this.addHalf(device, other, record, context, guards)) !== undefined)
         return { mayHaveProfile: guards === undefined };
@@ -206,7 +206,10 @@ export class Links {
     });
   }
 
-  /** Gives an unconfirmed link its better grounds. Returns undefined if a customer has changed meanwhile. */
+  /**
+   * Replaces the weak evidence of an existing link by stronger grounds. Returns undefined if a customer has changed
+   * meanwhile.
+   */
   private async confirm(first: Member, second: Member, grounds: Grounds, context: CallContext) {
     const hasDevice = !isKnown(second);
     let outcome: JoinOutcome = 'unchanged';
@@ -231,7 +234,8 @@ export class Links {
    * device's revision could not refuse a rival link.
    */
   private async dropStaleHalf(device: Member, otherId: string, context: CallContext): Promise<void> {
-    // A device gets its half last, so a read after the device's own tells a stale half from a concurrent link.
+    // A device gets its half last. So reading the other customer after the device distinguishes a stale half from a
+    // concurrent link.
     if (!areLinked(device, await this.members.read(otherId, context)))
       await this.drop(device, otherId, unchanged(device), context);
   }
@@ -256,7 +260,7 @@ export class Links {
     if (!haveRivalAccounts(newcomers, judged)) return true;
     await this.drop(second, first.customerId, STREAM_EXISTS, context);
     await this.drop(first, second.customerId, STREAM_EXISTS, context);
-    // The rival may have given way too. Without a random pause, both would meet again.
+    // The concurrent call may have dropped its link too. A random pause keeps the two retries from colliding again.
     await sleep(this.clock, this.random.uuid()[0]! % BACKOFF_MS_MAX);
     return false;
   }
@@ -321,7 +325,8 @@ export function verdictOf(
   const isDevice = !isKnown(other[0]!);
   const isOnePerson = other.some(({ customerId }) => customerId === one[0]!.customerId);
   const meetsUnlink = (by !== '' || yieldsToUnlink) && areKeptApart(one, other);
-  // A second path may join two customers that were unlinked. A new link would outlast the unlink of that path.
+  // Two unlinked customers may still be joined through others. A new direct link would keep them joined after that path
+  // is unlinked too.
   if (isOnePerson) return by === '' && !isDevice && !meetsUnlink ? undefined : 'unchanged';
   if (isDevice && other.length > 1) return 'shared-device';
   if (meetsUnlink) return 'unlinked';

@@ -50,7 +50,7 @@ export class Members {
     return this.follow(start, () => true, context);
   }
 
-  /** As `walk`, without the anonymous customers that `start` is not. They lead to nobody else. */
+  /** Like `walk`, but it follows no links to anonymous customers, because those lead to nobody else. */
   walkKnown(start: Member, context: CallContext): Promise<Member[]> {
     return this.follow(start, ({ isAnonymous }) => !isAnonymous, context);
   }
@@ -66,8 +66,8 @@ export class Members {
   }
 
   /**
-   * Starts the customer's identity, or adds to how it began. Returns the customer as it is afterwards, or undefined if
-   * the guard has refused the write.
+   * Appends `began`, which creates the customer's identity or completes its details. Returns the customer as it is
+   * afterwards, or undefined if the guard has refused the write.
    * @param beginning without `sinceMs`, the customer's first event gives it
    */
   async begin(

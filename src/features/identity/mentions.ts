@@ -1,4 +1,7 @@
-/** A person's id stays in the events of a customer that was once linked to it, and an identifier in those that were refused it. */
+/**
+ * Redacts a removed person from other customers' identities. They keep its id after an unlink, and its identifiers
+ * after a refusal.
+ */
 
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -96,7 +99,7 @@ export async function redactMentions(
       mentions.push({ revision, field: 'customerId' });
       if ('evidence' in data && data.evidence) mentions.push({ revision, field: 'evidence' });
     }
-    // The first mention goes last, because a repeat finds the customer by it.
+    // Redact the first mention last, because a retry needs it to find this customer.
     for (const { revision, field } of mentions.reverse())
       await streams.redact(customerId, identity, revision, field, context);
   } catch (thrown) {

@@ -33,14 +33,14 @@ export function mergedOrder(timesMs: readonly (readonly number[])[]): Uint16Arra
   return new Uint16Array(places.map((place) => streams[place]!));
 }
 
-/** An event, with the mark that folds do not see. */
+/** An event with its import mark, which folds do not see. */
 interface MergedEvent extends FoldedEvent {
   readonly isImported?: boolean | undefined;
 }
 
 /**
- * A fold takes an event without a given time for the newest fact. That holds within its stream only: behind a later event
- * of another customer, its time must count. The returned function takes the events of one history in order.
+ * A fold treats an event without a given time as the newest. That is right only within its own stream: after a later
+ * event of another customer, its time must be compared. The returned function takes the events of one history in order.
  * @param earlier each customer's latest event, if a fold continues
  */
 export function comparableTimes(earlier: readonly Occurrence[] = []): (event: FoldedEvent) => FoldedEvent {

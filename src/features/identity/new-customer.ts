@@ -8,7 +8,7 @@ import { completionOf, unlessTooLate } from './claims.js';
 import type { Member } from './members.js';
 import type { IdentityParts } from './parts.js';
 
-/** An unfinished claim of this call, which begins its customer. */
+/** A claim that this call has written but not completed. Completing it creates its customer. */
 export interface Stake {
   readonly identifier: Identifier;
   readonly claim: StoredClaim;

@@ -1,3 +1,15 @@
+/**
+ * Identity decides which customers are one person (docs/internals/decisions/0043-links-have-two-halves.md). Events
+ * never move between customers: readers follow the links and merge the histories, so a link can be undone.
+ *
+ * - An identifier belongs to at most one customer: the one that its claim names, if that customer's stream has the
+ *   claim too (`claims.ts`).
+ * - A link exists only while both customers have their half of it (`links.ts`). So an interrupted write leaves nothing
+ *   that a reader follows.
+ * - The removal of a person suppresses its names before it deletes anything (`remove-person.ts`), and writers guard
+ *   against it (`for-customer.ts`).
+ */
+
 import type {
   CallContext,
   ExplainRequest,
@@ -86,7 +98,7 @@ export class NodePeople implements People {
     });
   }
 
-  /** A link that is made meanwhile restates the person itself, so the customers need not be of one moment. */
+  /** The customers need not be read at one moment, because a concurrent link restates the person's profile itself. */
   #profiledPerson(customerId: string, context: CallContext): Promise<ProfiledPerson> {
     return this.parts.readings.glance(context, async (reading) => {
       reading.alwaysWantState(identity.type);
@@ -211,9 +223,9 @@ export class NodePeople implements People {
       members.walkKnown(other, context),
     ]);
     const isNew = !ofOne.some(({ customerId }) => ofOther.some((member) => member.customerId === customerId));
-    // Read first, so that a person with too many events is refused before it is made.
+    // Read before linking, so that the call fails without effect if the person would have too many events.
     const sharedOrders = isNew ? await this.histories.sharedOrders(ofOne, ofOther, context) : [];
-    // The lesser id decides, so that link(a, b) and link(b, a) meet in the same stream first.
+    // Order the two by id, so that link(a, b) and link(b, a) write to the same stream first.
     const isOneSecond = !isKnown(one) || (isKnown(other) && one.customerId < other.customerId);
     const [first, second] = isOneSecond ? [other, one] : [one, other];
     const outcome = await links.join(
@@ -241,7 +253,7 @@ export class NodePeople implements People {
 
   async unlink(request: LinkRequest, caller: CallContext): Promise<LinkResult> {
     const context = await this.writing(caller);
-    // Only a stored link can be cut.
+    // A presumed link must be stored before it can be unlinked.
     await storePresumedLinkOf(this.parts, await this.pairOf(request, context), context);
     const pair = await this.pairOf(request, context);
     for (const [at, member] of pair.entries()) {

@@ -138,7 +138,10 @@ export class OwnAddresses {
     return [{ type: 'email-changed', data, metadata: NO_BYTES, occurredAtMs: UNDATED_AT_MS }];
   }
 
-  /** Erases contacts that have stood in for the address of the side's first customer, and puts the side's own in their place. */
+  /**
+   * Erases these contacts from the profile of the side's first customer, and stores the side's own address instead, if
+   * it has one.
+   */
   async retract(side: readonly Member[], contacts: ReadonlySet<string>, context: CallContext): Promise<void> {
     const { customerId } = side[0]!;
     const standIns = (await this.#historyOf(customerId, context)).filter(

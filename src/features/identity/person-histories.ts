@@ -143,7 +143,7 @@ export class PersonHistories {
       const behind = new Set(places);
       const events: RecordedEvent[] = [];
       let [place, sizeBytes] = [0, 0];
-      // An adjustment is in no stream, so the answer has the stored event that causes it.
+      // Adjustments are not stored, so the answer lists the stored event that has caused each one.
       await counted.visit((_, stored) => {
         if (!behind.has(place++) || stored === events.at(-1)) return;
         sizeBytes += sizeOf(stored);
@@ -314,7 +314,10 @@ function upTo(found: ReadonlyMap<string, Found>, { type }: Aggregate): HistoryRe
   return { customers, aggregateType: type };
 }
 
-/** Whether the only stream gives the person's state as it is. A second known customer would keep the person open. */
+/**
+ * Whether a single stream's state is the person's state. With a second known customer, closing the first would not
+ * close the person.
+ */
 function isOneHistory(members: readonly Member[], found: ReadonlyMap<string, Found>): boolean {
   return found.size === 1 && members.filter(isKnown).every(({ customerId }) => found.has(customerId));
 }

@@ -23,7 +23,7 @@ export class PersonMembers {
   #outline: PersonOutline | undefined;
   #basis: string | undefined;
 
-  /** @param cachedAs says which links have joined them */
+  /** @param cachedAs the kind of links that were followed. Without it, no result about these customers is cached. */
   constructor(members: readonly Member[], cachedAs?: 'stored' | 'presumed') {
     this.members = members.length === 1 ? members : inOrder(members);
     this.cacheKey = cachedAs && `${cachedAs} ${this.personId}`;
@@ -48,7 +48,7 @@ export class PersonMembers {
     return this.#basis;
   }
 
-  /** Describes a result about these customers. Its value must carry their `basis`. */
+  /** Describes how a result about these customers is cached. The result must include their `basis`. */
   derivation<Value extends { readonly basis: string }>(
     name: string,
     bytesOf: (value: Value) => number,
@@ -73,10 +73,10 @@ export interface StoredPerson {
 }
 
 export interface PersonReading extends PresumedPerson {
-  /** With the customers behind presumed links. */
+  /** The person, including the customers that presumed links add. */
   readonly person: PersonMembers;
   readonly exists: boolean;
-  /** The keys of the hidden ids that were looked at. Undefined if none was. */
+  /** The number of digest keys when the result was computed. Undefined if it does not depend on them. */
   readonly keyCount: number | undefined;
 }
 

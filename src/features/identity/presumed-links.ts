@@ -57,7 +57,7 @@ export async function withPresumedLinks(
   return { members: [...person.values()], addresses, disproved };
 }
 
-/** Returns what is left of the first customer's person. */
+/** Returns the customers that are still connected to the first one once these links are left out. */
 function withoutLinks(person: readonly Member[], pairs: readonly Pair[]): Member[] {
   const members = person.map((member) => {
     const partnerIds = pairs
@@ -106,7 +106,10 @@ function unmatchedAddresses(group: readonly Member[]): (readonly [customerId: st
   return [...onlyClaimed, ...[...ids].map((id) => [id, id] as const)];
 }
 
-/** Returns the other one of the address's claimant and the customer with that id. */
+/**
+ * Returns the other end of a presumed link: the address's claimant if `ownId` is the address, or else the customer with
+ * that id.
+ */
 async function counterpart(
   { hiddenIds, claims, addresses }: IdentityParts,
   ownId: string,
@@ -128,7 +131,10 @@ function mayJoin(one: readonly Member[], other: readonly Member[]): boolean {
   return verdictOf(one.filter(isKnown), other.filter(isKnown), SAME_ADDRESS) === undefined;
 }
 
-/** The ages are those that storing the link would give, so the person keeps its id then. */
+/**
+ * Adds the halves of a presumed link. It uses the ages that storing the link would record, so the person's id stays the
+ * same.
+ */
 async function asLinked(
   { members }: IdentityParts,
   pair: readonly [Member, Member],

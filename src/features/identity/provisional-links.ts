@@ -31,7 +31,7 @@ export function provisionalLinksOf(person: readonly Member[]): Pair[] {
   });
 }
 
-/** Returns the known customers that other links than provisional ones join to `start`, which comes first. */
+/** Returns `start`, and then the known customers that it reaches without a provisional link. */
 export function sideOf(start: Member, person: readonly Member[]): Member[] {
   return reachableFrom(start, person.filter(isKnown), (one, other) => !areProvisionallyLinked(one, other));
 }
@@ -129,7 +129,8 @@ async function endLink(
     await retractContact(parts, sideOf(one, person), other, context);
     await retractContact(parts, sideOf(other, person), one, context);
   };
-  // The link leads a retry to a contact in a profile, and a concurrent sale may add one while it still sees the link.
+  // Retract before the link ends, because a retry finds the contacts only through it. Retract again afterwards, because
+  // a concurrent sale may have added one.
   await retractContacts();
   if (!(await parts.links.end(one, other, context))) return false;
   await retractContacts();
@@ -137,7 +138,7 @@ async function endLink(
   return true;
 }
 
-/** Call it before a link is cut or a customer is forgotten: no reader could tell a contact in a profile afterwards. */
+/** Call it before a link ends or a customer is removed. Afterwards, no reader could recognise a contact in a profile. */
 export async function retractContactOf(
   parts: IdentityParts,
   holder: Pick<Member, 'customerId' | 'identifiers' | 'links'>,
@@ -160,7 +161,7 @@ async function retractContact(
   if (contacts.size > 0) await ownAddresses.retract(side, contacts, context);
 }
 
-/** Only the link has brought an erased address back, so a guest who has nothing else goes again. */
+/** Removes a guest who has nothing but a previously erased address. Only the link had brought that address back. */
 async function forgetIfErased(parts: IdentityParts, customerId: string, context: CallContext): Promise<void> {
   const { members, claims } = parts;
   const guest = await members.read(customerId, context);

@@ -33,7 +33,10 @@ export async function recordNamedSale(
   await streams.append(customerId, identity, { events, expected: STREAM_EXISTS, appendId }, context);
 }
 
-/** Returns the ids in order. @throws UNAVAILABLE while an index is */
+/**
+ * Returns the sorted ids of the related customers.
+ * @throws UNAVAILABLE while an index is unavailable
+ */
 export async function relatedCustomers(
   parts: IdentityParts,
   person: readonly Member[],
@@ -76,7 +79,10 @@ class RelatedSearch {
         if (!this.#ownIds.has(customerId)) this.foundIds.add(customerId);
   }
 
-  /** A guest who has only a former contact may be the person's second address. */
+  /**
+   * Finds guests that a contact once linked to the customer. If one has nothing else, it may be the person's second
+   * address.
+   */
   async #byFormerContacts({ customerId }: Member): Promise<void> {
     const { streams, members } = this.#parts;
     for await (const { type, data } of streams.events(customerId, identity, this.#context)) {

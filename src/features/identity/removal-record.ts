@@ -15,7 +15,7 @@ export async function unfinishedRemovalOf(
   context: CallContext,
 ): Promise<string | undefined> {
   if (!(await hiddenIds.load(context))) return undefined;
-  // A person who has come back has the same record at its next removal, with other names.
+  // Check the names too, because the record is reused with other names if the person returns and is removed again.
   for (const recordId of (await claims.ruleOf(name, context)).recordIds)
     for await (const { data } of streams.events(recordId, removal, context))
       if (data.names.some((listed) => nameOf(listed) === nameOf(name))) return data.customerId;

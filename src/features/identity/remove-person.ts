@@ -92,7 +92,7 @@ async function suppressSales(
     );
 }
 
-/** Removes each customer before the one that leads to it, so that the first still leads to all that are left. */
+/** Removes the most distant customers first, so that a retry can still reach all remaining ones from the first. */
 async function removeMembers(
   { claims, streams }: IdentityParts,
   [first, ...others]: readonly Member[],

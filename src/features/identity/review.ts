@@ -107,7 +107,7 @@ async function standing(
   if (holder === undefined) return reason.startsWith('shared') ? undefined : refusal;
   const person = await personOf(holder);
   if (person.some((member) => member.customerId === customerId)) return undefined;
-  // A device's own customer says nothing to a reviewer. The customer that it is linked to does.
+  // Show the customer that the device is linked to, because the device's own id means nothing to a reviewer.
   const other = holder.kind === 'anonymous' ? person[1] : holder;
   return other === undefined && reason === 'shared-device'
     ? undefined

@@ -5,7 +5,10 @@
 export class TakeBack<Removal> {
   readonly #steps: ((removal: Removal) => Promise<unknown>)[] = [];
 
-  /** Call it after each such write. @param step takes that write back */
+  /**
+   * Registers an unguarded write.
+   * @param step undoes that write
+   */
   add(step: (removal: Removal) => Promise<unknown>): void {
     this.#steps.push(step);
   }

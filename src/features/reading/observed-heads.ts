@@ -1,6 +1,6 @@
 /**
- * The heads that one call has seen, and the proof that they held together. A head never returns to an earlier value. So a
- * stream that two observations show alike was like that from the end of the first until the start of the second.
+ * Records the stream heads that one call has seen, and checks that they were all current at one moment. A head never
+ * returns to an earlier value. So if two observations of a stream are equal, it was unchanged between them.
  */
 import {
   type CustomerReader,
@@ -35,7 +35,7 @@ export class Unit {
   /** Empty for a whole customer. */
   readonly aggregateType: string;
   readonly observations: Observation[] = [];
-  /** The call answers from this observation. */
+  /** The observation on which the call's answer is based. */
   pinned: Observation | undefined;
   pinning: Promise<unknown> | undefined;
   pins: Pin[] = [];
@@ -46,15 +46,18 @@ export class Unit {
   }
 }
 
-/** A stream at the head that the call answers from. */
+/** A stream, fixed at the head on which the call's answer is based. */
 export class Pin {
   readonly unit: Unit;
   readonly aggregateType: string;
   readonly isPresenceOnly: boolean;
   readonly head: Head | undefined;
-  /** The answer depends on it. */
+  /** Whether the call's answer depends on this stream. */
   isUsed = false;
-  /** An ordinary call has read it. That call may have met a redaction, which only a later token shows. */
+  /**
+   * Whether an ordinary call has read the stream. That call may have seen a redaction, which only a later token
+   * reveals.
+   */
   isPaged = false;
   #cachedSinceTick = Number.POSITIVE_INFINITY;
 
@@ -110,7 +113,7 @@ export class Pin {
   }
 }
 
-/** The ticks between which all used streams of a unit were as pinned. */
+/** The period, in ticks, in which all used streams of a unit are known to have had their pinned heads. */
 interface Span {
   readonly unit: Unit;
   readonly sinceTick: number;
@@ -248,7 +251,10 @@ function isPaged({ pins }: Unit): boolean {
   return pins.some((pin) => pin.isPaged);
 }
 
-/** If all others were known before one unit was read, its barrier is the moment, and it need not be read again. */
+/**
+ * Selects the units to observe again. A unit that was read after all others defines the moment, and needs no second
+ * read.
+ */
 function needsObservation(spans: readonly Span[]): (span: Span) => boolean {
   if (haveOneMoment(spans)) return ({ unit }) => isPaged(unit);
   const newest = spans.reduce((one, other) => (other.sinceTick > one.sinceTick ? other : one));
@@ -257,7 +263,7 @@ function needsObservation(spans: readonly Span[]): (span: Span) => boolean {
   return (span) => isPaged(span.unit) || (span.untilTick < endTick && !(isLast && span === newest));
 }
 
-/** Either all spans overlap, or all but one cover the observation of that one. */
+/** Whether the spans share a moment: all of them overlap, or all but one enclose the observation of that one. */
 function haveOneMoment(spans: readonly Span[]): boolean {
   if (spans.length < 2) return true;
   const [newest, secondNewest] = firstTwo(spans, ({ sinceTick }) => -sinceTick);

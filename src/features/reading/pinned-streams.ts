@@ -41,7 +41,7 @@ export interface PinnedParts {
 interface Content {
   /** As the owner's model folds it. Null if the owner has not given it. */
   state?: GetResult | null | Promise<GetResult | null>;
-  /** From ordinary lookups, by their `needsOwnModel`. */
+  /** The results of ordinary lookups, keyed by the request's `needsOwnModel`. */
   folded?: Map<boolean, Promise<GetResult>>;
   /** Newest first, from the head on. */
   events?: readonly RecordedEvent[];
@@ -55,14 +55,17 @@ export class PinnedStreams {
    * has met a change that the heads do not show.
    */
   interruption: 'grown' | 'overtaken' | undefined;
-  /** The first reading of each further customer brings these along. */
+  /** The streams to fetch together with the heads of each customer that is pinned from now on. */
   wanted: readonly WantedStream[] = [];
   readonly heads: ObservedHeads;
   readonly #parts: PinnedParts;
   readonly #context: CallContext;
   readonly #contents = new Map<Pin, Content>();
   readonly #neededStates: Set<string>;
-  /** The aggregates whose states an earlier attempt has needed too late, or that the work has announced. */
+  /**
+   * The aggregates whose states are always fetched with the heads: on request, or because an earlier attempt lacked
+   * them.
+   */
   readonly #eagerTypes: string[];
   #keptBytes = 0;
   #isEnded = false;
@@ -81,7 +84,7 @@ export class PinnedStreams {
     this.#eagerTypes.push(aggregateType);
   }
 
-  /** No later check would notice an erasure. So a history that is still being sent gets its pages from the owners. */
+  /** Drops the cached contents, because no later check would notice an erasure. Further pages come from the owners. */
   end(): void {
     this.#isEnded = true;
     this.#contents.clear();
@@ -189,14 +192,17 @@ export class PinnedStreams {
     });
   }
 
-  /** A unit lacks the wanted states if it was pinned to check a cached result. */
+  /** Whether a wanted state is missing. That happens if the unit was pinned only to validate a cached result. */
   #lacksState(unit: Unit, { aggregateType, withState }: WantedStream): boolean {
     if (!withState || !this.heads.readsAllStreams) return false;
     const pin = this.heads.pinOf(unit, aggregateType, false);
     return hasEvents(pin.head) && this.#contentOf(pin).state === undefined;
   }
 
-  /** For a stream that has moved on, or whose state the owner's model cannot give. */
+  /**
+   * Looks up the state at the pinned revision. It is needed if the stream has grown, or the owner's model cannot fold
+   * it.
+   */
   async #foldState(pin: Pin, head: Head, request: GetRequest): Promise<GetResult> {
     const asOf = { kind: 'revision', revision: head.lastRevision } as const;
     const folded = await this.#paged(pin).get({ ...request, asOf }, this.#context);

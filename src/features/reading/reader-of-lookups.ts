@@ -16,7 +16,7 @@ type Folded = Extract<GetResult, { status: 'found' | 'not_modified' }>;
 type Stream = Pick<GetRequest, 'customerId' | 'aggregateType' | 'consistency' | 'sessionToken'>;
 
 const HEAD_BYTES = 300;
-/** Begins a token that no owner can vouch for. It lasts for one call. */
+/** The prefix of a token that the owner cannot validate. Such a token is good for one call only. */
 const UNCHECKED = '?';
 
 /**
@@ -91,7 +91,10 @@ export class ReaderOfLookups implements CustomerReader {
     return { aggregateType, firstRevision, lastRevision, lastRecordedAtMs, isTruncated, token };
   }
 
-  /** With the present revision and the earlier session token, only a redaction, a split or a restore is a modification. */
+  /**
+   * Checks for a redaction with a conditional lookup. Given the current revision and the earlier session token, the
+   * owner reports a modification only after a redaction, a split or a restore.
+   */
   async #isUnredacted(stream: Stream, now: Folded | undefined, known: Head, context: CallContext) {
     if (now === undefined || !isChecked(known)) return !isChecked(known);
     if (now.status === 'not_modified') return true;
@@ -128,7 +131,7 @@ export class ReaderOfLookups implements CustomerReader {
     try {
       return (await this.#calls.get({ ...stream, asOf }, context)).status === 'found';
     } catch (thrown) {
-      // After a removal there would be no state to convert.
+      // Only a truncation leaves a state that can fail to convert. A removal leaves none.
       return unlessUnfolded(thrown) ?? true;
     }
   }

@@ -49,7 +49,10 @@ export interface Attempt {
   readonly streams: PinnedStreams;
   readonly model: Model;
   readonly cache: ResultCache;
-  /** Results that were newer than the heads of an earlier attempt. The cache may be ahead again. */
+  /**
+   * Cached results that were too new for an earlier attempt. They are kept, because the cache may be too new for this
+   * one too.
+   */
   readonly carried: Map<string, CachedResult>;
   readonly derived: Map<string, { readonly part: Reading; readonly value: Promise<unknown> }>;
 }
@@ -73,7 +76,7 @@ export class Reading extends InnerContext {
     this.#attempt.streams.wanted = streams;
   }
 
-  /** As `want`, for a state that is needed whatever the parts of the work want, and also if their results are cached. */
+  /** Like `want`, but the state is fetched for every part of the work, even for one whose result is cached. */
   alwaysWantState(aggregateType: string): void {
     this.#attempt.streams.fetchEagerly(aggregateType);
   }
@@ -102,13 +105,13 @@ export class Reading extends InnerContext {
     return heads;
   }
 
-  /** Unlike with `head`, further events do not change what was read. */
+  /** Returns whether the stream has events. Unlike with `head`, later appends do not invalidate the answer. */
   async presence(customerId: string, aggregateType: string): Promise<Presence> {
     const { head } = await this.#use(customerId, { aggregateType }, true);
     return head === undefined ? 'not_found' : hasEvents(head) ? 'found' : 'removed';
   }
 
-  /** As `heads`, but the answer need not hold together with the rest. So it causes no further call to a pinned customer. */
+  /** Like `heads`, but the result need not be of the reading's moment, so a pinned customer is not asked again. */
   async glanceAt(
     customers: readonly { readonly customerId: string }[],
     aggregateType: string,
@@ -207,7 +210,7 @@ export class Reading extends InnerContext {
     }
   }
 
-  /** Returns the same reading with a record of its own of what it uses, for a result that is passed to `keep`. */
+  /** Returns a view of this reading that tracks its own dependencies, for a result that is passed to `keep`. */
   part(): Reading {
     return new Reading(this, this.#attempt);
   }

@@ -1,3 +1,13 @@
+/**
+ * A reading gives a call a consistent view of several customers, without locks
+ * (docs/internals/decisions/0063-readings.md). The first use of a customer pins the heads of its streams, and later
+ * reads stop at those heads. At the end, `observed-heads.ts` checks that the used heads were all current at one moment.
+ * If not, the work runs again, so it must not write.
+ *
+ * If several customers keep changing, the attempts run out, and the result may not be of one moment. A cached result
+ * records the heads that it came from, and is checked against them before each use.
+ */
+
 import type { CustomerReader, CustomerReading, WantedCustomer } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';

@@ -28,7 +28,7 @@ export interface Dependency {
   /** Only whether the stream has events matters. */
   readonly isPresenceOnly: boolean;
   readonly head: Head | undefined;
-  /** The stream was known to be like this by that tick of the node's counter. */
+  /** The tick of the node's counter by which the stream is known to have had this head. */
   readonly sinceTick: number;
 }
 

@@ -21,7 +21,7 @@ export interface StoredDefinition {
   /** The revision and time of the event that has set this condition. */
   readonly revision: number;
   readonly definedAtMs: number;
-  /** The revision of version 1. What customers have stored under this name before is of a deleted segment. */
+  /** The revision that created the segment. Earlier memberships under this name belong to a deleted segment. */
   readonly createdRevision: number;
   /** The condition's paths that `initial` had. They are recorded from `FEATURE_LEVELS.segmentModels` on. */
   readonly initialPaths?: readonly InitialPath[] | undefined;
@@ -64,7 +64,10 @@ export const segmentDefinitions = defineReserved({
 export const memberKey = (segment: string) => `in/${segment}`;
 export const failureKey = (segment: string) => `failed/${segment}`;
 
-/** Its texts list the members of each segment. Its numbers are the times at which persons are evaluated again. */
+/**
+ * The index of memberships. Text keys list each segment's members and failures, and numeric keys are the times of due
+ * evaluations.
+ */
 export const membersIndex = reservedIndex(
   defineBuiltInIndex({
     name: 'members',

@@ -51,7 +51,7 @@ export async function causeOf(
   const runEnds = recent.filter(
     (event, at) => at === recent.length - 1 || !event.isImported !== !recent[at + 1]!.isImported,
   );
-  // A segment that catches up has missed links too, so the customers may have been several persons at that time.
+  // A segment that is being built has missed links too, so the customers may have been several persons at that time.
   const lastLink = build && recent.findLast(({ aggregateType }) => aggregateType === IDENTITY_AGGREGATE);
   const personsAt = (timeMs: number) =>
     lastLink && timeMs < lastLink.recordedAtMs ? facts.personsAt(timeMs) : [facts.at(timeMs)];
@@ -70,7 +70,7 @@ export async function causeOf(
  */
 async function hasOvertakenImport(change: Change, sinceMs: number, facts: PersonFacts): Promise<boolean> {
   const { segment, rule, isIn, lastChangeMs } = change;
-  // Half an unlink is only in the stream of the customer that has left, so its time is unknown here.
+  // An unfinished unlink is recorded only in the other customer's stream, so its time is unknown here.
   const ids = new Set(facts.members.map(({ customerId }) => customerId));
   if (facts.members.some(({ links }) => links.some(({ customerId }) => !ids.has(customerId)))) return false;
   // Earlier facts say nothing about this change: they met another condition, or belonged to other persons.
@@ -99,7 +99,10 @@ async function lastLinkEventMs(facts: PersonFacts): Promise<number> {
   return lastMs;
 }
 
-/** Whether the rule held for one of them. Undefined if that cannot be known, for example because of retention. */
+/**
+ * Whether the condition held for any of these persons. Undefined if that cannot be known, for example because of
+ * retention.
+ */
 async function heldAt(rule: Rule, ...persons: PersonFacts[]): Promise<boolean | undefined> {
   try {
     for (const facts of persons)
@@ -111,7 +114,10 @@ async function heldAt(rule: Rule, ...persons: PersonFacts[]): Promise<boolean | 
   }
 }
 
-/** Oldest first. Links count too, and so does the first stream, whose first event may be all that the person needed. */
+/**
+ * Returns the recent events that can affect the condition, oldest first. They include links, and the person's first
+ * stream, because merely existing can satisfy a condition.
+ */
 async function recentEvents(rule: Rule, facts: PersonFacts, sinceMs: number): Promise<RecordedEvent[]> {
   const types = new Set(leavesOf(rule).map(({ aggregate }) => aggregate.type));
   const first = await facts.firstStream();

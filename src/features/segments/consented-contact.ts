@@ -32,7 +32,7 @@ interface LinkedPerson {
 
 type Channel = 'email' | 'phone';
 
-/** Beside another purpose, this one has no say about the channel. */
+/** For each channel, the consent purpose that is ignored if the list also rests on another one. */
 const UNRELATED_PURPOSE = { email: 'sms-marketing', phone: 'email-marketing' };
 
 export function isInForce(consent: unknown): boolean {

@@ -39,7 +39,7 @@ export interface Definitions {
   readonly segments: readonly Definition[];
   /** The single conditions in all segments. */
   readonly leaves: readonly LeafRule[];
-  /** The aggregates whose new events a known verdict may outlast. */
+  /** The aggregates whose new events can be applied to a cached verdict without a full evaluation. */
   readonly additiveTypes: ReadonlySet<string>;
   /** Changes when the same events and conditions may give other answers. */
   readonly modelFingerprint: string;
@@ -101,7 +101,7 @@ export class DefinitionStore {
       fits: (definitions) =>
         definitions === NO_DEFINITIONS ||
         (definitions === this.latest && this.catalog.featureLevel <= this.featureLevel),
-      // `latest` holds them anyway.
+      // The cache entry takes no extra memory, because `latest` holds the same object.
       bytesOf: () => 0,
     };
     return reading.derive(how, async (part) => {
@@ -257,7 +257,7 @@ const NO_FACTS: Facts = {
 async function relevanceOf(rules: readonly Rule[], model: Model): Promise<Definitions['isRelevant']> {
   for (const rule of rules) {
     const { holds, untilMs } = await evaluate(rule, NO_FACTS);
-    // Any first event makes a new person a member of such a segment, at once or in time.
+    // This segment can match a person without data, now or later. So any first event can create a member.
     if (holds || Number.isFinite(untilMs)) return () => true;
   }
   const leaves = rules.flatMap(leavesOf);

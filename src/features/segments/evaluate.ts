@@ -21,7 +21,10 @@ export interface Facts {
   states(aggregate: Aggregate): Promise<readonly unknown[]>;
   /** Batches that have at least the events that were recorded after `afterMs`. The newest tend to come first. */
   events(aggregate: Aggregate, afterMs: number): AsyncIterable<readonly FactEvent[]>;
-  /** A cheaper way than `events`. Returns false, without any visit, if it does not serve the rule. */
+  /**
+   * Visits the matching events, more cheaply than `events`. Returns false, without a visit, if it does not support the
+   * condition.
+   */
   visitMatches?(rule: EventRule, onMatches: OnMatches): Promise<boolean>;
   /** Returns an earlier verdict that still stands, or else the result of `evaluate`. Only `holds` and `untilMs` count. */
   remembered?(rule: Leaf, evaluate: () => Promise<Verdict>): Promise<Verdict>;
@@ -103,7 +106,10 @@ async function evaluateState(rule: StateRule, facts: Facts): Promise<Verdict> {
   return { kind, text, holds, untilMs, value, events: latest(events), parts: NONE };
 }
 
-/** Returns the person's states, or a stand-in with the entry that they lack. */
+/**
+ * Returns the person's states. If they had no room for the event type that is compared, it computes that entry from the
+ * events.
+ */
 async function statesFor(rule: StateRule, facts: Facts): Promise<readonly unknown[]> {
   const states = await facts.states(rule.aggregate);
   const type = uncountedTypeOf(rule, states);

@@ -38,7 +38,10 @@ export class EvaluatedPerson {
     );
   }
 
-  /** A presumed link makes nobody a member, but a withdrawal behind it counts at once. Undefined without events. */
+  /**
+   * Evaluates a condition. Presumed links never add a member, but a withdrawal of consent behind one counts at once.
+   * Undefined for a person without events.
+   */
   async verdict(
     rule: Rule,
     view: (facts: PersonFacts) => Facts = (facts) => facts,

@@ -61,12 +61,12 @@ export class EventMatches implements Matches {
     return this;
   }
 
-  /** Gives up a stream's events before this one if they are outside the window, and returns whether they are. */
+  /** Returns true if this event has left the window, so that the stream's earlier events need not be read. */
   endWith({ recordedAtMs }: FactEvent): boolean {
     return this.#pass(recordedAtMs + this.#rule.withinMs);
   }
 
-  /** Returns whether the time has come. The terms then say nothing about earlier times. */
+  /** Returns whether `timeMs` has passed. If so, the terms are valid only from then on. */
   #pass(timeMs: number): boolean {
     if (timeMs > this.#nowMs) return false;
     this.sinceMs = Math.max(this.sinceMs, timeMs);

@@ -71,7 +71,7 @@ export function readOperand(raw: unknown, kind: FieldKind, isBound: boolean): Op
   if (typeof raw !== 'string' || !isQuantity(kind)) return operand;
   const time = parseTime(raw);
   if (isBound) return { ...operand, time, year: parseYear(raw) };
-  // A value would equal `now` for one millisecond.
+  // Equality does not treat `now` as a time, because a value would match for only one millisecond.
   return isRelative(time) && isMoment(time) ? operand : { ...operand, time };
 }
 

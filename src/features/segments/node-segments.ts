@@ -1,3 +1,12 @@
+/**
+ * A segment is a named condition on persons (docs/internals/decisions/0047-segments.md). `rule.ts` parses a condition,
+ * and `evaluate.ts` gives its verdict on a person's facts, with the time until which that holds.
+ *
+ * A question about one person is evaluated on demand. Counts and lists come from stored memberships, which may lag: a
+ * job calls `reconcile.ts`, which appends the changes to `$segments`. Those appends expect the revisions that were
+ * read, so evaluations can be repeated or run concurrently, and a person still enters only once.
+ */
+
 import type { RequestOf, ResponseOf } from '../../api/calls.js';
 import { withoutFoldDetails } from '../../api/masks.js';
 import type { Segment, SegmentMember } from '../../api/segment-calls.js';
@@ -330,7 +339,7 @@ export class NodeSegments {
   }
 }
 
-/** It rests on `asOf` alone, so it also covers a node of an earlier release, which does not report a stalled job. */
+/** Describes a segment's lag. It uses only `asOf`, so it also works with older nodes, which do not report stalled jobs. */
 function lagText(behindMs: number): string {
   if (behindMs <= SEGMENT_LIMITS.behindMsMax) return '';
   return (

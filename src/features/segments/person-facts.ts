@@ -37,7 +37,7 @@ const ALL_EVENTS = Number.POSITIVE_INFINITY;
 
 const NONE: readonly never[] = [];
 
-/** The verdicts of single conditions on one aggregate. They go with their definitions. */
+/** The cached verdicts of single conditions on one aggregate. They are freed together with their definitions. */
 interface Verdicts {
   readonly basis: string;
   readonly byLeaf: WeakMap<Leaf, KnownVerdict>;
@@ -75,7 +75,7 @@ class ReadBudget {
 export class PersonFacts implements Facts {
   readonly members: readonly Member[];
   readonly nowMs: number;
-  /** The facts of earlier times share it. */
+  /** The limit on events read. It is shared with the facts of earlier times that `at` returns. */
   readonly budget: ReadBudget;
   private readonly sources: FactSources;
   readonly reading: Reading;
@@ -203,7 +203,10 @@ export class PersonFacts implements Facts {
     });
   }
 
-  /** Undefined if no stream has changed since the time of these facts. That saves a second merge. */
+  /**
+   * Returns the `asOf` for a lookup. Undefined if no stream has changed since then, so that the current state is
+   * reused.
+   */
   async #asOfFor(aggregateType: string): Promise<GetRequest['asOf']> {
     if (this.asOf === undefined) return undefined;
     const heads = await this.reading.heads(this.members, aggregateType);

@@ -71,7 +71,7 @@ export interface Home {
 }
 
 export interface RoutedParts extends ReconcileParts {
-  /** Called when a check does not suffice. */
+  /** Called when the last evaluation's result cannot be reused. */
   onEvaluation?(): void;
   /** Undefined if the customer's partition is not evaluated on this node. */
   homeOf(customerId: string): Home | undefined;
@@ -170,9 +170,9 @@ export function planScanned(parts: RoutedParts, facts: ScannedFacts, trigger: Tr
   return new Reconciliation(parts, facts, trigger, context).planScanned(facts);
 }
 
-/** What a settlement rests on. */
+/** The reads on which a cached evaluation depends. */
 interface Basis {
-  /** A part of the reading, which has used the person's links. */
+  /** The part of the reading that has read the person's links. */
   readonly used: Reading;
   /** The reading began after this tick. */
   readonly tick: number;
@@ -207,9 +207,11 @@ class Reconciliation {
     this.#home = parts.homeOf(this.#homeId);
     if (this.#home === undefined) return;
     const buildOf = this.#home.admit(this.definitions);
-    // They are of the same moment as the facts. An evaluation of newer facts then makes the appends of this one fail.
+    // Read the memberships at the same moment as the facts. If an evaluation of newer facts writes first, our appends
+    // fail.
     this.streams = await this.readStreams(facts.reading);
-    // A linked customer has an identity. Any other one must not come back if it is being removed.
+    // The append must not bring back a customer that is being removed. Linked customers are guarded by their
+    // identities.
     if (first !== undefined && this.streams.length === 1)
       this.streams[0]!.guards.push({ aggregateType: first.aggregateType, expected: STREAM_EXISTS });
     for (const segment of this.definitions.segments)
@@ -333,7 +335,10 @@ class Reconciliation {
     if (isIn) for (const stream of streams) if (stream !== target) stream.wanted.shared.push(name);
   }
 
-  /** A build passes a person that cannot be evaluated. Its stored membership covers the time until it first failed. */
+  /**
+   * Returns the backfill for a person that a build skipped because its evaluation failed. Its stored membership is
+   * valid up to the first failure.
+   */
   private async missedBuild(name: string): Promise<Backfill | undefined> {
     const stream = this.streams.find(({ state }) => state.failed.includes(name));
     if (stream === undefined || this.trigger.backfill !== undefined) return undefined;
@@ -392,7 +397,7 @@ class Reconciliation {
 
   /** Whether the stream's last `checked` can stay. */
   #isChecked({ state, deleted, changes, wanted }: Stream): boolean {
-    // An earlier time may stay. Otherwise every new event of a window would cost an append.
+    // Keep a stored due time that is too early. Otherwise every new event in a window would cost an append.
     const isDueInTime =
       state.dueAtMs > this.facts.nowMs && (wanted.dueAtMs === 0 || state.dueAtMs <= wanted.dueAtMs);
     return (
@@ -417,7 +422,7 @@ function areSameNames(some: readonly string[], others: readonly string[]): boole
   return some.length === others.length && some.every((name, at) => name === others[at]);
 }
 
-/** An `entered` assumes that no other stream has the segment. Its backfill by a link assumes that one shares it. */
+/** `entered` is right only if no other stream has the segment, and a backfill by a link only if another one has it. */
 function dependsOnOtherStreams({ type, data }: SegmentEvent): boolean {
   return type === 'entered' || (type === 'backfill-entered' && data.cause === 'link');
 }

@@ -31,7 +31,7 @@ export class ScannedFacts extends PersonFacts {
     this.#reading = reading;
   }
 
-  /** They expect every stream that a condition can read to be as the scan has found it. */
+  /** Returns guards that fail an append if any stream that a condition can read has changed since the scan. */
   guards(): StreamGuard[] {
     return this.#sources.parts.model.aggregates.map(({ type }) => ({
       aggregateType: type,

@@ -14,7 +14,10 @@ export function upcoming(crossingsMs: readonly number[], nowMs: number, endMs = 
   return { timesMs: timesMs.slice(0, crossingsMax), horizonMs: timesMs[crossingsMax] ?? NEVER };
 }
 
-/** An amount that is part of a total from now until `untilMs`. One that begins later is offset by a negative term. */
+/**
+ * An amount that is part of a total from now until `untilMs`. An amount that begins later is cancelled until then by a
+ * negative term.
+ */
 export interface Term {
   readonly atMs: number;
   readonly untilMs: number;

@@ -17,7 +17,7 @@ export function activityTypeOf({ aggregate, path }: StateRule): string | undefin
     : undefined;
 }
 
-/** The same type, if a state may have had no room for it. */
+/** Like `activityTypeOf`, but only if one of the states may have had no room for that type. */
 export function uncountedTypeOf(rule: StateRule, states: readonly unknown[]): string | undefined {
   const type = activityTypeOf(rule);
   if (type === undefined || rule.matcher.isLiteral) return undefined;

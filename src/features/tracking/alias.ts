@@ -9,7 +9,7 @@ import { Rejection } from './rejections.js';
 interface Alias {
   readonly customerId: string;
   readonly message: Message;
-  /** A customer if one has that id, and otherwise a device. */
+  /** Names the customer with this id if there is one, and otherwise a device. */
   readonly previousId: string;
 }
 

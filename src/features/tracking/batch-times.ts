@@ -3,14 +3,14 @@ import { CUSTOMER_ID, nameOf, normalized } from '../identity/identifiers.js';
 import { hasUser, type TrackedMessage } from './tracked-message.js';
 
 /**
- * Orders the statements of one request that have the same time. PHP stamps whole seconds, and between statements of one
- * time the values decide. So a statement counts a millisecond after the last one about the same subject. That depends
- * only on the request, so a retry gets the same times.
+ * Keeps the order of a request's updates that have the same timestamp. PHP stamps whole seconds, and ties would be
+ * decided by the values. So each update is dated a millisecond after the previous one about the same subject. The
+ * result depends only on the request, so a retry gets the same times.
  */
 export class BatchTimes {
-  /** By a time and a name: when the latest statement of that time counts, whose subject has that name. */
+  /** The latest time assigned so far, by timestamp and by the name of the update's subject. */
   readonly #bySubject = new Map<string, number>();
-  /** The same for each name that a statement mentions. Users who share a device do not delay each other. */
+  /** The same for each name that an update mentions. Users who share a device do not delay each other. */
   readonly #byMention = new Map<string, number>();
 
   /** Call it for the messages in their order. */
@@ -29,7 +29,7 @@ export class BatchTimes {
             ...after(this.#bySubject, names.mentioned),
             ...after(this.#byMention, names.subject),
           );
-    // A later message may be stamped with the time that this one has moved to.
+    // Record it under the new time too, because a later message may carry that timestamp.
     for (const atMs of new Set([occurredAtMs, asOfMs])) {
       for (const name of names.subject) raise(this.#bySubject, `${atMs} ${name}`, asOfMs);
       for (const name of names.mentioned) raise(this.#byMention, `${atMs} ${name}`, asOfMs);

@@ -36,7 +36,7 @@ export async function anonymousAppendIds(
   for await (const { events } of store.read(request, context))
     for (const id of events.map(({ appendId }) => hexText(appendId)).filter(isWanted)) ids.add(id);
   if (ids.size === 0) return ids;
-  // Retries are rare, so only they pay for the check that the claim counts.
+  // Verify that the customer really holds the device. This runs only for retries, which are rare.
   const holder = await people.identify({ identifiers: [device], isPassive: true, isDryRun: true }, context);
   return holder.customerId === customerId ? ids : new Set();
 }

@@ -14,7 +14,7 @@ type Fields = Readonly<Record<string, unknown>>;
 const SUSPICIOUS = /\\ud|\\u0000|"__proto__"/;
 /** Mending could make two different ids equal. The guards of identities see these as they were sent. */
 const SENDER_IDS: readonly unknown[] = ['userId', 'anonymousId', 'previousId'];
-/** These are left out for the same reason. */
+/** These ids are dropped if they are broken, because a repair could make two of them equal. */
 const OTHER_IDS: readonly unknown[] = ['email', 'phone', 'order_id', 'orderId'];
 const PATH_LENGTH_MAX = 80;
 

@@ -45,7 +45,7 @@ export interface GroupParts extends WriterParts {
   readonly senders: RecentSenders;
 }
 
-/** A message on its way. */
+/** A message that is being stored, with its progress. */
 interface Item {
   readonly tracked: TrackedMessage;
   readonly index: number;
@@ -74,7 +74,7 @@ export class MessageGroup {
   readonly #outcomes: Outcome[] = [];
   readonly #warnings: [number, Warning][] = [];
   readonly #faults = new Map<number, RingfoldError>();
-  /** They wait for the sender's retry. */
+  /** Messages that have failed, and are left to the sender's retry. */
   readonly #failed = new PostponedMessages();
   /** Their customer was removed, so they wait for the next round. */
   #overtaken = new PostponedMessages();
@@ -164,7 +164,7 @@ export class MessageGroup {
     return items;
   }
 
-  /** Leaves a message without an outcome if its customer was removed, or was presumed and has no activity. */
+  /** Stores the messages. One gets no outcome if its customer was removed, or came from the cache and has no activity. */
   async #identifyAndWrite(round: GuardedRound, items: readonly Item[]): Promise<void> {
     const unknown = items.filter((item) => !item.isPresumed);
     if (unknown.length > 0) await this.#identifyAll(round, unknown);
@@ -310,7 +310,7 @@ export class MessageGroup {
     }
     this.#failure ??= thrown;
     if (isModelFault(thrown)) this.#faults.set(index, thrown);
-    // The sender may give up before the model is mended, and no other message depends on plain activity.
+    // The sender may give up before the model is fixed, and no other message depends on plain activity.
     if (!this.#faults.has(index) || !isActivity(tracked)) this.#failed.add(tracked);
   }
 }
@@ -336,7 +336,10 @@ function hasGuestAndUser(items: readonly Item[]): boolean {
   );
 }
 
-/** A message that is also activity keeps its place among the sender's activity. It can wait for its order in the ledger. */
+/**
+ * Whether the message is written after the request's orders. One that is also activity keeps its place instead, because
+ * the ledger can hold it until its order arrives.
+ */
 function followsOrders({ order }: TrackedMessage): boolean {
   return order !== undefined && order.action !== 'completed' && !order.isAlsoActivity;
 }

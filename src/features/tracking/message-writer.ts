@@ -193,7 +193,7 @@ function asRepeat(thrown: unknown): 'repeated' {
   throw asRejection(thrown, 'refused-by-model');
 }
 
-/** Returns any other failure unchanged. That includes a fault of the model, which its author can mend. */
+/** Returns any other failure unchanged. That includes a fault of the model, which its author can fix. */
 export function asRejection(thrown: unknown, reason: RejectionReason): unknown {
   if (isModelFault(thrown)) return thrown;
   const isLasting = thrown instanceof RingfoldError && LASTING_FAILURES.has(thrown.code);

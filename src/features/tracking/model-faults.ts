@@ -18,8 +18,8 @@ interface OpenFault {
 
 /**
  * The faults of the model that keep the messages of write keys out, for `ringfold status`. A restart ends them, because
- * it is how a model is mended. A model can also recover while this node runs: another node has run the faulty code, or
- * a stage's service is back. So a fault also ends when its messages are stored, or have not come again for a while.
+ * it is how a model is fixed. A model can also recover while this node runs: another node has run the faulty code, or a
+ * stage's service is back. So a fault also ends when its messages are stored, or have not come again for a while.
  */
 export class ModelFaults {
   readonly #clock: Clock;

@@ -1,4 +1,4 @@
-/** Says what an order message states, in the ledger's terms. */
+/** Converts an order message into a line for the ledger. */
 import { moneyOfMajor } from '../../core/shop/sales/order-value.js';
 import { type Line, type OpenAmount, STATING_EVENTS } from '../../core/shop/sales/report.js';
 import type { Fields } from './message.js';

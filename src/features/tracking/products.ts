@@ -12,7 +12,7 @@ import { isFields } from './message.js';
 import { textOf } from './traits.js';
 
 export interface Product {
-  /** Its `sku`, then its `product_id`. The item has the first. */
+  /** The product's `sku` and `product_id`, in this order. The order's item stores the first of them. */
   readonly ids: readonly string[];
   readonly item: OrderItem;
   /** The price of one unit, in the major unit. */

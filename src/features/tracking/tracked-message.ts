@@ -16,7 +16,10 @@ export interface TrackedMessage {
   readonly isPassive: boolean;
   /** Compared with the time of a removal. */
   readonly earliestAtMs: number;
-  /** When its traits or its update count, if an earlier message of the request has its time. */
+  /**
+   * The time of its traits or its update, if `BatchTimes` has moved it behind an earlier message with the same
+   * timestamp.
+   */
   readonly asOfMs?: number;
   /** The address in its context says whose it is. */
   readonly isFromContext?: boolean;
@@ -47,7 +50,8 @@ export function fromServer(message: Message, canKeepMessages: boolean): TrackedM
     const { email, phone } = traits.profile;
     if (email !== undefined) identifiers.push({ kind: 'email', value: email });
     if (phone) identifiers.push({ kind: 'phone', value: phone });
-    // As in a report, the registration says whether this is a removed person's old record. A nightly job stamps it anew.
+    // As in a report, the time of registration reveals a removed person's old record. The message's own time does not,
+    // because a nightly sync sends old records with new timestamps.
     const { createdAtMs = earliestAtMs } = traits;
     const isPassive = traits.namesRegistration
       ? traits.createdAtMs === undefined || (isUndated && createdAtMs > earliestAtMs)

@@ -1,3 +1,13 @@
+/**
+ * Tracking accepts the messages of Segment's HTTP API (docs/internals/decisions/0045-tracking.md). Each message is
+ * parsed (`message.ts`), limited to what its key allows (`tracked-message.ts`), and then identified and written
+ * (`message-group.ts`).
+ *
+ * A request succeeds only when each message is durable, dropped or rejected. A bad message does not fail its batch.
+ * Append ids derive from message ids, so a retry stores no such message twice. A browser's key is public, so it can
+ * only add activity.
+ */
+
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isModelFault } from '../../core/model/model-fault.js';

@@ -7,7 +7,7 @@ export interface Warning {
   readonly detail: string;
 }
 
-/** Their series begin at 0, so that an alert sees the first increase. */
+/** The metrics of these warnings start at 0, so that an alert sees the first increase. */
 export const USUAL_WARNINGS: readonly Warning['reason'][] = [
   'order-unknown',
   'doubtful-order',

@@ -79,7 +79,7 @@ async function cancel(parts: Parts, order: StoredOrder, context: CallContext): P
   if (kinds.length === 1 && kinds[0] === 'cancellation') return unchanged(customerId);
   if (!isFinal(main) && wasJustRestored(order)) return unchanged(customerId, 'deletion-undated');
   const nowMs = parts.clock.nowMs();
-  // An undated file may be as new as its import.
+  // An entry from an undated file counts as of its import, because it may be that recent.
   const dates = [main, ...others].map(({ asOfMs, changed }) => asOfMs ?? changed.recordedAtMs);
   const asOfMs = Math.max(Math.max(...dates) + DELETED_AFTER_MS, isFinal(main) ? nowMs : 0);
   const report = reportOf({ source, shop, asOfMs, order: deletedOrderOf(main, nowMs) }, parts.digest);
@@ -111,7 +111,7 @@ async function storedOrderOf(
   return best(found, ({ main }) => [main.asOfMs ?? 0]);
 }
 
-/** Whether the order's latest statement is a restoration, or has reopened it. */
+/** Whether the latest report of the order has restored or reopened it. */
 function wasJustRestored({ main: { asOfMs = 0 }, others }: StoredOrder): boolean {
   const last = others.find(({ kind }) => kind === 'cancellation')?.events.at(-1);
   const reopenedAtMs = Object(last?.data).reopened === true ? storedReportOf(last!).asOfMs : undefined;

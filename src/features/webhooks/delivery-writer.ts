@@ -107,7 +107,7 @@ export class DeliveryWriter {
     );
   }
 
-  /** @param next a sale may store it too, if it is the profile of the same buyer */
+  /** @param next the following write. If it is the profile of a sale's buyer, the sale may store it too. */
   async #writeOne(write: DeliveryWrite, next: DeliveryWrite | undefined): Promise<SaleResult> {
     if ('customer' in write && write.customer.account !== undefined) {
       const { people } = this.#parts;
@@ -230,7 +230,10 @@ export class DeliveryWriter {
     return result === 'suppressed' ? SUPPRESSED : { ...result, events: [], warnings: [] };
   }
 
-  /** A request links nobody. If nobody is found, it is listed under a customer whose id says so. */
+  /**
+   * Lists a deletion request without linking customers. If no customer matches, it is listed under an id that begins
+   * with `not-found/`.
+   */
   async #requestDeletion(number: string, customer: DeliveredCustomer): Promise<DeliveryResult> {
     const { people, deletions, clock } = this.#parts;
     await claimImportedAccount(people, { ...customer, isPassive: true }, true, this.#context);
@@ -244,14 +247,15 @@ export class DeliveryWriter {
     }
     for (const name of names) if (await people.wasRemoved(name, this.#context)) return 'suppressed';
     const customerId = `not-found/${this.#keyName}/${number || clock.nowMs()}`;
-    // The number leads to the customer if its own webhooks are late. The address would also lead to a later account.
+    // Attach only the strongest identifier. The vendor's number finds the customer if its webhooks come late, while an
+    // address would also match a later account.
     const identifiers = customer.identifiers.toSorted(byStrength).slice(0, 1);
     await people.identify({ customerId, identifiers, isGuest: true, isPassive: true }, this.#context);
     await deletions.add(this.#keyName, customerId, this.#context);
     return 'deletion-request';
   }
 
-  /** If nobody has the order, its own webhooks may be late. They then stay out. */
+  /** Requests the deletion of an order's buyer. An unknown order is suppressed, in case its webhooks come late. */
   async #requestBuyerDeletion(report: Report): Promise<DeliveryResult> {
     const { people, deletions } = this.#parts;
     const sale = reportedSaleOf(report);

@@ -1,3 +1,12 @@
+/**
+ * Receives the webhooks of shops and payment providers. After the signature is checked, `vendors/` translates the
+ * payload into writes, and `delivery-writer.ts` carries them out.
+ *
+ * Vendors repeat and reorder their webhooks, so every write can be repeated. A delivery fails only if sending it again
+ * may help. One that can never be stored is acknowledged and listed for the operator, because vendors disable a webhook
+ * that keeps failing.
+ */
+
 import { LRUCache } from 'lru-cache';
 import { RingfoldError } from '../../core/errors.js';
 import { isModelFault } from '../../core/model/model-fault.js';
@@ -115,7 +124,7 @@ export class WebhookReceiver {
     rejections.push(new Rejection('refused-by-model', error.message));
     const changedAtMs = Math.min(clock.nowMs(), changeTimeOf(reading) ?? clock.nowMs());
     const { cause, lostSinceMs } = keys.faults.recordLost(key, error, changedAtMs);
-    // The restart that mends the model also ends the finding, so the log must have the period's beginning.
+    // Log when the losses began, because the restart that fixes the model also clears the finding in `ringfold status`.
     if (lostSinceMs === changedAtMs)
       logger.warn(
         { code: error.code },

@@ -19,7 +19,7 @@ import type { CustomerRows } from '../rows/customer-rows.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import type { AppendedStream, Outcome } from './outcome.js';
 
-/** After this time the earlier append that was refused has been sent again. */
+/** The retry delay for an append that has overtaken an earlier one. By then, the earlier one has been sent again. */
 const RETRY_NOT_ALL_THERE_MS = 20;
 
 const NO_VALUES: CustomerRecord['values'] = [];
@@ -30,7 +30,10 @@ export type Erasure = Pick<RemovedStream, 'aggregateType' | 'lastRevision'>;
 /** Values have no stream. */
 export const ERASED_VALUES: Erasure = { aggregateType: '', lastRevision: 0 };
 
-/** Stands for a refused entry of a removed customer. Every erasure clears the log, and that of values deletes no row. */
+/**
+ * Erases a removed customer's refused entry from the log. It reuses the erasure of values, which clears the log and
+ * deletes no row.
+ */
 export const ERASED_FROM_LOG = ERASED_VALUES;
 
 /** Stands for the old bytes of a customer's redacted events. No stream has this type, and no row is deleted. */
@@ -290,7 +293,7 @@ export function newCommit(
   };
 }
 
-/** Where the numbering goes on: after the last event, or after what was removed. */
+/** Returns the revision and time that a new event follows: those of the last event, even if that was removed. */
 export function lastOf(
   aggregateType: string,
   customer: CustomerRecord | undefined,

@@ -1,3 +1,12 @@
+/**
+ * The write path. The owner checks a request against the limits and the model (`prepare-append.ts`), and proposes it as
+ * an entry (`entry-runs.ts`). Every replica then applies the entry to its rows (`state-machine.ts`).
+ *
+ * The model runs only before the log. The append id and the expected revision are decided after it, from replicated
+ * rows alone, so all replicas agree. A repeated append id gets its first answer. A customer's writes keep their order,
+ * and none is acknowledged before it is durable.
+ */
+
 import type {
   AppendRequest,
   AppendResult,
@@ -119,7 +128,7 @@ export class CustomerWrites {
     this.runs.add(entry, call, this.answerRemove);
   }
 
-  /** As `EntryRuns.alone`. */
+  /** Runs `work` in the customer's turn. The customer's later entries wait for it. */
   alone<Result>(customerId: string, work: () => Promise<Result>): Promise<Result> {
     return this.runs.alone(customerId, work);
   }
@@ -434,7 +443,7 @@ function appended(outcome: Outcome): Extract<Outcome, { kind: 'appended' }> {
 }
 
 /**
- * The caller may have sent something else than what the model refuses.
+ * Names the stages in a validation error, because the refused event may differ from the one that was sent.
  * @param isSpoilt the request was valid until a stage added or masked a field
  */
 function afterStages(error: RingfoldError, { arrivals }: IncomingWrite, isSpoilt: boolean): RingfoldError {

@@ -24,7 +24,7 @@ import { checkBounds, checkTime, parseJson } from './prepare-append.js';
 export interface Arrival {
   readonly stages: readonly Stage[];
   readonly event: IncomingEvent;
-  /** A correction of zero keeps a payment or refund that may count later, so that event must pass its filters. */
+  /** The payment or refund that a correction of zero quotes. It may count later, so it must pass its own filters. */
   readonly quoted: { readonly event: IncomingEvent; readonly filters: readonly Stage[] } | undefined;
   /** The version of `event`. Undefined stands for the newest. */
   readonly version: number | undefined;
@@ -75,7 +75,7 @@ export class IncomingWrite {
   }
 
   /**
-   * Yields `hidden`, and then what it is in the other step of a rollout. Stages get upcast events, so the digest of a
+   * Yields `hidden`, and then its forms in the other step of a rollout. Stages get upcast events, so the digest of a
    * retry may have been made from another version.
    */
   *hiddenForms(): Generator<WriteRequest> {
@@ -93,7 +93,10 @@ export class IncomingWrite {
     }
   }
 
-  /** Removing a field that the schema needs is a way to refuse an event. A wrong value from a function is a slip. */
+  /**
+   * Returns the request with fields removed but not masked. If only a mask makes an event invalid, the model has a bug,
+   * while removing a required field is a deliberate refusal.
+   */
   withRemovalsOnly(): WriteRequest {
     const removing = (stage: Stage): Stage =>
       stage.kind === 'sanitize'

@@ -57,7 +57,7 @@ export function prepareAppend(request: AppendRequest, options: PrepareOptions): 
 
 const NO_VALUES: readonly never[] = [];
 
-/** As `prepareAppend`. */
+/** Like `prepareAppend`, for a write to several streams or with values. */
 export function prepareWrite(request: WriteRequest, options: PrepareOptions): AppendEntry {
   checkBounds(request);
   return entryOf(request, requestDigest(request, options.digest), options);

@@ -23,7 +23,10 @@ import type { Answerer, EntryRuns, WriteCall } from './entry-runs.js';
 /** The customer's other writes wait, so only a restored history or another leader can overtake an attempt. */
 const ATTEMPTS_MAX = 4;
 
-/** The log answers a repeat before it checks expectations, so an entry with this one is a repeat or does nothing. */
+/**
+ * An entry with this expectation stores nothing. It succeeds only as a repeat, because the log checks for repeats
+ * first.
+ */
 const ONLY_AS_REPEAT: ExpectedRevision = { kind: 'exact', revision: IMPOSSIBLE_REVISION };
 const NO_STREAM: ExpectedRevision = { kind: 'no_stream' };
 
@@ -56,7 +59,7 @@ export class RuledWrites {
     return false;
   }
 
-  /** As `EntryRuns.add`. */
+  /** Like `EntryRuns.add`, but the entry must first pass the model's rules. */
   add<Request, Result>(
     entry: AppendEntry,
     call: WriteCall<Request, Result>,
@@ -216,7 +219,10 @@ export class RuledWrites {
     return eventsOf(entry, newCommit(entry, stream, 0, NO_BYTES, customer, tombstone));
   }
 
-  /** The owner hides the reason, so that no entrance has to, and no forwarding node of an earlier release. */
+  /**
+   * Hides a rule's reason from a caller who may not read the state. The owner does this, so it covers every port and
+   * older forwarding nodes.
+   */
   #shownTo(principal: string, error: RingfoldError): RingfoldError {
     try {
       const caller = this.#environment.gate.callerOf(principal);

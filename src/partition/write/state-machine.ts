@@ -259,7 +259,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     void this.options.splitting.openChild(child);
   }
 
-  /** A restore has closed or opened the partition. Whoever has read it has seen it empty. */
+  /** Ends all scopes and watches after a restore has closed or opened the partition, because they have seen it empty. */
   private publishRestoration(): void {
     this.copy.endScopes(beingRestored());
     this.options.interests.close();
@@ -407,7 +407,10 @@ function streamRemoval(
   };
 }
 
-/** The hash is in the partition's keys; entries carry the names only. */
+/**
+ * Returns the address of an entry's customer. Only a restore's entry carries the hash, so it is computed for the
+ * others.
+ */
 function addressOf(entry: Exclude<LogEntry, SetEntry | SplitEntry | RestorationEntry>): CustomerAddress {
   if (entry.kind === 'restore') {
     const { space, customerId, customerHash: hash, customerDigest: digest } = entry;

@@ -6,7 +6,10 @@ import type { NewSaleEvent, Report } from '../../../core/shop/sales/report.js';
 import type { VendorName } from '../../../core/shop/vendors.js';
 import type { Mapping } from '../../../sources/mapping.js';
 
-/** An undated deletion counts this long after the order's stored statement, and a restoration after its own time. */
+/**
+ * An undated deletion is dated this long after the order's stored report. A restoration is likewise dated after its own
+ * time.
+ */
 export const DELETED_AFTER_MS = 2;
 export const RESTORED_AFTER_MS = 3;
 
@@ -30,7 +33,7 @@ export interface DeliverySource {
 export interface DeliveredAccount {
   readonly number: VendorNumber;
   readonly identifier: Identifier;
-  /** It counts only for a vendor whose sites each number their customers from 1. */
+  /** The time of registration. It matters only for a vendor whose sites each number their customers from 1. */
   readonly registeredAtMs: number;
 }
 
@@ -43,9 +46,9 @@ export interface DeliveredCustomer extends IdentifyRequest {
 /** Every write can be repeated. */
 export type DeliveryWrite =
   | { readonly kind: 'sale'; readonly customer: DeliveredCustomer; readonly report: Report }
-  /** It names no customer, and belongs to the one who has the payment. */
+  /** A refund names no customer. It belongs to the customer who has the payment. */
   | { readonly kind: 'refund'; readonly paymentId: string; readonly report: Report }
-  /** It names only the shop's internal id of the order, as `internalIdReference` writes it. */
+  /** A deletion names only the shop's internal id of the order, as `internalIdReference` writes it. */
   | {
       readonly kind: 'deleted-order';
       readonly origin: Pick<Report, 'source' | 'shop'>;

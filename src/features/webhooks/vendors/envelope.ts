@@ -22,7 +22,7 @@ export interface Content {
   readonly needs: readonly string[];
   /** The time at which the object was true, as the vendor writes it. */
   readonly asOf?: unknown;
-  /** Dates the statement after others of the same second. */
+  /** Added to the object's time, so that it follows others of the same second. */
   readonly laterMs?: number;
   /** The sender's URL, if each site counts its customers from 1. */
   readonly site?: string;

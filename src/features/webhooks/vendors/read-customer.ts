@@ -53,7 +53,7 @@ export function readCustomer(
     const oldAsOfMs = Math.min(registration.occurredAtMs ?? asOfMs, asOfMs);
     const repeat = profileWrite(record, customer, old, { ...statement, asOfMs: oldAsOfMs, version });
     if (Object.keys(fresh).length === 0) return [repeat];
-    // A change follows the records of its second that only repeat the field.
+    // Date the change a millisecond later, so that it wins over records of the same second that only repeat the field.
     const change = { ...version, atMs: asOfMs + 1, previous: previousContactOf(record, object, previous) };
     // If the previous address had the missing parts, they were emptied.
     if (fresh.address && isPartOf(fresh.address, change.previous.address))
@@ -93,7 +93,7 @@ export function readTagChange(
   if (record.person('').number === '') throw new BadLine('it names no customer');
   return record.map((customerId, keyed) => {
     const tags = tagsOf(record, kind === 'tags-added' ? 'added' : 'removed', customerId, keyed);
-    // The tags go to the customer who has the number, and not to a second one whose id it is.
+    // Name the customer by identifier only. Using the number as a customer id could create a second customer.
     const { identifiers, account } = record.customer(customerId, []);
     const customer = { identifiers, account, occurredAtMs: asOfMs, isPassive: true };
     return tags.names.length === 0

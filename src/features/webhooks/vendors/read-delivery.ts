@@ -1,3 +1,9 @@
+/**
+ * Translates a vendor's webhook into writes (`delivery.ts`), without reading or changing the store. Each vendor's
+ * module turns its headers and topics into a common `Envelope`. The object inside then passes the same mapping as an
+ * import of that vendor's files, so a webhook and a file agree about one record.
+ */
+
 import { VENDORS, type VendorName, type VendorWebhooks } from '../../../core/shop/vendors.js';
 import { shorten } from '../../../lib/shorten.js';
 import { timeZone } from '../../../lib/time-zone.js';

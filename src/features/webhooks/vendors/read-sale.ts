@@ -101,7 +101,7 @@ function originOf({ source: { vendor, shop } }: DeliveredRecord, asOfMs: number)
 }
 
 function lineOf(record: DeliveredRecord, event: KeyedEvent): Line {
-  // An amount covers what it covers in the vendor's files. A report's default is the whole order.
+  // Use the same scope as an import of the vendor's files. A report's default scope would be the whole order.
   const scope = defaultScope({ entrance: 'file', source: record.source.vendor }, entryKindOf(event.type)!);
   const line = {
     id: record.idOf(event),

@@ -46,7 +46,8 @@ function contentOf(topic: string, object: Payload, site: string): Content | unde
         object: cancelledIfVoid(object),
         needs: ORDER_FIELDS,
         asOf,
-        // A payload is built at its delivery. So an update before the deletion may already have the restored state.
+        // The payload is built at delivery, so an update from before the deletion may have the same time. The
+        // restoration must win.
         laterMs: topic === 'order.restored' ? RESTORED_AFTER_MS : 0,
       };
     case 'order.deleted':
