@@ -1,4 +1,4 @@
-import { RingfoldError } from '../core/errors.js';
+import { invalidConfiguration } from '../core/errors.js';
 import { isLoopback, parseHostPort } from '../lib/host-port.js';
 import type { Logger } from '../ports/logger.js';
 import { NodeTls, type TlsPaths } from './node-tls.js';
@@ -54,19 +54,15 @@ function readKey(text: string, at: number): Uint8Array {
   // Node.js skips characters that are not base64.
   if (key.length === KEY_BYTES && key.toString('base64').replace(/=+$/, '') === text.replace(/=+$/, ''))
     return key;
-  throw invalid(
+  throw invalidConfiguration(
     `key ${at + 1} of --gossip-key must be ${KEY_BYTES} bytes in base64, as \`openssl rand -base64 32\` makes them`,
   );
 }
 
 function refuseUnprotected(what: string, address: string, isProtected: boolean): void {
   if (isProtected || isLocal(address)) return;
-  throw invalid(
+  throw invalidConfiguration(
     `${what} would be open to other machines on ${address} without a key. Set the same --gossip-key on all nodes ` +
       '(`openssl rand -base64 32`), listen on 127.0.0.1, or set --insecure if the network is yours alone',
   );
-}
-
-function invalid(message: string): RingfoldError {
-  return new RingfoldError('INVALID_CONFIGURATION', message);
 }

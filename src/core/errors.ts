@@ -99,6 +99,14 @@ export class RingfoldError extends Error {
   }
 }
 
+export function invalidArgument(message: string): RingfoldError {
+  return new RingfoldError('INVALID_ARGUMENT', message);
+}
+
+export function invalidConfiguration(message: string): RingfoldError {
+  return new RingfoldError('INVALID_CONFIGURATION', message);
+}
+
 function detailsWithoutTokens(details: ErrorDetails): ErrorDetails {
   return Object.fromEntries(
     Object.entries(details).map(([name, value]) => [

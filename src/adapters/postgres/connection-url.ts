@@ -78,16 +78,17 @@ export function connectionSettings(url: string, environment: Environment): Conne
     given[name] = inUrl[name] || environment[PARAMETERS[name]] || undefined;
   const { target_session_attrs: target = 'any', connect_timeout: timeout } = given;
   if (!['any', 'read-write', 'primary'].includes(target))
-    throw invalid('target_session_attrs must be read-write or primary, because nodes write');
-  if (timeout !== undefined && !/^\d+$/.test(timeout)) throw invalid('connect_timeout must be whole seconds');
+    throw invalidUrl('target_session_attrs must be read-write or primary, because nodes write');
+  if (timeout !== undefined && !/^\d+$/.test(timeout))
+    throw invalidUrl('connect_timeout must be whole seconds');
   const user = given.user ?? userInfo().username;
   const mode = given.sslmode ?? (given.sslrootcert === 'system' ? 'verify-full' : 'prefer');
-  if (!SSL_MODES.includes(mode)) throw invalid(`sslmode must be one of ${SSL_MODES.join(', ')}`);
+  if (!SSL_MODES.includes(mode)) throw invalidUrl(`sslmode must be one of ${SSL_MODES.join(', ')}`);
   const { channel_binding: channelBinding = 'prefer' } = given;
   if (channelBinding !== 'disable' && channelBinding !== 'prefer' && channelBinding !== 'require')
-    throw invalid('channel_binding must be one of disable, prefer, require');
+    throw invalidUrl('channel_binding must be one of disable, prefer, require');
   if (channelBinding === 'require' && mode === 'disable')
-    throw invalid('channel_binding=require needs TLS, which sslmode=disable turns off');
+    throw invalidUrl('channel_binding=require needs TLS, which sslmode=disable turns off');
   const tls = mode === 'disable' ? undefined : tlsOf(mode, given);
   const authorityFile = given.sslrootcert === 'system' ? undefined : given.sslrootcert;
   const hasFiles = tls !== undefined && canBeReadAgain([authorityFile, given.sslcert, given.sslkey]);
@@ -139,28 +140,29 @@ function parametersOf(url: string): Parameters {
 }
 
 function unsupported(name: string, mayBePassword: boolean): RingfoldError {
-  if (name === 'ssl') return invalid('the parameter ssl can only be true. Use sslmode instead');
+  if (name === 'ssl') return invalidUrl('the parameter ssl can only be true. Use sslmode instead');
   const isShown = OTHER_LIBPQ_PARAMETERS.test(name) || (!mayBePassword && /^[\w.-]{1,64}$/.test(name));
   const problem = isShown
     ? `the parameter ${name} is not supported. Remove it from the URL`
     : 'the URL has an unknown parameter, which may be part of a password. In a password, write & as %26';
-  return invalid(`${problem}. Supported are: ${Object.keys(PARAMETERS).join(', ')}`);
+  return invalidUrl(`${problem}. Supported are: ${Object.keys(PARAMETERS).join(', ')}`);
 }
 
 function keepAliveMsOf(given: Parameters): number | undefined {
   const { keepalives = '1', keepalives_idle: seconds = KEEP_ALIVE_SECONDS } = given;
-  if (!/^\d+$/.test(keepalives)) throw invalid('keepalives must be 1 or 0');
-  if (!/^\d+$/.test(seconds)) throw invalid('keepalives_idle must be whole seconds');
+  if (!/^\d+$/.test(keepalives)) throw invalidUrl('keepalives must be 1 or 0');
+  if (!/^\d+$/.test(seconds)) throw invalidUrl('keepalives_idle must be whole seconds');
   return Number(keepalives) === 0 ? undefined : Number(seconds) * 1000;
 }
 
 function serversOf({ host = '', port = '' }: Parameters): Server[] {
   const [hosts, ports] = [host.split(','), port.split(',')];
-  if (ports.length > 1 && ports.length !== hosts.length) throw invalid('give one port, or one for each host');
+  if (ports.length > 1 && ports.length !== hosts.length)
+    throw invalidUrl('give one port, or one for each host');
   return hosts.map((name, at) => {
     const number = Number((ports.length === 1 ? ports[0] : ports[at]) || DEFAULT_PORT);
     if (!Number.isInteger(number) || number < 1 || number > 65_535)
-      throw invalid('a port must be 1 to 65535');
+      throw invalidUrl('a port must be 1 to 65535');
     return { host: name || 'localhost', port: number };
   });
 }
@@ -168,9 +170,9 @@ function serversOf({ host = '', port = '' }: Parameters): Server[] {
 function tlsOf(mode: string, given: Parameters): ConnectionOptions {
   const { sslrootcert } = given;
   const usesSystem = sslrootcert === 'system';
-  if (usesSystem && mode !== 'verify-full') throw invalid('sslrootcert=system needs sslmode=verify-full');
+  if (usesSystem && mode !== 'verify-full') throw invalidUrl('sslrootcert=system needs sslmode=verify-full');
   const ca = usesSystem ? undefined : fileOf('sslrootcert', sslrootcert, 'root.crt');
-  if (mode === 'verify-ca' && ca === undefined) throw invalid('sslmode=verify-ca needs sslrootcert');
+  if (mode === 'verify-ca' && ca === undefined) throw invalidUrl('sslmode=verify-ca needs sslrootcert');
   return {
     ...(ca && { ca }),
     ...identityOf(given),
@@ -184,11 +186,11 @@ function identityOf({ sslcert, sslkey, sslpassword }: Parameters): ConnectionOpt
   const cert = fileOf('sslcert', sslcert, 'postgresql.crt');
   if (cert === undefined) return undefined;
   const identity = { cert, key: fileOf('sslkey', sslkey, 'postgresql.key'), passphrase: sslpassword };
-  if (identity.key === undefined) throw invalid('sslcert needs sslkey');
+  if (identity.key === undefined) throw invalidUrl('sslcert needs sslkey');
   try {
     createSecureContext(identity);
   } catch (thrown) {
-    throw invalid(`sslcert, sslkey and sslpassword do not fit together: ${(thrown as Error).message}`);
+    throw invalidUrl(`sslcert, sslkey and sslpassword do not fit together: ${(thrown as Error).message}`);
   }
   return identity;
 }
@@ -200,7 +202,7 @@ function fileOf(parameter: Parameter, path: string | undefined, defaultName: str
   try {
     return readFileSync(found);
   } catch (thrown) {
-    throw invalid(`${parameter} cannot be read: ${(thrown as Error).message}`);
+    throw invalidUrl(`${parameter} cannot be read: ${(thrown as Error).message}`);
   }
 }
 
@@ -213,13 +215,13 @@ function decoded(text: string): string {
 }
 
 function malformed(): RingfoldError {
-  return invalid(
+  return invalidUrl(
     'the URL must look like postgres://user:password@host:5432/database. ' +
       'In a password, write / as %2F, % as %25 and & as %26',
   );
 }
 
-function invalid(message: string): RingfoldError {
+function invalidUrl(message: string): RingfoldError {
   return new RingfoldError('INVALID_CONFIGURATION', `--postgres: ${message}`, {
     details: { option: 'postgres' },
   });

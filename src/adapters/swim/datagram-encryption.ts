@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } from 'node:crypto';
-import { RingfoldError } from '../../core/errors.js';
+import { invalidConfiguration } from '../../core/errors.js';
 import { GOSSIP_BOUNDS } from './gossip-limits.js';
 
 /** Encrypts and authenticates datagrams, so that nobody without the key can read or forge them. */
@@ -109,18 +109,18 @@ function decrypt(secret: Uint8Array, datagram: Buffer): Buffer | undefined {
 function checkKeys(keys: readonly Uint8Array[]): void {
   const { keysMax } = GOSSIP_BOUNDS;
   if (keys.length > keysMax) {
-    throw invalid(`${keys.length} gossip keys are given; at most ${keysMax} are accepted at once`);
+    throw invalidConfiguration(
+      `${keys.length} gossip keys are given; at most ${keysMax} are accepted at once`,
+    );
   }
   for (const [at, key] of keys.entries()) {
     if (key.length !== GOSSIP_KEY_BYTES) {
-      throw invalid(`gossip key ${at + 1} has ${key.length} bytes; it must have ${GOSSIP_KEY_BYTES}`);
+      throw invalidConfiguration(
+        `gossip key ${at + 1} has ${key.length} bytes; it must have ${GOSSIP_KEY_BYTES}`,
+      );
     }
     if (keys.findIndex((other) => Buffer.compare(other, key) === 0) !== at) {
-      throw invalid(`gossip key ${at + 1} is given twice; leave one of them out`);
+      throw invalidConfiguration(`gossip key ${at + 1} is given twice; leave one of them out`);
     }
   }
-}
-
-function invalid(message: string): RingfoldError {
-  return new RingfoldError('INVALID_CONFIGURATION', message);
 }

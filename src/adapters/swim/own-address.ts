@@ -1,4 +1,4 @@
-import { RingfoldError } from '../../core/errors.js';
+import { invalidConfiguration } from '../../core/errors.js';
 import { advertisableHost, type HostPort, parseHostPort } from '../../lib/host-port.js';
 import { type AddressFamily, familyOf, resolveHost } from './resolve-host.js';
 
@@ -19,22 +19,21 @@ export interface OwnAddress {
 export async function ownAddress(listen: string, advertise: string | undefined): Promise<OwnAddress> {
   const wanted = parseHostPort(listen);
   if (wanted === undefined)
-    throw invalid(`cannot gossip on '${listen}': it must be host:port, like 127.0.0.1:7403 or [::1]:7403`);
+    throw invalidConfiguration(
+      `cannot gossip on '${listen}': it must be host:port, like 127.0.0.1:7403 or [::1]:7403`,
+    );
   const found = await familyOf(wanted.host);
-  if (found === undefined) throw invalid(`cannot gossip on '${listen}': ${wanted.host} has no address`);
+  if (found === undefined)
+    throw invalidConfiguration(`cannot gossip on '${listen}': ${wanted.host} has no address`);
   const { host, family } = found;
   if (advertise === undefined && advertisableHost(host) === undefined)
-    throw invalid(`--advertise is missing: other machines cannot use ${host}. ${ADVICE}`);
+    throw invalidConfiguration(`--advertise is missing: other machines cannot use ${host}. ${ADVICE}`);
   const advertisedHost = await resolveHost(advertise ?? host, family);
   if (advertisedHost === undefined)
-    throw invalid(
+    throw invalidConfiguration(
       `--advertise: '${advertise}' has no IPv${family} address, like that of the gossip port. ${ADVICE}`,
     );
   return { family, bound: { host, port: wanted.port }, advertisedHost };
 }
 
 const ADVICE = 'Set it to a name or IP address by which other machines reach this one';
-
-function invalid(message: string): RingfoldError {
-  return new RingfoldError('INVALID_CONFIGURATION', message);
-}

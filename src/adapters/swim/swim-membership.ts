@@ -8,7 +8,7 @@
  */
 
 import { createSocket } from 'node:dgram';
-import { RingfoldError } from '../../core/errors.js';
+import { invalidConfiguration, RingfoldError } from '../../core/errors.js';
 import { assert } from '../../lib/assert.js';
 import { formatHostPort } from '../../lib/host-port.js';
 import type { Clock } from '../../ports/clock.js';
@@ -180,13 +180,11 @@ class GossipingMembership implements SwimMembership {
 function checkProfile(profile: GossipProfile): void {
   const problem = profileProblem(profile);
   if (problem === undefined) return;
-  throw invalid(`node ${profile.nodeId.slice(0, 40)} cannot tell others its profile: ${problem}`);
+  throw invalidConfiguration(
+    `node ${profile.nodeId.slice(0, 40)} cannot tell others its profile: ${problem}`,
+  );
 }
 
 function closedError(): RingfoldError {
   return new RingfoldError('CLOSED', 'gossip was closed; it cannot be started again');
-}
-
-function invalid(message: string): RingfoldError {
-  return new RingfoldError('INVALID_CONFIGURATION', message);
 }

@@ -1,7 +1,7 @@
 import { access, constants } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { RingfoldError } from '../../core/errors.js';
+import { invalidArgument } from '../../core/errors.js';
 import { readAll } from '../../tools/input/stdin.js';
 import { fileError } from '../../tools/input/text-file.js';
 import { runPrompt } from '../../tools/sql/prompt.js';
@@ -34,8 +34,8 @@ export function addSqlCommand(program: Command, parts: ProgramParts): void {
     .addOption(new Option('--tables', 'describe the tables').conflicts(['csv', 'output']))
     .addHelpText('after', EXAMPLES);
   setAction<SqlCommandOptions, [string | undefined]>(command, parts, async (session, options, query) => {
-    if (options.csv && session.settings.json) throw invalid('--csv cannot be used with --json');
-    if (options.tables && query !== undefined) throw invalid('--tables takes no query');
+    if (options.csv && session.settings.json) throw invalidArgument('--csv cannot be used with --json');
+    if (options.tables && query !== undefined) throw invalidArgument('--tables takes no query');
     await (options.tables ? describeTables(session) : runSql(session, options, query));
     return undefined;
   });
@@ -50,8 +50,6 @@ Examples:
 
 The query runs in this process, on what your account may read. It needs the
 package @duckdb/node-api. docs/guides/sql.md has recipes.`;
-
-const invalid = (message: string) => new RingfoldError('INVALID_ARGUMENT', message);
 
 async function runSql(
   session: Session,
@@ -74,14 +72,16 @@ async function runSql(
 }
 
 async function checkOutput(output: string, mirror: string | undefined, isPrompt: boolean): Promise<void> {
-  if (isPrompt) throw invalid('--output needs a query');
+  if (isPrompt) throw invalidArgument('--output needs a query');
   if (!/\.parquet$/i.test(output))
-    throw invalid('--output writes Parquet, so its name must end in .parquet. For CSV, use `--csv > FILE`');
+    throw invalidArgument(
+      '--output writes Parquet, so its name must end in .parquet. For CSV, use `--csv > FILE`',
+    );
   if (mirror !== undefined && resolve(mirror) === resolve(output))
-    throw invalid('--output and --mirror name the same file');
+    throw invalidArgument('--output and --mirror name the same file');
   await access(dirname(output), constants.W_OK).catch((thrown: NodeJS.ErrnoException) => {
     throw thrown.code === 'ENOENT'
-      ? invalid(`${output}: there is no such directory`)
+      ? invalidArgument(`${output}: there is no such directory`)
       : fileError(output, thrown);
   });
 }

@@ -1,7 +1,7 @@
 import { utf8Bytes } from '../../lib/bytes.js';
 import { shorten } from '../../lib/shorten.js';
 import { TOKEN_PREFIX } from '../../lib/token-text.js';
-import { RingfoldError } from '../errors.js';
+import { invalidArgument, RingfoldError } from '../errors.js';
 import type { AccessChange, AccessCommand, NewToken } from './access-admin.js';
 import {
   ACCESS_LIMITS,
@@ -46,10 +46,10 @@ export function changedAccounts(accounts: readonly Account[], command: AccessCom
   const all = after === undefined ? others : [...others, after];
   if (all.some(canManageAccounts)) return all.sort((a, b) => (a.name < b.name ? -1 : 1));
   if (all.some(({ rights }) => rights.operate))
-    throw invalid(
+    throw invalidArgument(
       'one account with --operate needs a token or a certificate, because the console cannot manage accounts',
     );
-  throw invalid(
+  throw invalidArgument(
     accounts.length === 0
       ? 'the first account needs --operate, to manage the others: `ringfold access grant ops --operate`'
       : `'${change.name}' is the last account with --operate. Grant that to another one first, or run \`ringfold access off\``,
@@ -65,12 +65,12 @@ export function restoredAccounts(given: readonly Account[]): readonly Account[] 
   for (const account of given) {
     checkName(account.name);
     if (accounts.some(({ name }) => name === account.name))
-      throw invalid(`there are two accounts '${account.name}'`);
+      throw invalidArgument(`there are two accounts '${account.name}'`);
     for (const { hash } of account.tokens) checkTokenHash(hash);
     checkAccount(account, accounts);
     accounts.push(account);
   }
-  if (!accounts.some(canManageAccounts)) throw invalid('none of the accounts has --operate');
+  if (!accounts.some(canManageAccounts)) throw invalidArgument('none of the accounts has --operate');
   return accounts.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
@@ -89,7 +89,7 @@ function changedAccount(
 ): Account | undefined {
   if (change.kind === 'grant') return granted(before, change, atMs);
   if (before === undefined)
-    throw invalid(`there is no account '${change.name}'; see \`ringfold access list\``);
+    throw invalidArgument(`there is no account '${change.name}'; see \`ringfold access list\``);
   if (change.kind === 'rotate') return rotated(before, change, atMs);
   const { rights, people = [] } = change;
   if (rights === undefined && people.length === 0) return undefined;
@@ -118,7 +118,7 @@ function granted(before: Account | undefined, change: Change<'grant'>, atMs: num
   };
   const { people = [] } = change;
   if (before === undefined && !hasOwnCredentials(account) && people.length === 0)
-    throw invalid(`account '${name}' needs a token or a certificate, or must list people`);
+    throw invalidArgument(`account '${name}' needs a token or a certificate, or must list people`);
   return withPeople(account, people, atMs);
 }
 
@@ -127,7 +127,7 @@ function withoutRights({ name, rights }: Account, revoked: Rights): Rights {
   const append = rights.append.filter((held) => !covers(revoked.append, held));
   const wider = widerAppendRight({ ...rights, append }, revoked);
   if (wider !== undefined)
-    throw invalid(
+    throw invalidArgument(
       `account '${name}' has ${rightOption('append', wider)}, which includes this right. Revoke that, then grant what it should keep`,
     );
   const lists = rightLists((right) => {
@@ -138,7 +138,7 @@ function withoutRights({ name, rights }: Account, revoked: Rights): Rights {
     if (missing === undefined)
       return rights[right].filter((held) => !revoked[right].some((one) => includesName(right, one, held)));
     const flag = `--${RIGHT_FLAGS[right]}`;
-    throw invalid(
+    throw invalidArgument(
       rights[right].includes(ALL)
         ? `account '${name}' has ${flag} '*'. Revoke that, then grant what it should keep`
         : `account '${name}' does not have ${flag} ${shorten(missing, 80)}`,
@@ -163,21 +163,21 @@ function stored({ hash, validMs }: NewToken, atMs: number): StoredToken {
 
 function checkTokenHash(hash: string): void {
   if (!/^[0-9a-f]{32}$/.test(hash))
-    throw invalid("a token's hash is the first 16 bytes of its SHA-256, in hex");
+    throw invalidArgument("a token's hash is the first 16 bytes of its SHA-256, in hex");
 }
 
 function timeAfter(atMs: number, durationMs: number): number {
-  if (durationMs > DURATION_MS_MAX) throw invalid('a token expires within 100 years, or never');
+  if (durationMs > DURATION_MS_MAX) throw invalidArgument('a token expires within 100 years, or never');
   return atMs + durationMs;
 }
 
 function checkName(name: string): void {
   const { accountNameBytesMax } = ACCESS_LIMITS;
-  if (name.startsWith(TOKEN_PREFIX)) throw invalid('give the name of the account, not a token');
+  if (name.startsWith(TOKEN_PREFIX)) throw invalidArgument('give the name of the account, not a token');
   if (name === ANONYMOUS)
-    throw invalid(`the name '${ANONYMOUS}' stands for callers without an account; choose another`);
+    throw invalidArgument(`the name '${ANONYMOUS}' stands for callers without an account; choose another`);
   if (name.length > accountNameBytesMax || !/^[a-z0-9][a-z0-9._@-]*$/.test(name))
-    throw invalid(
+    throw invalidArgument(
       `an account's name is 1 to ${accountNameBytesMax} of a-z 0-9 . _ @ - and begins with a letter or digit`,
     );
 }
@@ -189,29 +189,25 @@ function checkAccount(
   const { accountsMax, rightsBytesMax, tokensMax, commonNameBytesMax } = ACCESS_LIMITS;
   const names = LISTED_RIGHTS.flatMap((right) => rights[right]);
   if (others.length >= accountsMax)
-    throw invalid(`a cluster has at most ${accountsMax} accounts; revoke one first`);
+    throw invalidArgument(`a cluster has at most ${accountsMax} accounts; revoke one first`);
   if (rights.operate && rights.masked)
-    throw invalid('an account with --operate can take backups, so it cannot be --masked');
-  if (names.includes('')) throw invalid("a right needs a name, or '*' for all");
+    throw invalidArgument('an account with --operate can take backups, so it cannot be --masked');
+  if (names.includes('')) throw invalidArgument("a right needs a name, or '*' for all");
   if (utf8Bytes(names.join('')).length > rightsBytesMax)
-    throw invalid(
+    throw invalidArgument(
       `the names in an account's rights have at most ${rightsBytesMax} bytes; grant '*', or use two accounts`,
     );
   if (tokens.length > tokensMax)
-    throw invalid(
+    throw invalidArgument(
       `an account has at most ${tokensMax} valid tokens; wait for one to expire, or use --grace 0`,
     );
   checkPeople({ name, people }, others);
   if (utf8Bytes(commonName).length > commonNameBytesMax)
-    throw invalid(`a common name has at most ${commonNameBytesMax} bytes`);
+    throw invalidArgument(`a common name has at most ${commonNameBytesMax} bytes`);
   const isOwn = ({ hash }: StoredToken) => tokens.some((own) => own.hash === hash);
   const duplicate = others.find(
     (other) => (commonName !== '' && other.commonName === commonName) || other.tokens.some(isOwn),
   );
   if (duplicate !== undefined)
-    throw invalid(`account '${duplicate.name}' already has this certificate or token`);
-}
-
-function invalid(message: string): RingfoldError {
-  return new RingfoldError('INVALID_ARGUMENT', message);
+    throw invalidArgument(`account '${duplicate.name}' already has this certificate or token`);
 }

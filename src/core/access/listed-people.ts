@@ -2,7 +2,7 @@
 
 import { utf8Bytes } from '../../lib/bytes.js';
 import { shorten } from '../../lib/shorten.js';
-import { RingfoldError } from '../errors.js';
+import { invalidArgument, RingfoldError } from '../errors.js';
 import { type Account, type ListedPeople, PEOPLE_KINDS, type PeopleEntry } from './account.js';
 
 /**
@@ -24,7 +24,9 @@ const FORMS = {
 export function normalEntry({ kind, name }: PeopleEntry): PeopleEntry {
   const { pattern, example } = FORMS[kind];
   if (name.length > NAME_LENGTH_MAX || name === '*' || !pattern.test(name))
-    throw invalid(`${JSON.stringify(shorten(name, 80))} is not a valid ${kind}; it must be like ${example}`);
+    throw invalidArgument(
+      `${JSON.stringify(shorten(name, 80))} is not a valid ${kind}; it must be like ${example}`,
+    );
   return { kind, name: kind === 'group' ? name : name.toLowerCase() };
 }
 
@@ -55,7 +57,9 @@ export function withoutPeople(
   const entries = removed.map(normalEntry);
   const missing = entries.find((entry) => findEntry(before, entry) === undefined);
   if (missing !== undefined)
-    throw invalid(`account '${account.name}' does not list ${flagOf(missing)}; see \`ringfold access list\``);
+    throw invalidArgument(
+      `account '${account.name}' does not list ${flagOf(missing)}; see \`ringfold access list\``,
+    );
   const people = before.filter((entry) => findEntry(entries, entry) === undefined);
   return people.length === 0 ? account : { ...account, people };
 }
@@ -66,7 +70,9 @@ export function checkPeople({ people = [] }: Listing, others: readonly Listing[]
   for (const entry of people.map(normalEntry)) {
     const duplicate = others.find((other) => findEntry(other.people, entry));
     if (duplicate !== undefined)
-      throw invalid(`account '${duplicate.name}' already lists ${flagOf(entry)}; revoke it there first`);
+      throw invalidArgument(
+        `account '${duplicate.name}' already lists ${flagOf(entry)}; revoke it there first`,
+      );
   }
 }
 
@@ -110,15 +116,11 @@ export function accountListing(
 
 function checkSize(people: readonly PeopleEntry[]): void {
   if (utf8Bytes(people.map(({ name }) => name).join('')).length > PEOPLE_BYTES_MAX)
-    throw invalid(
+    throw invalidArgument(
       `an account lists at most ${PEOPLE_BYTES_MAX} bytes of addresses, groups and domains; use a --group instead of its members`,
     );
 }
 
 function flagOf({ kind, name }: PeopleEntry): string {
   return `--${kind} ${name}`;
-}
-
-function invalid(message: string): RingfoldError {
-  return new RingfoldError('INVALID_ARGUMENT', message);
 }

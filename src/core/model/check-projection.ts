@@ -143,7 +143,7 @@ function mergeFault(projection: DefinedProjection<unknown>, key: Key, found: Div
     const shown = events.map(({ at, event }) => `events[${at}] (${event.type} ${show(event.data)})`);
     return shown.length === 0 ? '' : `\n  ${'ab'[part]} counts ${shown.join(', ')}`;
   });
-  return invalid(projection, `${faultOf(projection, key, division)}${parts.join('')}`);
+  return invalidProjection(projection, `${faultOf(projection, key, division)}${parts.join('')}`);
 }
 
 function partsOf(division: Division): Numbered[][] {
@@ -179,13 +179,13 @@ function impure(
   again: unknown,
 ): RingfoldError {
   const differs = `first it gave ${show(once)}, then ${show(again)}`;
-  return invalid(
+  return invalidProjection(
     projection,
     `${functionName} depends on something else than its arguments. For ${where}, ${differs}`,
   );
 }
 
-function invalid({ name, version }: Projection, message: string): RingfoldError {
+function invalidProjection({ name, version }: Projection, message: string): RingfoldError {
   return new RingfoldError('INVALID_MODEL', `projection '${name}' version ${version}: ${message}`, {
     details: { projection: name, version },
   });

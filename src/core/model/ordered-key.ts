@@ -1,6 +1,6 @@
 import { assert } from '../../lib/assert.js';
 import { compareBytes, NO_BYTES } from '../../lib/bytes.js';
-import { RingfoldError } from '../errors.js';
+import { invalidArgument } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import type { EncodedKeyRange, Key, KeySelection } from './derived.js';
 
@@ -93,13 +93,13 @@ export function withFirstItem({ start, end }: EncodedKeyRange): EncodedKeyRange 
 export function checkKey(value: unknown): Key {
   const key = Array.isArray(value) ? checkList(value) : checkItem(value, 'a key');
   if (put(key, 0) === undefined) {
-    throw invalidKey(`a key has more than ${LIMITS.keyBytesMax} bytes as it is stored: make it shorter`);
+    throw invalidArgument(`a key has more than ${LIMITS.keyBytesMax} bytes as it is stored: make it shorter`);
   }
   return key;
 }
 
 function checkList(list: readonly unknown[]): Key {
-  if (list.length === 0) throw invalidKey('a key is an empty list');
+  if (list.length === 0) throw invalidArgument('a key is an empty list');
   // Each item takes at least two bytes, so a longer list is too large anyway.
   return Array.from(list.slice(0, LIMITS.keyBytesMax), (item) => checkItem(item, 'a member of a key'));
 }
@@ -108,21 +108,17 @@ function checkItem(value: unknown, what: string): string | number {
   if (typeof value === 'string') {
     // UTF-8 replaces lone surrogates, so two different texts would become one key.
     if (value.isWellFormed()) return value;
-    throw invalidKey(`${what} has half a surrogate pair, which UTF-8 cannot express`);
+    throw invalidArgument(`${what} has half a surrogate pair, which UTF-8 cannot express`);
   }
   if (typeof value === 'number' && Number.isFinite(value)) return value === 0 ? 0 : value;
   const allowed = what === 'a key' ? 'a text, a number or a list of them' : 'a text or a number';
-  throw invalidKey(`${what} must be ${allowed}, but is ${describe(value)}`);
+  throw invalidArgument(`${what} must be ${allowed}, but is ${describe(value)}`);
 }
 
 function describe(value: unknown): string {
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'object' && value !== null) return 'an object';
   return typeof value === 'function' || typeof value === 'symbol' ? `a ${typeof value}` : String(value);
-}
-
-function invalidKey(message: string): RingfoldError {
-  return new RingfoldError('INVALID_ARGUMENT', message);
 }
 
 /** Writes a key into `scratch` and returns where it ends, or undefined if it does not fit. */
@@ -197,7 +193,7 @@ function decodeNumber(bytes: Uint8Array, at: number): number {
 /** Encodes a text or list without its end byte. All keys with this prefix begin with these bytes. */
 function encodePrefix(prefix: Key): Uint8Array {
   if (typeof prefix === 'number')
-    throw invalidKey(
+    throw invalidArgument(
       `a prefix must be a text or a list, but is ${prefix}: select numbers by 'from' and 'to'`,
     );
   return encodeKey(prefix).subarray(0, -1);

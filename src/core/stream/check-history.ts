@@ -25,7 +25,7 @@ export function checkHistory(history: CustomerHistory): void {
   const { customerId, removals, removedAppends, events, values = [] } = history;
   if (customerId !== '') checkCustomerId(customerId);
   else if (events.length + values.length > 0)
-    throw invalid('events and values need the id of their customer');
+    throw invalidHistory('events and values need the id of their customer');
   checkPlace(history);
   for (const { aggregateType, lastRevision, lastRecordedAtMs, audit } of removals) {
     checkAggregateType(aggregateType);
@@ -44,32 +44,33 @@ export function checkHistory(history: CustomerHistory): void {
 function checkStoredValue({ name, version, expiresAtMs }: CustomerValue): void {
   checkValueName(name);
   checkValueVersion(version);
-  if (!isWhole(expiresAtMs, LIMITS.restoredTimeMsMax)) throw invalid(`no value ends at ${expiresAtMs}`);
+  if (!isWhole(expiresAtMs, LIMITS.restoredTimeMsMax))
+    throw invalidHistory(`no value ends at ${expiresAtMs}`);
 }
 
 function checkKnownAppend({ appendId, requestDigest, valueVersion }: KnownAppend): void {
   checkAppendId(appendId);
   checkValueVersion(valueVersion);
   if (requestDigest.length !== DIGEST_BYTES)
-    throw invalid(`request_digest has ${DIGEST_BYTES} bytes, this one has ${requestDigest.length}`);
+    throw invalidHistory(`request_digest has ${DIGEST_BYTES} bytes, this one has ${requestDigest.length}`);
 }
 
 function checkValueVersion(version: number): void {
   const { restoredVersionMax } = LIMITS;
   if (!isWhole(version, restoredVersionMax))
-    throw invalid(
+    throw invalidHistory(
       `${version} is no version of a value: use one up to ${restoredVersionMax}, or 0 for a new one`,
     );
 }
 
 /** If a history has both a customer's id and hash, they must match. */
 function checkPlace({ customerId, customerHash: hash, customerDigest }: CustomerHistory): void {
-  if (!isWhole(hash, 2 ** 32 - 1)) throw invalid(`customer_hash ${hash} is not a number of 32 bits`);
+  if (!isWhole(hash, 2 ** 32 - 1)) throw invalidHistory(`customer_hash ${hash} is not a number of 32 bits`);
   if (customerId !== '' && hash !== customerHash('', customerId))
-    throw invalid(`customer_hash ${hash} is not that of the customer`);
+    throw invalidHistory(`customer_hash ${hash} is not that of the customer`);
   const isNeeded = customerId === '' || customerDigest.length > 0;
   if (isNeeded && customerDigest.length !== DIGEST_BYTES)
-    throw invalid(`customer_digest has ${DIGEST_BYTES} bytes, this one has ${customerDigest.length}`);
+    throw invalidHistory(`customer_digest has ${DIGEST_BYTES} bytes, this one has ${customerDigest.length}`);
 }
 
 function checkRemovedAppend({ appendId, firstRevision, lastRevision, requestDigest }: RemovedAppend): void {
@@ -77,24 +78,26 @@ function checkRemovedAppend({ appendId, firstRevision, lastRevision, requestDige
   checkRevision(firstRevision);
   checkRevision(lastRevision);
   if (lastRevision < firstRevision)
-    throw invalid(`an append ends at revision ${lastRevision}, before it begins (${firstRevision})`);
+    throw invalidHistory(`an append ends at revision ${lastRevision}, before it begins (${firstRevision})`);
   // The digest is empty if the source did not know the original request either.
   if (requestDigest.length !== 0 && requestDigest.length !== DIGEST_BYTES)
-    throw invalid(`request_digest has ${DIGEST_BYTES} bytes, or none; this one has ${requestDigest.length}`);
+    throw invalidHistory(
+      `request_digest has ${DIGEST_BYTES} bytes, or none; this one has ${requestDigest.length}`,
+    );
 }
 
 function checkEvent(event: RecordedEvent): void {
   const { aggregateType, type, version, revision, recordedAtMs, appendId, stateBefore } = event;
   checkAggregateType(aggregateType);
   checkEventType(type);
-  if (!isWhole(version, VERSION_MAX)) throw invalid(`${version} is no version of an event`);
+  if (!isWhole(version, VERSION_MAX)) throw invalidHistory(`${version} is no version of an event`);
   checkRevision(revision);
   checkRecordedAt(recordedAtMs);
   checkAppendId(appendId);
   checkActor(event.actor);
   if (stateBefore === undefined) return;
   if (!isWhole(stateBefore.stateVersion, VERSION_MAX) || stateBefore.stateVersion === 0)
-    throw invalid(`${stateBefore.stateVersion} is no version of a state`);
+    throw invalidHistory(`${stateBefore.stateVersion} is no version of a state`);
   checkRecordedAt(stateBefore.recordedAtMs);
 }
 
@@ -102,30 +105,32 @@ function checkEvent(event: RecordedEvent): void {
 function checkRevision(revision: number): void {
   const { restoredRevisionMax } = LIMITS;
   if (!isWhole(revision, restoredRevisionMax))
-    throw invalid(`${revision} is no revision from 0 to ${restoredRevisionMax}`);
+    throw invalidHistory(`${revision} is no revision from 0 to ${restoredRevisionMax}`);
 }
 
 /** Later events of the stream are never recorded earlier than this. */
 function checkRecordedAt(timeMs: number): void {
   const { restoredTimeMsMax } = LIMITS;
   if (!isWhole(timeMs, restoredTimeMsMax))
-    throw invalid(
+    throw invalidHistory(
       `nothing was recorded at ${timeMs}: that is no time between 1970 and 9999, in milliseconds`,
     );
 }
 
 function checkActor(actor = ''): void {
-  if (actor.length > ACTOR_LENGTH_MAX) throw invalid(`an actor has at most ${ACTOR_LENGTH_MAX} characters`);
+  if (actor.length > ACTOR_LENGTH_MAX)
+    throw invalidHistory(`an actor has at most ${ACTOR_LENGTH_MAX} characters`);
 }
 
 function checkAppendId({ length }: Uint8Array): void {
-  if (length !== APPEND_ID_BYTES) throw invalid(`an append id has ${APPEND_ID_BYTES} bytes, not ${length}`);
+  if (length !== APPEND_ID_BYTES)
+    throw invalidHistory(`an append id has ${APPEND_ID_BYTES} bytes, not ${length}`);
 }
 
 function isWhole(value: number, max: number): boolean {
   return Number.isSafeInteger(value) && value >= 0 && value <= max;
 }
 
-function invalid(what: string): RingfoldError {
+function invalidHistory(what: string): RingfoldError {
   return new RingfoldError('INVALID_ARGUMENT', `this is no history that Export gave: ${what}`);
 }

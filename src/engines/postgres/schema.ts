@@ -191,7 +191,7 @@ export async function prepareSchema(database: SqlDatabase, name: string): Promis
     if (found.version === before) throw explained(failure, database, name);
   }
   if (found.version === SCHEMA_VERSION) return layout;
-  throw invalid(
+  throw unusableDatabase(
     `schema ${name} in ${database.location} has version ${found.version}, and this Ringfold knows ` +
       `${SCHEMA_VERSION}. Start the newer Ringfold that migrated it`,
   );
@@ -219,7 +219,9 @@ async function inspect(
   );
   const [encoding, hasSchema, hasTables] = row!;
   if (encoding !== 'UTF8')
-    throw invalid(`the database ${database.location} has the encoding ${encoding}. Create one with UTF8`);
+    throw unusableDatabase(
+      `the database ${database.location} has the encoding ${encoding}. Create one with UTF8`,
+    );
   if (!hasTables) return { hasSchema, version: 0 };
   const [latest] = await database.writes.query<[number]>(
     `select max(version) from ${quoted(name)}.migrations`,
@@ -233,15 +235,17 @@ const NAME_TAKEN = '42P07';
 function explained(failure: unknown, { location }: SqlDatabase, name: string): unknown {
   const sqlState = failure instanceof DatabaseError ? failure.failure.sqlState : '';
   if (sqlState === NO_RIGHT) {
-    return invalid(
+    return unusableDatabase(
       `the user may not create the tables of schema ${name} in ${location}. Grant it CREATE on the ` +
         'database, or have an administrator run the SQL that `ringfold postgres schema` prints',
     );
   }
   if (sqlState !== NAME_TAKEN) return failure;
-  return invalid(`${(failure as Error).message}. Give Ringfold a schema of its own with --postgres-schema`);
+  return unusableDatabase(
+    `${(failure as Error).message}. Give Ringfold a schema of its own with --postgres-schema`,
+  );
 }
 
-function invalid(message: string): RingfoldError {
+function unusableDatabase(message: string): RingfoldError {
   return new RingfoldError('INVALID_CONFIGURATION', message, { details: { option: 'postgres' } });
 }

@@ -18,8 +18,8 @@ export async function scannedFigures(
 ): Promise<Figures | undefined> {
   const { aggregates } = parts.model;
   const aggregate = aggregates.find(({ type }) => type === 'customer');
-  const member = unlinkedMember(customer);
-  if (!aggregate || !member || !aggregates.some(({ type }) => headOf(customer, type))) return undefined;
+  const identity = unlinkedMember(customer);
+  if (!aggregate || !identity || !aggregates.some(({ type }) => headOf(customer, type))) return undefined;
   const folded = customer.folded(aggregate);
   if (folded === undefined) return undefined;
   const hasFigures = folded.revision !== undefined && hasBuiltInFields(aggregate);
@@ -27,6 +27,6 @@ export async function scannedFigures(
   const row = { id, customerIds: [id], ...(hasFigures && figuresInState(folded.state as CustomerState)) };
   if (lacksNetSales(row)) return undefined;
   // This makes calls only for a customer with an email address as its id or identifier.
-  const person = await withPresumedLinks(parts, [member], context).catch(() => undefined);
+  const person = await withPresumedLinks(parts, [identity], context).catch(() => undefined);
   return person?.members.length === 1 ? figuresOf(row) : undefined;
 }

@@ -1,5 +1,5 @@
 /** Checks the names in a request to `identify`, and orders them by strength. */
-import { RingfoldError } from '../../core/errors.js';
+import { invalidArgument, RingfoldError } from '../../core/errors.js';
 import { checkCustomerId } from '../../core/names.js';
 import type { Identifier, IdentifyRequest, Refusal } from '../../core/people.js';
 import { checkOrdinary } from '../../core/reserved.js';
@@ -15,7 +15,7 @@ export function givenNames(
 ): { given: Identifier[]; contact?: Identifier } {
   const { contact: value, namedSale } = request;
   if (namedSale && (namedSale.length > IDENTITY_LIMITS.identifierLengthMax || !isSaleName(namedSale)))
-    throw invalid('namedSale is no name of a sale: only `ringfold import` sets it');
+    throw invalidArgument('namedSale is no name of a sale: only `ringfold import` sets it');
   const given = givenIdentifiers(request);
   if (!value || given.some(({ kind }) => kind === EMAIL)) return { given };
   const contact = normalized({ kind: EMAIL, value });
@@ -26,7 +26,7 @@ export function givenNames(
 /** In their normal forms: the customer id first, then the strongest. Empty ones are left out. */
 function givenIdentifiers({ customerId, identifiers }: IdentifyRequest): Identifier[] {
   if (identifiers.length > IDENTITY_LIMITS.identifiersPerCallMax)
-    throw invalid(
+    throw invalidArgument(
       `identify takes at most ${IDENTITY_LIMITS.identifiersPerCallMax} identifiers, not ${identifiers.length}`,
     );
   const given = identifiers
@@ -34,9 +34,10 @@ function givenIdentifiers({ customerId, identifiers }: IdentifyRequest): Identif
     .map(normalized)
     .sort(byStrength);
   for (const [at, { kind }] of given.entries()) {
-    if (kind === CUSTOMER_ID) throw invalid("a customer's id is given as customerId, not as an identifier");
+    if (kind === CUSTOMER_ID)
+      throw invalidArgument("a customer's id is given as customerId, not as an identifier");
     if (given[at - 1]?.kind === kind)
-      throw invalid(`identify takes one identifier of each kind, but got two of ${kind}`);
+      throw invalidArgument(`identify takes one identifier of each kind, but got two of ${kind}`);
   }
   if (customerId === undefined) return given;
   checkCustomerId(customerId);
@@ -46,15 +47,12 @@ function givenIdentifiers({ customerId, identifiers }: IdentifyRequest): Identif
 
 /** Returns the error for a request without a usable name. @param first the refusal of its strongest name, if it had any */
 export function namesNobody(first: Refusal | undefined): RingfoldError {
-  if (first === undefined) return invalid('identify needs a customerId, or an identifier such as email');
+  if (first === undefined)
+    return invalidArgument('identify needs a customerId, or an identifier such as email');
   const { kind, value, reason } = first;
   const what = `the ${kind === CUSTOMER_ID ? 'customer id' : `${kind} identifier`} ${JSON.stringify(shorten(value, 80))}`;
   const why = reason === 'junk' ? 'is a placeholder or malformed' : 'is on the block list';
   return new RingfoldError('INVALID_ARGUMENT', `${what} ${why}, and nothing else names the customer`, {
     details: { reason },
   });
-}
-
-function invalid(message: string): RingfoldError {
-  return new RingfoldError('INVALID_ARGUMENT', message);
 }

@@ -17,7 +17,7 @@ import type {
   ReadBatch,
   ReadRequest,
 } from '../../core/customer-store.js';
-import { RingfoldError } from '../../core/errors.js';
+import { invalidArgument, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { hasGuards, type Recipient, type RemovalGuards, writeGuarded } from '../../core/guarded-write.js';
 import { checkCustomerId } from '../../core/names.js';
@@ -214,7 +214,7 @@ export class NodePeople implements People {
     const context = await this.writing(caller);
     const pair = await this.pairOf(request, context);
     if (!pair.some(isKnown))
-      throw invalid('both customers are anonymous: link each of them to a known customer');
+      throw invalidArgument('both customers are anonymous: link each of them to a known customer');
     for (const member of pair) await this.checkPresent(member, context);
     const one = await adopt(this.parts, pair[0], context);
     const other = await adopt(this.parts, pair[1], context);
@@ -344,7 +344,7 @@ export class NodePeople implements People {
   ): Promise<IdentifierChangeResult> {
     const { hiddenIds, claims, addresses } = this.parts;
     const identifier = normalized(given);
-    if (identifier.value === '') throw invalid(`the ${identifier.kind} identifier is empty`);
+    if (identifier.value === '') throw invalidArgument(`the ${identifier.kind} identifier is empty`);
     const context = await this.writing(caller);
     await hiddenIds.loadOrCreate(context);
     if (action !== 'release') await claims.setBlocked(identifier, action === 'block', context);
@@ -429,9 +429,9 @@ export class NodePeople implements People {
       checkOrdinary(id);
     }
     if (customerId === otherId)
-      throw invalid(`customer ${JSON.stringify(customerId)} is named twice: name two customers`);
+      throw invalidArgument(`customer ${JSON.stringify(customerId)} is named twice: name two customers`);
     if (evidence.length > IDENTITY_LIMITS.evidenceLengthMax)
-      throw invalid(
+      throw invalidArgument(
         `the evidence has ${evidence.length} characters, at most ${IDENTITY_LIMITS.evidenceLengthMax} are allowed`,
       );
     const { members } = this.parts;
@@ -475,7 +475,7 @@ async function* nothing(): AsyncIterable<never> {}
 function refusedLink(reason: JoinOutcome, { customerId }: Member): RingfoldError {
   const { knownCustomersMax, anonymousCustomersMax } = IDENTITY_LIMITS;
   if (reason === 'unlinked')
-    return invalid('somebody has unlinked these customers: only `link` joins them again');
+    return invalidArgument('somebody has unlinked these customers: only `link` joins them again');
   if (reason === 'shared-device') {
     const message = `the anonymous customer ${JSON.stringify(customerId)} is linked to another person, and can have one link only: unlink it first`;
     return new RingfoldError('INVALID_ARGUMENT', message, { details: { reason } });
@@ -495,15 +495,11 @@ function nobody({ customerId }: Member): RingfoldError {
   const advice = /[=@]/.test(customerId)
     ? 'a link needs a customer id, which `ringfold person` shows'
     : 'check the id';
-  return invalid(`there is no customer ${JSON.stringify(customerId)}: ${advice}`);
+  return invalidArgument(`there is no customer ${JSON.stringify(customerId)}: ${advice}`);
 }
 
 function noRevisions(): RingfoldError {
-  return invalid(
+  return invalidArgument(
     'a person has no revisions, because each of its customers counts its own: leave the revision out',
   );
-}
-
-function invalid(message: string): RingfoldError {
-  return new RingfoldError('INVALID_ARGUMENT', message);
 }

@@ -6,7 +6,7 @@ import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { normalEmail } from '../../core/model/normal-forms.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { hasStandIn } from '../../core/provisional-marks.js';
-import { customer } from '../../core/shop/customer.js';
+import { customer as customerAggregate } from '../../core/shop/customer.js';
 import { customerEvents } from '../../core/shop/customer-events.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
@@ -151,14 +151,21 @@ export class OwnAddresses {
     const [own] = await this.everOf(side, context);
     if (own !== undefined) await this.complete(customerId, own, context, { replaced: contacts });
     for (const { revision } of standIns)
-      await this.#parts.streams.redact(customerId, customer, revision, EMAIL, context, RETRACTED_ADDRESS);
+      await this.#parts.streams.redact(
+        customerId,
+        customerAggregate,
+        revision,
+        EMAIL,
+        context,
+        RETRACTED_ADDRESS,
+      );
   }
 
   async #historyOf(customerId: string, context: CallContext): Promise<ProfileAddress[]> {
     const { model, streams } = this.#parts;
     const history: ProfileAddress[] = [];
     if (!model.aggregates.some(({ type }) => type === CUSTOMER)) return history;
-    for await (const event of streams.events(customerId, customer, context)) {
+    for await (const event of streams.events(customerId, customerAggregate, context)) {
       const { type, data, revision, occurredAtMs } = event;
       const email = type === 'registered' || type === 'email-changed' ? Object(data).email : undefined;
       if (typeof email !== 'string' || isJunkEmail(normalEmail(email))) continue;

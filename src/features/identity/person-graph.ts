@@ -24,7 +24,7 @@ export type PersonOutline = Omit<Person, 'state' | 'stateVersion'>;
 
 /** @param members as `inOrder` sorts them */
 export function outlineOf(members: readonly Member[]): PersonOutline {
-  const customers = members.map(({ customerId, kind, identifiers }) => ({
+  const outlines = members.map(({ customerId, kind, identifiers }) => ({
     customerId,
     kind,
     identifiers: identifiers.map(({ kind, value }) => ({ kind, value })),
@@ -32,7 +32,7 @@ export function outlineOf(members: readonly Member[]): PersonOutline {
   }));
   const links = members.length === 1 ? [] : linksOf(members);
   const conflicts = members.length === 1 ? [] : conflictsOf(members, links);
-  return { personId: members[0]!.customerId, customers, links, conflicts };
+  return { personId: members[0]!.customerId, customers: outlines, links, conflicts };
 }
 
 /** Each link once, as the earlier of its two customers has it. */

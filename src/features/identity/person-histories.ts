@@ -118,10 +118,10 @@ export class PersonHistories {
     stream: { aggregateType: string; asStored?: boolean },
     reading: Reading,
   ) {
-    const customers = [...(await reading.heads(members, stream.aggregateType)).keys()].map((customerId) => ({
+    const ranges = [...(await reading.heads(members, stream.aggregateType)).keys()].map((customerId) => ({
       customerId,
     }));
-    return await this.#withHistory({ ...stream, customers }, reading, async (history) => history);
+    return await this.#withHistory({ ...stream, customers: ranges }, reading, async (history) => history);
   }
 
   /** @throws as the call `explain`; INVALID_ARGUMENT if the streams are not merged */
@@ -175,12 +175,12 @@ export class PersonHistories {
   ): Promise<void> {
     const { model, clock } = this.#parts;
     const aggregate = model.aggregate(CUSTOMER);
-    const customers = asOf
+    const ranges = asOf
       ? upTo(await lookUp(members, aggregate, reading, asOf), aggregate).customers
       : [...(await reading.heads(members, CUSTOMER)).keys()].map((customerId) => ({ customerId }));
     const loader = new LedgerLoader('outlines');
     const slice = new TimeSlice(clock, reading);
-    for (const range of customers) await loader.load(reading, range, slice);
+    for (const range of ranges) await loader.load(reading, range, slice);
     await visitViews(loader, slice, onView);
   }
 
@@ -235,19 +235,19 @@ export class PersonHistories {
     if (earlier.merge === undefined) return undefined;
     const fold = { ...earlier.merge, state: earlier.state };
     const heads = await reading.heads(members, aggregate.type);
-    const customers = [...heads].flatMap(([customerId, { lastRevision }]) => {
+    const ranges = [...heads].flatMap(([customerId, { lastRevision }]) => {
       const folded = fold.heads.get(customerId)?.lastRevision;
       return folded === lastRevision
         ? []
         : { customerId, fromRevision: folded === undefined ? undefined : folded + 1 };
     });
-    if (customers.length === 0) return earlier;
-    const grown = await lookUp(customers, aggregate, reading);
+    if (ranges.length === 0) return earlier;
+    const grown = await lookUp(ranges, aggregate, reading);
     if (await isTruncated(grown, aggregate, reading)) return undefined;
     const closedIds = [...fold.closedIds.filter((id) => !grown.has(id)), ...closedIdsOf(grown, aggregate)];
     if (isClosed(members, closedIds) !== isClosed(members, fold.closedIds)) return undefined;
     return await this.#permits.run(async () => {
-      const request = { customers, aggregateType: aggregate.type };
+      const request = { customers: ranges, aggregateType: aggregate.type };
       const added = await MergedHistory.ifShort(this.#parts.clock, request, reading);
       if (added === undefined || !(await canContinue(fold, added))) return undefined;
       const counted = await countedOf(added, members, closedIds, aggregate);
@@ -310,8 +310,8 @@ function unshared(bytes: Uint8Array): Uint8Array {
 }
 
 function upTo(found: ReadonlyMap<string, Found>, { type }: Aggregate): HistoryRequest {
-  const customers = [...found].map(([customerId, { revision }]) => ({ customerId, toRevision: revision }));
-  return { customers, aggregateType: type };
+  const ranges = [...found].map(([customerId, { revision }]) => ({ customerId, toRevision: revision }));
+  return { customers: ranges, aggregateType: type };
 }
 
 /**

@@ -3,7 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Identifier, RemovePersonRequest, RemovePersonResult } from '../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
-import { customer } from '../../core/shop/customer.js';
+import { customer as customerAggregate } from '../../core/shop/customer.js';
 import { accountNameOf } from '../../core/shop/imported-numbers.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { OwnStreams } from '../own-streams.js';
@@ -212,7 +212,7 @@ async function profileIdentifiers(parts: IdentityParts, customerId: string, cont
     const identifier = typeof value === 'string' ? normalized({ kind, value }) : undefined;
     if (identifier !== undefined && !isJunk(identifier)) found.set(nameOf(identifier), identifier);
   };
-  for await (const event of parts.streams.events(customerId, customer, context)) {
+  for await (const event of parts.streams.events(customerId, customerAggregate, context)) {
     if (!PROFILE_EVENTS.includes(event.type)) continue;
     // A model file may have replaced the aggregate, so the data can be anything.
     const { email, phone } = Object(event.data);

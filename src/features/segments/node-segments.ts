@@ -290,7 +290,7 @@ export class NodeSegments {
         .verdict(rule)
         .catch((thrown) => (isDataFailure(thrown) ? undefined : Promise.reject(thrown)));
       if (!verdict?.holds) return undefined;
-      const customerIds = person.facts.members.map((member) => member.customerId);
+      const customerIds = person.facts.members.map((customer) => customer.customerId);
       for (const earlierId of customerIds.slice(0, customerIds.indexOf(customerId)))
         if ((await streams.get(earlierId, segmentEvents, reading))?.state.own.includes(name))
           return undefined;
@@ -309,7 +309,7 @@ export class NodeSegments {
   }
 
   async #describe(facts: PersonFacts, { viewer }: Viewed, rule: Rule) {
-    const customerIds = facts.members.map((member) => member.customerId);
+    const customerIds = facts.members.map((customer) => customer.customerId);
     const aggregate = this.parts.parts.model.aggregates.find(({ type }) => type === CUSTOMER);
     const [state] =
       aggregate && viewer?.seesAllOf(CUSTOMER) !== false ? await facts.states(aggregate).catch(noState) : [];

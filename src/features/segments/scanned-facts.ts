@@ -21,11 +21,11 @@ export class ScannedFacts extends PersonFacts {
   constructor(
     sources: FactSources,
     customer: ScannedCustomer,
-    member: Member,
+    identity: Member,
     reading: Reading,
     past?: ConstructorParameters<typeof PersonFacts>[3],
   ) {
-    super(sources, new PersonMembers([member]), reading, past);
+    super(sources, new PersonMembers([identity]), reading, past);
     this.customer = customer;
     this.#sources = sources;
     this.#reading = reading;

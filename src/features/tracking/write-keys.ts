@@ -1,5 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
-import { RingfoldError } from '../../core/errors.js';
+import { invalidArgument, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import {
   type MessageNotice,
@@ -114,9 +114,9 @@ export class WriteKeys implements WriteKeyAdmin {
       const other = keys.find((one) => one.name === name || one.digest === digest);
       if (other?.name === name && other.digest === digest) return { ...NO_CHANGE, shownKey: shown(other) };
       if (other !== undefined)
-        throw invalid(`the write key '${other.name}' exists; choose another name, or revoke it`);
+        throw invalidArgument(`the write key '${other.name}' exists; choose another name, or revoke it`);
       if (keys.length >= keysMax)
-        throw invalid(`a cluster has at most ${keysMax} write keys; revoke one first`);
+        throw invalidArgument(`a cluster has at most ${keysMax} write keys; revoke one first`);
       if (webhook) checkOwnVariable(name, keys);
       const created = { name, isBrowser, key: isBrowser ? key : '', rate, ...(webhook && { webhook }) };
       const createdAtMs = this.#options.clock.nowMs();
@@ -165,7 +165,9 @@ export class WriteKeys implements WriteKeyAdmin {
     await this.#refresh();
     const key = this.#named(name);
     if (key === undefined)
-      throw this.#isConfirmed ? invalid(`there is no write key '${shorten(name, 64)}'`) : unreadable();
+      throw this.#isConfirmed
+        ? invalidArgument(`there is no write key '${shorten(name, 64)}'`)
+        : unreadable();
     return await notices.of(key.digest, (one) => this.#options.people.wasRemoved(one, context));
   }
 
@@ -231,18 +233,18 @@ export class WriteKeys implements WriteKeyAdmin {
   #checkNew(request: NewWriteKey): void {
     const { name, isBrowser, key, rate, webhook } = request;
     if (!NAME.test(name))
-      throw invalid(
+      throw invalidArgument(
         "a write key's name has 1 to 64 letters, digits, dots, dashes and underscores, and begins with a letter or digit",
       );
     if (webhook) checkWebhookKey(request, webhook, this.#options.catalog.featureLevel);
     else if (!isWriteKey(key, isBrowser))
-      throw invalid(`the key must be ${writeKeyPrefix(isBrowser)} and 32 random bytes in base64url`);
+      throw invalidArgument(`the key must be ${writeKeyPrefix(isBrowser)} and 32 random bytes in base64url`);
     if (!Number.isInteger(rate) || rate < 0 || rate > TRACKING_LIMITS.rateMax)
-      throw invalid(
+      throw invalidArgument(
         `the rate must be a whole number of messages per second, up to ${TRACKING_LIMITS.rateMax}`,
       );
     if (this.#options.catalog.featureLevel < FEATURE_LEVELS.reservedAggregates)
-      throw invalid(
+      throw invalidArgument(
         'this cluster cannot keep write keys yet: run `ringfold upgrade` once all its nodes have the new software',
       );
   }
@@ -264,8 +266,4 @@ function shown({ digest: _, ...key }: StoredKey): WriteKey {
 
 function unreadable(): RingfoldError {
   return new RingfoldError('UNAVAILABLE', 'the write keys cannot be read now; try again');
-}
-
-function invalid(message: string): RingfoldError {
-  return new RingfoldError('INVALID_ARGUMENT', message);
 }

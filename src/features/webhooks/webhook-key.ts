@@ -1,5 +1,5 @@
 /** Checks and reads the settings of a webhook key. */
-import { RingfoldError } from '../../core/errors.js';
+import { invalidArgument } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { VENDOR_NAMES } from '../../core/shop/vendors.js';
 import {
@@ -22,10 +22,10 @@ export function checkWebhookKey(
   featureLevel: number,
 ): void {
   if (isBrowser || key !== '')
-    throw invalid('a key for webhooks has no text, and cannot be a key for browsers');
+    throw invalidArgument('a key for webhooks has no text, and cannot be a key for browsers');
   sourceOf(webhook);
   if (featureLevel < FEATURE_LEVELS.webhooks)
-    throw invalid(
+    throw invalidArgument(
       'this cluster cannot take webhooks yet: run `ringfold upgrade` once all its nodes have the new software',
     );
 }
@@ -35,7 +35,7 @@ export function checkOwnVariable(name: string, keys: readonly WriteKey[]): void 
   const variable = secretVariableOf(name);
   const other = keys.find((key) => key.webhook && secretVariableOf(key.name) === variable);
   if (other !== undefined)
-    throw invalid(
+    throw invalidArgument(
       `the write key '${other.name}' already reads its secret from ${variable}; choose another name`,
     );
 }
@@ -43,30 +43,26 @@ export function checkOwnVariable(name: string, keys: readonly WriteKey[]): void 
 /** @throws INVALID_ARGUMENT */
 export function sourceOf({ vendor: name, shop, mapping }: WebhookSettings): DeliverySource {
   const vendor = VENDOR_NAMES.find((one) => one === name);
-  if (vendor === undefined) throw invalid(`a webhook's vendor is one of ${VENDOR_NAMES.join(', ')}`);
+  if (vendor === undefined) throw invalidArgument(`a webhook's vendor is one of ${VENDOR_NAMES.join(', ')}`);
   const { error } = reportSchema.shape.shop.safeParse(shop);
-  if (error !== undefined) throw invalid(`the shop's name is wrong: ${error.issues[0]!.message}`);
+  if (error !== undefined) throw invalidArgument(`the shop's name is wrong: ${error.issues[0]!.message}`);
   return { vendor, shop: shop ?? '', mapping: mapping === undefined ? undefined : mappingOf(mapping) };
 }
 
 function mappingOf(text: string): Mapping {
   const { mappingBytesMax } = WEBHOOK_LIMITS;
   if (utf8Bytes(text).length > mappingBytesMax)
-    throw invalid(
+    throw invalidArgument(
       `a key's mapping has at most ${mappingBytesMax} bytes; divide the topics among several keys`,
     );
   let json: unknown;
   try {
     json = JSON.parse(text);
   } catch {
-    throw invalid('the mapping is not JSON');
+    throw invalidArgument('the mapping is not JSON');
   }
   const { data, error } = MAPPING.safeParse(json);
   if (data !== undefined) return data;
   const { path, message } = error.issues[0]!;
-  throw invalid(`${jsonPath(['mapping', ...path])} is wrong: ${message}`);
-}
-
-function invalid(message: string): RingfoldError {
-  return new RingfoldError('INVALID_ARGUMENT', message);
+  throw invalidArgument(`${jsonPath(['mapping', ...path])} is wrong: ${message}`);
 }

@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream';
-import { RingfoldError } from '../../core/errors.js';
+import { invalidArgument, RingfoldError } from '../../core/errors.js';
 import { counted } from '../../lib/printable.js';
 import { shorten } from '../../lib/shorten.js';
 import { WakeUp } from '../../lib/wake-up.js';
@@ -100,12 +100,12 @@ export class AcknowledgedOutput implements Delivery {
     const count = Number(text);
     if (!/^\d{1,15}$/.test(text)) {
       const shown = JSON.stringify(shorten(text, 60));
-      throw invalid(
+      throw invalidArgument(
         `${shown} is no acknowledgement; write the number of lines that are done so far, and nothing else`,
       );
     }
     if (count > this.handedOver) {
-      throw invalid(
+      throw invalidArgument(
         `${counted(count, 'line')} acknowledged, but only ${counted(this.handedOver, 'line')} printed`,
       );
     }
@@ -118,8 +118,4 @@ export class AcknowledgedOutput implements Delivery {
     this.#changed.ring();
     this.#onEnd();
   }
-}
-
-function invalid(message: string): RingfoldError {
-  return new RingfoldError('INVALID_ARGUMENT', message);
 }
